@@ -32,12 +32,13 @@ class Misbehaviour(Struct):
     not take. Where an agent plays its part itself, by `self.mode`, `Misbehaviour("deaf", "hears nothing")` will do.
 
     `Deaf(breaks=("agreement",))` says which invariants it can break; () says that it breaks none, None that this was
-    not looked into.
+    not looked into. `Deaf(role="replica")` says whom it is for, so that it is offered to nobody else.
     """
 
     name: str = ""
     help: str = ""
     breaks: tuple[str, ...] | None = None
+    role: str = ""
 
     def __post_init__(self) -> None:
         self.name = self.name or kind_of_type(type(self))
@@ -47,6 +48,10 @@ class Misbehaviour(Struct):
     def is_at_border(self) -> bool:
         """Whether it does anything itself."""
         return type(self) is not Misbehaviour
+
+    def is_for(self, role: str) -> bool:
+        """Whether agents of a role can misbehave so."""
+        return self.role in ("", role)
 
     def begins(self, agent: Agent) -> None:
         """The agent misbehaves from now on, or does again after a restart."""

@@ -11,9 +11,10 @@ import pytest
 from msgspec.structs import replace
 
 from engine.judge.guarantees import Guarantee, Promise
-from engine.judge.judges import judged
+from engine.judge.judges import Judge, Misfit, judged
 from engine.judge.models import UNKNOWN, Counter, Model, Queue, Register, Set
 from engine.judge.operations import Operation
+from tests.benchmarks import judging
 
 Call = tuple[str, Any]
 
@@ -134,13 +135,11 @@ def test_a_history_is_sequential_if_any_order_of_all_keys_keeps_each_clients_own
 
 
 def test_where_too_many_orders_are_possible_nobody_knows() -> None:
-    """Twelve writes at once, and then a value that none of them wrote."""
-    writes = [Operation(number, number, "write", "x", number, 0, returned=100, fate="returned") for number in range(12)]
-    for one in writes:
-        one.result = None
+    """Twelve additions at once, and then a sum that they do not make."""
+    adds = [Operation(one, one, "add", "x", 1, 0, result=None, returned=100, fate="returned") for one in range(12)]
     read = Operation(12, 12, "read", "x", None, 200, result=99, returned=210, fate="returned")
-    assert judged(Guarantee("linearizable", Register(), 100).judge(), [*writes, read]) == "too many orders are possible"
-    assert not isinstance(judged(Guarantee("linearizable", Register(), 10**6).judge(), [*writes[:5], read]), str)
+    assert judged(Guarantee("linearizable", Counter(), 100).judge(), [*adds, read]) == "too many orders are possible"
+    assert isinstance(judged(Guarantee("linearizable", Counter(), 100).judge(), [*adds[:5], read]), Misfit)
 
 
 def test_a_client_that_is_never_answered_holds_nobody_up() -> None:
@@ -156,3 +155,67 @@ def test_a_client_that_is_never_answered_holds_nobody_up() -> None:
     judge.begins(stale)
     stale.result, stale.returned, stale.fate = 1, 2000, "returned"
     assert judge.ends(stale) or judge.look()
+
+
+def live(judge: Judge, found: Sequence[Operation]) -> Misfit | str:
+    """As in a run, where nobody knows what comes of an operation until it ends."""
+    known = {one.number: replace(one, fate="open", result=UNKNOWN, returned=-1) for one in found}
+    moments = [(one.invoked, True, one) for one in found] + [(one.returned, False, one) for one in found]
+    for time, begins, one in sorted(moments, key=lambda moment: moment[:2]):
+        told = known[one.number]
+        if begins:
+            judge.begins(told)
+            continue
+        told.fate, told.result, told.returned = one.fate, one.result, time if one.fate == "returned" else -1
+        if misfit := judge.ends(told):
+            return misfit
+    return judge.look()
+
+
+@pytest.mark.parametrize(("model", "draw"), MODELS, ids=[type(model).__name__ for model, _ in MODELS])
+def test_what_has_failed_leaves_no_trace_though_the_judge_has_seen_it_begin(
+    model: Model, draw: Callable[[Random], Call]
+) -> None:
+    for seed in range(150):
+        found = history(model, draw, seed)
+        found[0].fate, found[0].result = "failed", UNKNOWN
+        assert (live(Guarantee("linearizable", model).judge(), found) == "") == has_order(model, found, in_time), seed
+
+
+def test_fifty_clients_on_one_key_are_judged() -> None:
+    found = judging.history(400, keys=1, clients=50)
+    assert live(Guarantee("linearizable").judge(), found) == ""
+    stale = next(one for one in reversed(found) if one.call == "read")
+    stale.result = next(one.argument for one in found if one.call == "write")
+    misfit = live(Guarantee("linearizable").judge(), found)
+    assert isinstance(misfit, Misfit) and misfit.operation.number == stale.number
+
+
+def done(*operations: tuple[int, str, Any, int, int]) -> list[Operation]:
+    """Reads and writes of a client, with their value, from when to when."""
+    return [
+        Operation(number, client, call, "x", value if call == "write" else None, invoked, 0,
+                  value if call == "read" else None, returned, fate="returned")
+        for number, (client, call, value, invoked, returned) in enumerate(operations)
+    ]  # fmt: skip
+
+
+def test_a_write_that_nobody_saw_is_shown_before_the_one_that_was_read() -> None:
+    found = done((0, "write", 1, 0, 5), (1, "write", 2, 1, 2), (1, "read", 2, 6, 7), (1, "read", 1, 8, 9))
+    misfit = live(Guarantee("linearizable").judge(), found)
+    assert isinstance(misfit, Misfit) and (misfit.operation.number, misfit.order) == (3, (0, 1, 2))
+
+
+def test_after_an_answer_that_came_too_late_all_others_are_still_judged() -> None:
+    writes = [(1, "write", one, 2 * one, 2 * one + 1) for one in range(1, 600)]
+    found = done((0, "read", 1, 0, 2000), *writes, (1, "read", 1, 2001, 2002))
+    assert live(Guarantee("linearizable").judge(), found[:-1]) == "an answer came too late to be judged"
+    assert isinstance(live(Guarantee("linearizable").judge(), found), Misfit)
+
+
+@pytest.mark.parametrize("promise", ["linearizable", "monotonic-reads", "monotonic-writes"])
+def test_a_value_that_is_written_again_is_held_against_nobody(promise: Promise) -> None:
+    found = done(
+        (0, "write", 1, 0, 1), (1, "read", 1, 2, 6), (0, "write", 2, 3, 4), (0, "write", 1, 5, 9), (1, "read", 2, 7, 8)
+    )
+    assert live(Guarantee(promise).judge(), found) == ""

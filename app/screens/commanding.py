@@ -100,8 +100,14 @@ class Commanding(RunScreen):
             self.tell(f"{self.scenario.title} has no misbehaviours; crash, freeze and slow work everywhere")
             return
         name = self._name_of(self.selected)
-        found = [run.agent(run.ids[name]).mode for run in self.runs if name in run.ids]
-        self.ask(MisbehaveDialog(name, next((mode for mode in found if mode != HONEST), HONEST), modes))
+        found = [run.agent(run.ids[name]) for run in self.runs if name in run.ids]
+        now = next((agent.mode for agent in found if agent.mode != HONEST), HONEST)
+        offered = [mode for mode in modes if any(mode.is_for(agent.role) for agent in found)]
+        if not offered and now == HONEST:
+            roles = " or ".join(dict.fromkeys(mode.role for mode in modes))
+            self.tell(f"{name} has no misbehaviours; select any {roles}")
+            return
+        self.ask(MisbehaveDialog(name, now, offered))
 
     def action_own(self) -> None:
         """Ask for one of the scenario's own commands."""

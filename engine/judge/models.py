@@ -19,12 +19,14 @@ class Model(Struct, frozen=True):
     """Base class of models: `initial` is the state of each key at first, `looks` names the calls that never change it.
 
     A subclass says by `apply` what an operation does. `floats` names calls of which it matters only when they began and
-    ended: a judge need not try in which order they took effect.
+    ended: a judge need not try in which order they took effect. `overwrites` names those that make their argument the
+    state, whatever it was, and have no result: many of them at once cost a judge little.
     """
 
     initial: Hashable = None
     looks: frozenset[str] = frozenset({"read"})
     floats: frozenset[str] = frozenset()
+    overwrites: frozenset[str] = frozenset()
 
     def apply(self, state: Any, call: str, argument: Any) -> tuple[Any, Any]:
         """The state after an operation, and its result. Raises ValueError for a call that the model does not know."""
@@ -44,13 +46,15 @@ class Model(Struct, frozen=True):
         return state
 
     def ends(self, state: Any, begun: int, time: int) -> Any:
-        """The state once the one that began then has ended."""
+        """The state once the one that began then has ended; at the time 0, if it has failed."""
         return state
 
 
 class Register(Model, frozen=True):
     """A value, None at first: `read` gives it, `write VALUE` sets it, and `cas (OLD, NEW)` sets it if it is OLD, and
     says whether it was. A key-value store is one register for each key."""
+
+    overwrites: frozenset[str] = frozenset({"write"})
 
     def apply(self, state: Any, call: str, argument: Any) -> tuple[Any, Any]:
         if call == "read":
@@ -143,4 +147,4 @@ class Queue(Model, frozen=True):
         return (*state, (argument, time, NEVER))
 
     def ends(self, state: Any, begun: int, time: int) -> Any:
-        return tuple([(one[0], begun, time) if one[1] == begun else one for one in state])
+        return tuple([(one[0], begun, time) if one[1] == begun else one for one in state if time or one[1] != begun])

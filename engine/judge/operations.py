@@ -55,7 +55,7 @@ class Operation(Struct):
         return " ".join(asked.split()) + (f" → {answer}" if answer else "")
 
 
-_SILENT = frozenset({"write", "add", "remove", "put"})
+_SILENT = frozenset({"write", "add", "remove", "put", "receive", "may-receive"})
 
 
 def _words(value: Any) -> str:
@@ -126,9 +126,16 @@ class Operations:
         operation.fate = fate
         for name, judge in self.judges.items():
             if name not in self.broken and (misfit := judge.ends(operation)):
-                same = [one for one in self.recent if one.key == misfit.operation.key]
-                self.broken[name] = Broken(misfit, tuple(same[-SHOWN:]))
+                self.broken[name] = Broken(misfit, self._around(misfit.operation))
                 self._sim.invariant_checker.breaks(name, misfit.words(self._sim.name_of))
+
+    def _around(self, wrong: Operation) -> tuple[Operation, ...]:
+        """An operation, and the latest on its key: first of all those that had returned when it began, which it is
+        at odds with."""
+        same = [one for one in self.recent if one.key == wrong.key and one.number != wrong.number]
+        before = [one for one in same if 0 <= one.returned <= wrong.invoked]
+        beside = [one for one in same if one.invoked <= wrong.returned and one not in before][-(SHOWN // 2) :]
+        return tuple(sorted([*before, *beside, wrong][-SHOWN:], key=lambda one: one.number))
 
     def verdict(self, name: str) -> tuple[bool | None, str]:
         """Whether a guarantee holds by now, None where nobody knows, and in words what is wrong."""

@@ -2,7 +2,7 @@
 
 Which of two writes is the earlier one is known where the service numbers them, by the `version` that clients give to
 `ctx.returned`; else where one had ended before the other began. Where neither tells, nothing is held against anybody.
-Of a value that was written more than once, the last write counts.
+Nor is it where, without versions, a value is read that was written more than once.
 """
 
 from __future__ import annotations
@@ -32,13 +32,17 @@ class Sessions(Judge):
     def __init__(self, promise: Session) -> None:
         self.promise = promise
         self.writes: Recent[tuple[str, Any], Operation] = Recent(REMEMBERED)  # by key and value
+        self.repeated: Recent[tuple[str, Any], bool] = Recent(REMEMBERED)  # those written more than once
         self.bases: Recent[int, Seen] = Recent(REMEMBERED)  # what its client had read before a write, by its number
         self.written: Recent[tuple[int, str], Seen] = Recent(REMEMBERED)  # by client and key: its last write
         self.read: Recent[tuple[int, str], Seen] = Recent(REMEMBERED)  # and what it has read last
 
     def begins(self, operation: Operation) -> None:
         if operation.call in ("write", "cas"):
-            self.writes.put((operation.key, _value(operation)), operation)
+            what = operation.key, _value(operation)
+            if what[1] is None or self.writes.get(what) is not None:
+                self.repeated.put(what, True)
+            self.writes.put(what, operation)
             base = self.read.get((operation.client, operation.key))
             if base is not None:
                 self.bases.put(operation.number, base)
@@ -49,9 +53,11 @@ class Sessions(Judge):
         whose = operation.client, operation.key
         written, read = self.written.get(whose), self.read.get(whose)
         if operation.call == "read":
-            write = self.writes.get((operation.key, operation.result))
-            if write is None and operation.result is not None:
-                return None  # it was written too long ago
+            what = operation.key, operation.result
+            write = self.writes.get(what)
+            is_forgotten = write is None and operation.result is not None
+            if operation.version is None and (is_forgotten or self.repeated.get(what)):
+                return None
             now = Seen(write, operation.version, operation.result)
             self.read.put(whose, now)
             return self._judge_read(operation, now, written, read)
@@ -73,7 +79,7 @@ class Sessions(Judge):
         elif now.version is None and now.write is not None and read.write is not None:
             # Nobody says in which order the writes took effect, but for what is read.
             if self.promise == "monotonic-writes":
-                if now.write.client == read.write.client and now.write.number < read.write.number:
+                if now.write.client == read.write.client and _is_earlier(now, read):
                     return Misfit(operation, f"after {read.value}, which the same client wrote later")
             elif (base := self.bases.get(read.write.number)) is not None and base.write == now.write:
                 return Misfit(operation, f"after {read.value}, which was written by one who had read {now.value}")

@@ -261,6 +261,7 @@ class TwoFaced(Misbehaviour):
         return None
 
 
-MISBEHAVIOURS = tuple(
-    [kind() for kind in (Silent, Unfair, Slow, Equivocator, Liar, Replayer, Colluder, Forger, TwoFaced)]
+MISBEHAVIOURS = (
+    *[kind(role="replica") for kind in (Silent, Unfair, Slow, Equivocator, Liar, Replayer, Colluder, Forger)],
+    TwoFaced(role="client"),
 )

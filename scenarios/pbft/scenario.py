@@ -23,13 +23,15 @@ from engine.errors import CommandError
 from engine.events import IN_FLIGHT
 from engine.history.describe import some
 from engine.history.trace import Noted
+from engine.judge.accounts import Account
+from engine.judge.guarantees import linearizable
 from engine.protocols.bounded import Recent
 from engine.protocols.ledger import MOST, account_of
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Column
 from engine.views.replicated import news
-from scenarios.pbft import headlines, measures, notes, theory, views
+from scenarios.pbft import headlines, history, measures, notes, theory, views
 from scenarios.pbft.client import Client
 from scenarios.pbft.experiments import EXPERIMENTS
 from scenarios.pbft.faults import MISBEHAVIOURS
@@ -64,6 +66,7 @@ class Pbft(Scenario):
     roles = (Role("r{}", Replica, "replicas", digits=0, first=0), Role("c-{}", Client, "clients", digits=0))
     titles = (Title("primary", "the primary of the last view that has begun", measures.is_primary),)
     misbehaviours = MISBEHAVIOURS
+    invariants = (linearizable(Account()),)
     liars: ClassVar[Mapping[str, int | str]] = {"replica": "f", "client": 1}
     hunted: ClassVar[Mapping[str, Any]] = {"requests": 8, "rate": 2.0, "checkpoint_interval": 2}
     experiments = EXPERIMENTS
@@ -88,6 +91,8 @@ class Pbft(Scenario):
         accounts = {account_of(sim.seed, one.name): FUNDS for one in measures.clients(sim)}
         for replica in measures.replicas(sim):
             replica.bank.ledger.balances = dict(accounts)
+        for client in measures.clients(sim):
+            sim.operations.returned(sim.operations.invoked(client.id, "receive", client.name, FUNDS))
 
     @command("pay c-1 c-2 5", client=arg("agent", "who asks"), payee=arg("agent", "whose account gets it"),
              amount=arg("int", "how much"))  # fmt: skip
@@ -110,6 +115,10 @@ class Pbft(Scenario):
     def count_answer(self, sim: Simulation, noted: Noted) -> None:
         sim.meters.count("answered")
         sim.meters.observe("latency", seconds(noted.data.waited))
+
+    @hears(notes.Asked, notes.TwoFaced, notes.Answered)
+    def record(self, sim: Simulation, noted: Noted) -> None:
+        history.record(sim, noted)
 
     @hears("crash")
     def count_crash(self, sim: Simulation, noted: Noted) -> None:

@@ -11,15 +11,15 @@ from engine.judge.models import Register
 from engine.judge.operations import Operation
 from tests.benchmarks.figures import Figure, cpu_seconds
 
-CLIENTS = 5
+CLIENTS, CROWD = 5, 50
 AIMS = {1_000: 20.0, 10_000: 1000.0}  # operations: CPU ms
 BUDGET = 20_000
 
 
-def history(operations: int, keys: int, seed: int = 1) -> list[Operation]:
+def history(operations: int, keys: int, seed: int = 1, clients: int = CLIENTS) -> list[Operation]:
     """Reads, writes and compare-and-sets of clients who hardly pause, as one honest copy answers them."""
     draws = Random(seed)
-    free = [draws.randrange(1000) for _ in range(CLIENTS)]
+    free = [draws.randrange(1000) for _ in range(clients)]
     moments = []
     for number in range(operations):
         client = free.index(min(free))
@@ -48,7 +48,9 @@ def measure(sizes: tuple[int, ...] = tuple(AIMS), repetitions: int = 7) -> list[
             taken = [cpu_seconds(lambda found=found: _holds(found)) for _ in range(repetitions)]
             name = f"{operations:,} operations of {CLIENTS} clients, {where}"
             figures.append(Figure(name, 1000 * statistics.median(taken), "ms", at_most=AIMS.get(operations)))
-    return figures
+    crowded = history(min(sizes), 3, clients=CROWD)
+    name = f"{min(sizes):,} operations of {CROWD} clients, on 3 keys"
+    return [*figures, Figure(name, 1000 * cpu_seconds(lambda: _holds(crowded)), "ms")]
 
 
 def _holds(found: list[Operation]) -> None:
