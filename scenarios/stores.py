@@ -143,8 +143,9 @@ class Client(Agent):
         """The leader, or anybody where that is not known."""
         assert self.command is not None
         if self.leader == NOBODY:
-            self.leader = self.rng.choice(self.ctx.peers("server"))
-        self.ctx.send(self.leader, Ask(self.command))
+            self.leader = self.rng.choice(self.ctx.peers("server") or [NOBODY])
+        if self.leader != NOBODY:  # else all have left
+            self.ctx.send(self.leader, Ask(self.command))
         self.ctx.set_timer("again", self.patience)
 
     def on_redirect(self, server: int, redirect: Redirect) -> None:

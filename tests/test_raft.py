@@ -11,8 +11,10 @@ from engine.simulation import Simulation
 from engine.streams import Stream
 from engine.views.framing import Framer
 from scenarios.launch import launch
-from scenarios.raft.measures import leader
+from scenarios.raft.measures import leader, servers
+from scenarios.raft.messages import Vote
 from scenarios.raft.tours import FIGURE_8_SCRIPT
+from tests.raft_fixtures import TIMEOUT, Group
 
 BY_HAND: dict[str, Any] = {"latency_model": "constant", "clients": 2, "rate": 0.001, "election_timeout": "2s-4s",
                            "heartbeat": 0.1, "servers": 3}  # fmt: skip
@@ -65,7 +67,6 @@ at 100ms campaign s1
 at 200ms put c-1 x 1
 at 300ms get c-2 x
 at 900ms partition s1,c-2 | *
-at 3500ms campaign s2
 at 3600ms put c-1 x 2
 at 12s get c-2 x""",
         20.0,
@@ -152,9 +153,9 @@ def test_no_fault_breaks_its_safety_whatever_parts_it_uses(seed: int) -> None:
     )
     for _ in range(25):
         sim.run(until=sim.seconds + 0.6 * draws.uniform())
-        servers = [sim.names[one] for one in sim.present() if sim.lifecycle.roles[one] == "server"]
+        names = [sim.names[one] for one in sim.present() if sim.lifecycle.roles[one] == "server"]
         try:
-            sim.apply(draws.choice(HARM).format(*[draws.choice(servers) for _ in range(3)]))
+            sim.apply(draws.choice(HARM).format(*[draws.choice(names) for _ in range(3)]))
         except CommandError:
             continue
     assert not broken(sim)
@@ -205,3 +206,75 @@ def test_snapshots_keep_the_log_short() -> None:
 def test_what_cannot_be_done_is_said(command: str, says: str) -> None:
     with pytest.raises(CommandError, match=says):
         launch("raft", {}, 1).apply(command)
+
+
+def test_a_server_that_was_removed_without_hearing_of_it_deposes_nobody() -> None:
+    sim = launch("raft", {}, 1, "campaign s1\nat 500ms crash s5\nat 600ms remove-server s5\nat 1s restart s5")
+    sim.run(until=4)
+    assert sim.metrics()["leader_changes"] == 0
+    with pytest.raises(CommandError, match="s5 is no member"):
+        sim.apply("remove-server s5")
+
+
+def test_a_change_of_members_that_costs_the_majority_counts_as_unavailable() -> None:
+    script = "campaign s1\nat 400ms crash s3\nat 500ms reconfigure s1,s3"
+    sim = launch("raft", BY_HAND, 1, script)
+    sim.run(until=0.59)
+    assert sim.metrics()["unavailable"] == pytest.approx(0.02 + 0.09), "one of the two that are left is down"
+
+
+def test_who_has_lost_entries_gets_them_again() -> None:
+    script = "campaign s1\nbyzantine s2 forgets-log\nat 1s crash s2\nat 1010ms restart s2"
+    sim = launch("raft", {}, 1, script)
+    sim.run(until=4)
+    assert sim.metrics()["messages_per_commit"] < 10
+    assert servers(sim)[1].commit >= sim.metrics()["committed"] - 2
+
+
+def test_whoever_a_lease_rests_on_gives_no_vote_though_it_has_heard_of_the_next_term() -> None:
+    group = Group(3, reads="lease")
+    group.elect(1)
+    group.pass_time(3, 2 * TIMEOUT - 1)
+    group[2].on_message(3, Vote(group[3].term, granted=False))  # the answer to something that it asked long ago
+    group.settle(2, 3)
+    assert group.all_of("standing").count("leader") == 1
+
+
+def test_nor_can_it_be_made_to_stand_itself() -> None:
+    sim = launch("raft", {"reads": "lease"}, 1, "campaign s1")
+    sim.run(until=1)
+    with pytest.raises(CommandError, match=r"lease .* transfer s2"):
+        sim.apply("campaign s2")
+
+
+def test_a_leader_that_takes_an_entry_out_is_caught() -> None:
+    sim = launch("raft", BY_HAND, 1, "campaign s1\nat 100ms put c-1 x 1\nat 1s put c-1 x 2")
+    sim.run(until=0.9)
+    servers(sim)[0].log.cut(2)
+    sim.run(until=1.015)
+    assert "leader-append-only" in broken(sim)
+
+
+def test_fifty_busy_clients_on_three_keys_get_a_verdict() -> None:
+    sim = launch("raft", {"clients": 50, "rate": 1000}, 1, "at 600ms crash leader")
+    sim.run(until=1.6)
+    assert sim.operations.count > 500
+    assert sim.operations.verdict("linearizable") == (True, "")
+
+
+def test_all_servers_may_leave() -> None:
+    sim = launch("raft", {}, 1, "at 500ms leave role:server\nat 2s add-server")
+    sim.run(until=1.9)
+    assert sim.metrics()["log_length"] == 0
+    sim.run(until=3)
+    assert not sim.failures
+
+
+@pytest.mark.slow
+def test_five_hundred_servers_need_a_wider_range_of_timeouts_and_it_is_said() -> None:
+    sim = launch("raft", {"servers": 500}, 1)
+    sim.run(until=0.16)
+    assert "a wider election_timeout helps" in str(list(sim.scenario.headlines(sim)))
+    sim = launch("raft", {"servers": 500, "election_timeout": "150ms-3s"}, 1)
+    sim.run(until=4)
+    assert sim.metrics()["committed"] > 1

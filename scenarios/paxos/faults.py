@@ -22,11 +22,8 @@ class Forgetful(Misbehaviour):
 class Lax(Misbehaviour):
     """an acceptor that keeps its promises in mind, and accepts below them all the same"""
 
-    def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
-        if isinstance(agent, Acceptor) and isinstance(message, m.Accept):
-            agent.onwards = min(agent.onwards, message.ballot)
-            agent.promised.pop(message.slot, None)
-        return message
+    def choose(self, agent: Agent, question: str, usual: Any) -> Any:
+        return usual or question == "may accept"
 
 
 class Secretive(Misbehaviour):
@@ -46,4 +43,7 @@ class Stubborn(Misbehaviour):
         return message
 
 
-MISBEHAVIOURS = tuple([kind(breaks=("agreement",)) for kind in (Forgetful, Lax, Secretive, Stubborn)])
+MISBEHAVIOURS = (
+    *[kind(role="acceptor", breaks=("agreement",)) for kind in (Forgetful, Lax, Secretive)],
+    Stubborn(role="proposer", breaks=("agreement",)),
+)

@@ -88,10 +88,11 @@ class Missing(Message):
 
 
 class Chosen(Message):
-    """That was chosen."""
+    """That was chosen. With `more`, the answer ends here and there is more to ask for."""
 
     slot: int
     value: Value
+    more: bool = False
 
 
 class BallotNote(Note):
@@ -141,9 +142,17 @@ class Preempted(BallotNote):
     tone = "warn"
 
 
-class Collision(Note):
+class Split(Note):
+    """A proposer sees that no value can win the fast ballot of a slot."""
+
     slot: int
-    tells = "Slot {slot}: the acceptors have taken different values first, and none can get enough. {who} sorts it out."
+
+
+class Collision(Note):
+    """The first one does."""
+
+    slot: int
+    tells = "Slot {slot}: the acceptors have taken different values first, and none can get enough."
     landmark = "! two values collide"
     tone = "warn"
 

@@ -22,7 +22,7 @@ class PaxosParams(NetworkParams, frozen=True, kw_only=True):
         ),
     ] = "basic"
     acceptors: Annotated[int, param("how many vote", low=1, high=1_000)] = 5
-    proposers: Annotated[int, param("how many have values to propose", low=1, high=100)] = 2
+    proposers: Annotated[int, param("how many have values to propose", low=1, high=1_000)] = 2
     learners: Annotated[int, param("how many others want to know what was chosen", low=1, high=1_000)] = 1
     q1: Annotated[int, param("promises that a ballot needs; 0: a majority, or with flexible all but a few",
                              low=0, high=1_000)] = 0  # fmt: skip
@@ -48,7 +48,9 @@ class PaxosParams(NetworkParams, frozen=True, kw_only=True):
     @property
     def accepting(self) -> int:
         """Acceptors that choose a value in a ballot that somebody leads."""
-        return self.q2 or (max(1, (self.acceptors - 1) // 2) if self.variant == "flexible" else self.majority)
+        if self.q2 or self.variant != "flexible":
+            return self.q2 or self.majority
+        return max(1, self.acceptors + 1 - self.q1 if self.q1 else (self.acceptors - 1) // 2)
 
     @property
     def promising(self) -> int:

@@ -79,13 +79,13 @@ class Acceptor(Member):
     def on_accept(self, sender: int, accept: m.Accept) -> None:
         """Phase 2b: unless it has promised not to. In a fast ballot the first value counts."""
         slot, ballot, value = accept.slot, accept.ballot, accept.value
-        if ballot < self.promise(slot):
+        if not self.ctx.choose("may accept", ballot >= self.promise(slot)):
             self.refuse(sender, slot, ballot)
             return
         before = self.accepted.get(slot)
         if ballot == FAST and before is not None and before != (ballot, value):
             return
-        self.promised[slot] = ballot
+        self.promised[slot] = max(ballot, self.promise(slot))
         self.accepted[slot] = ballot, value
         self.ctx.note(m.Votes(slot, ballot.round, ballot.owner, value.text))
         if self.audience[0] != self.ctx.changes:
@@ -132,9 +132,12 @@ class Learner(Member):
         for slot in range(missing.slot, min(missing.slot + ONCE, self.top + 1)):
             if slot in self.chosen:
                 self.ctx.count("upkeep")
-                self.ctx.send(sender, m.Chosen(slot, self.chosen[slot]))
+                self.ctx.send(sender, m.Chosen(slot, self.chosen[slot], slot == missing.slot + ONCE - 1))
 
     def on_chosen(self, sender: int, chosen: m.Chosen) -> None:
+        if chosen.more and chosen.slot not in self.chosen:
+            self.ctx.count("upkeep")
+            self.ctx.send(sender, m.Missing(chosen.slot + 1))
         self.learn(chosen.slot, chosen.value)
 
     def on_accepted(self, sender: int, accepted: m.Accepted) -> None:
@@ -185,9 +188,10 @@ class Proposer(Learner):
         self.slot = 0  # that its ballot is for
         self.promises: dict[int, tuple[tuple[int, Ballot, Value], ...]] = {}
         self.proposed: dict[int, Value] = {}  # by slot, not yet chosen
-        self.leader = 0  # as far as it knows
+        self.leader = 0  # as far as it knows; in `fast`, who sorts collisions out
         self.handed: list[Value] = []  # to that one
         self.stuck_at = 0  # the slot that was missing when it last looked
+        self.lost: list[int] = []  # slots whose fast ballots have come to nothing
         self.tries = 0  # ballots in vain since the last success
 
     def on_start(self) -> None:
@@ -205,6 +209,8 @@ class Proposer(Learner):
                 self.want(f"{self.name}.{self.made + 1}")
                 self.plan()
             case "late":
+                if self.given.variant == "fast":
+                    self.lost = sorted({*self.lost, *self.proposed})
                 self.try_again()
             case "again" if self.waiting or self.others or self.upto <= self.top:
                 self.begin(self.upto)
@@ -212,11 +218,11 @@ class Proposer(Learner):
                 super().on_timer(name)
 
     def look(self) -> None:
-        """Take up a slot that was given up by whoever had begun it; in `basic` it learns of others' values so, too."""
+        """Take up a slot that was given up by whoever had begun it; in `basic` it asks only if it is behind."""
         if self.stuck_at == self.upto <= self.top:
             self.try_again()
         self.stuck_at = self.upto
-        if self.given.variant != "basic":
+        if self.given.variant != "basic" or self.upto < self.top:
             super().look()
 
     # Its values
@@ -262,9 +268,14 @@ class Proposer(Learner):
                 self.begun.setdefault(value.number, self.ctx.now)
                 self.ctx.send(self.leader, m.Ask(value))
                 self.handed.append(value)
-            self.ctx.set_timer("late", self.given.patience)
+            self.wait()
         elif "again" not in self.ctx.timers:
             self.begin(self.upto)
+
+    def wait(self) -> None:
+        """For the oldest value that is under way; those that follow it do not prolong that."""
+        if "late" not in self.ctx.timers:
+            self.ctx.set_timer("late", self.given.patience)
 
     def on_ask(self, sender: int, ask: m.Ask) -> None:
         """Somebody takes it for the leader. If it is not, whoever asked will notice that nothing comes of it."""
@@ -277,6 +288,7 @@ class Proposer(Learner):
 
     def begin(self, slot: int) -> None:
         """A ballot, higher than all that it knows of."""
+        self.ctx.cancel_timer("again")
         self.round += 1
         self.ballot, self.phase, self.slot, self.promises = Ballot(self.round, self.id), "asks", slot, {}
         if self.given.variant == "basic" and self.waiting:
@@ -292,6 +304,7 @@ class Proposer(Learner):
         self.promises[sender] = promise.accepted
         if len(self.promises) < self.given.promising:
             return
+        self.ctx.cancel_timer("late")
         accepted: dict[int, list[tuple[Ballot, Value]]] = {}
         for told in self.promises.values():
             for slot, ballot, value in told:
@@ -302,8 +315,8 @@ class Proposer(Learner):
             own = next(iter(self.waiting.values()), GAP) if is_free else self.proposed.get(self.slot, GAP)
             self.propose(self.slot, self.ballot, _bound(accepted[self.slot]) if self.slot in accepted else own)
             return
-        self.phase, self.tries, self.proposed, self.leader = "leads", 0, {}, self.id
-        self.ctx.note(m.Leads(self.round))
+        self.phase, self.tries, self.proposed, self.handed, self.leader = "leads", 0, {}, [], self.id
+        self.ctx.note(m.Leads(self.ballot.round))
         self.top = max([self.upto - 1, *accepted])  # nothing can have been chosen after what a majority knows of
         for slot in range(self.slot, self.top + 1):
             if slot not in self.chosen:
@@ -320,19 +333,26 @@ class Proposer(Learner):
             self.begun.setdefault(value.number, self.ctx.now)
         self.ctx.note(m.Proposes(slot, ballot.round, value.text))
         self.tell(self.acceptors, m.Accept(slot, ballot, value))
-        self.ctx.set_timer("late", self.given.patience)
+        self.wait()
 
     def on_accepted(self, sender: int, accepted: m.Accepted) -> None:
-        """Whoever has the highest ballot leads. Where fast votes have split, the first proposer begins a ballot."""
-        super().on_accepted(sender, accepted)
-        if self.leads_on and accepted.ballot.round > self.round:
+        """Whoever has the highest ballot leads. Fast votes may split so that no value can get enough."""
+        slot, is_fast = accepted.slot, accepted.ballot == FAST
+        if self.given.variant != "basic" and not is_fast and accepted.ballot.round >= self.round:
             self.round, self.leader = accepted.ballot
-        votes = self.votes.get(accepted.slot)
-        if votes and accepted.ballot == FAST and self.id == 0 and not self.phase:
-            counts = [len(who) for (ballot, _), who in votes.items() if ballot == FAST]
+        super().on_accepted(sender, accepted)
+        if is_fast and slot in self.votes and slot not in self.lost:
+            counts = [len(who) for (ballot, _), who in self.votes[slot].items() if ballot == FAST]
             if max(counts) + self.given.acceptors - sum(counts) < self.given.fast:
-                self.ctx.note(m.Collision(accepted.slot))
-                self.begin(accepted.slot)
+                self.ctx.note(m.Split(slot))
+                self.lost.append(slot)
+                self.recover()
+
+    def recover(self) -> None:
+        """Fast Paxos, §3.2: the leader follows each fast ballot that has come to nothing with one of its own."""
+        self.lost = [slot for slot in self.lost if slot not in self.chosen]
+        if self.lost and self.leader == self.id and not self.phase:
+            self.begin(min(self.lost))
 
     def on_refuse(self, sender: int, refuse: m.Refuse) -> None:
         """Somebody has a higher ballot."""
@@ -341,6 +361,7 @@ class Proposer(Learner):
             self.ctx.note(m.Preempted(refuse.slot, self.ballot.round, refuse.promised.owner))
             if self.leads_on:
                 self.phase, self.proposed, self.others, self.leader = "", {}, {}, refuse.promised.owner
+                self.ctx.cancel_timer("late")
                 self.go_on()
             else:
                 self.try_again()
@@ -351,12 +372,16 @@ class Proposer(Learner):
         if self.given.variant != "fast":
             self.proposed = {}
         self.ctx.cancel_timer("late")
+        if "again" in self.ctx.timers:
+            return
         self.tries += 1
         pause = self.given.backoff * SECOND * 2 ** min(self.tries - 1, LONGEST_BACKOFF)
         self.ctx.set_timer("again", self.rng.below(max(1, round(pause))))
 
     def learnt(self, slot: int, value: Value) -> None:
         """Its own value is done; for one that lost its slot to another it looks for the next."""
+        if self.phase != "asks" and (slot == min(self.proposed, default=0) or [value] == self.handed[:1]):
+            self.ctx.cancel_timer("late")
         self.proposed.pop(slot, None)
         self.handed = [one for one in self.handed if one != value]
         self.others.pop((value.owner, value.number), None)
@@ -365,11 +390,14 @@ class Proposer(Learner):
             self.ctx.note(m.Done(value.text, self.ctx.now - self.since.pop(value.number)))
         if self.phase in ("asks", "proposes") and not self.leads_on and slot == self.slot:
             self.phase = ""
-        if not self.phase:
+        if not self.phase and (self.leads_on or slot < self.upto):  # what it wanted to try again has come about
             self.tries = 0
             self.ctx.cancel_timer("again")
-        if not (self.proposed or self.handed or self.phase == "asks"):
+        if self.proposed or self.handed or self.phase == "asks":
+            self.wait()
+        else:
             self.ctx.cancel_timer("late")
+        self.recover()
         self.go_on()
 
 

@@ -8,7 +8,6 @@ from typing import Any, ClassVar
 from engine.declarations import Role, Title, arg, command, hears, liveness, metric, one_of, safety
 from engine.duration import seconds
 from engine.errors import CommandError
-from engine.events import NOBODY
 from engine.history.trace import Noted
 from engine.scenario import Scenario
 from engine.simulation import Simulation
@@ -21,7 +20,7 @@ from scenarios.paxos.params import PaxosParams
 from scenarios.paxos.roles import Acceptor, Learner, Proposer
 from scenarios.paxos.tours import EXPERIMENTS
 
-REMEMBERED = 1_000  # slots of which it is known who learnt first
+REMEMBERED = 1_000  # slots of which the invariants remember what was chosen
 
 
 class Paxos(Scenario):
@@ -86,21 +85,28 @@ class Paxos(Scenario):
 
     # What it counts
 
-    @hears(m.Begins, m.Proposes, m.Collision, m.Preempted)
+    @hears(m.Begins, m.Proposes, m.Preempted)
     def count(self, sim: Simulation, noted: Noted) -> None:
         sim.meters.count(noted.kind)
+
+    @hears(m.Split)
+    def count_collision(self, sim: Simulation, noted: Noted) -> None:
+        collided = sim.meters.tables.setdefault("collided", {})
+        if noted.data.slot not in collided:
+            collided[noted.data.slot] = ()
+            sim.note(noted.agent, m.Collision(noted.data.slot))
 
     @hears(m.Learnt)
     def see_who_is_first(self, sim: Simulation, noted: Noted) -> None:
         """What the first one knows is decided for all; a learner's knowledge is what delays are counted for."""
         learnt, agent = noted.data, sim.agents[noted.agent]
-        if sim.meters.count(f"slot {learnt.slot}") == 1:
-            sim.meters.counters.pop(f"slot {learnt.slot - REMEMBERED}", None)
-            if learnt.owner != NOBODY:
+        owner, value = _owner(sim, learnt), (learnt.owner, learnt.number)
+        if not any(isinstance(one, Learner) and one is not agent and learnt.slot in one.chosen for one in sim.agents):
+            slots = {one.places[value] for one in sim.agents if isinstance(one, Learner) and value in one.places}
+            if owner is not None and slots == {learnt.slot}:  # one that was proposed again may be chosen again
                 sim.meters.count("decided")
             sim.note(noted.agent, m.Decided(learnt.slot, learnt.value))
-        owner = sim.agents[learnt.owner] if learnt.owner != NOBODY else None
-        if isinstance(owner, Proposer) and not isinstance(agent, Proposer):
+        if owner is not None and not isinstance(agent, Proposer):
             begun = owner.begun.pop(learnt.number, None)
             if begun is not None and self.params.latency:
                 sim.meters.observe("delays", max(0.0, seconds(noted.time - begun)) / self.params.latency)
@@ -137,7 +143,7 @@ class Paxos(Scenario):
     @metric()
     def collisions(self, sim: Simulation) -> int:
         """slots in which acceptors took different values first, so that none could be chosen at once"""
-        return sim.meters.value("collision")
+        return len(sim.meters.tables.get("collided", ()))
 
     @metric()
     def preempted(self, sim: Simulation) -> int:
@@ -173,11 +179,12 @@ class Paxos(Scenario):
     @safety(m.Learnt)
     def validity(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
         """what is chosen was proposed by somebody"""
-        learnt = noted.data
-        owner = sim.agents[learnt.owner] if learnt.owner != NOBODY else None
-        if owner is None or (isinstance(owner, Proposer) and 0 < learnt.number <= owner.made):
-            return ""
-        return f"nobody has proposed “{learnt.value}”"
+        learnt, owner = noted.data, _owner(sim, noted.data)
+        had: m.Value | None = m.GAP
+        if owner is not None and 0 < learnt.number <= owner.made:
+            had = owner.waiting.get(learnt.number) or owner.chosen.get(owner.places.get((owner.id, learnt.number), 0))
+        is_known = had == m.Value(learnt.owner, learnt.number, learnt.value)
+        return "" if is_known else f"nobody has proposed “{learnt.value}”"
 
     @liveness
     def all_chosen(self, sim: Simulation) -> str:
@@ -203,3 +210,9 @@ class Paxos(Scenario):
     stage = staticmethod(views.stage)
     detail = staticmethod(views.detail)
     headlines = staticmethod(views.headlines)
+
+
+def _owner(sim: Simulation, learnt: m.Learnt) -> Proposer | None:
+    """Whose value it is; nobody's where it fills a gap, or a liar has made it up."""
+    found = sim.agents[learnt.owner] if 0 <= learnt.owner < len(sim.agents) else None
+    return found if isinstance(found, Proposer) else None

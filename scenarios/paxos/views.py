@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from statistics import mode
 from typing import Any
 
 from msgspec.structs import replace
@@ -21,7 +22,7 @@ from scenarios.paxos import messages as m
 from scenarios.paxos.roles import Acceptor, Learner, Proposer
 
 LONGEST_VALUE = 40  # characters
-SHOWN = 12  # ballots
+SHOWN = 48  # ballots: as many as a tall pane has lines
 LANES = 12  # agents in the space-time diagram
 DUEL, COLLIDED = 50, 40  # ranks of headlines
 SEVERAL = 2  # ballots overtaken in one slot, after which it is a duel
@@ -32,8 +33,9 @@ LEGEND = (
     MatrixCell("✕", "refuses", "bad"),
     MatrixCell("●", "accepted", "accent"),
     MatrixCell("★", "chosen", "good"),
+    MatrixCell("○", "another value", "warn"),
 )
-ASKED, PROMISED, REFUSED, ACCEPTED, CHOSEN = range(len(LEGEND))
+ASKED, PROMISED, REFUSED, ACCEPTED, CHOSEN, OTHER = range(len(LEGEND))
 _STATE = {m.Promised: PROMISED, m.Votes: ACCEPTED, m.Refuses: REFUSED}
 
 Try = tuple[int, int, int]  # slot, ballot, owner
@@ -48,7 +50,7 @@ def stage(sim: Simulation) -> StageView:
 def ballots(sim: Simulation) -> Polls:
     """The latest ballots, and what each acceptor has made of them."""
     found: dict[Try, dict[int, int]] = {}
-    values: dict[Try, str] = {}
+    values: dict[Try, dict[int, str]] = {}  # by acceptor: in a fast ballot they may differ
     for note in reversed(sim.trace.notes):
         data = note.data
         if not isinstance(data, (m.Promised, m.Votes, m.Refuses)):
@@ -59,12 +61,14 @@ def ballots(sim: Simulation) -> Polls:
         states = found.setdefault(ballot, {})
         states[note.agent] = max(states.get(note.agent, ASKED), _STATE[type(data)])
         if isinstance(data, m.Votes):
-            values.setdefault(ballot, data.value)
+            values.setdefault(ballot, {})[note.agent] = data.value
     acceptors = [one for one in sim.agents if isinstance(one, Acceptor)]
     polls, chosen = list[Poll](), dict[int, str]()
     for ballot in sorted(found):
-        value = values.get(ballot, "")
-        poll = _poll(sim, ballot, found[ballot], value, acceptors)
+        votes = values.get(ballot, {})
+        value = mode(reversed(votes.values())) if votes else ""
+        others = {agent: OTHER for agent, vote in votes.items() if vote != value}
+        poll = _poll(sim, ballot, found[ballot] | others, value, acceptors)
         if poll.tone == "good" and chosen.setdefault(ballot[0], value) != value:
             poll = replace(poll, words=f"! “{value}” too", tone="bad")  # which must never be
         polls.append(poll)
@@ -79,6 +83,8 @@ def _poll(sim: Simulation, ballot: Try, states: dict[int, int], value: str, acce
     if counts[ACCEPTED] >= enough:
         words, tone = f"“{value}” chosen", "good"
         states = {agent: CHOSEN if state == ACCEPTED else state for agent, state in states.items()}
+    elif counts[OTHER]:
+        words, tone = "values collide", "warn"
     elif counts[REFUSED]:
         words, tone = "overtaken", "bad"
     elif any(slot in one.chosen for one in sim.agents[: given.proposers] if isinstance(one, Learner)):

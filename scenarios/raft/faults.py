@@ -78,11 +78,11 @@ class ChangesAtOnce(Misbehaviour):
 
 
 MISBEHAVIOURS: tuple[Misbehaviour, ...] = (
-    ForgetsVote(breaks=("election-safety", "log-matching", *LOGS)),
-    ForgetsLog(breaks=LOGS),
-    LosesWrites(breaks=LOGS),
-    CountsOldTerms(breaks=LOGS),
-    AnswersAlone(breaks=("linearizable",)),
-    ClingsToPower(breaks=("linearizable",)),
-    ChangesAtOnce(breaks=LOGS),
+    ForgetsVote(role="server", breaks=("election-safety", "log-matching", *LOGS)),
+    ForgetsLog(role="server", breaks=LOGS),
+    LosesWrites(role="server", breaks=LOGS),
+    CountsOldTerms(role="server", breaks=LOGS),
+    AnswersAlone(role="server", breaks=("linearizable",)),
+    ClingsToPower(role="server", breaks=("linearizable",)),
+    ChangesAtOnce(role="server", breaks=LOGS),
 )

@@ -26,7 +26,8 @@ def leader(sim: Simulation) -> Server | None:
 
 def hearers(sim: Simulation, leader: Server) -> list[Server]:
     """The members that are up and can talk with a leader, itself included."""
-    up = [one for one in servers(sim) if one.id in leader.members.everybody and sim.lifecycle.is_up(one.id)]
+    members = set(leader.members.everybody)
+    up = [one for one in servers(sim) if one.id in members and sim.lifecycle.is_up(one.id)]
     if not sim.network.cuts:
         return up
     blocks = sim.network.blocks
@@ -35,7 +36,7 @@ def hearers(sim: Simulation, leader: Server) -> list[Server]:
 
 def can_commit(sim: Simulation, leader: Server) -> bool:
     """Whether a majority hears a leader, answers it, and is in no later term."""
-    return leader.members.is_enough([one.id for one in hearers(sim, leader) if one.term <= leader.term])
+    return leader.members.is_enough({one.id for one in hearers(sim, leader) if one.term <= leader.term})
 
 
 def is_known(sim: Simulation, leader: Server) -> bool:

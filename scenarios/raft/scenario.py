@@ -69,6 +69,10 @@ class Raft(Stores):
         found = one_of(Server, sim, server)
         if not found.may_stand or found.standing == "leader" or not sim.lifecycle.is_up(server):
             raise CommandError(f"{found.name} leads, is down or has no vote, so it cannot stand; name another server")
+        if self.params.reads == "lease" and found.has_leader:
+            raise CommandError(
+                f"a leader's lease may rest on {found.name}, so it cannot stand; try transfer {found.name}"
+            )
         found.stand(tentative=self.params.prevote)
 
     @command("transfer s2", server=arg("agent", "who is to lead"))
@@ -87,8 +91,12 @@ class Raft(Stores):
     @command("remove-server s1", server=arg("agent", "who goes"))
     def remove_server(self, sim: Simulation, server: int) -> None:
         """let the leader take a server's vote away"""
-        leader = leader_to_tell(sim)
-        self.reconfigure(sim, [one for one in leader.wanted if one != one_of(Server, sim, server).id])
+        found, wanted = one_of(Server, sim, server), leader_to_tell(sim).wanted
+        if server not in wanted:
+            raise CommandError(f"{found.name} is no member; name one, such as {sim.names[wanted[0]]}")
+        if len(wanted) == 1:
+            raise CommandError(f"{found.name} is the last member; add-server brings another one first")
+        self.reconfigure(sim, [one for one in wanted if one != server])
 
     @command("reconfigure s1,s2,s3", servers=arg("who", "who is to have a vote"))
     def reconfigure(self, sim: Simulation, servers: Sequence[int]) -> None:
@@ -126,7 +134,7 @@ class Raft(Stores):
             of = one_of(Server, sim, noted.agent).log.term_at(last)
             meters.tables.setdefault("commits", {})[noted.data.term] = last, of
 
-    @hears(notes.Elected, notes.StepsDown, notes.NewTerm, notes.Follows, *FAULTS)
+    @hears(notes.Elected, notes.StepsDown, notes.NewTerm, notes.Follows, notes.Changes, *FAULTS)
     def watch_leader(self, sim: Simulation, noted: Noted) -> None:
         """Since when nobody leads who can commit; and since when the others do without a leader that was lost."""
         gauges, leads = sim.meters.gauges, leader(sim)
@@ -150,7 +158,7 @@ class Raft(Stores):
     @metric()
     def term(self, sim: Simulation) -> int:
         """the latest term that any server knows"""
-        return max([one.term for one in servers(sim)])
+        return max([one.term for one in servers(sim)], default=0)
 
     @metric()
     def leader_changes(self, sim: Simulation) -> int:
@@ -207,7 +215,7 @@ class Raft(Stores):
     @metric(unit="entries")
     def log_length(self, sim: Simulation) -> int:
         """entries in the longest log; those that a snapshot stands for are gone"""
-        return max([len(one.log) for one in servers(sim)])
+        return max([len(one.log) for one in servers(sim)], default=0)
 
     @metric()
     def snapshots_sent(self, sim: Simulation) -> int:
@@ -230,9 +238,9 @@ class Raft(Stores):
         """a leader never overwrites or deletes entries in its log; it only appends new ones"""
         server = one_of(Server, sim, noted.agent)
         log = server.log
-        term, last, last_term = memory.get(server.id, (0, 0, 0))
-        memory[server.id] = server.term * (server.standing == "leader"), log.last, log.term_at(log.last)
-        if not term or term != server.term or last <= log.start or log.term_at(last) == last_term:
+        term, last, entry = memory.get(server.id, (0, 0, None))
+        memory[server.id] = server.term * (server.standing == "leader"), log.last, log.since(log.last, 1)
+        if not term or term != server.term or last <= log.start or log.since(last, 1) == entry:
             return ""
         return f"{server.name} leads term {term}, and its entry {last} is gone or another one"
 

@@ -99,7 +99,7 @@ class Server(Agent):
 
     def on_message(self, sender: int, message: Any) -> None:
         """§5.1: whoever hears of a later term is in it. Votes that are only asked about begin none."""
-        if message.term > self.term and not self.is_deaf_to(message):
+        if message.term > self.term and not self.is_deaf_to(sender, message):
             self.follow(message.term, f"{self.ctx.name_of(sender)} is in term {message.term}")
         super().on_message(sender, message)
 
@@ -112,7 +112,7 @@ class Server(Agent):
             self.stand(tentative=self.given.prevote)
         else:
             self.wait()
-            if not self.members.voters:  # nobody knows of it yet
+            if not self.members.voters and self.ctx.peers("server"):  # nobody knows of it yet
                 self.ctx.send(self.rng.choice(self.ctx.peers("server")), AddServer(self.id))
 
     # §5.2 Leader election
@@ -157,26 +157,33 @@ class Server(Agent):
                 self.ctx.send(peer, ask)
         self.count_votes()
 
-    def is_deaf_to(self, message: Any) -> bool:
-        """Whether a later term is none to go on to: that of a vote that is only asked about; and, with CheckQuorum,
-        that of a candidate while a leader is there, so that servers which were removed disturb nobody (§6)."""
+    def is_deaf_to(self, sender: int, message: Any) -> bool:
+        """Whether a later term is none to go on to: that of a vote that is only asked about, and that of a
+        candidate while a leader is there."""
         if isinstance(message, Vote):
             return message.tentative and message.granted
-        return isinstance(message, RequestVote) and (message.tentative or self.is_loyal_against(message))
+        return isinstance(message, RequestVote) and (message.tentative or self.is_loyal_against(sender, message))
 
-    def is_loyal_against(self, ask: RequestVote) -> bool:
-        """Whether it has heard of a leader so lately that it elects no other one. Leases rest on that (§T6.4.1)."""
-        if ask.transfer or not (self.given.check_quorum or self.given.reads == "lease"):
-            return False
+    @property
+    def has_leader(self) -> bool:
+        """Whether it leads, or has heard of a leader within the least election timeout."""
         return self.standing == "leader" or self.ctx.steady - self.heard < self.least
+
+    def is_loyal_against(self, candidate: int, ask: RequestVote) -> bool:
+        """Whether it elects no other leader while it has one. Never one that was removed, which would depose each
+        leader for ever (§6); and nobody with CheckQuorum, as in etcd, or where leases rest on it (§T6.4.1)."""
+        must = self.given.check_quorum or self.given.reads == "lease" or candidate not in self.members.everybody
+        return must and self.has_leader and not ask.transfer
 
     def on_request_vote(self, candidate: int, ask: RequestVote) -> None:
         """One vote in each term, for whoever comes first and has a log that is at least as up to date (§5.4.1)."""
-        if self.is_loyal_against(ask) and ask.term > self.term:
+        is_loyal = self.is_loyal_against(candidate, ask)
+        if is_loyal and ask.term > self.term:
             return
         last = self.log.last
         granted = (
             ask.term >= self.term
+            and not is_loyal
             and (ask.last_term, ask.last_index) >= (self.log.term_at(last), last)
             and (ask.term > self.term if ask.tentative else self.voted_for in (NOBODY, candidate))
         )
@@ -350,7 +357,10 @@ class Server(Agent):
         elif peer not in self.probing or answer.index == self.next_index[peer] - 1:  # and not an old answer
             self.probing.add(peer)
             self.flying[peer] = []
-            self.next_index[peer] = max(self.match_index[peer], self.log.not_after(answer.hint, answer.hint_term)) + 1
+            # Only a disk that has failed makes its latest answer deny what it had; to insist would never end.
+            has_lost = answer.index <= self.match_index[peer] and answer.sent == self.answered[peer]
+            known = 0 if has_lost else self.match_index[peer]
+            self.next_index[peer] = max(known, self.log.not_after(answer.hint, answer.hint_term)) + 1
         if self.reads:
             self.answer_reads()
         if self.next_index.get(peer, NEVER) <= self.log.last and self.standing == "leader":
@@ -424,8 +434,8 @@ class Server(Agent):
         if step is None or not self.ctx.choose("may change", self.commit >= max(self.begun, self.changed)):
             return
         if all(self.match_index.get(one, 0) >= self.commit for one in step.voters if one in self.members.learners):
-            self.ctx.note(notes.Changes(self.told(step)))
             self.append(step)
+            self.ctx.note(notes.Changes(self.told(step)))
 
     def part(self) -> None:
         """A change is committed: whoever is no member any more hears of that, and of nothing else. It may be the
@@ -506,7 +516,7 @@ class Server(Agent):
 
     def hand_over(self) -> None:
         """As soon as it has all entries."""
-        if self.match_index[self.heir] == self.log.last and self.ctx.steady < self.handing_until:
+        if self.match_index.get(self.heir) == self.log.last and self.ctx.steady < self.handing_until:
             self.ctx.send(self.heir, TimeoutNow(self.term))
 
     def on_timeout_now(self, leader: int, message: TimeoutNow) -> None:

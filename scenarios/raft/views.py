@@ -19,6 +19,7 @@ from scenarios.raft.server import Server
 from scenarios.stores import NOBODY, Client
 
 SHOWN_SERVERS, SHOWN_ENTRIES = 24, 96
+CROWD = 6  # candidates of whom hardly any wins
 POWERLESS, ELECTING = 52, 50  # ranks of headlines
 
 KINDS = (
@@ -105,7 +106,9 @@ def _standing(sim: Simulation, server: Server) -> tuple[str, Tone]:
         return f"leads term {server.term}", "accent"
     if not server.members.has_vote(server.id):
         return "learns" if server.id in server.members.learners else "no member", "warn"
-    return (f"term {server.term}", "dim") if server.standing == "follower" else (f"wants term {server.term}", "warn")
+    if server.standing == "follower":
+        return f"term {server.term}", "dim"
+    return f"wants term {server.term + (server.standing == 'pre-candidate')}", "warn"
 
 
 def _votes(sim: Simulation, server: Server) -> tuple[int, int, int]:
@@ -162,6 +165,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         best = max(standing, key=lambda one: (one.term, len(one.votes)))
         have, _, need = _votes(sim, best)
         brief = f"{best.name} wants to lead term {best.term}: {have} of {need} votes"
-        yield Headline((f"{brief} · {waits} without a leader", brief), "warn", ELECTING)
+        crowd = f" · {len(standing)} stand at once: a wider election_timeout helps" if len(standing) >= CROWD else ""
+        told = f"{brief} · {waits} without a leader"
+        yield Headline((told + crowd, brief + crowd, brief), "warn", ELECTING)
     else:
         yield Headline((f"nobody leads · for {waits}", "nobody leads"), "warn", ELECTING)
