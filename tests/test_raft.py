@@ -7,12 +7,13 @@ from typing import Any
 import pytest
 
 from engine.errors import CommandError
+from engine.protocols.log import Log
 from engine.simulation import Simulation
 from engine.streams import Stream
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.raft.measures import leader, servers
-from scenarios.raft.messages import Vote
+from scenarios.raft.messages import Snapshot, Vote
 from scenarios.raft.tours import FIGURE_8_SCRIPT
 from tests.raft_fixtures import TIMEOUT, Group
 
@@ -278,3 +279,22 @@ def test_five_hundred_servers_need_a_wider_range_of_timeouts_and_it_is_said() ->
     sim = launch("raft", {"servers": 500, "election_timeout": "150ms-3s"}, 1)
     sim.run(until=4)
     assert sim.metrics()["committed"] > 1
+
+
+def test_whose_log_differs_just_where_the_leaders_begins_gets_the_snapshot() -> None:
+    group = Group(3)
+    group.write(3, 1, 1)
+    for server in group[1], group[2]:
+        server.term, server.log, server.snapshot = 2, Log(2, 2, [], 2), Snapshot(2, 2, server.members)
+        server.on_start()
+    group[1].stand()
+    for _ in range(10):
+        group.deliver_to(1, 2, 3)
+    assert group.terms(3) == [3]
+
+
+@pytest.mark.parametrize("mode", BREAKS)
+def test_who_misbehaves_can_crash_and_restart(mode: str) -> None:
+    sim = launch("raft", {}, 1, f"byzantine * {mode}\nat 500ms crash leader\nat 600ms restart *")
+    sim.run(until=1)
+    assert not sim.failures

@@ -66,7 +66,7 @@ class ClingsToPower(Misbehaviour):
         return None if leads and message.term > agent.term else message  # type: ignore[attr-defined]
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
-        return question == "has lease" or (usual and question != "step down")
+        return question == "has lease" or (question != "step down" and usual)
 
 
 class ChangesAtOnce(Misbehaviour):

@@ -360,7 +360,8 @@ class Server(Agent):
             # Only a disk that has failed makes its latest answer deny what it had; to insist would never end.
             has_lost = answer.index <= self.match_index[peer] and answer.sent == self.answered[peer]
             known = 0 if has_lost else self.match_index[peer]
-            self.next_index[peer] = max(known, self.log.not_after(answer.hint, answer.hint_term)) + 1
+            at_best = self.log.not_after(min(answer.hint, answer.index - 1), answer.hint_term)
+            self.next_index[peer] = max(known, at_best) + 1
         if self.reads:
             self.answer_reads()
         if self.next_index.get(peer, NEVER) <= self.log.last and self.standing == "leader":
