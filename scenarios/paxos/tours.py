@@ -94,7 +94,7 @@ LATE = (
         ask=Question(
             "What will be chosen in slot 1?",
             (
-                Answer("p-2's value: its number is highest", "agreement broken"),
+                Answer("p-2's own value", "agreement broken"),
                 Answer("what was chosen before", "agreement holds"),
             ),
         ),

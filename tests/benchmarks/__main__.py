@@ -28,6 +28,7 @@ BENCHMARKS = {
     "judging": "histories of clients' operations",
     "protocols": "events a second of whole protocols",
     "travel": "to any moment of runs of up to ten million events",
+    "long_log": "Raft with a hundred thousand entries: memory, and going to any moment",
     "hunting": "finding planted faults; takes long",
 }
 """Name and subject of each benchmark, in the order in which they run."""

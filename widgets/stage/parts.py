@@ -61,7 +61,7 @@ _KINDS: dict[type[Any], _Kind] = {
     Journeys: _Kind(journeys.draw, journeys.LEAST_WIDTH, runs=True),
     Ledgers: _Kind(ledgers.draw, ledgers.LEAST_WIDTH, runs=True),
     Logs: _Kind(logs.draw, logs.LEAST_WIDTH, runs=True),
-    Polls: _Kind(polls.draw, polls.LEAST_WIDTH),
+    Polls: _Kind(polls.draw, polls.LEAST_WIDTH, polls.natural_width),
     Board: _Kind(lambda part, width, height, _: board.picture(part, width, height), board.LEAST_WIDTH,
                        board.natural_width),
     PhaseGrid: _Kind(lambda part, width, height, _: phases.picture(part, width, height), phases.LEAST_WIDTH,

@@ -14,6 +14,14 @@ from widgets.kit.viewport import Item, Picture, Viewport
 LEAST_WIDTH = 36
 GAP = 2  # columns between the parts of a row
 WORDS = 16  # columns for what has come of a poll, at least
+AROUND = 44  # columns for all but the votes, unless more are needed: so what stands beside it does not jump
+
+
+def natural_width(part: Polls, height: int) -> int:
+    """The columns that it has a use for."""
+    fields = zip(*[(poll.group, poll.name, poll.words) for poll in part.polls], strict=True)
+    around = sum([max(map(cells, texts)) + GAP for texts in fields])
+    return max(AROUND, around) + len(part.voters) * (max(map(cells, part.voters), default=0) + 1)
 
 
 def draw(part: Polls, width: int, height: int, lens: Viewport) -> Picture:

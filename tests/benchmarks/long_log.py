@@ -1,0 +1,43 @@
+"""Five servers of Raft commit a hundred thousand entries: do snapshots keep its state in bounds, and is any of its
+moments on the screen as quickly as one of gossip, in a run of as many events?"""
+
+from __future__ import annotations
+
+import pickle
+
+from tests.benchmarks.figures import Figure, percentile
+from tests.benchmarks.travel import MOMENTS, MOST_MEMORY, SIZES, Run
+
+BUSY = {"clients": 5, "rate": 1000.0}
+LOOKS, STRIDE = 20, 1_024  # times that the state is weighed; events between two looks at what is committed
+MOST_GROWTH = 1.25
+
+
+def measure(entries: int = 100_000, moments: int = MOMENTS) -> list[Figure]:
+    """The size of the state along the run, and then CPU ms to moments drawn at random."""
+    raft, sizes, logs = Run("raft", BUSY), [], []
+    sim = raft.history.sim
+    for look in range(1, LOOKS + 1):
+        while sim.meters.value("committed") < entries * look // LOOKS:
+            raft.go_on(sim.events + STRIDE, compared=False)
+        sizes.append(len(pickle.dumps(sim.checkpoint())))
+        logs.append(sim.metrics()["log_length"])
+    growth = max(sizes[LOOKS // 2 :]) / max(sizes[: LOOKS // 2])
+    figures = [
+        Figure(f"events for {entries:,} entries", sim.events),
+        Figure("the longest log", max(logs), "entries", at_most=2 * sim.params.snapshot_every),
+        Figure("all of its state", max(sizes) / 1000, "kB"),
+        Figure("… in the second half, times that in the first", growth, "×", at_most=MOST_GROWTH),
+    ]
+    agents, aim = SIZES[0]
+    gossip = Run("gossip", {"agents": agents})
+    gossip.go_on(sim.events, compared=False)
+    for run in (raft, gossip):
+        run.stand_still()
+        taken = run.seek(moments)
+        figures += [
+            Figure(f"{run.scenario}: to any moment, 95th percentile", percentile(taken, 0.95), "ms", at_most=aim),
+            Figure(f"{run.scenario}: … median", percentile(taken, 0.5), "ms"),
+            Figure(f"{run.scenario}: all checkpoints", run.megabytes, "MB", at_most=MOST_MEMORY),
+        ]
+    return figures
