@@ -15,7 +15,7 @@ the library raises ImportError, with what shadows it, rather than run somebody e
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import cache
 from importlib import import_module
 from importlib.machinery import ModuleSpec, PathFinder
@@ -26,6 +26,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from types import ModuleType
 
+    from app.finds import Finds
     from app.sweeps.rows import SweepRows
     from engine.agent import Agent
     from engine.commands.vocabulary import ArgSpec, CommandSpec
@@ -153,6 +154,7 @@ __all__ = [
     "Counter",
     "Curve",
     "Experiment",
+    "Finds",
     "Headline",
     "Hearing",
     "InvariantSpec",
@@ -231,6 +233,7 @@ __all__ = [
     "arg",
     "command",
     "hears",
+    "hunt",
     "lifelines",
     "linearizable",
     "liveness",
@@ -255,6 +258,7 @@ _HOME = Path(__file__).resolve().parent
 _OURS = ("app", "engine", "scenarios", "styles", "widgets")
 
 _PUBLIC = {
+    "app.finds": "Finds",
     "app.sweeps.rows": "SweepRows",
     "engine.agent": "Agent",
     "engine.commands.vocabulary": "ArgSpec CommandSpec",
@@ -365,6 +369,37 @@ def sweep(
     from app.sweeps.rows import sweep as do
 
     return do(scenario, params or {}, seeds, seed, until, script, latin, jobs, out, cluster)
+
+
+def hunt(
+    scenario: str | Path | type[Scenario],
+    params: Mapping[str, Any] | None = None,
+    seed: int = 0,
+    *,
+    budget: int | str = "60s",
+    invariant: str = "",
+    faults: Sequence[str] = (),
+    liars: int | None = None,
+    jobs: int | None = None,
+) -> Finds:
+    """Look for a schedule of faults that breaks a scenario, and return a list: empty, or with a dict for the find.
+
+        assert not hunt("./mine.py", budget=2_000)
+
+    `budget` is a number of runs, with which the same seed finds the same, or a time such as `"60s"`. `invariant` names
+    the only one to look for, `faults` the only kinds to try, `liars` how many agents may lie. A find has `invariant`,
+    the shrunk `script` as lines, `seed`, `params`, `digest`, and the `runs` and `events` that it took; its attribute
+    `sim` is the run where it breaks, and a notebook shows the messages that led there. No file is written.
+
+    Raises ScenarioError or ParameterError for what cannot be hunted.
+    """
+    _refuse_shadows(_OURS)
+    from app.finds import hunt as do
+    from app.hunting import Budget, Quarry
+
+    name, kind = (scenario.name, scenario) if isinstance(scenario, type) else (str(scenario), None)
+    kinds = tuple(faults.split(",") if isinstance(faults, str) else faults)
+    return do(Quarry(name, params or {}, seed, invariant, kinds, liars, kind), Budget.read(str(budget)), jobs or 0)
 
 
 def main() -> int:

@@ -1,38 +1,35 @@
-"""Hunting on the cores of this machine, within a budget; and what is found, as a recording that opens where it breaks.
-
-The first rounds are hunted by this process alone: most of what can be found quickly is, before others had begun.
-"""
+"""Hunting on the cores of this machine, within a budget; and a find as a recording that opens where it breaks."""
 
 from __future__ import annotations
 
 import math
-import signal
 import time
-from collections import deque
-from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
-from concurrent.futures import Future, ProcessPoolExecutor
-from contextlib import closing
-from multiprocessing import get_context
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import cached_property
 from typing import Any
 
 from msgspec import Struct
 
+from app.jobs import Crew
 from app.recordings.recorder import Recorder
 from app.stuck import unstuck
 from app.travel.history import History
 from engine.commands.selection import suggest
-from engine.errors import ScenarioError
+from engine.duration import parse_duration, seconds
+from engine.errors import ParameterError, ScenarioError
 from engine.hunt.faults import KINDS
+from engine.hunt.ground import Ground
 from engine.hunt.hunter import Hunter
-from engine.hunt.portfolio import Ground, Plan
+from engine.hunt.portfolio import Plan, attempt
 from engine.hunt.shrinking import Shrinker
 from engine.hunt.trial import RAISED, Break, Outcome
+from engine.numbers import read_whole
+from engine.scenario import Scenario
+from engine.simulation import Simulation
 from scenarios.launch import launch, read_script
 from scenarios.pair import Pair
 from scenarios.registry import find
-
-ALONE = 2  # rounds before other processes help
-AHEAD = 4  # plans that each of them is given at once
 
 
 class Quarry(Struct, frozen=True):
@@ -44,10 +41,11 @@ class Quarry(Struct, frozen=True):
     invariant: str = ""
     faults: tuple[str, ...] = ()
     liars: int | None = None
+    kind: type[Scenario] | None = None  # the scenario itself, where no name finds it
 
     def ground(self) -> Ground:
         """Where it is hunted. Raises ScenarioError or ParameterError for what is not right."""
-        kind = find(self.scenario)
+        kind = self.kind or find(self.scenario)
         if issubclass(kind, Pair):
             raise ScenarioError(f"{kind.name} is two runs; hunt in each of its two scenarios by itself")
         _check(self.invariant, [RAISED, *(one.name for one in kind.invariants)], f"{kind.name} has no invariant")
@@ -70,15 +68,25 @@ class Budget(Struct, frozen=True):
     seconds: float = math.inf
     runs: float = math.inf
 
+    @classmethod
+    def read(cls, text: str) -> Budget:
+        """A time such as `60s`, or a whole number of runs. Raises ParameterError."""
+        with suppress(OverflowError, ParameterError):
+            runs = read_whole(text)
+            found = cls(seconds=seconds(parse_duration(text))) if runs is None else cls(runs=runs)
+            if min(found.seconds, found.runs) > 0:
+                return found
+        raise ParameterError(f"{text!r} is no budget; write a time such as 60s, or a number of runs such as 10000")
+
 
 class Hunt:
     """One hunt, which tells `watch` how far it is, and ends when that says so. By runs, the same quarry and budget give
     the same find, however many `jobs` there are."""
 
     def __init__(self, quarry: Quarry, budget: Budget, jobs: int, watch: Callable[[Hunt], bool]) -> None:
-        self._quarry, self._budget, self._jobs, self._watch = quarry, budget, jobs, watch
+        self._attempts, self._budget, self._jobs, self._watch = _Attempts(quarry), budget, jobs, watch
         self._began = time.monotonic()
-        self.ground = quarry.ground()
+        self.ground = self._attempts.ground
         self.hunter = Hunter(self.ground)
         self.latest: Outcome | None = None
         """What came of the latest trial, until something is found."""
@@ -92,63 +100,71 @@ class Hunt:
 
     def run(self) -> Outcome | None:
         """Hunt until something is found, which is shrunk then, or until the budget is used up."""
-        with closing(self._outcomes()) as outcomes:
-            for outcome in outcomes:
+        with Crew(self._attempts, self._jobs) as crew:
+            for outcome in self.hunter.outcomes(lambda plans: _in_order(crew, plans)):
                 self.latest = outcome
-                self.hunter.learn(outcome)
                 if self.hunter.found is not None or self.progress >= 1 or not self._goes_on():
                     break
         if self.hunter.found is None:
             return None
-        ground = self.ground.where(self.hunter.found.schedule)
-        self.shrinker = Shrinker(ground, self.hunter.found, self._goes_on)
-        with unstuck(ground.progress):
+        self.shrinker = Shrinker(self.ground, self.hunter.found, self._goes_on)
+        with unstuck(self.ground.progress):
             return self.shrinker.shrink()
 
     def _goes_on(self) -> bool:
         self.is_interrupted = self.is_interrupted or not self._watch(self)
         return not self.is_interrupted
 
-    def _outcomes(self) -> Generator[Outcome, None, None]:
-        """What comes of each trial, in the order of the plans."""
-        for _ in range(ALONE) if self._jobs > 1 else iter(int, 1):
-            for plan in self.hunter.plan():
-                yield from _attempt(self.ground, plan)
-        with ProcessPoolExecutor(self._jobs, get_context("spawn"), _begin, (self._quarry,)) as pool:
-            try:
-                while True:
-                    yield from _in_order(pool, self.hunter.plan(), AHEAD * self._jobs)
-            finally:
-                pool.shutdown(wait=False, cancel_futures=True)
+    def report(self, recording: str = "", digest: str = "") -> dict[str, Any]:
+        """What came of it, as `--json` prints it."""
+        found = self.shrinker.found if self.shrinker else None
+        return {
+            "invariant": found.broken.invariant if found and found.broken else None,
+            "script": list(found.script) if found else [],
+            "seed": found.schedule.seed if found else self.ground.seed,
+            "params": dict(found.schedule.params if found else self.ground.home.params),
+            "runs": self.hunter.runs,
+            "events": self.hunter.events,
+            "recording": recording or None,
+            "digest": digest or None,
+        }
 
 
-def _in_order(pool: ProcessPoolExecutor, plans: Iterable[Plan], ahead: int) -> Iterator[Outcome]:
-    """What comes of plans elsewhere; only some of them are given away at a time, so that an end does not take long."""
-    waiting: deque[Future[list[Outcome]]] = deque()
-    for plan in plans:
-        waiting.append(pool.submit(_attempt_here, plan))
-        if len(waiting) >= ahead:
-            yield from waiting.popleft().result()
-    while waiting:
-        yield from waiting.popleft().result()
+class _Attempts:
+    """Carries out plans. A process to which it is sent surveys the ground for itself."""
+
+    def __init__(self, quarry: Quarry) -> None:
+        self._quarry = quarry
+
+    @cached_property
+    def ground(self) -> Ground:
+        return self._quarry.ground()
+
+    def __call__(self, plan: Plan) -> list[Outcome]:
+        with unstuck(self.ground.progress):
+            return attempt(self.ground, plan)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _Attempts, (self._quarry,)
 
 
-def _attempt(ground: Ground, plan: Plan) -> list[Outcome]:
-    with unstuck(ground.progress):
-        return ground.attempt(plan)
+def _in_order(crew: Crew[Plan, list[Outcome]], plans: Sequence[Plan]) -> Iterator[list[Outcome]]:
+    """What comes of plans, in their order, whichever is done first."""
+    done, due = {}, plans[0].number
+    for plan, outcomes in crew.map(plans):
+        done[plan.number] = outcomes
+        while due in done:
+            yield done.pop(due)
+            due += 1
 
 
-_GROUND: list[Ground] = []  # of a process that helps
-
-
-def _begin(quarry: Quarry) -> None:
-    """Make a process ready to help. Ctrl+C is for the one that it helps."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    _GROUND.append(quarry.ground())
-
-
-def _attempt_here(plan: Plan) -> list[Outcome]:
-    return _attempt(_GROUND[0], plan)
+def replay(outcome: Outcome, kind: type[Scenario]) -> Simulation:
+    """The run of a find, standing where it breaks."""
+    assert outcome.broken is not None
+    sim = launch(kind, outcome.schedule.params, outcome.schedule.seed, "\n".join(outcome.script), record=True)
+    with unstuck(lambda: sim.events):
+        sim.run_to(outcome.broken.time, outcome.broken.event)
+    return sim
 
 
 def record(outcome: Outcome, scenario: str, file: str, *, force: bool = False) -> str:

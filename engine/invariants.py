@@ -82,6 +82,11 @@ class Invariants:
         """Each invariant: name, kind, whether it holds (None: nobody knows), and in words what is wrong since when."""
         return [self._report(spec) for spec in self._sim.scenario.invariants]
 
+    def outstanding(self) -> dict[str, str]:
+        """The liveness invariants that have not come true yet, and what is missing."""
+        reports = [self._report(spec) for spec in self._sim.scenario.invariants if spec.kind == "liveness"]
+        return {one["name"]: one["detail"] for one in reports if one["holds"] is False}
+
     def _report(self, spec: InvariantSpec) -> dict[str, Any]:
         detail = ""
         if spec.guarantee is not None and spec.name not in self.broken:

@@ -50,8 +50,9 @@ class Scenario:
     titles: ClassVar[tuple[Title, ...]] = ()
     misbehaviours: ClassVar[tuple[Misbehaviour, ...]] = ()
     liars: ClassVar[Mapping[str, int | str]] = {}  # of which role how many may misbehave, and all holds: see `hunt`
-    unsafe: ClassVar[tuple[str, ...]] = ("leave",)  # faults that it need not bear; `hunt` takes them if named
+    unsafe: ClassVar[tuple[str, ...]] = ("leave",)  # faults and values that give up a promise; hunted only if named
     hunted: ClassVar[Mapping[str, Any]] = {}  # the parameters of the small runs in which `hunt` looks for faults
+    varied: ClassVar[tuple[str, ...]] = ()  # parameters whose values `hunt` draws: "reads", "batch=1,4"
     metrics: ClassVar[tuple[MetricSpec, ...]] = ()
     invariants: ClassVar[tuple[InvariantSpec, ...]] = ()
     observers: ClassVar[tuple[ObserverSpec, ...]] = ()

@@ -6,6 +6,7 @@ import signal
 from collections.abc import Callable
 from hashlib import blake2b
 from pathlib import Path
+from tempfile import mkdtemp
 
 import pytest
 from hypothesis import settings
@@ -128,10 +129,15 @@ def is_in_sample(test: str, share: int, word: str) -> bool:
     return int.from_bytes(blake2b(f"{word} {test}".encode(), digest_size=8).digest(), "big") % share == 0
 
 
+@pytest.fixture(scope="session")
+def _homes(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("homes")
+
+
 @pytest.fixture(autouse=True)
-def _own_home(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+def _own_home(_homes: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """No test reads or writes what belongs to whoever runs it, nor depends on their terminal."""
-    home = tmp_path_factory.mktemp("home")
+    home = Path(mkdtemp(dir=_homes))  # pytest's own would look through all folders so far, for each test
     monkeypatch.setenv("HOME", str(home))
     for name in ("CONFIG", "DATA", "STATE", "CACHE"):
         monkeypatch.setenv(f"XDG_{name}_HOME", str(home / name.lower()))

@@ -110,7 +110,7 @@ def test_what_type_checkers_see_is_what_there_is() -> None:
         for alias in node.names
     }
     assert seen == {(module, name) for name, module in swarmscope._WHERE.items()}
-    assert {name for _, name in seen} == set(swarmscope.__all__) - {"__version__", "main", "simulate", "sweep"}
+    assert {name for _, name in seen} == set(swarmscope.__all__) - {"__version__", "hunt", "main", "simulate", "sweep"}
     assert all(getattr(import_module(str(module)), name) is getattr(swarmscope, name) for module, name in seen)
 
 

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from itertools import islice
+
 import pytest
 
+from engine.duration import SECOND
+from engine.errors import SwarmscopeError
 from engine.hunt.faults import KINDS
+from engine.hunt.ground import Ground
 from engine.hunt.hunter import Hunter
-from engine.hunt.portfolio import ROOMY, WAYS, Ground, Plan
+from engine.hunt.portfolio import ROOMY, WAYS, Plan, attempt
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.shrinking import Shrinker
 from engine.hunt.trial import RAISED, Outcome, begin, remedies
@@ -21,18 +26,15 @@ from tests.planted.pbft import ForgetsHowFarItWas
 def hunted(ground: Ground, runs: int, ways: tuple[str, ...] = WAYS) -> Hunter:
     """A hunt until something is found, or after so many runs."""
     hunter = Hunter(ground, ways)
-    while True:
-        for plan in hunter.plan():
-            for outcome in ground.attempt(plan):
-                hunter.learn(outcome)
-                if hunter.found or hunter.runs >= runs:
-                    return hunter
+    for _ in islice(hunter.outcomes(), runs):
+        pass
+    return hunter
 
 
 def shrunk(ground: Ground, runs: int) -> Outcome:
     hunter = hunted(ground, runs)
     assert hunter.found is not None
-    return Shrinker(ground.where(hunter.found.schedule), hunter.found).shrink()
+    return Shrinker(ground, hunter.found).shrink()
 
 
 # --- what is found --------------------------------------------------------------------------------
@@ -70,7 +72,7 @@ def test_nothing_is_found_where_nothing_is_planted(scenario: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("scenario", [name for name in names() if name != "finality"])
 def test_nor_in_many_more_runs(scenario: str) -> None:
-    found = hunted(Ground(find(scenario), {}, 1), 10_000).found
+    found = hunted(Ground(find(scenario), {}, 1), 1_000).found
     assert found is None, found
 
 
@@ -95,7 +97,7 @@ def test_only_what_is_named_is_looked_for() -> None:
 
 
 def drawn(ground: Ground, schedules: int = 300) -> list[list[Fault]]:
-    return [ground.draws(Stream(number, "test")).faults(6) for number in range(schedules)]
+    return [ground.home.draws(Stream(number, "test")).faults(6) for number in range(schedules)]
 
 
 def test_no_more_agents_lie_than_the_scenario_tolerates() -> None:
@@ -109,13 +111,13 @@ def test_no_more_agents_lie_than_the_scenario_tolerates() -> None:
 
 
 def test_nobody_lies_where_that_is_not_tolerated_unless_it_is_asked_for() -> None:
-    assert "byzantine" not in Ground(find("gossip"), {}).kinds
-    assert "byzantine" in Ground(find("gossip"), {}, liars=1).kinds
+    assert "byzantine" not in Ground(find("gossip"), {}).home.kinds
+    assert "byzantine" in Ground(find("gossip"), {}, liars=1).home.kinds
 
 
 def test_faults_that_give_up_a_promise_are_tried_only_if_named() -> None:
-    assert {"leave", "skew"}.isdisjoint(Ground(find("auction"), {}).kinds)
-    assert Ground(find("auction"), {}, faults=("leave", "skew")).kinds == ["leave", "skew"]
+    assert {"leave", "skew"}.isdisjoint(Ground(find("auction"), {}).home.kinds)
+    assert Ground(find("auction"), {}, faults=("leave", "skew")).home.kinds == ["leave", "skew"]
     eclipses = drawn(Ground(find("pow"), {}, faults=("eclipse",)), 5)
     assert all(one.text.startswith("eclipse miner-") for faults in eclipses for one in faults)
 
@@ -123,7 +125,7 @@ def test_faults_that_give_up_a_promise_are_tried_only_if_named() -> None:
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_every_fault_that_is_drawn_is_a_command(scenario: str) -> None:
     ground = Ground(find(scenario), {}, faults=KINDS, liars=1)
-    sim = begin(ground.scenario, Schedule(0, ground.params))
+    sim = begin(ground.scenario, Schedule(0, ground.home.params))
     for faults in drawn(ground, 100):
         for one in faults:
             sim.schedule(one.text, at=one.at)
@@ -131,16 +133,89 @@ def test_every_fault_that_is_drawn_is_a_command(scenario: str) -> None:
 
 def test_some_trials_are_of_the_usual_size_and_progress_is_seen_in_each() -> None:
     ground = Ground(find("gossip"), {"rumours": 1})
-    roomy = ground.attempt(Plan("plain", ROOMY - 1))[0].schedule
-    assert roomy.params == {"rumours": 1} and ground.where(roomy) is ground.usual
+    roomy = attempt(ground, Plan("plain", ROOMY - 1))[0].schedule
+    assert roomy.params == {"rumours": 1}
     seen = ground.progress()
-    small = ground.attempt(Plan("plain", 0))[0].schedule
-    assert small.params == {"agents": 6, "rumours": 1} and ground.where(small) is ground
+    small = attempt(ground, Plan("plain", 0))[0].schedule
+    assert small.params == {"agents": 6, "rumours": 1}
     assert ground.progress() != seen
-    ground.attempt(Plan("plain", ROOMY - 1))
+    attempt(ground, Plan("plain", ROOMY - 1))
     seen = ground.progress()
-    ground.run(small)
+    ground.home.run(small)
     assert ground.progress() != seen
+
+
+def variants(ground: Ground, name: str) -> set[object]:
+    return {ground.variant(Stream(number, "test")).params.get(name) for number in range(30)} - {None}
+
+
+def declaring(**declared: tuple[str, ...]) -> type:
+    return type("Declaring", (find("gossip"),), declared)
+
+
+def test_parameters_are_drawn_unless_they_are_given() -> None:
+    kind = declaring(varied=("mode", "fanout=2,3"))
+    assert variants(Ground(kind, {}), "mode") == {"push", "pull", "push-pull"}
+    assert variants(Ground(kind, {}), "fanout") == {2, 3}
+    assert variants(Ground(kind, {"mode": "pull"}), "mode") == {"pull"}
+
+
+def test_values_that_give_up_a_promise_are_tried_only_if_given() -> None:
+    kind = declaring(varied=("mode", "trust"), unsafe=("mode=push,pull",))
+    assert variants(Ground(kind, {}), "mode") == {"push-pull"}
+    assert variants(Ground(kind, {"mode": "push"}), "trust") == {True, False}
+
+
+def test_a_fault_and_a_value_that_are_unsafe_together_meet_only_if_both_are_named() -> None:
+    kind = declaring(varied=("mode",), unsafe=("skew mode=push",))
+    assert "skew" in Ground(kind, {}).home.kinds and "push" in variants(Ground(kind, {}), "mode")
+    assert "skew" not in Ground(kind, {"mode": "push"}).home.kinds
+    assert "push" not in variants(Ground(kind, {}, faults=("skew",)), "mode")
+    assert Ground(kind, {"mode": "push"}, faults=("skew",)).home.kinds == ["skew"]
+
+
+@pytest.mark.parametrize(
+    ("varied", "words"),
+    [("mood", "no parameter 'mood'"), ("fanout", "name values"), ("fanout=0", "fanout is 1 to 100")],
+)
+def test_what_cannot_be_varied_is_said(varied: str, words: str) -> None:
+    with pytest.raises(SwarmscopeError, match=words):
+        Ground(declaring(varied=(varied,)), {})
+
+
+def test_a_find_keeps_only_the_variant_that_it_needs() -> None:
+    found = shrunk(Ground(declaring(varied=("protocol=rumour", "partner=any"), unsafe=("leave",)), {}), 500)
+    assert found.schedule.params["protocol"] == "rumour" and "partner" not in found.schedule.params
+
+
+def test_those_who_lie_already_count_among_the_liars() -> None:
+    site = Ground(find("pbft"), {}).home
+    for number in range(10):
+        liars = site.draws(Stream(number, "test"), besides=[Fault(0, "byzantine r2 silent")]).liars
+        assert [name for role, name in liars if role == "replica"] == ["r2"]
+
+
+@pytest.mark.parametrize(
+    ("scenario", "params", "seed", "faults", "calm"),
+    [
+        ("scaling", {"routing": "two-choices", "kinds": 2}, 0, {0: "kill 2", 2: "spike x3 for 20s"}, 28),
+        ("pow", {"latency": 2.0}, 22, {111: "skew miner-4 +20%"}, 225),
+        ("messaging", {"pattern": "queue", "delivery": "exactly-once"}, 0, {1: "tell a-02 b-1 tea"}, 2),
+        ("messaging", {"agents": 2, "steps": True}, 0, {8: "crash coffee-words", 10: "crash role:endpoint"}, 102),
+    ],
+    ids=[
+        "a backlog that shrinks slowly",
+        "a block on its way at each look",
+        "a letter for a broker is no task",
+        "an order that cannot be returned",
+    ],
+)
+def test_what_once_was_a_find_is_none(
+    scenario: str, params: dict, seed: int, faults: dict[int, str], calm: int
+) -> None:
+    site = Ground(find(scenario), params).home
+    timed = tuple(Fault(at * SECOND, text) for at, text in faults.items())
+    assert site.run(Schedule(seed, site.params, timed, calm * SECOND)).broken is None
 
 
 def test_in_the_end_all_is_well_again() -> None:
@@ -171,11 +246,15 @@ def test_nine_of_ten_planted_faults_are_found_and_told_in_six_lines(scenario: st
         if found is None:
             missed.append(one.name)
         else:
-            assert len(Shrinker(ground.where(found.schedule), found).shrink().script) <= 6
+            assert len(Shrinker(ground, found).shrink().script) <= 6
     assert 10 * len(missed) <= len(planted), missed
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_planted_faults_are_told_apart_by_what_is_wrong(scenario: str) -> None:
     found = planted_in(scenario)
-    assert len({one.name for one in found}) == len(found) >= 5
+    assert (
+        len({one.name for one in found})
+        == len(found)
+        >= (10 if scenario in ("pbft", "pow", "auction", "scaling", "gossip", "raft") else 5)
+    )

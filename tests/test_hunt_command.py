@@ -6,6 +6,7 @@ import json
 
 import pytest
 
+import swarmscope
 from app.commandline.cli import main
 from app.hunting import Budget, Hunt, Quarry
 from app.recordings.format import read
@@ -36,6 +37,16 @@ def test_people_are_told_what_breaks_by_what_and_how_to_look_at_it(
     assert text.endswith("\nswarmscope replay 'a b.swarm' --scenario ./mine.py opens it there; W says why\n")
 
 
+def test_python_gets_the_same_find_as_a_row_with_a_picture(capsys: pytest.CaptureFixture[str], faulty: str) -> None:
+    printed = json.loads(told(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", "--json", status=1))
+    finds = swarmscope.hunt(faulty, budget=500, jobs=2)
+    assert finds == [{**printed, "recording": None}]
+    assert "atomicity" in finds[0].sim.invariant_checker.broken
+    assert "atomicity is broken" in finds._repr_html_() and "<svg" in finds._repr_html_()
+    nothing = swarmscope.hunt(type(swarmscope.simulate("gossip", events=1).scenario), budget=5, jobs=1)
+    assert nothing == [] and "5 runs" in nothing._repr_html_()
+
+
 def test_where_nothing_is_found_all_is_well(capsys: pytest.CaptureFixture[str]) -> None:
     text = told(capsys, "hunt", "gossip", "--budget", "20", "--faults", "crash,loss", "--jobs", "1")
     assert text.startswith("nothing was found in 20 runs, ") and text.endswith("tried: crash, loss\n")
@@ -52,6 +63,7 @@ def test_where_nothing_is_found_all_is_well(capsys: pytest.CaptureFixture[str]) 
         (["--invariant", "agrement"], "gossip has no invariant 'agrement'"),
         (["--faults", "crush"], "there is no kind of fault 'crush'; did you mean 'crash'?"),
         (["--faults", "byzantine"], "gossip has no faults of the kind byzantine; --liars 1 has one of its agents lie"),
+        (["--liars", "99"], "99 liars are too many: at most 6"),
         (["-p", "agents=0"], "agents is 2 to 10000"),
         (["--record", "."], ". is there already"),
         (["--record", "-"], "standard output is taken"),

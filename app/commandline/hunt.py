@@ -19,9 +19,7 @@ from app.commandline.types import Seed
 from app.files import STDOUT, FileError, check_new, in_shell
 from app.plaintext import complain, say
 from app.program import BROKE, INTERRUPTED, PROGRAM
-from engine.duration import format_duration, parse_duration, seconds
 from engine.errors import ParameterError
-from engine.numbers import read_whole
 
 if TYPE_CHECKING:
     from app.hunting import Budget, Hunt
@@ -36,15 +34,10 @@ class BudgetType(click.ParamType["Budget"]):
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Budget:
         from app.hunting import Budget
 
-        text = str(value).strip()
         try:
-            runs = read_whole(text)
-            found = Budget(seconds=seconds(parse_duration(text))) if runs is None else Budget(runs=runs)
-        except (OverflowError, ParameterError):
-            found = Budget(runs=0)
-        if min(found.seconds, found.runs) <= 0:
-            self.fail(f"{text!r} is no budget; write a time such as 60s, or a number of runs such as 10000", param, ctx)
-        return found
+            return Budget.read(str(value).strip())
+        except ParameterError as error:
+            self.fail(str(error), param, ctx)
 
 
 @click.command()
@@ -114,7 +107,7 @@ def hunt(
     if as_json:
         from app.commandline.output import as_json as in_json
 
-        say(in_json(_report(going, found, file, digest)))
+        say(in_json(going.report(file, digest)))
     else:
         say(_told(going, found, _replay(file, scenario)))
     return 0 if found is None else BROKE
@@ -143,21 +136,6 @@ def _so_far(hunt: Hunt) -> str:
     return f"{words}; made short in {plural(hunt.shrinker.tries, 'more run')}" if hunt.shrinker else words
 
 
-def _report(hunt: Hunt, found: Outcome | None, file: str, digest: str) -> dict[str, Any]:
-    """What came of a hunt, as `--json` prints it."""
-    broken = found and found.broken
-    return {
-        "invariant": broken.invariant if broken else None,
-        "script": list(found.script) if found else [],
-        "seed": found.schedule.seed if found else hunt.ground.seed,
-        "params": dict(found.schedule.params if found else hunt.ground.params),
-        "runs": hunt.hunter.runs,
-        "events": hunt.hunter.events,
-        "recording": file or None,
-        "digest": digest or None,
-    }
-
-
 def _replay(file: str, scenario: str) -> str:
     """The command that opens the recording; empty where there is none."""
     from scenarios.registry import is_file_name
@@ -169,12 +147,13 @@ def _replay(file: str, scenario: str) -> str:
 def _told(hunt: Hunt, found: Outcome | None, replay: str) -> str:
     """The same for people; `replay` is how to look at it."""
     if found is None or found.broken is None:
-        kinds = ", ".join(hunt.ground.kinds)
-        return f"nothing was found in {_so_far(hunt)}\nfaults that were tried: {kinds}"
+        kinds, varied = ", ".join(hunt.ground.home.kinds), ", ".join(hunt.ground.variants.choices)
+        drawn = f"parameters that were drawn: {varied}\n" if varied else ""
+        return f"nothing was found in {_so_far(hunt)}\n{drawn}faults that were tried: {kinds}"
     broken, schedule = found.broken, found.schedule
     settings = "".join(f" -p {name}={in_shell(str(value))}" for name, value in schedule.params.items())
     lines = [
-        f"✗ {broken.invariant} is broken at {format_duration(broken.time)} by event {broken.event:,}: {broken.detail}",
+        f"✗ {broken}",
         "",
         *(f"    {line}" for line in found.script or ("nothing has to be done for it",)),
         "",

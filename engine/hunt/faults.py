@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from engine.commands.grammar import parse
@@ -24,7 +24,8 @@ SCALES = 10  # each half as long as the one before
 
 
 class Draws:
-    """Draws the faults of one schedule: of some `kinds` only, and with liars that stay the same."""
+    """Draws the faults of one schedule: of some `kinds` only, with none of the scenario's commands and
+    misbehaviours that it is `spared`, and with so many `liars` of each role, counting those of the faults `besides`."""
 
     def __init__(
         self,
@@ -33,18 +34,39 @@ class Draws:
         stream: Stream,
         kinds: Sequence[str],
         liars: Mapping[str, int],
+        spared: Collection[str] = (),
+        besides: Iterable[Fault] = (),
     ) -> None:
         self.scenario, self.survey, self.stream, self.kinds = scenario, survey, stream, kinds
         self.everybody = [name for names in survey.people.values() for name in names]
-        self.liars = [
-            (role, name)
-            for role, most in liars.items()
-            for name in stream.sample(survey.people.get(role, ()), min(most, len(survey.people.get(role, ()))))
-        ]
+        self.spared = spared
+        self._target = ""
+        lies = [one.text for one in besides if one.text.startswith(f"{LIARS} ")]
+        self.liars: list[tuple[str, str]] = []
+        for role, most in liars.items():
+            people = survey.people.get(role, ())
+            first = stream.below(2)  # the first of a role is, in most protocols, the one who leads
+            names = [*people[:first], *stream.sample(people[first:], len(people[first:]))]
+            names.sort(key=lambda name: not any(lie.startswith(f"{LIARS} {quote(name)} ") for lie in lies))
+            self.liars += [(role, name) for name in names[:most]]
 
     def faults(self, many: int, since: int = 0) -> list[Fault]:
         """So many faults after a moment, with what ends them."""
-        return [one for _ in range(many) for one in self._drawn(self._kind(), self.moment(since))]
+        drawn = [one for _ in range(many) for one in self._drawn(self._kind(), self.moment(since))]
+        return [Fault(max(since, one.at), one.text) for one in drawn]
+
+    def lies(self) -> list[Fault]:
+        """Every other time a liar, where any may lie: there are more ways to lie than all other faults together."""
+        return list(_lie(self, self.moment())) if LIARS in self.kinds and self.stream.chance(0.5) else []
+
+    def strike(self, agent: str, at: int) -> list[Fault]:
+        """One fault at this very moment, aimed at an agent; more often than not one that stops it."""
+        stopping = [kind for kind in ("crash", "partition") if kind in self.kinds]
+        kind = self.stream.choice(stopping) if stopping and self.stream.chance(0.6) else self._kind()
+        self._target = agent
+        faults = [Fault(max(at, one.at), one.text) for one in self._drawn(kind, at)]
+        self._target = ""
+        return faults
 
     def _drawn(self, kind: str, at: int) -> Iterator[Fault]:
         """A fault of a kind: of those that every scenario knows, or a command of this one."""
@@ -81,6 +103,8 @@ class Draws:
 
     def somebody(self) -> str:
         """The name of an agent, each role being as likely."""
+        if self._target and self.stream.chance(0.7):
+            return quote(self._target)
         return quote(self.stream.choice(self.survey.people[self.stream.choice(list(self.survey.people))]))
 
     def some(self) -> str:
@@ -152,10 +176,11 @@ def _lie(draws: Draws, at: int) -> Drawn:
     draw = draws.stream
     if not draws.liars:
         return
-    role, name = draw.choice(draws.liars)
-    modes = [one.name for one in draws.scenario.misbehaviours]
+    # The more kinds of things one says, the more there is to lie about.
+    role, name = draw.choice([one for one in draws.liars for _ in draws.survey.says.get(one[0]) or [None]])
+    modes = [one.name for one in draws.scenario.misbehaviours if one.name not in draws.spared]
     says = draws.survey.says.get(role, ())
-    lies = not modes or (bool(says) and draw.chance(0.7))
+    lies = not modes or (bool(says) and draw.chance(0.6))
     mode = _lies(draws, says) if lies and says else draw.choice(modes) if modes else ""
     if mode:
         yield Fault(at if draw.chance(0.5) else MILLISECOND, f"byzantine {quote(name)} {quote(mode)}")
@@ -173,7 +198,7 @@ def _lies(draws: Draws, says: Sequence[tuple[str, Mapping[tuple[str, ...], str]]
     for _ in range(1 + draw.below(2)):
         kind, fields = draw.choice(says)
         if fields and draw.chance(0.6):
-            way = draw.choice(sorted(fields, key=lambda one: (len(one), one)))
+            way = min(draw.choice(sorted(fields)), draw.choice(sorted(fields)), key=len)  # rather the outer ones
             acts = FITS.get(fields[way], ("swap", "empty")) + (("reuse",) if len(way) == 1 else ())
             lie = f"{draw.choice(acts)}:{kind}.{'.'.join(way)}"
         else:
@@ -186,7 +211,7 @@ def _lies(draws: Draws, says: Sequence[tuple[str, Mapping[tuple[str, ...], str]]
 
 def _own(draws: Draws, at: int) -> Drawn:
     """One of the scenario's own commands, as its example has it, with other agents and numbers."""
-    specs = [spec for spec in draws.scenario.commands if spec.name not in draws.scenario.unsafe and spec.example]
+    specs = [spec for spec in draws.scenario.commands if spec.name not in draws.spared and spec.example]
     if specs:
         yield Fault(at, like_example(draws, draws.stream.choice(specs)))
 
@@ -229,9 +254,11 @@ KINDS = tuple(_DRAWN)
 """All kinds of faults, by the commands that make them."""
 
 
-def kinds_for(scenario: type[Scenario], liars: Mapping[str, int], named: Sequence[str] = ()) -> list[str]:
+def kinds_for(
+    scenario: type[Scenario], liars: Mapping[str, int], named: Sequence[str], spared: Collection[str]
+) -> list[str]:
     """Which kinds of faults a scenario has to bear, or those that are named. Raises ScenarioError where it has none."""
-    found = list(named) or [one for one in KINDS if one not in scenario.unsafe]
+    found = list(named) or [one for one in KINDS if one not in spared]
     without = {LIARS} if not any(liars.values()) else set()
     kinds = [one for one in found if one not in without | ({OWN} if not scenario.commands else set())]
     if not kinds:

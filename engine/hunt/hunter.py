@@ -2,47 +2,67 @@
 
 from __future__ import annotations
 
-from engine.hunt.portfolio import WAYS, Ground, Plan
-from engine.hunt.schedule import Schedule
+from collections.abc import Callable, Iterable, Iterator
+
+from msgspec.structs import replace
+
+from engine.hunt.ground import Ground
+from engine.hunt.portfolio import LED, WAYS, Lead, Plan, attempt
 from engine.hunt.trial import Outcome, Pair
 from engine.streams import Stream
 
 ROUND = 60
 """Plans of one round. Whoever carries them out may do so in any order: a round learns from those before it only."""
 
-KEPT = 200  # schedules that led to something new, the latest
+DEEPEST, LATEST = 6, 6  # faults and windows before a lead, at most, so that schedules do not grow from lead to lead
 
 
 class Hunter:
     """Says what to try next, and keeps what came of it. The same ground gives the same hunt."""
 
     def __init__(self, ground: Ground, ways: tuple[str, ...] = WAYS) -> None:
+        self._ground, self._ways = ground, ways
         self._stream = Stream(ground.seed, "hunter")
-        self._ways = ways
         self._planned = 0
-        self._promising: list[Schedule] = []
+        self._leads: dict[Pair, Lead] = {}
         self.runs = 0
         self.events = 0
         self.pairs: set[Pair] = set()
         """What was covered: what agents noted right after what."""
         self.found: Outcome | None = None
 
-    def plan(self) -> list[Plan]:
-        """The next round."""
-        plans = []
+    def outcomes(self, carry_out: Callable[[list[Plan]], Iterable[list[Outcome]]] | None = None) -> Iterator[Outcome]:
+        """What comes of each trial, up to the first that breaks something. Rounds are carried out here, unless
+        `carry_out` does it, which has to keep the order of the plans."""
+        while True:
+            plans = self._plan()
+            for outcomes in carry_out(plans) if carry_out else (attempt(self._ground, plan) for plan in plans):
+                for outcome in outcomes:
+                    self._learn(outcome)
+                    yield outcome
+                    if self.found:
+                        return
+
+    def _plan(self) -> list[Plan]:
+        """The next round. Each pair of notes is as likely to be followed up, however seldom it was seen."""
+        plans, leads = [], list(self._leads.values())
         for number in range(self._planned, self._planned + ROUND):
             way = self._ways[number % len(self._ways)]
-            basis = self._stream.choice(self._promising) if way == "guided" and self._promising else None
-            plans.append(Plan(way, number, basis))
+            plans.append(Plan(way, number, self._stream.choice(leads) if way in LED and leads else None))
         self._planned += ROUND
         return plans
 
-    def learn(self, outcome: Outcome) -> None:
-        """Take what came of a trial, in the order of the plans. What breaks first is what was found."""
+    def _learn(self, outcome: Outcome) -> None:
         self.runs += 1
         self.events += outcome.events
-        if not self.pairs.issuperset(outcome.pairs):
-            self.pairs |= outcome.pairs
-            self._promising = [*self._promising, outcome.schedule][-KEPT:]
-        if self.found is None and outcome.broken is not None:
+        self.pairs.update(outcome.pairs)
+        if outcome.broken is not None:
             self.found = outcome
+        schedule, home = outcome.schedule, self._ground.home
+        if not schedule.params.keys() >= home.params.keys():  # a run of the usual size is too dear to follow up
+            return
+        whole = replace(schedule, faults=(*schedule.faults, *outcome.remedies))
+        latest = min([LATEST * home.survey.window, *(one.at for one in whole.faults[DEEPEST:])])
+        for pair, (time, agent) in outcome.pairs.items():
+            if time < latest and (pair not in self._leads or self._stream.chance(1 / 16)):
+                self._leads[pair] = Lead(whole, time, agent)

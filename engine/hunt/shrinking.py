@@ -9,7 +9,8 @@ from collections.abc import Callable, Iterator, Sequence
 from msgspec.structs import replace
 
 from engine.duration import MILLISECOND, SECOND, at_least
-from engine.hunt.portfolio import Ground
+from engine.errors import ParameterError
+from engine.hunt.ground import Ground
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.trial import Outcome
 from engine.params import read_params, specs
@@ -59,7 +60,10 @@ class Shrinker:
             return False
         self._tried.add(key)
         self.tries += 1
-        outcome = self._ground.run(schedule)
+        try:
+            outcome = self._ground.site(schedule.params).run(schedule)
+        except ParameterError:  # too few agents for the other parameters
+            return False
         self._events += outcome.events
         if not self._broken.is_same(outcome.broken) or len(outcome.script) + must_be_shorter > self._longest:
             return False
@@ -122,10 +126,15 @@ class Shrinker:
                 return
 
     def _change_the_world(self) -> None:
-        """The seed that was asked for, and fewer agents."""
+        """The seed that was asked for, no variant that is not needed, and fewer agents."""
         schedule = self.found.schedule
         if schedule.seed != self._ground.seed:
             self._try(replace(schedule, seed=self._ground.seed))
+        for name in self._ground.variants.choices:
+            params = self.found.schedule.params
+            if params.get(name) != self._ground.home.params.get(name):
+                others = {other: value for other, value in params.items() if other != name}
+                self._try(replace(self.found.schedule, params={**self._ground.home.params, **others}))
         for name, low in self._sizes():
             value = getattr(read_params(self._ground.scenario.Params, self.found.schedule.params), name)
             while value > low:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -14,9 +14,6 @@ from engine.errors import CommandError
 from engine.events import NOBODY, Kind
 from engine.history.describe import kind_of_type
 from engine.history.trace import MASK
-from engine.hunt.schedule import Schedule
-from engine.hunt.trial import begin
-from engine.scenario import Scenario
 from engine.simulation import Simulation
 
 MOST_EVENTS = 400  # of the run that is looked at
@@ -38,8 +35,10 @@ class Delivery(Struct, frozen=True):
 
 
 class Survey(Struct, frozen=True):
-    """Who is there by role, when something worth noting happened, what each role says and of what type its fields are,
-    and on which messages good outcomes rested. Faults strike within the `window`; times are µs."""
+    """Who is there by role, when something worth noting happened, what each role says (twice what it says without any
+    trouble) and of what type its fields are, and on which messages good outcomes rested.
+
+    Faults strike within the `window`; times are µs."""
 
     people: Mapping[str, tuple[str, ...]]
     moments: tuple[int, ...]
@@ -50,9 +49,9 @@ class Survey(Struct, frozen=True):
     most_events: int
 
 
-def look_at(kind: type[Scenario], seed: int, params: Mapping[str, Any]) -> Survey:
+def look_at(begin: Callable[[], Simulation]) -> Survey:
     """Run a scenario for a short while: undisturbed, and with one agent of each role down for a time."""
-    sim = begin(kind, Schedule(seed, params))
+    sim = begin()
     people: dict[str, tuple[str, ...]] = {}
     for name, role in zip(sim.names, sim.lifecycle.roles, strict=True):
         people[role] = (*people.get(role, ()), name)
@@ -60,15 +59,16 @@ def look_at(kind: type[Scenario], seed: int, params: Mapping[str, Any]) -> Surve
     window = max(sim.now, MILLISECOND)
     said: dict[str, dict[str, dict[Field, str]]] = {role: {} for role in people}
     _listen(sim, said)
+    usual = {role: sorted(kinds.items()) for role, kinds in said.items()}
     for names in people.values():
-        _listen(_in_trouble(kind, seed, params, names[0], window), said)
+        _listen(_in_trouble(begin, names[0], window), said)
     return Survey(
         people,
         tuple(sorted({note.time for note in sim.trace.notes})) or (0,),
-        {role: tuple(sorted(kinds.items())) for role, kinds in said.items()},
+        {role: (*usual.get(role, ()), *sorted(kinds.items())) for role, kinds in said.items()},
         tuple(_lineages(sim)),
         window,
-        min(round(kind.horizon * SECOND), max(PATIENCE * window, SECOND)),
+        min(round(type(sim.scenario).horizon * SECOND), max(PATIENCE * window, SECOND)),
         max(FEWEST_EVENTS, 2 * PATIENCE * sim.events),
     )
 
@@ -82,9 +82,9 @@ def _listen(sim: Simulation, said: dict[str, dict[str, dict[Field, str]]]) -> No
             fields.update(_fields(event[5]))
 
 
-def _in_trouble(kind: type[Scenario], seed: int, params: Mapping[str, Any], who: str, window: int) -> Simulation:
+def _in_trouble(begin: Callable[[], Simulation], who: str, window: int) -> Simulation:
     """A run in which an agent is down for most of the time: there are things that agents say only then."""
-    sim = begin(kind, Schedule(seed, params))
+    sim = begin()
     for moment, text in ((window // 4, f"crash {quote(who)}"), (2 * window, f"restart {quote(who)}")):
         with suppress(CommandError):
             sim.run(until=seconds(moment), events=MOST_EVENTS)

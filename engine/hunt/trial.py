@@ -16,7 +16,9 @@ from engine.scenario import Scenario
 from engine.simulation import Simulation
 
 CHUNK = 512  # events between two looks at whether anything is broken
-LOOKS = (4, 8, 16, 24, 32)  # at what must come true in the end, in 32nds of the calm
+LOOKS = 128  # at what must come true in the end, while patience lasts
+SETTLING, SETTLING_EVENTS = 16, 400  # looks that are skipped at first, unless so many events have happened by then
+OVERTIME = 4  # times the patience, for a run that still gets on
 RAISED = "no-code-raises"
 """What is broken where a handler raises, or time stands still."""
 
@@ -33,18 +35,23 @@ class Break(Struct, frozen=True):
     detail: str
     about: str = ""
 
+    def __str__(self) -> str:
+        return f"{self.invariant} is broken at {format_duration(self.time)} by event {self.event:,}: {self.detail}"
+
     def is_same(self, other: Break | None) -> bool:
         """Whether the same thing is broken."""
         return other is not None and (self.invariant, self.about) == (other.invariant, other.about)
 
 
 class Outcome(Struct, frozen=True):
-    """What came of a trial: how many events it took, what was covered, and what broke, if anything did; by which
-    commands, in the order in which they were carried out. `way` is the way of looking that led to it."""
+    """What came of a trial: how many events it took, what was covered (when first, and by whom), what had to be put
+    right for the calm, and what broke, if anything did; by which commands, in the order in which they were carried out.
+    `way` is the way of looking that led to it."""
 
     schedule: Schedule
     events: int
-    pairs: frozenset[Pair]
+    pairs: Mapping[Pair, tuple[int, str]]
+    remedies: tuple[Fault, ...] = ()
     broken: Break | None = None
     script: tuple[str, ...] = ()
     way: str = ""
@@ -71,11 +78,13 @@ def _read(kind: type[Scenario], params: Mapping[str, Any]) -> Any:
 def carry_out(sim: Simulation, schedule: Schedule, terms: Terms, *, since: int = 0) -> Outcome:
     """Carry a schedule out from the moment `since` on, up to which the run has come without anything breaking."""
     broken = go_to(sim, [one for one in schedule.faults if one.at >= since], schedule.calm, terms)
+    put_right: tuple[Fault, ...] = ()
     if broken is None:
-        for text in remedies(sim):
-            sim.schedule(timed(type(sim.scenario), Fault(schedule.calm, text)))
+        put_right = tuple(Fault(schedule.calm, text) for text in remedies(sim))
+        for one in put_right:
+            sim.schedule(timed(type(sim.scenario), one))
         broken = _end(sim, schedule.calm, terms)
-    return Outcome(schedule, sim.events, frozenset(_pairs(sim)), broken, tuple(sim.commands) if broken else ())
+    return Outcome(schedule, sim.events, _pairs(sim), put_right, broken, tuple(sim.commands) if broken else ())
 
 
 def go_to(sim: Simulation, faults: Iterable[Fault], moment: int, terms: Terms) -> Break | None:
@@ -142,35 +151,39 @@ def broken_by_now(sim: Simulation, invariant: str = "") -> Break | None:
 
 
 def _end(sim: Simulation, calm: int, terms: Terms) -> Break | None:
-    """Let the calm last until the scenario is over or patience is; what has not come true at several looks never
-    will."""
-    missing: dict[str, str] | None = None
-    for look in LOOKS:
-        until = calm + terms.patience * look // LOOKS[-1]
+    """Let the calm last until the scenario is over or patience is. What has not come true at any of many looks never
+    will; but a run in which it is still changing, such as a backlog that shrinks, is given more time."""
+    missing: dict[str, str] = {}
+    changed, settled = 0, sim.events + SETTLING_EVENTS
+    for look in range(1, OVERTIME * LOOKS):
+        until = calm + terms.patience * look // LOOKS
         if broken := _go_on(sim, until, terms, to_the_end=True):
             return broken
-        if sim.events > terms.most_events:
-            return None
+        if look < SETTLING and sim.events < settled and sim.now >= until:
+            continue
         found = {
-            one["name"]: one["detail"]
-            for one in sim.invariants()
-            if one["kind"] == "liveness" and one["holds"] is False and terms.invariant in ("", one["name"])
+            name: detail
+            for name, detail in sim.invariant_checker.outstanding().items()
+            if terms.invariant in ("", name) and (name in missing or not missing)
         }
-        missing = found if missing is None else {name: found[name] for name in missing if name in found}
-        if not missing:
+        missing, changed = found, changed if found == missing else look
+        is_spent = sim.events > terms.most_events
+        if not missing or (is_spent and look <= LOOKS):
             return None
-        if sim.now < until:  # it is over, or nothing is left to happen
+        if sim.now < until or is_spent or look >= max(LOOKS, changed + LOOKS // 4):
             break
-    name, detail = next(iter((missing or {}).items()))
+    name, detail = next(iter(missing.items()))
     return Break(name, sim.events, sim.now, f"{detail}, {format_duration(sim.now - calm)} after all was well again")
 
 
-def _pairs(sim: Simulation) -> Iterator[Pair]:
-    """What the agents noted, in pairs."""
+def _pairs(sim: Simulation) -> dict[Pair, tuple[int, str]]:
+    """What the agents noted, in pairs: when first (µs), and who did."""
+    found: dict[Pair, tuple[int, str]] = {}
     before: dict[int, str] = {}
     roles = sim.lifecycle.roles
     for note in sim.trace.notes:
         agent = note.agent
         if agent != NOBODY:
-            yield roles[agent], before.get(agent, ""), note.kind
+            found.setdefault((roles[agent], before.get(agent, ""), note.kind), (note.time, sim.names[agent]))
             before[agent] = note.kind
+    return found

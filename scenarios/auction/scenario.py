@@ -59,6 +59,7 @@ class Auction(Scenario):
     titles = (Title("leader", "a manager that acts and is up", is_leader),)
     misbehaviours = MISBEHAVIOURS
     unsafe = ("leave", "skew")  # tasks go with their managers; leases need clocks that run alike
+    varied = ("mode", "rule", "bids", "announce", "managers=1,2", "capacity=1,2", "skills=2,4")
     hunted: ClassVar[Mapping[str, Any]] = {"contractors": 3, "tasks": 6}
     experiments = EXPERIMENTS
     columns = (

@@ -49,6 +49,8 @@ class Gossip(Scenario):
     horizon, preview_at = 120.0, 3.4
     roles = (Role("a-{}", Gossiper, "agents", digits=2),)
     misbehaviours = (Silent(), Liar(), Fabricator())
+    varied = ("mode", "protocol", "timing", "partner", "trust", "fanout=1,2")
+    unsafe = ("leave", "protocol=rumour")  # a rumour may die before everybody has heard it
     hunted: ClassVar[Mapping[str, Any]] = {"agents": 6, "rumours": 2}
     experiments = EXPERIMENTS
     columns = (

@@ -21,7 +21,7 @@ GATHERING = 50 * MILLISECOND  # for which a letter waits for others to travel wi
 
 
 class Courier(Agent):
-    """Sends letters, and takes them; `act` says what it does with one."""
+    """Sends letters, and takes them; `act` says what it does with one that is for others."""
 
     durable: ClassVar[tuple[str, ...]] = ("count", "unconfirmed", "taken")
     shown_as: ClassVar[Mapping[str, str]] = {
@@ -93,7 +93,8 @@ class Courier(Agent):
             self.post(writer, mail.as_a(mail.Returned, letter))
             return
         self.given_up += 1
-        self.ctx.note(mail.GivenUp(letter.id, letter.to, self.ctx.name_of(to), tries, self.given_up))
+        whole = (writer, letter.id[1], 0)  # without one of its lines an order never comes
+        self.ctx.note(mail.GivenUp(whole, letter.to, self.ctx.name_of(to), tries, self.given_up))
 
     def post_to_a(self, role: str, letter: mail.Letter, which: int = 0) -> None:
         """Send a letter to one of those with a role, always the same for the same number; where there is none, it is
@@ -156,7 +157,7 @@ class Courier(Agent):
             return
         if self.given.delivery != "at-most-once":
             self.ctx.send(sender, mail.Receipt(letter.id))
-        if self.takes(letter):
+        if self.takes(letter) and letter.to != self.id:
             self.act(sender, letter)
 
     def is_fit(self, letter: mail.Letter) -> bool:
@@ -185,7 +186,7 @@ class Courier(Agent):
         return acts if letter.to == self.id else is_new
 
     def act(self, sender: int, letter: mail.Letter) -> None:
-        """What there is to do about a letter."""
+        """What there is to do about a letter that is for others."""
 
     def on_receipt(self, sender: int, receipt: mail.Receipt) -> None:
         """A letter has come: forget it."""

@@ -82,7 +82,9 @@ class Messaging(Scenario):
         Column("dead", "dead", "right", 5, "letters that it has given up"),
     )
     misbehaviours = (Ungrateful(), Stammerer(), Flooder())
-    hunted: ClassVar[Mapping[str, Any]] = {"agents": 3}
+    varied = ("pattern", "delivery", "steps", "brokers=1,2", "prefetch=1,3", "batch=1,3", "pool=0,1", "cache=0,2")
+    unsafe = ("leave", "delivery=at-most-once")
+    hunted: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 0.3, "retries": 2}
     params: MessagingParams
 
     # What it counts

@@ -65,6 +65,8 @@ class Pbft(Scenario):
     titles = (Title("primary", "the primary of the last view that has begun", measures.is_primary),)
     misbehaviours = MISBEHAVIOURS
     liars: ClassVar[Mapping[str, int | str]] = {"replica": "f", "client": 1}
+    varied = ("authentication", "batch=1,3", "clients=1,3", "checkpoint_interval=0,1,4", "requests=8,24")
+    unsafe = ("leave", "byzantine authentication=none")  # anybody can speak in anybody's name then
     hunted: ClassVar[Mapping[str, Any]] = {"requests": 8, "rate": 2.0, "checkpoint_interval": 2}
     experiments = EXPERIMENTS
     columns = (

@@ -61,6 +61,8 @@ class ProofOfWork(Scenario):
     preview_params: ClassVar[dict[str, Any]] = {"latency": 2.5}  # so that it shows a fork
     misbehaviours = tuple([Misbehaviour(kind_of_type(one), help_of(one)) for one in attacks.ATTACKS])
     unsafe = ("leave", "eclipse")  # it lasts until the victim is released
+    liars: ClassVar[Mapping[str, int | str]] = {"miner": 1}
+    varied = ("relay", "hashpower", "retarget=0,4", "latency=50ms,2s", "topology=mesh,ring")
     hunted: ClassVar[Mapping[str, Any]] = {"miners": 4, "mining": "sampled", "transactions": 0.1}
     experiments = EXPERIMENTS
     columns = (

@@ -1,33 +1,55 @@
-"""How long `hunt` takes to find faults that were planted (tests/planted), and how many trials a second it makes."""
+"""How long `hunt` takes to find faults that were planted (tests/planted), and how many trials a second it makes.
+
+`python -m tests.benchmarks.hunting [SCENARIO…]` prints the table of docs/planted-faults.md, by way of looking.
+"""
 
 from __future__ import annotations
 
+import math
 import statistics
+import sys
 import time
 from collections.abc import Iterator, Sequence
 
+from engine.hunt.ground import Ground
 from engine.hunt.hunter import Hunter
-from engine.hunt.portfolio import WAYS, Ground
+from engine.hunt.portfolio import WAYS
 from engine.hunt.shrinking import Shrinker
 from scenarios.registry import find
 from tests.benchmarks.figures import Figure
 from tests.planted import SCENARIOS, Planted, planted_in, with_fault
 
 LIMIT = 60.0  # CPU seconds of one hunt
-FOUND = 0.9  # the share of faults that is to be found by then
+ALONE = 3.0  # the same for one way of looking by itself, in the table
+SEEDS = 5  # in the table
+FOUND = 0.9  # the share of faults that is to be found within the limit
 LINES = 6  # of a shrunk script, at most
 
 
 def hunt(ground: Ground, limit: float, ways: tuple[str, ...] = WAYS) -> tuple[Hunter, float]:
     """Hunt with one process until something is found, for so many CPU seconds at most; how long that took."""
     hunter, began = Hunter(ground, ways), time.process_time()
-    while True:
-        for plan in hunter.plan():
-            for outcome in ground.attempt(plan):
-                hunter.learn(outcome)
-            taken = time.process_time() - began
-            if hunter.found or taken > limit:
-                return hunter, taken
+    for _ in hunter.outcomes():
+        if time.process_time() - began > limit:
+            break
+    return hunter, time.process_time() - began
+
+
+def time_to_find(fault: Planted, seeds: int, limit: float, ways: tuple[str, ...] = WAYS) -> tuple[float, int]:
+    """The median CPU seconds over so many seeds, infinite where most hunts miss it; and, of the whole portfolio, how
+    many lines the first find has once it is shrunk."""
+    times: list[float] = []
+    lines = None
+    for seed in range(seeds):
+        ground = Ground(with_fault(fault), {}, seed)
+        # What takes longer than a majority so far cannot change the median, so it is not waited for.
+        hunter, taken = hunt(ground, min([limit, *sorted(times)[seeds // 2 :]]), ways)
+        times.append(taken if hunter.found else math.inf)
+        if hunter.found and lines is None and ways == WAYS:
+            lines = len(Shrinker(ground, hunter.found).shrink().script)
+        if times.count(math.inf) > seeds // 2:
+            break
+    return statistics.median_high(times), lines or 0
 
 
 def rates(scenarios: Sequence[str], limit: float) -> Iterator[Figure]:
@@ -37,24 +59,33 @@ def rates(scenarios: Sequence[str], limit: float) -> Iterator[Figure]:
         yield Figure(f"trials of {scenario}", hunter.runs / taken, "/s")
 
 
-def measure(
-    faults: Sequence[Planted] | None = None, seeds: int = 1, limit: float = LIMIT, ways: tuple[str, ...] = WAYS
-) -> list[Figure]:
-    """The median time to find each fault, as far as it is found within the limit at all, and how many are."""
+def measure(faults: Sequence[Planted] | None = None, seeds: int = 1, limit: float = LIMIT) -> list[Figure]:
+    """The time to find each fault that is found within the limit, and how many are."""
     every = [one for name in SCENARIOS for one in planted_in(name)] if faults is None else faults
-    figures = list(rates(list(dict.fromkeys(one.scenario for one in every)), limit / 10))
-    found, longest = 0, 0
-    for fault in every:
-        times = []
-        for seed in range(seeds):
-            ground = Ground(with_fault(fault), {}, seed)
-            hunter, taken = hunt(ground, limit, ways)
-            times.append(taken)
-            if hunter.found is not None:
-                found += 1
-                longest = max(longest, len(Shrinker(ground.where(hunter.found.schedule), hunter.found).shrink().script))
-        figures.append(Figure(fault.name, statistics.median(times), "s", at_most=limit))
-    share = found / max(1, len(every) * seeds)
-    figures.append(Figure("planted faults that were found", 100 * share, "%", at_least=100 * FOUND))
-    figures.append(Figure("the longest script", longest, "lines", at_most=LINES))
-    return figures
+    results = {fault.name: time_to_find(fault, seeds, limit) for fault in every}
+    found = [Figure(name, taken, "s", at_most=limit) for name, (taken, _) in results.items() if taken < math.inf]
+    return [
+        *rates(list(dict.fromkeys(one.scenario for one in every)), limit / 10),
+        *found,
+        Figure("planted faults that were found", 100 * len(found) / len(every), "%", at_least=100 * FOUND),
+        Figure("the longest script", max(lines for _, lines in results.values()), "lines", at_most=LINES),
+    ]
+
+
+def table(scenarios: Sequence[str]) -> Iterator[str]:
+    """Lines of Markdown: a row for each fault, a column for the portfolio and for each of its ways."""
+    yield f"| planted fault | lines | all | {' | '.join(WAYS)} |"
+    yield "| --- |" + " ---: |" * (2 + len(WAYS))
+    for fault in (one for name in scenarios for one in planted_in(name)):
+        together, lines = time_to_find(fault, SEEDS, LIMIT)
+        times = [together, *(time_to_find(fault, SEEDS, ALONE, (way,))[0] for way in WAYS)]
+        cells = [
+            str(lines) if together < math.inf else "–",
+            *(f"{one:.2f}" if one < math.inf else "–" for one in times),
+        ]
+        yield f"| {fault.name} | {' | '.join(cells)} |"
+
+
+if __name__ == "__main__":
+    for line in table(sys.argv[1:] or SCENARIOS):
+        print(line, flush=True)

@@ -7,6 +7,7 @@ Each is a subclass of an agent's class, whose docstring says what is wrong. `FAU
 from __future__ import annotations
 
 from importlib import import_module
+from pkgutil import iter_modules
 from typing import Any
 
 from msgspec import Struct
@@ -15,7 +16,7 @@ from engine.agent import Agent
 from engine.scenario import Scenario
 from scenarios.registry import find
 
-SCENARIOS = ("pbft", "gossip", "auction", "scaling", "pow", "paxos", "raft")
+SCENARIOS = tuple(module.name for module in iter_modules(__path__))
 
 
 class Planted(Struct, frozen=True):
@@ -28,6 +29,12 @@ class Planted(Struct, frozen=True):
     @property
     def name(self) -> str:
         return f"{self.scenario}: {' '.join((self.agent.__doc__ or '').split())}"
+
+
+def without(agent: type[Agent], *lost: str) -> tuple[str, ...]:
+    """What an agent keeps on its disk, but for this."""
+    assert set(lost) <= set(agent.durable), lost
+    return tuple(name for name in agent.durable if name not in lost)
 
 
 def planted_in(scenario: str) -> list[Planted]:
@@ -59,5 +66,8 @@ def _mixed(made: type[Agent], faulty: type[Agent], usual: type[Agent]) -> type[A
     if made is usual:
         return faulty
     if (made, faulty) not in _MIXED:
-        _MIXED[made, faulty] = type(made.__name__, (faulty, made), {})
+        kept = tuple(name for name in made.durable if name in faulty.durable or name not in usual.durable)
+        name = f"{made.__name__}{faulty.__name__}"
+        mixed = type(name, (faulty, made), {"durable": kept, "__module__": __name__})
+        _MIXED[made, faulty] = globals()[name] = mixed  # where pickle looks for it, for checkpoints
     return _MIXED[made, faulty]

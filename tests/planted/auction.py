@@ -8,12 +8,13 @@ from engine.duration import SECOND
 from scenarios.auction import messages as said
 from scenarios.auction.contractor import Contractor, Standing
 from scenarios.auction.manager import Manager, Record
+from tests.planted import without
 
 
 class ForgetsWhatItDid(Contractor):
     """what a contractor has done is not written to disk"""
 
-    durable = tuple([name for name in Contractor.durable if name not in ("owed", "delivered", "paid")])
+    durable = without(Contractor, "owed", "delivered", "paid")
 
 
 class StandsByOldBids(Contractor):
@@ -70,7 +71,7 @@ class ForgetsLeases(Manager):
 class ForgetsItsBook(Manager):
     """a manager's book is not written to disk"""
 
-    durable = tuple([name for name in Manager.durable if name != "book"])
+    durable = without(Manager, "book")
 
 
 class TriesOnce(Manager):

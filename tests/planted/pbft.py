@@ -11,17 +11,13 @@ from scenarios.pbft.client import Client
 from scenarios.pbft.decision import Decision
 from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
+from tests.planted import without
 
 
 class SmallQuorum(PbftParams, frozen=True, kw_only=True):
     @property
     def quorum(self) -> int:
         return self.f + 1
-
-
-def without(*lost: str) -> tuple[str, ...]:
-    """What a replica keeps on its disk, but for this."""
-    return tuple([name for name in Replica.durable if name not in lost])
 
 
 class CountsTooFew(Replica):
@@ -34,19 +30,19 @@ class CountsTooFew(Replica):
 class ForgetsWhatItPromised(Replica):
     """the log is not written to disk"""
 
-    durable = without("log", "furthest")
+    durable = without(Replica, "log", "highest_seen")
 
 
 class ForgetsHowFarItWas(Replica):
     """how far it has carried out is not written to disk"""
 
-    durable = without("executed", "head", "chain")
+    durable = without(Replica, "executed", "head", "chain")
 
 
 class ForgetsAnswers(Replica):
     """the accounts and the last answers are not written to disk"""
 
-    durable = without("bank")
+    durable = without(Replica, "bank")
 
 
 class TakesAnyRequest(Replica):
@@ -109,7 +105,7 @@ class BeginsAfresh(Replica):
 class LosesItsPlaceInAView(Replica):
     """after a restart it is in view 0 again"""
 
-    durable = without("view", "changing", "new_view", "own_change", "changes", "attempts")
+    durable = without(Replica, "view", "changing", "new_view", "own_change", "changes", "attempts")
 
 
 class BelievesTheFirst(Client):

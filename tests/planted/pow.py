@@ -4,10 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+from msgspec.structs import replace
+
+from scenarios.pow.chain import REWARD, Block, Record, place
 from scenarios.pow.messages import NotFound
+from scenarios.pow.miner import Miner
 from scenarios.pow.peers import Peer
 from scenarios.pow.relay import Relay
 from scenarios.pow.wallet import Wallet
+from tests.planted import without
 
 
 class NeverAsksAgain(Peer):
@@ -34,7 +39,7 @@ class PaysOnce(Wallet):
 class ForgetsItsPayments(Wallet):
     """payments under way are not written to disk"""
 
-    durable = tuple([name for name in Wallet.durable if name != "outbox"])
+    durable = without(Wallet, "outbox")
 
 
 class ForgetsWhatWasTakenBack(Wallet):
@@ -44,5 +49,50 @@ class ForgetsWhatWasTakenBack(Wallet):
         Relay.settle(self, changed)
 
 
-FAULTY = (NeverAsksAgain, ExpectsToFind, PaysOnce, ForgetsItsPayments, ForgetsWhatWasTakenBack)
+class NeverGoesBack(Miner):
+    """a miner takes back no more than two blocks"""
+
+    def adopt(self, record: Record) -> bool:
+        fork = record.height - len(self.tree.branch(record))
+        return self.tree.tip.height - fork <= 2 and super().adopt(record)
+
+
+class KeepsStaleRewards(Miner):
+    """the reward of a block that is taken back stays with its miner"""
+
+    def settle(self, changed: Any) -> None:
+        for record in changed.undone:
+            self.tree.ledger.apply((), record.body.reward_to, REWARD)
+        super().settle(changed)
+
+
+class ChecksHeadersOnly(Miner):
+    """a block's contents are not held against its Merkle root"""
+
+    def on_block(self, sender: int, block: Block) -> None:
+        record = place(self.rules, self.tree.tip, block.header)
+        if isinstance(record, Record) and record.id not in self.tree.records:
+            self.hold(whole := replace(record, block=block))
+            self.consider(whole, sender)
+        super().on_block(sender, block)
+
+
+class RefusesOrphans(Miner):
+    """a block whose parent is missing counts as invalid"""
+
+    def _keep_orphan(self, sender: int, name: bytes, block: Block) -> None:
+        self._refuse(name, block, "its parent is unknown")
+
+
+class BlamesTheHeader(Miner):
+    """a body that was changed on its way makes the block itself invalid (CVE-2012-2459)"""
+
+    def _refuse_body(self, sender: int, name: bytes, block: Block, why: str) -> None:
+        self._refuse(name, block, why)
+
+
+FAULTY = (
+    NeverAsksAgain, ExpectsToFind, PaysOnce, ForgetsItsPayments, ForgetsWhatWasTakenBack, NeverGoesBack,
+    KeepsStaleRewards, ChecksHeadersOnly, RefusesOrphans, BlamesTheHeader,
+)  # fmt: skip
 HARD = (ForgetsWhatWasTakenBack,)

@@ -7,23 +7,19 @@ from scenarios.scaling.books import Slot, Task
 from scenarios.scaling.client import Client
 from scenarios.scaling.coordinator import Coordinator
 from scenarios.scaling.worker import Worker
-
-
-def without(*lost: str) -> tuple[str, ...]:
-    """What a coordinator keeps on its disk, but for this."""
-    return tuple([name for name in Coordinator.durable if name not in lost])
+from tests.planted import without
 
 
 class ForgetsWhatCame(Coordinator):
     """which tasks have come is not written to disk"""
 
-    durable = without("accepted")
+    durable = without(Coordinator, "accepted")
 
 
 class ForgetsWhatIsOpen(Coordinator):
     """tasks that are not done yet are not written to disk"""
 
-    durable = without("open", "queues")
+    durable = without(Coordinator, "open", "queues")
 
 
 class GivesOutOnce(Coordinator):

@@ -1,0 +1,110 @@
+"""Where a hunt takes place: a scenario with one setting of its parameters, and the faults that it has to bear."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from engine.duration import MILLISECOND
+from engine.errors import ParameterError
+from engine.hunt.faults import Draws, kinds_for
+from engine.hunt.schedule import Fault, Schedule
+from engine.hunt.survey import look_at
+from engine.hunt.trial import Outcome, Terms, begin, carry_out
+from engine.hunt.variants import Variants
+from engine.params import read_params
+from engine.protocols.bounded import Recent
+from engine.scenario import Scenario
+from engine.simulation import Simulation
+from engine.streams import Stream
+
+SEEDS = 1_000  # that trials have, from the hunt's own on: small ones are easy to type
+SITES = 256  # whose surveys are remembered
+DRAWS = 20  # of a variant, before the hunt does without one
+
+
+class Ground:
+    """What is hunted: a scenario, what the user has said of its parameters, faults and liars, and what is looked for.
+    Raises ScenarioError or ParameterError for what cannot be hunted."""
+
+    def __init__(
+        self,
+        scenario: type[Scenario],
+        params: Mapping[str, Any],
+        seed: int = 0,
+        *,
+        faults: Sequence[str] = (),
+        liars: int | None = None,
+        invariant: str = "",
+    ) -> None:
+        self.scenario, self.asked, self.seed = scenario, params, seed
+        self.faults, self.liars, self.invariant = faults, liars, invariant
+        self.variants = Variants(scenario, params, faults)
+        self._sites: Recent[str, Site] = Recent(SITES)
+        self._sim: Simulation | None = None
+        self.home = self.site({**scenario.hunted, **params})
+        """Where most trials are made: the small runs that the scenario suggests."""
+        crowd = max(len(self.home.survey.people.get(role, ())) for role in self.home.liars) if liars else 0
+        if liars and liars > crowd:
+            raise ParameterError(f"{liars} liars are too many: at most {crowd} of a role can lie in the hunted runs")
+
+    def site(self, params: Mapping[str, Any]) -> Site:
+        """The scenario with these parameters. Raises ParameterError where they do not go together."""
+        values = read_params(self.scenario.Params, params, self.scenario.name)
+        given = {name: getattr(values, name) for name in params}
+        if (key := repr(given)) not in self._sites:
+            self._sites.put(key, Site(self, given, values))
+        return self._sites[key]
+
+    def variant(self, stream: Stream) -> Site:
+        """Small runs with some parameters drawn, such as go together and give up no promise."""
+        for _ in range(DRAWS):
+            params = {**self.home.params, **self.variants.draw(stream)}
+            try:
+                if self.variants.is_safe(read_params(self.scenario.Params, params)):
+                    return self.site(params)
+            except ParameterError:
+                continue
+        return self.home
+
+    def begin(self, schedule: Schedule) -> Simulation:
+        """The run of a schedule, at its beginning."""
+        self._sim = begin(self.scenario, schedule)
+        return self._sim
+
+    def progress(self) -> object:
+        """What changes as long as the present run goes on."""
+        return self._sim and (id(self._sim), self._sim.events)
+
+
+class Site:
+    """One setting of the parameters, with what a survey found there, who may lie, and which kinds of faults come."""
+
+    def __init__(self, ground: Ground, params: Mapping[str, Any], values: Any) -> None:
+        self.ground, self.params = ground, params
+        scenario = ground.scenario
+        self.survey = look_at(lambda: ground.begin(Schedule(ground.seed, params)))
+        self.liars = {
+            role: most if isinstance(most, int) else int(getattr(values, most)) for role, most in scenario.liars.items()
+        }
+        if ground.liars is not None:
+            self.liars = dict.fromkeys(self.liars or self.survey.people, ground.liars)
+        self.spared = ground.variants.spared(values)
+        self.kinds = kinds_for(scenario, self.liars, ground.faults, self.spared)
+        self.terms = Terms(ground.invariant, self.survey.patience, self.survey.most_events)
+
+    def draws(self, stream: Stream, kinds: Sequence[str] = (), besides: Iterable[Fault] = ()) -> Draws:
+        """Draws faults of all kinds, or of these; to go with others, whose liars count."""
+        scenario = self.ground.scenario
+        return Draws(scenario, self.survey, stream, kinds or self.kinds, self.liars, self.spared, besides)
+
+    def schedule(self, stream: Stream, faults: Sequence[Fault], seed: int | None = None, since: int = 0) -> Schedule:
+        """A schedule of these faults, which end soon after the last one, or after a moment that has come already."""
+        last = max([since, *(one.at for one in faults)])
+        calm = last + MILLISECOND + (self.survey.window >> stream.choice((3, 3, 1, 0)))
+        seed = (self.ground.seed + stream.below(SEEDS)) % (1 << 64) if seed is None else seed
+        return Schedule(seed, self.params, tuple(sorted(faults)), calm)
+
+    def run(self, schedule: Schedule) -> Outcome:
+        """One trial."""
+        return carry_out(self.ground.begin(schedule), schedule, self.terms)
