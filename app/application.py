@@ -30,9 +30,7 @@ from app.commandline.interrupts import ENDINGS
 from app.containment import contain
 from app.faults import Fault, Faults
 from app.keys import Action
-from app.live.beginning import begin
 from app.live.bookmark import resumed
-from app.live.driver import Clock
 from app.live.recent import remember
 from app.live.session import Session, Viewing
 from app.program import FAULT, FAULT_WORDS
@@ -50,6 +48,7 @@ from scenarios.registry import find
 from widgets.kit.drawing import is_a_click
 
 if TYPE_CHECKING:
+    from app.live.driver import Clock
     from app.live.shelf import Leaving
     from app.screens.live import LiveScreen
 
@@ -371,6 +370,7 @@ class SwarmscopeApp(App[int]):
 
     def _live_screen(self, session: Session) -> LiveScreen:
         """The screen for a new run, or for the two of a pair. Raises SwarmscopeError."""
+        from app.live.beginning import begin
         from app.screens.live import LiveScreen
 
         driver = begin(session, self._clock or time.perf_counter)

@@ -17,7 +17,7 @@ from app.terminal.signs import plain, wants_plain
 from engine.printable import clean
 
 LONGEST = 2_000  # characters of a complaint
-_UNUSUAL = re.compile("[\x7f-\U0010ffff]")
+_UNUSUAL = re.compile("[^\x00-\x7e]")
 
 
 def say(text: str, *, err: bool = False) -> None:

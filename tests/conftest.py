@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import signal
 from collections.abc import Callable
 from hashlib import blake2b
@@ -11,10 +12,13 @@ from tempfile import mkdtemp
 import pytest
 from hypothesis import settings
 
+from app.commandline.cli import COLLECTING
 from tests.fidelity import pytest_terminal_summary  # noqa: F401 - prints the table of what was published
 
 # A job in the background of a script, and all that it starts, ignores Ctrl+C; what is tested of it does not.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+
+gc.set_threshold(*COLLECTING)  # as in the program
 
 settings.register_profile("swarmscope", deadline=None, derandomize=True)
 settings.load_profile("swarmscope")
@@ -120,7 +124,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if sample := config.getoption("--sample"):
         share, _, word = sample.partition("/")
         chosen = [item for item in items if is_in_sample(item.nodeid, int(share), word)]
-        config.hook.pytest_deselected(items=[item for item in items if item not in chosen])
+        config.hook.pytest_deselected(items=list(set(items) - set(chosen)))
         items[:] = chosen
 
 

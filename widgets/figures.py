@@ -245,10 +245,6 @@ class Figures(LinedDrawing, can_focus=True):
         event.stop()
         self.action_choose(0, -1)
 
-    def on_focus(self) -> None:
+    def watch_has_focus(self, _has_focus: bool) -> None:
         """The chosen figure looks different with the focus."""
-        self.draw_again()
-
-    def on_blur(self) -> None:
-        """The chosen figure looks different without the focus."""
         self.draw_again()

@@ -34,6 +34,7 @@ from widgets.traffic.ways import HIDDEN, Dot, Way, Ways
 _SPARSE = 2  # links an agent, up to which they are drawn also while nothing uses them
 _TRAIL = 0.16  # of its way is each piece of the trail behind a message
 _TRAILS, _SHORT = 100, 3  # with more messages on their way the trail of each is so many cells long
+_GLOWING = 24  # ways that still glow in a crowd, where more would only be a haze
 _NAMED_IN_COLOUR = 12  # with more agents only their marks have colours of their own
 _COUNTED = 12  # with more agents in a circle their count stands in its centre
 _NUMBERED = (0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8)  # parts of a way at which its number may stand, the best first
@@ -381,7 +382,7 @@ class NetworkPane(Drawing, can_focus=True):
         heads: list[tuple[int, str, int]] = []
         if self._placing.spots:
             self._draw_tree(dots, colours)
-            for passage in view.ended:
+            for passage in view.ended[-_GLOWING:] if self._placing.gathered else view.ended:
                 self._draw_ended(passage, dots, colours, heads)
             self._draw_moving(dots, colours, heads)
             self._draw_causes(dots, colours, heads)
@@ -452,6 +453,9 @@ class NetworkPane(Drawing, can_focus=True):
         short = 0 if self._placing.gathered else _SHORT
         faded: dict[str, int] = {}
         for one in view.moving:
+            if not (few or short or one.lost):  # in a crowd hardly any way is taken twice
+                heads.append((self._ways.cell(one.source, one.target, progress(one, now)), one.letter, whole))
+                continue
             way = find(one.source, one.target)
             if way is None:
                 continue

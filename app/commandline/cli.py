@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 from collections.abc import Sequence
@@ -26,9 +27,14 @@ from app.program import CLOSED, COMPLETE, ENDED_BY_SIGNAL, FAULT, FAULT_WORDS, I
 from engine.errors import SwarmscopeError
 from swarmscope import __version__
 
+COLLECTING = 100_000, 2, 3
+"""When garbage is collected. Python's own thresholds look through all objects every few frames, which a key waits for,
+and several times before the first picture; hardly any garbage here is a cycle."""
+
 
 def main(args: Sequence[str] | None = None) -> int:
     """Run the command line on `args` (those of the process, if None), and return the exit status."""
+    gc.set_threshold(*COLLECTING)
     _open_missing_streams()
     try:
         return _run_command(args)

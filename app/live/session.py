@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 import shlex
 from collections.abc import Callable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -13,13 +13,15 @@ from msgspec.structs import replace
 from app.files import in_shell
 from app.live.bookmark import Bookmark
 from app.program import PROGRAM
-from app.travel.history import History
 from engine.commands.vocabulary import ScheduledCommand
 from engine.declarations import Experiment
 from engine.scenario import Scenario
 from scenarios.launch import read_script
 
-Replay = Callable[[], History]
+if TYPE_CHECKING:
+    from app.travel.history import History
+
+Replay = Callable[[], "History"]
 """Begins a recorded run, at its start."""
 
 

@@ -21,7 +21,6 @@ from app.live.recent import RecentRun, recent_runs
 from app.live.session import Session, as_typed, session_of
 from app.program import PROGRAM
 from app.screens.fields import SEED, Choice, Field, Summary
-from app.screens.help import HelpScreen
 from app.screens.keyline import KeyLine
 from app.screens.offers import AHEAD, DIM, DONE, GOOD, HERE, Offers, offers
 from app.screens.preview import SOON, Preview
@@ -462,6 +461,8 @@ class MenuScreen(SizedScreen):
 
     def action_help(self) -> None:
         """All keys."""
+        from app.screens.help import HelpScreen  # the menu opens sooner without it
+
         self.app.push_screen(HelpScreen(MENU, self._chosen()))
 
     def action_quit(self) -> None:

@@ -14,7 +14,6 @@ from engine.failures import AUTHORS_FAULTS
 from engine.history.describe import plural
 from engine.params import read_params
 from engine.scenario import Scenario
-from engine.views.framing import Framer
 from engine.views.stage import StageView
 from scenarios.launch import launch, launch_sides
 from scenarios.pair import Pair
@@ -47,6 +46,8 @@ class SmallRun:
             self._sims = tuple(sims)
             self._views = PairFramer(pair, *self._sims)
         else:
+            from engine.views.framing import Framer
+
             self._sims = (launch(scenario, self._params, SEED, record=True),)
             self._views = Framer(self._sims[0])
 

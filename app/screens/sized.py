@@ -25,6 +25,12 @@ class SizedScreen(MarkingScreen):
         self._choose(*self.app.size)  # before anything is laid out
         yield Static(_sentence(*self.app.size), id="too-small")
 
+    async def on_event(self, event: events.Event) -> None:
+        """When it comes to the front for the first time, its styles have only just been worked out."""
+        if isinstance(event, events.ScreenResume) and not self.stack_updates:
+            event.refresh_styles = False
+        await super().on_event(event)
+
     def on_resize(self, event: events.Resize) -> None:
         """Choose what fits."""
         width, height = event.size

@@ -60,9 +60,10 @@ def agent_row(sim: Simulation, agent: Gossiper) -> AgentRow:
 
 def node_style(sim: Simulation, agent: Gossiper) -> tuple[Tone, str]:
     """An agent in the network drawing: whether it has heard the newest news, and whether it spreads it."""
-    news = course.followed(sim)
-    is_told = news is not None and agent.id in course.tellings(sim)
-    return "dim" if news is None or not is_told else "good" if news.key in agent.hot else "accent", ""
+    if agent.id not in course.tellings(sim):
+        return "dim", ""
+    news = course.followed(sim) if agent.hot else None
+    return "good" if news is not None and news.key in agent.hot else "accent", ""
 
 
 def known(sim: Simulation) -> News | None:

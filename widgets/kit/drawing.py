@@ -52,7 +52,7 @@ def _depth(digits: str, steps: tuple[float, ...]) -> float:
 class Drawing(Widget):
     """A widget whose lines are drawn by `draw_line`, without border, padding and filters in between.
 
-    A subclass keeps its own caches; `forget` is called when they must go: a new size, a new theme, the focus.
+    A subclass keeps its own caches; `forget` is called when they must go: a new size, a new theme.
     """
 
     COMPONENT_CLASSES: ClassVar[set[str]] = {
@@ -299,6 +299,9 @@ class Drawing(Widget):
             regions.append(Region(0, first, width, last - first + 1))
             left, top = self.content_offset  # which Textual adds, but lines are counted from the frame
             self.refresh(*[region.translate((-left, -top)) for region in regions])
+
+    def watch_has_focus(self, _has_focus: bool) -> None:
+        """No ink depends on the focus, so styles are not worked out anew; whoever shows the focus draws it itself."""
 
     def notify_style_update(self) -> None:
         """The widget's own style has changed: all inks are to be mixed anew."""

@@ -377,12 +377,8 @@ class LineList(Drawing, can_focus=True):
 
     # focus
 
-    def on_focus(self) -> None:
+    def watch_has_focus(self, _has_focus: bool) -> None:
         """The cursor looks different with the focus."""
-        self._compare()
-
-    def on_blur(self) -> None:
-        """The cursor looks different without the focus."""
         self._compare()
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
 from textual import events
 from textual.binding import Binding, BindingType
@@ -14,7 +14,9 @@ from widgets.kit.pane import Pane
 from widgets.kit.text import Line
 from widgets.kit.viewport import FARTHEST, NEAREST, Item, Viewport, item_at, next_item
 from widgets.stage.lanes import arrange, step
-from widgets.stage.layout import Drawn, compose
+
+if TYPE_CHECKING:
+    from widgets.stage.layout import Drawn
 
 PAGE = 5  # columns that a turn of the wheel or a page key goes back
 
@@ -189,6 +191,11 @@ class Stage(LinedDrawing, can_focus=True):
 
     def lay_out(self, width: int, height: int) -> list[Line]:
         """All parts, the first one as large as the others let it be."""
+        if not self._view.parts:
+            self._items, self._has_older = [], False
+            return []
+        from widgets.stage.layout import compose  # with every kind of part: the menu opens sooner without them
+
         lens = self._lens if self.selected else self._lens._replace(selected=self._marked, asked=False)
         lines, self._items, self._has_older = compose(self._view.parts, width, height, lens, self._drawn)
         return lines

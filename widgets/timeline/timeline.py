@@ -104,12 +104,8 @@ class Timeline(LinedDrawing, can_focus=True):
         self._picture = None
         return self._now().lines
 
-    def on_focus(self) -> None:
-        """Say what the keys do."""
-        self.draw_again()
-
-    def on_blur(self) -> None:
-        """Say what the glyphs mean."""
+    def watch_has_focus(self, _has_focus: bool) -> None:
+        """Say what the keys do; without the focus, what the glyphs mean."""
         self.draw_again()
 
     def _now(self) -> Picture:

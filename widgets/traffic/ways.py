@@ -65,6 +65,14 @@ class Ways:
             left * left * y0 + 2 * left * part * y + part * part * y1,
         )
 
+    def cell(self, source: int, target: int, part: float) -> int:
+        """The cell in which a part of the way is done, without working out all of the way."""
+        if source not in self._spots or target not in self._spots:
+            return HIDDEN
+        x, y = self.point(source, target, part)
+        at = (int(y) >> 2) * self._width + (int(x) >> 1)
+        return HIDDEN if at in self._hidden else at
+
     def _dot(self, agent: int) -> Dot:
         x, y = self._spots[agent]
         return 2 * x + 1, 4 * y + 2
