@@ -1,17 +1,18 @@
-"""Make the pictures of the README from the real screen: `make pictures`."""
+"""Make the pictures of the README and of docs/pictures.md from the real screen: `make pictures`."""
 
 from __future__ import annotations
 
 import asyncio
-import re
+import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Coroutine, Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from app.application import SwarmscopeApp
 from app.commandline.cli import main as command_line
+from app.export.svg import without_addresses
 from app.live.session import Session
 from app.screens.live import LiveScreen
 from app.screens.menu import MenuScreen
@@ -21,48 +22,62 @@ from scenarios.launch import read_script
 from scenarios.registry import find
 
 HERE = Path(__file__).parent / "pictures"
-SIZE = (120, 40)
+SIZE, LARGE = (120, 40), (200, 60)
 BRANCH = (*"g250s", "enter", *"n", "enter", *"g320s", "enter", *"d3")
 """Back to before the heal, on without it, and both futures side by side."""
 
 
 class Picture(NamedTuple):
-    """A scenario, one of its experiments, a moment in it (seconds of virtual time), and keys to press then."""
+    """A scenario, one of its experiments or none, a moment in it (seconds of virtual time), and keys to press then."""
 
+    name: str
+    caption: str
     scenario: str
     experiment: str
     moment: float
     keys: tuple[str, ...] = ("3",)
-    name: str = ""
+    size: tuple[int, int] = SIZE
+    params: Mapping[str, Any] = {}
 
 
 PICTURES = (
-    Picture("gossip", "partition", 6.9),
-    Picture("auction", "winners-crash", 9.0),
-    Picture("pow", "partition", 263.0),
-    Picture("pbft", "crash", 5.07),
-    Picture("scaling", "startup", 38.0),
-    Picture("finality", "cut", 158.0),
-    Picture("pow", "partition", 320.0, BRANCH, "branches"),
-)
+    Picture("messaging", "Each letter's life: sent, lost, sent again, acknowledged", "messaging", "at-least-once", 6.0),
+    Picture("gossip-curve", "The curve is made of the agents that have heard", "gossip", "", 2.6),
+    Picture("gossip", "A rumour in a network that was just cut", "gossip", "partition", 6.9),
+    Picture("gossip-cut", "The torn ring, and who called whom", "gossip", "partition", 13.2, size=LARGE),
+    Picture("gossip-why", "Healed: `w` numbers the way that the news took", "gossip", "partition", 16.8,
+            ("1", "end", "3", "w")),
+    Picture("seeds", "One figure against 40 other seeds", "gossip", "", 3.4, ("4", "z")),
+    Picture("auction", "Winners have crashed, and their tasks are announced again", "auction", "winners-crash", 9.0),
+    Picture("scaling", "A spike, and workers that take time to start", "scaling", "startup", 48.0),
+    Picture("pbft", "The primary has crashed, and the others choose the next", "pbft", "crash", 5.07),
+    Picture("pbft-why", "A message, and those that led to it", "pbft", "crash", 5.22, ("3", "left", "w")),
+    Picture("pbft-view-change", "A view change, with the silence before it folded", "pbft", "crash", 5.14, size=LARGE),
+    Picture("pbft-lecture", "Two against two, in the layout for lectures", "pbft", "halves", 11.6, ("f2",) * 4),
+    Picture("wave", "A broadcast is a wave", "pbft", "", 0.25, ("2", "z"), params={"f": 5}),
+    Picture("pow-fork", "Two histories, and the race between them", "pow", "partition", 240.0, size=LARGE),
+    Picture("pow", "Healed: one of two histories is taken back", "pow", "partition", 263.0),
+    Picture("branches", "Two futures of one run, side by side", "pow", "partition", 320.0, BRANCH),
+    Picture("finality", "The same payments and the same cut, under each protocol", "finality", "cut", 158.0),
+)  # fmt: skip
 SEED = 7
 
 
 def save(app: SwarmscopeApp, name: str) -> None:
     """The screen as it is now, with whatever fixed-width font the reader has: no font is fetched from anywhere."""
-    picture = re.sub(r"@font-face \{.*?\}", "", app.export_screenshot(), flags=re.DOTALL)
-    picture = re.sub(r"Fira Code(, monospace)?", "DejaVu Sans Mono, Menlo, Consolas, monospace", picture)
-    (HERE / f"{name}.svg").write_text(picture, encoding="utf-8")
+    (HERE / f"{name}.svg").write_text(without_addresses(app.export_screenshot()), encoding="utf-8")
 
 
 async def live(picture: Picture) -> None:
     """The live screen at the picture's moment."""
     kind = find(picture.scenario)
-    experiment = next(one for one in kind.experiments if one.name == picture.experiment)
-    script = tuple(read_script(experiment.script, kind))
-    session = Session(picture.scenario, experiment.params, SEED, script, paused=True)
+    params, script = {"": ({}, ""), **{one.name: (one.params, one.script) for one in kind.experiments}}[
+        picture.experiment
+    ]
+    commands = tuple(read_script(script, kind))
+    session = Session(picture.scenario, {**params, **picture.params}, SEED, commands, paused=True)
     app = SwarmscopeApp(session, settings=Settings(), clock=lambda: 0.0)
-    async with app.run_test(size=SIZE) as pilot:
+    async with app.run_test(size=picture.size) as pilot:
         await pilot.pause()
         screen = app.screen
         assert isinstance(screen, LiveScreen)
@@ -71,8 +86,9 @@ async def live(picture: Picture) -> None:
             history.go_on(round(picture.moment * SECOND), NEVER)
         screen.draw(everything=True)
         await pilot.press(*picture.keys)
+        screen.closer.finish()
         await pilot.pause()
-        save(app, picture.name or picture.scenario)
+        save(app, picture.name)
 
 
 async def menu() -> None:
@@ -95,6 +111,25 @@ def film() -> None:
             assert command_line(line) == 0, line
 
 
+def page() -> str:
+    """All of them, each under its caption."""
+    shown = [
+        f"**{find(one.scenario).title}.** {one.caption}.\n\n![{one.caption}](pictures/{one.name}.svg)"
+        for one in PICTURES
+    ]
+    return (
+        "\n\n".join(["# Pictures", f"`make pictures` takes them from the real screen, with seed {SEED}.", *shown])
+        + "\n"
+    )
+
+
+def take(shot: Coroutine[Any, Any, None]) -> None:
+    """Take a picture as a new user sees it: with no layout remembered, and none left behind."""
+    with TemporaryDirectory() as folder:
+        os.environ.update(dict.fromkeys(("HOME", "XDG_STATE_HOME", "XDG_CONFIG_HOME"), folder))
+        asyncio.run(shot)
+
+
 def main(names: Sequence[str]) -> None:
     """Make those of these scenarios, of the `menu`, or the `film`; without names, all."""
     HERE.mkdir(exist_ok=True)
@@ -102,9 +137,10 @@ def main(names: Sequence[str]) -> None:
         film()
     for picture in PICTURES:
         if not names or picture.scenario in names:
-            asyncio.run(live(picture))
+            take(live(picture))
     if not names or "menu" in names:
-        asyncio.run(menu())
+        take(menu())
+    HERE.with_suffix(".md").write_text(page(), encoding="utf-8")
 
 
 if __name__ == "__main__":
