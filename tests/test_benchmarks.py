@@ -21,6 +21,7 @@ from tests.benchmarks import (
     idle,
     judging,
     latency,
+    long_log,
     memory,
     network_pane,
     protocols,
@@ -150,6 +151,11 @@ def test_protocols() -> None:
 def test_judging() -> None:
     figures = judging.measure(sizes=(50,), repetitions=1)
     assert_sound(figures)
+
+
+@pytest.mark.slow
+def test_long_log() -> None:
+    assert_sound(long_log.measure(entries=400, moments=3))
 
 
 def test_hunting() -> None:

@@ -233,6 +233,12 @@ async def test_key_misbehave() -> None:
         assert health(screen, "a-01") == Health.BYZANTINE
 
 
+async def test_key_misbehave_offers_what_is_for_the_agents_role() -> None:
+    async with playing({"clients": 1}, scenario="pbft") as (screen, pilot):
+        await press(pilot, "1", *["down"] * 4, "b", "enter")
+        assert commands(screen) == ["byzantine c-1 two-faced"]
+
+
 async def test_key_own() -> None:
     async with playing() as (screen, pilot):
         await press(pilot, "i", *"the owl has landed", "enter")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from engine.views.stage import LogRow, Logs
 from engine.views.tone import Health
 from widgets.kit.text import line_cells
@@ -13,7 +15,7 @@ ROWS = (
     LogRow(1, "s2", Health.UP, 1, (1, 1, 2), 2, 3, note="term 2"),
     LogRow(2, "s3", Health.CRASHED, 2, (1, 1), 2, 0, note="down", tone="bad"),
 )
-LOGS = Logs("logs", ROWS, ((1, 2), (2, 0)), ((3, "⇄"),))
+LOGS = Logs("logs", tuple([replace(row, signs=((3, "⇄"),)) for row in ROWS]), ((1, 2), (2, 0)))
 
 
 def text(part: Logs, width: int, height: int) -> list[str]:

@@ -15,6 +15,7 @@ from scenarios.launch import launch
 from scenarios.raft.measures import leader, servers
 from scenarios.raft.messages import Snapshot, Vote
 from scenarios.raft.tours import FIGURE_8_SCRIPT
+from scenarios.raft.views import logs
 from tests.raft_fixtures import TIMEOUT, Group
 
 BY_HAND: dict[str, Any] = {"latency_model": "constant", "clients": 2, "rate": 0.001, "election_timeout": "2s-4s",
@@ -298,3 +299,19 @@ def test_who_misbehaves_can_crash_and_restart(mode: str) -> None:
     sim = launch("raft", {}, 1, f"byzantine * {mode}\nat 500ms crash leader\nat 600ms restart *")
     sim.run(until=1)
     assert not sim.failures
+
+
+def after(mode: str) -> Simulation:
+    who, params, script, until, _ = BREAKS[mode]
+    sim = launch("raft", {**BY_HAND, **params}, 1, f"byzantine {who} {mode}\n{script}")
+    sim.run(until=until)
+    return sim
+
+
+def test_a_stale_read_is_shown_right_below_the_logs_with_what_came_before_it() -> None:
+    picture: Any = Framer(after("answers-alone")).stage().parts[1]
+    assert [line.note for line in picture.lines] == ["write x 1", "write x 2", "read x → 1"]
+
+
+def test_a_change_of_members_is_marked_only_in_the_logs_that_have_it() -> None:
+    assert [row.name for row in logs(after("changes-at-once")).rows if row.signs] == ["s1", "s4", "s5"]

@@ -166,7 +166,7 @@ class KeyHistory:
         """Keep the states in which it has taken effect by now, with the result that it had."""
         number = operation.number
         bit = self.bits[number]
-        if number in self.begun or not all([done & bit for _, done, _ in self.configs]):
+        if number in self.begun or not all(done & bit for _, done, _ in self.configs):
             found = Placing(self.model, self.active, bit, self.budget).after(self.configs)
             if not found:
                 order = max([before + since for before, since in self.configs.values()], key=len)

@@ -46,7 +46,7 @@ from engine.views.panes import (
 from engine.views.passages import Cause
 from engine.views.rows import plain_row
 from engine.views.sequence import sequence
-from engine.views.stage import Ledgers, MessageKind, Plot, StageView, Words
+from engine.views.stage import Ledgers, MessageKind, Plot, SpaceTime, StageView, Words
 from engine.views.state import event_in_words, state_of
 from engine.views.story import Story, cannot_tell, plain_story, tell
 from engine.views.tearing import MOST_SIDES, torn
@@ -237,7 +237,8 @@ class Framer:
 
     def stage(self, chosen: str = "") -> StageView:
         """The scenario's stage; for one that has none, who told whom what, what it teaches, and what there is to try.
-        A broken promise, and what is to be said of the thing that `chosen` names, take the place of plots and words."""
+        A broken promise, and what is to be said of the thing that `chosen` names, take the place of plots and words;
+        the former also that of messages below the main picture, until somebody asks why."""
         scenario = self.sim.scenario
         view = scenario.stage(self.sim)
         if view is None:
@@ -245,7 +246,11 @@ class Framer:
             lines += [(f"Try: {one.title}. {one.watch}", "accent") for one in scenario.experiments]
             view = StageView(scenario.title, (spacetime(self.sim), Words(scenario.title, tuple(lines))))
         detail = (scenario.detail(self.sim, chosen) or detail_of(self.sim, chosen)) if chosen else None
-        said = [part for part in (broken_promise(self.sim), detail) if part is not None]
+        broken = broken_promise(self.sim)
+        if broken is not None and not self.causes:
+            below = [part for part in view.parts[1:] if not isinstance(part, SpaceTime)]
+            view = replace(view, parts=(*view.parts[:1], *below))
+        said = [part for part in (broken, detail) if part is not None]
         if said:
             rest = tuple([part for part in view.parts if not isinstance(part, (Plot, Words))])
             view = replace(view, parts=(*rest, *said))

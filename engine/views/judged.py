@@ -8,6 +8,7 @@ from engine.judge.operations import Operation
 from engine.simulation import Simulation
 from engine.views.stage import Lifeline, Lifelines, LifeState, Stretch, Words
 
+MARGIN = 1.2  # the axis moves in steps, which must not cut the first bar off
 LEGEND = (LifeState("▂", "asked and answered", "accent"), LifeState("▂", "not answered", "warn"),
           LifeState("▂", "breaks it", "bad"))  # fmt: skip
 
@@ -21,12 +22,19 @@ def broken_promise(sim: Simulation) -> Lifelines | None:
         return None
     misfit, around = broken[name].misfit, broken[name].around
     wrong, start = misfit.operation, around[0].invoked
-    whose: dict[int, list[Stretch]] = {}
-    for one in around:
-        whose.setdefault(one.client, []).append(_bar(one, misfit))
-    lines = tuple([Lifeline(client, sim.name_of(client), tuple(whose[client])) for client in sorted(whose)])
+    lines = tuple([_line(sim, one, misfit) for one in around])
     title = f"{name}: #{wrong.number} {wrong}, {misfit.why}"
-    return Lifelines(title, LEGEND, lines, wrong.returned, wrong.returned - start)
+    return Lifelines(title, LEGEND, lines, wrong.returned, round(MARGIN * (wrong.returned - start)))
+
+
+def _line(sim: Simulation, one: Operation, misfit: Misfit) -> Lifeline:
+    """A row for each, since most bars are too short for words. Where rows are few, they go to the one that has no place
+    and to the last that returned before it began."""
+    wrong = misfit.operation
+    is_wrong = one.number == wrong.number
+    weight = wrong.invoked + 1 if is_wrong else one.returned if one.returned <= wrong.invoked else -1
+    bars = (_bar(one, misfit),)
+    return Lifeline(one.client, sim.name_of(one.client), bars, str(one), "bad" if is_wrong else "plain", weight)
 
 
 def _bar(one: Operation, misfit: Misfit) -> Stretch:

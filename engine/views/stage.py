@@ -425,6 +425,7 @@ class LogRow(Struct, frozen=True):
     note: str = ""  # in a few words: "leads term 3"
     tone: Tone = "dim"  # of the note
     votes: tuple[int, int, int] = (0, 0, 0)  # for it, against it, and how many it needs; while it wants to lead
+    signs: tuple[tuple[int, str], ...] = ()  # entries that are no plain ones, each with a glyph
 
 
 class Logs(Struct, frozen=True):
@@ -434,7 +435,6 @@ class Logs(Struct, frozen=True):
     title: str
     rows: tuple[LogRow, ...]
     leaders: tuple[tuple[int, int], ...]  # terms with the agents that led them
-    signs: tuple[tuple[int, str], ...] = ()  # entries that are no plain ones, each with a glyph
     banner: str = ""  # a change of members that is under way
     others: int = 0  # servers that have no row
 

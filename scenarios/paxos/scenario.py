@@ -49,6 +49,8 @@ class Paxos(Scenario):
     misbehaviours = MISBEHAVIOURS
     liars: ClassVar[Mapping[str, int | str]] = {"acceptor": 0, "proposer": 0}
     hunted: ClassVar[Mapping[str, Any]] = {"acceptors": 3, "proposers": 3, "requests": 9, "rate": 5.0}
+    varied = ("variant", "acceptors=3,4,5", "proposers=2,3", "q1=0,3", "rate=5,30")
+    unsafe = ("leave", "unsafe=yes")
     experiments = EXPERIMENTS
     columns = (
         Column("ballot", "ballot", "right", 6, "the highest ballot that it has promised; for a proposer its own"),

@@ -173,7 +173,7 @@ LEADER = (
         ask=Question(
             "Who will lead?",
             (
-                Answer("p-2, as soon as it has promises", "p-2 leader"),
+                Answer("p-2, with promises", "p-2 leader"),
                 Answer("nobody, until p-1 is back", "not p-2 leader"),
             ),
         ),

@@ -88,7 +88,7 @@ def _poll(sim: Simulation, ballot: Try, states: dict[int, int], value: str, acce
     elif counts[REFUSED]:
         words, tone = "overtaken", "bad"
     elif any(slot in one.chosen for one in sim.agents[: given.proposers] if isinstance(one, Learner)):
-        words, tone = "no longer needed", "dim"
+        words, tone = "not needed", "dim"
     elif counts[ACCEPTED]:
         words = f"{counts[ACCEPTED]} of {enough} for “{value}”"
     else:

@@ -84,5 +84,5 @@ MISBEHAVIOURS: tuple[Misbehaviour, ...] = (
     CountsOldTerms(role="server", breaks=LOGS),
     AnswersAlone(role="server", breaks=("linearizable",)),
     ClingsToPower(role="server", breaks=("linearizable",)),
-    ChangesAtOnce(role="server", breaks=LOGS),
+    ChangesAtOnce(role="server", breaks=("election-safety", "log-matching", *LOGS)),
 )

@@ -52,7 +52,12 @@ class Raft(Stores):
     misbehaviours = MISBEHAVIOURS
     invariants = (*Stores.invariants, linearizable())
     liars: ClassVar[Mapping[str, int | str]] = {"server": 0}
-    hunted: ClassVar[Mapping[str, Any]] = {"servers": 3, "clients": 3, "rate": 20.0}
+    hunted: ClassVar[Mapping[str, Any]] = {"servers": 3, "clients": 3, "rate": 20.0, "keys": 1, "batch": 1}
+    varied = (
+        "prevote", "check_quorum", "reads", "membership", "servers=3,4,5", "snapshot_every=0,1,6", "batch=1,64",
+        "pipeline=1,8", "election_timeout=60ms-120ms,150ms-300ms",
+    )  # fmt: skip
+    unsafe = ("leave", "skew reads=lease")
     experiments = EXPERIMENTS
 
     def begin(self, sim: Simulation) -> None:

@@ -453,7 +453,7 @@ class Server(Agent):
             ", ".join(map(self.ctx.name_of, those)) for those in (members.old, members.voters, members.learners)
         ]
         if old:
-            return f"{old} and {voters}"
+            return f"({old}) and ({voters})"
         return f"{voters}; {learners} without a vote yet" if learners else voters
 
     # §7 Log compaction

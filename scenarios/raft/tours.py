@@ -61,7 +61,7 @@ MINORITY = (
         "all is well",
         "The leader ♛ answers once 3 of 5 have an entry in their logs.",
         "answered 5 times",
-        "{committed} entries are committed: the solid ones.",
+        "{committed} are committed: the solid ones.",
         look="stage",
     ),
     Step(
@@ -157,7 +157,7 @@ FIGURE_8 = (
         "four of five have it",
         "s1 is back, leads term 3, and sends its old entry 3 to s3 and s4.",
         "time >= 0.565s",
-        "4 of 5 have it, and s1 knows. Still it does not commit it: entry 3 is of term 1, and s1 leads term 3.",
+        "4 of 5 have it, and s1 knew before it crashed. It did not commit it: it is of term 1, and s1 led term 3.",
         look="stage",
         ask=Question(
             "Is entry 3 committed once 4 of 5 have it?",
@@ -169,7 +169,7 @@ FIGURE_8 = (
     ),
     Step(
         "why it has to wait",
-        "s1 crashes again, and s5 is back. Its last entry is of term 2, later than those of s3 and s4.",
+        "s1 is down again, and s5 is back. Its last entry is of term 2, later than those of s3 and s4.",
         "overwrites",
         "So they voted for s5, and its entry 3 replaces the other. Had a client been told “done”, that would be a lie"
         " now.",

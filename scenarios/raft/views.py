@@ -72,11 +72,11 @@ def logs(sim: Simulation) -> Logs:
     """The logs of the servers, their newest entries."""
     shown, leads = _shown(sim), leader(sim)
     since = max(0, max([one.log.last for one in shown], default=0) - SHOWN_ENTRIES)
-    rows, signs = list[LogRow](), dict[int, str]()
+    rows = list[LogRow]()
     for one in shown:
         first, (note, tone) = max(since, one.log.start) + 1, _standing(sim, one)
         entries = one.log.since(first, SHOWN_ENTRIES)
-        signs |= {at: "⇄" for at, entry in enumerate(entries, first) if isinstance(entry.what, Membership)}
+        signs = [(at, "⇄") for at, entry in enumerate(entries, first) if isinstance(entry.what, Membership)]
         rows.append(
             LogRow(
                 id=one.id,
@@ -90,12 +90,13 @@ def logs(sim: Simulation) -> Logs:
                 note=note,
                 tone=tone,
                 votes=_votes(sim, one),
+                signs=tuple(signs),
             )
         )
     led = sim.meters.tables.get("terms", {})
     terms = sorted({term for row in rows for term in row.terms if term in led})
     leaders = tuple([(term, led[term][0]) for term in terms])
-    return Logs("logs", tuple(rows), leaders, tuple(signs.items()), _change(leads), len(servers(sim)) - len(shown))
+    return Logs("logs", tuple(rows), leaders, _change(leads), len(servers(sim)) - len(shown))
 
 
 def _standing(sim: Simulation, server: Server) -> tuple[str, Tone]:
@@ -158,8 +159,9 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     standing = [one for one in sim.alive(Server) if one.standing == "candidate"]
     if leads is not None:
         brief = f"{leads.name} leads and can commit nothing"
-        need, voters = majority(len(leads.members.voters)), len(leads.members.voters)
-        heard = f"{len(hearers(sim, leads))} of {voters} are there, and {need} are needed"
+        there = {one.id for one in hearers(sim, leads) if one.term <= leads.term}
+        voters = leads.members.old if Membership(leads.members.voters).is_enough(there) else leads.members.voters
+        heard = f"it has {len(there.intersection(voters))} of {len(voters)}, and needs {majority(len(voters))}"
         yield Headline((f"{brief}: {heard} · for {waits}", brief), "warn", POWERLESS)
     elif standing:
         best = max(standing, key=lambda one: (one.term, len(one.votes)))

@@ -46,7 +46,7 @@ def draw(part: Logs, width: int, height: int, lens: Viewport) -> Picture:
         items.append(Item(y, 2, min(len(row.name), names - 3), row.name))
         for index in range(first, min(first + shown, row.first + len(row.terms))):
             x, key = left + size * (index - first), f"entry {index}"
-            _draw_entry(sheet, part, row, index, x, y, size, leaders, chosen=key == lens.selected)
+            _draw_entry(sheet, row, index, x, y, size, leaders, chosen=key == lens.selected)
             items.append(Item(y, x, size - 1, key))
         if tall > 1:
             _draw_reached(sheet, row, left + size * (row.matched - first), y + 1, left)
@@ -98,7 +98,6 @@ def _draw_name(sheet: Sheet, row: LogRow, y: int, tall: int, left: int, lens: Vi
 
 def _draw_entry(
     sheet: Sheet,
-    part: Logs,
     row: LogRow,
     index: int,
     x: int,
@@ -113,7 +112,7 @@ def _draw_entry(
         sheet.put(x, y, FOLD * (size - 1), "faint")
         return
     term = row.terms[index - row.first]
-    sign = next((glyph for at, glyph in part.signs if at == index), "")
+    sign = next((glyph for at, glyph in row.signs if at == index), "")
     hue, text = f"@{leaders[term]}" if term in leaders else "plain", sign or str(term)
     wide = size - 1
     if index <= row.committed:
