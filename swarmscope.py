@@ -91,6 +91,7 @@ if TYPE_CHECKING:
         BoardTask,
         Chain,
         Curve,
+        Election,
         Hearing,
         Journey,
         Journeys,
@@ -113,6 +114,7 @@ if TYPE_CHECKING:
         Pool,
         PoolWorker,
         Reorganisation,
+        RuleRow,
         Share,
         SpaceTime,
         Spread,
@@ -152,6 +154,7 @@ __all__ = [
     "Context",
     "Counter",
     "Curve",
+    "Election",
     "Experiment",
     "Headline",
     "Hearing",
@@ -202,6 +205,7 @@ __all__ = [
     "Register",
     "Reorganisation",
     "Role",
+    "RuleRow",
     "Scenario",
     "ScenarioError",
     "ServiceParams",
@@ -292,7 +296,7 @@ _PUBLIC = {
     "engine.views.stage": (
         "BarRow Bars Bid Block Board BoardTask Chain Curve Hearing Journey Journeys Ledgers LifeState Lifeline "
         "Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow Plot Poll Polls Pool "
-        "PoolWorker Reorganisation Share SpaceTime Spread StageView Stay Stretch Tip Words"
+        "Election PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView Stay Stretch Tip Words"
     ),
     "engine.views.traffic": "spacetime",
     "scenarios.traces": "read_trace",

@@ -99,6 +99,14 @@ class _Figure(Part):
         return Progress(min(self._value, self._read(sim) or 0), self._value)
 
 
+class _Name(Part):
+    def __init__(self, read: Callable[[Simulation], Any], test: str, name: str) -> None:
+        self._read, self._test, self._name = read, test, name
+
+    def holds(self, sim: Simulation) -> bool:
+        return _COMPARE[self._test](self._read(sim) or "none", self._name)
+
+
 class _Invariant(Part):
     def __init__(self, name: str, is_broken: bool) -> None:
         self._name, self._is_broken = name, is_broken
@@ -253,10 +261,14 @@ class _Reader:
         *who, name, test, given = words
         if who:
             return self._attribute(who, name, test, given, first)
+        spec = next((spec for spec in self._sim.scenario.metrics if spec.name == name), None)
+        if spec is not None and spec.is_name:
+            if test not in ("=", "!="):
+                raise self._wrong(f"{name} is a name, so expected = or !=, found {test!r}", first + place)
+            return _Name(_reader_of(self._sim, name), test, given)
         value = self._value(given, first + place + 1)
         if name in _OWN_FIGURES:
             return _Figure(_OWN_FIGURES[name], test, value)
-        spec = next((spec for spec in self._sim.scenario.metrics if spec.name == name), None)
         if spec is None:
             known = [*_OWN_FIGURES, *(spec.name for spec in self._sim.scenario.metrics)]
             hint = suggest(name, known) or f"; there are {', '.join(known)}"

@@ -56,6 +56,7 @@ class MetricSpec(Struct, frozen=True):
     theory: str = ""  # what it should be and by whom, where a theory exists
     is_share: bool = False  # shown as a percentage
     of: str = ""  # the distribution in `sim.meters` whose percentile it is
+    is_name: bool = False  # it is a word, not a number
 
 
 class InvariantSpec(Struct, frozen=True):
@@ -142,10 +143,13 @@ def one_of(kind: type[A], sim: Simulation, agent: int) -> A:
 _DECLARED = "declares"  # what a marked method has as this attribute
 
 
-def metric(*, unit: str = "", theory: str = "", is_share: bool = False, of: str = "") -> Callable[[M], M]:
+def metric(
+    *, unit: str = "", theory: str = "", is_share: bool = False, of: str = "", is_name: bool = False
+) -> Callable[[M], M]:
     """Marks a method `(sim)` that gives a figure of the run, None where there is none yet. Where it is a percentile of
-    what `sim.meters.observe` was given, `of` names that distribution, which is then drawn beside it."""
-    return _marked(lambda method: MetricSpec(method.__name__, help_of(method), unit, theory, is_share, of))
+    what `sim.meters.observe` was given, `of` names that distribution, which is then drawn beside it. With
+    `is_name` it gives a word, for which conditions ask as in `winner = A`, or `winner = none`."""
+    return _marked(lambda method: MetricSpec(method.__name__, help_of(method), unit, theory, is_share, of, is_name))
 
 
 def safety(*notes: NoteKind, of_correct: bool = False) -> Callable[[M], M]:

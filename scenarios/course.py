@@ -19,6 +19,7 @@ COURSE = (
     Chapter("Rumours", "gossip", ("last", "cold", "two-truths")),
     Chapter("Failures and scaling", "scaling", ("suspicion", "killed", "startup")),
     Chapter("Auctions", "auction", ("honesty", "winners-crash", "two-managers")),
+    Chapter("Votes", "voting", ("quorum", "rules", "paradox", "strategy", "clones", "liquid")),
     Chapter("Elections and Raft", "raft", ("leader", "split", "minority", "figure-8")),
     Chapter("Paxos", "paxos", ("two-phases", "late", "duel", "leader", "unsafe")),
     Chapter("Byzantine faults", "pbft", ("crash", "one-liar", "one-too-many")),

@@ -21,6 +21,7 @@ SCENARIOS: dict[str, str] = {
     "messaging": "scenarios.messaging.scenario:Messaging",
     "gossip": "scenarios.gossip.scenario:Gossip",
     "auction": "scenarios.auction.scenario:Auction",
+    "voting": "scenarios.voting.scenario:Voting",
     "paxos": "scenarios.paxos.scenario:Paxos",
     "pow": "scenarios.pow.scenario:ProofOfWork",
     "pbft": "scenarios.pbft.scenario:Pbft",

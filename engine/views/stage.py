@@ -459,6 +459,33 @@ class Polls(Struct, frozen=True):
     legend: tuple[MatrixCell, ...]
 
 
+class RuleRow(Struct, frozen=True):
+    """What a voting rule makes of the ballots: a score for each candidate, and the index of the winner (−1: none)."""
+
+    name: str
+    scores: tuple[float, ...]
+    winner: int
+    about: str = ""  # how it counts
+    note: str = ""  # beside the winner: "tie"
+    full: float = 0.0  # the score that fills the bar; 0: all of them together
+    is_binding: bool = False  # it decides; the others are for comparison
+
+
+class Election(Struct, frozen=True):
+    """The same ballots under several rules, each of which is selected by its name; and the candidates head to head."""
+
+    title: str
+    candidates: tuple[str, ...]
+    marks: tuple[str, ...]  # the same in a few letters each
+    rules: tuple[RuleRow, ...]
+    support: tuple[tuple[int, ...], ...] = ()  # the votes that rank the row's candidate above the column's
+    condorcet: int = -1  # who beats all others in it
+    voters: bytes = b""  # for each a number in the legend; the numbers after those are the candidates
+    legend: tuple[MatrixCell, ...] = ()
+    note: str = ""  # beside the title
+    is_final: bool = False  # winners are crowned; until then they only lead
+
+
 class BarRow(Struct, frozen=True):
     """A thing, and how much there is of it: `text` says it in figures, `about` what else there is to say."""
 
@@ -494,6 +521,7 @@ StagePart = (
     | Journeys
     | Ledgers
     | Logs
+    | Election
     | Polls
     | Bars
 )

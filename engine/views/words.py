@@ -29,3 +29,8 @@ def in_words(value: Any, *, percent: bool = False) -> str:
     if not math.isfinite(value):
         return NO_VALUE
     return f"{value:.2g}" if 0 < abs(value) < 0.01 else f"{value:,.2f}"
+
+
+def score_in_words(score: float) -> str:
+    """A score, which is mostly whole: `1,204`, `2.5`."""
+    return f"{score:,.1f}".removesuffix(".0")

@@ -5,9 +5,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.views.stage import Bars, Chain, Ledgers, Lifelines, Logs, Matrix, Plot, StagePart, Words
+from engine.views.stage import Bars, Chain, Election, Ledgers, Lifelines, Logs, Matrix, Plot, StagePart, Words
 from widgets.kit.text import Line, cells, fit_line
 from widgets.kit.viewport import AT_EASE, Item, Picture, Viewport
+from widgets.stage import election
 from widgets.stage import parts as kinds
 
 GAP = 3  # columns between parts that stand side by side
@@ -56,6 +57,8 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
         room = min(room, max(LEAST_HEIGHT, height - 3 - len(hero.lines)))
     elif isinstance(hero, Logs):  # and each server two
         room = min(room, max(LEAST_HEIGHT, height - 3 - 2 * len(hero.rows)))
+    elif isinstance(hero, Election):  # and each rule one
+        room = min(room, height - 1 - election.least_height(hero))
     if lens.selected and lens.asked and others:  # what is to be said of what is selected comes last, and is asked for
         others = (others[-1], *others[:-1])
         if room < LEAST_HEIGHT:

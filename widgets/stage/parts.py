@@ -9,6 +9,7 @@ from engine.views.stage import (
     Bars,
     Board,
     Chain,
+    Election,
     Journeys,
     Ledgers,
     Lifelines,
@@ -28,6 +29,7 @@ from widgets.stage import (
     bars,
     board,
     chain,
+    election,
     journeys,
     ledgers,
     lifelines,
@@ -45,7 +47,7 @@ from widgets.stage import (
 
 class _Kind(NamedTuple):
     """How a part is drawn in so many cells and lines; the columns below which it says nothing; those beyond which more
-    gain it nothing (None: it is the better the wider it is); and whether it runs through time, from side to side."""
+    gain it nothing (None: it is the better the wider it is); and whether it runs from side to side, as time does."""
 
     draw: Callable[[Any, int, int, Viewport], Picture]
     least: int
@@ -60,6 +62,7 @@ _KINDS: dict[type[Any], _Kind] = {
     Lifelines: _Kind(lifelines.draw, lifelines.LEAST_WIDTH, runs=True),
     Journeys: _Kind(journeys.draw, journeys.LEAST_WIDTH, runs=True),
     Ledgers: _Kind(ledgers.draw, ledgers.LEAST_WIDTH, runs=True),
+    Election: _Kind(election.draw, election.LEAST_WIDTH, runs=True),
     Logs: _Kind(logs.draw, logs.LEAST_WIDTH, runs=True),
     Polls: _Kind(polls.draw, polls.LEAST_WIDTH),
     Board: _Kind(lambda part, width, height, _: board.picture(part, width, height), board.LEAST_WIDTH,

@@ -1,0 +1,1 @@
+"""Social choice: how many preferences become one decision. Begin with `profiles.py` and `rules.py`."""

@@ -1,0 +1,136 @@
+"""Rankings of candidates, and profiles: how many votes each ranking has."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Sequence
+from functools import cached_property, lru_cache
+
+from engine.errors import ParameterError
+
+Ranking = tuple[tuple[str, ...], ...]
+"""Candidates in tiers, best first; those of a tier are tied. All that it leaves out are tied for the last place, and an
+empty one is an abstention."""
+
+Votes = Iterable[tuple[Ranking, int]]
+"""Rankings, each with its number of votes."""
+
+NAME = re.compile(r"\w[\w .'-]{0,23}")
+
+
+def strict(order: Iterable[str]) -> Ranking:
+    """The ranking without ties that has this order."""
+    return tuple([(one,) for one in order])
+
+
+def named(ranking: Ranking) -> list[str]:
+    """The candidates in a ranking, best first."""
+    return [one for tier in ranking for one in tier]
+
+
+def is_valid(ranking: Ranking, candidates: Collection[str]) -> bool:
+    """Whether it names only these candidates, none of them twice, and has no empty tier."""
+    names = named(ranking)
+    return all(ranking) and len(set(names).intersection(candidates)) == len(names)
+
+
+def restricted(ranking: Ranking, candidates: Collection[str]) -> Ranking:
+    """The ranking of these candidates only."""
+    return tuple([kept for tier in ranking if (kept := tuple([one for one in tier if one in candidates]))])
+
+
+def with_clone(ranking: Ranking, original: str, clone: str, *, is_ahead: bool) -> Ranking:
+    """The ranking with a clone right beside its original, so that nobody comes between them (Tideman 1987)."""
+    tiers: list[tuple[str, ...]] = []
+    for tier in ranking:
+        if tier == (original,):
+            tiers += [(clone,), tier] if is_ahead else [tier, (clone,)]
+        else:
+            tiers.append((*tier, clone) if original in tier else tier)
+    return tuple(tiers)
+
+
+def prefers(ranking: Ranking, one: str, other: str) -> bool:
+    """Whether `one` is ranked above `other`."""
+    return next((other not in tier for tier in ranking if one in tier or other in tier), False)
+
+
+@lru_cache(maxsize=1 << 14)
+def places(ranking: Ranking, candidates: tuple[str, ...]) -> tuple[int, ...]:
+    """The tier of each candidate, from 0."""
+    place = {one: at for at, tier in enumerate(ranking) for one in tier}
+    return tuple([place.get(one, len(ranking)) for one in candidates])
+
+
+class Profile:
+    """The votes of an election, without abstentions; `eligible` is how many there could have been. It never changes."""
+
+    def __init__(self, candidates: Sequence[str], votes: Votes, eligible: int = 0) -> None:
+        self.candidates = tuple(candidates)
+        self.votes = Counter[Ranking]()
+        for ranking, weight in votes:
+            if ranking:
+                self.votes[ranking] += weight
+        self.eligible = eligible or self.total
+
+    @cached_property
+    def total(self) -> int:
+        """The votes that were cast."""
+        return self.votes.total()
+
+    @cached_property
+    def support(self) -> list[list[int]]:
+        """The pairwise matrix: `support[a][b]` votes rank the candidate with the index a above that with b."""
+        return self._added([[0] * len(self.candidates)] * len(self.candidates), self.votes.items())
+
+    @cached_property
+    def margins(self) -> list[list[int]]:
+        """By how many votes each candidate beats each other one; negative where it loses."""
+        support = self.support
+        return [[votes - support[b][a] for b, votes in enumerate(row)] for a, row in enumerate(support)]
+
+    def plus(self, votes: Sequence[tuple[Ranking, int]]) -> Profile:
+        """The profile with more votes, or with fewer where their number is negative. Only these are counted anew."""
+        changed = Profile(self.candidates, (), self.eligible)
+        changed.votes = self.votes.copy()
+        for ranking, weight in votes:
+            changed.votes[ranking] += weight
+        changed.support = self._added(self.support, votes)
+        return changed
+
+    def _added(self, support: list[list[int]], votes: Votes) -> list[list[int]]:
+        support = [row.copy() for row in support]
+        for ranking, weight in votes:
+            place = places(ranking, self.candidates)
+            for row, own in zip(support, place, strict=True):
+                for other, others in enumerate(place):
+                    if own < others:
+                        row[other] += weight
+        return support
+
+
+def format_ranking(ranking: Ranking) -> str:
+    """`A>B=C`, or `abstain`."""
+    return ">".join(map("=".join, ranking)) or "abstain"
+
+
+def parse_ranking(text: str) -> Ranking:
+    """The ranking in a text as `format_ranking` writes it. Raises ParameterError."""
+    if text.strip() == "abstain":
+        return ()
+    ranking = tuple([tuple(sorted(map(str.strip, tier.split("=")))) for tier in text.split(">")])
+    if not all(map(NAME.fullmatch, named(ranking))) or not is_valid(ranking, named(ranking)):
+        raise ParameterError(f"{text.strip()!r:.40} is no ranking; name each candidate once, best first, as in A>B=C>D")
+    return ranking
+
+
+def parse_votes(text: str) -> list[tuple[Ranking, int]]:
+    """The votes in `A>B>C:3; B>C>A:2`; a ranking without a number has one. Raises ParameterError."""
+    votes = []
+    for part in filter(None, map(str.strip, text.split(";"))):
+        ranking, colon, voters = part.partition(":")
+        if colon and not re.fullmatch(r"\s*[0-9]{1,9}", voters):
+            raise ParameterError(f"{part!r:.40} has no number of voters after its colon; write A>B>C:3; B>C>A:2")
+        votes.append((parse_ranking(ranking), int(voters or 1)))
+    return votes

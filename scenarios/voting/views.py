@@ -1,0 +1,94 @@
+"""What to show of a vote: the ballots as they come in, and what each rule makes of them."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from engine.agent import Agent
+from engine.duration import brief_duration
+from engine.premises import Theory, broken_premise
+from engine.protocols.choice.profiles import format_ranking
+from engine.protocols.choice.tally import Tally
+from engine.protocols.choice.theory import paradox_probability, quorum_availability
+from engine.simulation import Simulation
+from engine.views import elections
+from engine.views.kept import kept_while
+from engine.views.panes import AgentRow, Headline
+from engine.views.rows import row_of
+from engine.views.stage import StageView, Words
+from scenarios.voting.roles import Voter, chair_of
+
+OPEN, CLOSED = 15, 60  # ranks of headlines: below news and partitions; above them
+PROMPT = 40  # latencies in a deadline, from which no ballot needs a reminder
+
+
+def _progress(sim: Simulation) -> object:
+    """What changes whenever the tally does."""
+    poll = chair_of(sim).poll
+    return sim.restores, poll.proposal, len(poll.box), poll.counted
+
+
+@kept_while(_progress)
+def so_far(sim: Simulation) -> Tally:
+    """What was counted, or else what would be if the poll closed now."""
+    poll = chair_of(sim).poll
+    return poll.counted or poll.tally(poll.box)
+
+
+@kept_while(_progress)
+def sincere(sim: Simulation) -> Tally:
+    """The tally if nobody had lied."""
+    return so_far(sim).recast({one.id: one.sincere for one in sim.agents if isinstance(one, Voter)})
+
+
+def stage(sim: Simulation) -> StageView:
+    """The count under each rule, and the commonest ballots."""
+    chair, tally = chair_of(sim), so_far(sim)
+    poll, left = chair.poll, f"{brief_duration(max(0, chair.time_left))} left"
+    title = f"poll {poll.proposal.poll}: {'decided' if poll.winner else 'nothing decided' if poll.counted else left}"
+    marks = {one: elections.DOWN if sim.lifecycle.is_down(one) else elections.AWAITED for one in poll.roll}
+    marks |= dict.fromkeys(poll.box, elections.STRANDED)
+    count = elections.election(title, tally, poll.quorum, marks, is_final=bool(poll.winner))
+    return StageView("The count", (count, elections.commonest(tally)))
+
+
+def detail(sim: Simulation, key: str) -> Words | None:
+    """How a rule counts, and its scores."""
+    return elections.explained(so_far(sim), key)
+
+
+def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
+    """The agent's line in the agents pane."""
+    poll = chair_of(sim).poll
+    if not isinstance(agent, Voter):
+        return row_of(sim, agent, "has closed" if poll.counted else "collects", "", "", tone="accent")
+    state = "thinks" if agent.proposal.poll else "waits"
+    if ballot := agent.ballot:
+        state = format_ranking(ballot.ranking) if ballot.delegate == agent.id else f"→ {sim.name_of(ballot.delegate)}"
+    return row_of(sim, agent, state, format_ranking(agent.preference or ()), poll.roll.get(agent.id, 0))
+
+
+def headlines(sim: Simulation) -> Iterator[Headline]:
+    """What the quorum lacks; then who leads or wins, and who would under other rules."""
+    poll, tally = chair_of(sim).poll, so_far(sim)
+    rank = CLOSED if poll.counted else OPEN
+    if tally.present < poll.quorum:
+        yield Headline((f"no quorum: {tally.present:,} of the {poll.quorum:,} votes that it takes",), "warn", rank)
+    elif poll.winner or not poll.counted:
+        yield Headline(elections.verdicts(tally, "wins" if poll.winner else "leads"), "accent", rank)
+
+
+def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    """What a poll costs; and in which share of runs there is a quorum, and no Condorcet winner."""
+    given, poll = sim.params, chair_of(sim).poll
+    is_slow = given.loss or given.deadline < PROMPT * given.latency
+    if trouble := broken_premise(sim.disturbed) or ("ballots may be lost or late" if is_slow else ""):
+        return dict.fromkeys(("messages", "quorum_reached", "paradox"), Theory(withheld=trouble))
+    found = {"messages": Theory(words=f"{3 * given.voters:,}")} if given.availability == 1 else {}
+    if given.weights or given.delegation:
+        return found
+    is_impartial = given.culture == "impartial" and not (given.profile or given.strategic)
+    if given.availability < 1:
+        found["quorum_reached"] = Theory(quorum_availability(given.voters, poll.quorum, given.availability))
+    elif is_impartial and len(poll.proposal.candidates) == 3:
+        found["paradox"] = Theory(paradox_probability(given.voters))
+    return found
