@@ -306,6 +306,7 @@ SMALL: dict[str, dict[str, Any]] = {
     "pbft": {},
     "paxos": {},
     "auction": {},
+    "voting": {"voters": 200, "strategic": 0.3, "delegation": 0.3},
     "scaling": {},
 }
 CAN_HAPPEN = ("crash 30%", "restart *", "freeze 2", "thaw *", "join", "leave 1", "loss 20%", "slow 2 3x", "heal")

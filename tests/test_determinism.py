@@ -233,6 +233,7 @@ def test_typed_commands_and_scripts_are_one_language() -> None:
 SMALL = {
     "gossip": {"agents": 12},
     "auction": {"tasks": 6},
+    "voting": {},
     "pow": {"mining": "sampled", "blocks": 6, "miners": 4},
     "pbft": {"requests": 6},
     "paxos": {"requests": 6},

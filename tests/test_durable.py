@@ -291,6 +291,12 @@ STORIES = (
         script(*(f"at 1s put c-1 k{number} {number}" for number in range(6)), crashes("c-1", 1.05, 0.7, 0.2, 10)), 40,
         {"Client": "todo=committed"}, plays=find("raft"),
     ),
+    # Votes: all voters crash before they are asked, while they think, and after the result; the chair in between
+    Story(
+        "voting", {"delegation": 0.3}, script(crashes("role:voter", 0, 3, 0.01, 4), crashes("chair", 2, 1, 0.1, 1)), 30,
+        {"Chair": "poll=raises",
+         "Voter": "preference=told delegate=told proposal=told ballot=told sincere=sincere_winner informed=messages"},
+    ),
     # Ballots: acceptors crash; proposers; all of them in turn; with a leader, whose mail comes twice
     Story(
         "paxos", {}, crashes("a-1,a-2,a-3,a-4,a-5", 0.5, 0.7, 0.1, 14), 60,

@@ -35,6 +35,7 @@ EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
 
 COMMON = {"topology", "latency", "latency_model", "loss"}
 PARAMETERS = {
+    "voting": "voters candidates rule culture profile quorum weights deadline delegation strategic",
     "auction": "mode contractors managers tasks rule bids lease",
     "pow": "miners interval mining bits retarget blocks relay transactions attacker attacker_share gamma confirmations",
     "pbft": "f clients requests rate checkpoint_interval batch authentication timeout",
@@ -43,6 +44,7 @@ PARAMETERS = {
     "startup horizon",
 }
 METRICS = {
+    "voting": "winner condorcet_winner turnout quorum_reached messages rules_agree manipulable",
     "auction": "tasks_announced tasks_done tasks_reawarded tasks_expired messages_per_task revenue_mean efficiency "
     "utilisation wait_mean",
     "pow": "blocks_mined height stale_rate heights_forked reorgs max_reorg_depth mean_block_interval difficulty "
@@ -56,6 +58,9 @@ METRICS = {
     "time_in_system_mean latency_p50 latency_p95 latency_p99 cost scalings",
 }
 CHOICES = {
+    ("voting", "rule"): "simple absolute two-thirds unanimous weighted plurality borda copeland irv schulze kemeny "
+    "approval",
+    ("voting", "culture"): "impartial spatial single-peaked mallows file",
     ("auction", "mode"): "contract-net single-item neighbours",
     ("auction", "rule"): "first-price second-price english",
     ("auction", "bids"): "truthful equilibrium shaded adaptive",
@@ -71,6 +76,7 @@ CHOICES = {
 }
 SMALLEST: dict[str, dict[str, Any]] = {
     "gossip": {"agents": 2},
+    "voting": {"voters": 1, "candidates": 2, "delegation": 1, "strategic": 1},
     "auction": {"contractors": 1, "managers": 1, "tasks": 1},
     "pow": {"miners": 2},
     "pbft": {"f": 1, "clients": 1},

@@ -106,6 +106,7 @@ def test_menu_with_a_mistake(take: Take) -> None:
 # --- each scenario in the middle of an experiment -------------------------------------------------
 
 MOMENTS = (("auction", "winners-crash", 9.0), ("pow", "partition", 285.0), ("pbft", "crash", 5.07),
+           ("voting", "rules", 4.5),
            ("scaling", "startup", 38.0), ("finality", "cut", 158.0))  # fmt: skip
 
 

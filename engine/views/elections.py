@@ -48,7 +48,12 @@ def commonest(tally: Tally) -> Bars:
     """The rankings that were cast, those with most votes first."""
     mark = dict(zip(tally.candidates, _marks(tally.candidates), strict=True))
     rows = [
-        BarRow(format_ranking(tuple([tuple([mark[one] for one in tier]) for tier in ranking])), votes, f"{votes:,}")
+        BarRow(
+            format_ranking(tuple([tuple([mark[one] for one in tier]) for tier in ranking])),
+            votes,
+            f"{votes:,}",
+            tone="dim",
+        )
         for ranking, votes in tally.profile().votes.most_common()
     ]
     return Bars("ballots", tuple(rows), "each ranks the best first")

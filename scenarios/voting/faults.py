@@ -1,5 +1,7 @@
 """How voters misbehave, which breaks nothing; and how the chair does, against which nothing here protects."""
 
+from __future__ import annotations
+
 from typing import Any
 
 from msgspec.structs import replace
@@ -11,7 +13,7 @@ from engine.protocols.choice.manipulation import Manipulation, manipulation
 from engine.protocols.choice.profiles import format_ranking, prefers
 from engine.protocols.choice.rules import RULES
 from scenarios.voting import messages as m
-from scenarios.voting.roles import Chair, Voter, chair_of
+from scenarios.voting.roles import CHAIR, Chair, Voter, chair_of
 
 
 class Strategic(Misbehaviour):
@@ -41,10 +43,15 @@ class Strategic(Misbehaviour):
 
 
 class Twice(Misbehaviour):
-    """a voter who casts a second ballot, for its favourite alone"""
+    """a voter who votes again shortly after, for its next choice"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
-        return [message, message.but(ranking=message.ranking[:1])] if isinstance(message, m.Ballot) else message
+        self.wake(agent, int(2 * agent.ctx.sim.params.latency * SECOND))
+        return message
+
+    def on_wake(self, agent: Agent) -> None:
+        if isinstance(agent, Voter) and agent.ballot:
+            self.say(agent, CHAIR, agent.ballot.but(ranking=agent.ballot.ranking[1:], delegate=agent.id))
 
 
 class Late(Misbehaviour):

@@ -1,5 +1,7 @@
 """What the chair and the voters send, and what they note."""
 
+from __future__ import annotations
+
 from engine.messages import Message
 from engine.notes import AgentId, Note
 from engine.protocols.choice.profiles import Ranking, format_ranking

@@ -1,5 +1,7 @@
 """What a vote can be given, and the electorate that follows from it."""
 
+from __future__ import annotations
+
 import re
 from fractions import Fraction
 from math import ceil

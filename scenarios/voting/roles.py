@@ -1,6 +1,9 @@
 """A chair proposes, voters answer, the chair counts. Sections are those of Robert's Rules of Order, 12th edition."""
 
+from __future__ import annotations
+
 from collections.abc import Hashable, Mapping, Sequence
+from typing import ClassVar
 
 from msgspec import Struct
 
@@ -42,7 +45,7 @@ class Chair(Agent):
     """Holds one poll at a time, and has no vote. Everybody has to trust it."""
 
     durable = ("poll",)
-    shown_as = {"time": "opened", "agent": "voter proxy delegate"}  # noqa: RUF012
+    shown_as: ClassVar[Mapping[str, str]] = {"time": "opened", "agent": "voter proxy delegate"}
     poll: Poll
 
     def __init__(self, params: VotingParams) -> None:
@@ -99,7 +102,9 @@ class Chair(Agent):
             return "it is a second one"
         if poll.counted is not None or self.ctx.choose("is late", self.time_left < 0):
             return "it comes after the deadline"
-        return "" if ballot.delegate in poll.roll and is_valid(ballot.ranking, poll.proposal.candidates) else "spoilt"
+        if ballot.delegate not in poll.roll or not is_valid(ballot.ranking, poll.proposal.candidates):
+            return "it is spoilt"
+        return ""
 
     def close(self) -> None:
         """Count (§44), and announce the result. Without a quorum (§40), or too late, nothing is decided."""
@@ -124,7 +129,7 @@ class Voter(Agent):
     """Thinks for a while, casts one ballot in each poll, and repeats it until it hears the result."""
 
     durable = ("preference", "delegate", "proposal", "ballot", "sincere", "informed")
-    shown_as = {"agent": "delegate"}  # noqa: RUF012
+    shown_as: ClassVar[Mapping[str, str]] = {"agent": "delegate"}
 
     def __init__(self, params: VotingParams) -> None:
         self._term = round(params.deadline * SECOND)

@@ -1,5 +1,7 @@
 """Voting: how a group decides, and how much of that the rule decides."""
 
+from __future__ import annotations
+
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Any, ClassVar
@@ -30,7 +32,7 @@ class Voting(Scenario):
     lies. Of tied candidates the first in the alphabet wins, and a tie between yes and no is a no."""
 
     name, title, family = "voting", "Voting", "Agreement"
-    question, goal = "Who decides an election: the voters, or the rule?", "the poll is closed, and its voters know"
+    question = "Who decides an election: the voters, or the rule?"
     sources = (
         "F. Brandt et al. (eds.), Handbook of Computational Social Choice, 2016, chapters 2 and 6",
         "D. Gifford, Weighted Voting for Replicated Data, SOSP 1979",
@@ -73,8 +75,8 @@ class Voting(Scenario):
         return others[self.params.culture](self.electorate.candidates, rng)
 
     def over(self, sim: Simulation) -> str:
-        """Not while a late ballot is still to come."""
-        return "" if sim.calendar else super().over(sim)
+        """The outcome, once all know it and no late ballot is still to come."""
+        return "" if sim.calendar or self.all_informed(sim) else views.outcome(sim)
 
     @command("propose borda", rule=arg("word", "by which it is counted; else as before", *rules.RULES))
     def propose(self, sim: Simulation, rule: str = "") -> None:

@@ -1,5 +1,7 @@
 """Things to try with votes, most of them as lessons: one idea each."""
 
+from __future__ import annotations
+
 from functools import partial
 
 from engine.declarations import Experiment

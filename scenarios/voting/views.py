@@ -1,5 +1,7 @@
 """What to show of a vote: the ballots as they come in, and what each rule makes of them."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -15,9 +17,11 @@ from engine.views.kept import kept_while
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.stage import StageView, Words
+from engine.views.traffic import spacetime
 from scenarios.voting.roles import Voter, chair_of
 
 OPEN, CLOSED = 15, 60  # ranks of headlines: below news and partitions; above them
+LANES = 8  # agents in the space-time diagram
 PROMPT = 40  # latencies in a deadline, from which no ballot needs a reminder
 
 
@@ -41,14 +45,15 @@ def sincere(sim: Simulation) -> Tally:
 
 
 def stage(sim: Simulation) -> StageView:
-    """The count under each rule, and the commonest ballots."""
+    """The count under each rule, the commonest rankings, and who told whom what."""
     chair, tally = chair_of(sim), so_far(sim)
     poll, left = chair.poll, f"{brief_duration(max(0, chair.time_left))} left"
     title = f"poll {poll.proposal.poll}: {'decided' if poll.winner else 'nothing decided' if poll.counted else left}"
     marks = {one: elections.DOWN if sim.lifecycle.is_down(one) else elections.AWAITED for one in poll.roll}
     marks |= dict.fromkeys(poll.box, elections.STRANDED)
     count = elections.election(title, tally, poll.quorum, marks, is_final=bool(poll.winner))
-    return StageView("The count", (count, elections.commonest(tally)))
+    rankings = (elections.commonest(tally),) if count.support else ()
+    return StageView("The count", (count, *rankings, spacetime(sim, sim.present()[:LANES])))
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
@@ -65,6 +70,14 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if ballot := agent.ballot:
         state = format_ranking(ballot.ranking) if ballot.delegate == agent.id else f"→ {sim.name_of(ballot.delegate)}"
     return row_of(sim, agent, state, format_ranking(agent.preference or ()), poll.roll.get(agent.id, 0))
+
+
+def outcome(sim: Simulation) -> str:
+    """What has come of a closed poll."""
+    winner, tally = chair_of(sim).poll.winner, so_far(sim)
+    if winner == tally.count.winner:
+        return elections.verdicts(tally, "wins")[-2]
+    return f"the chair declares “{winner}”" if winner else "the poll has decided nothing"
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

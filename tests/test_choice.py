@@ -1,0 +1,117 @@
+"""The rules of social choice, against their definitions worked out by brute force, and against known theorems."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from itertools import combinations, islice, pairwise, permutations, product
+
+import pytest
+
+from engine.protocols.choice import cultures, rules
+from engine.protocols.choice.delegation import resolve
+from engine.protocols.choice.manipulation import is_manipulable, manipulation
+from engine.protocols.choice.profiles import Profile, named, parse_votes, prefers, strict
+from engine.protocols.choice.theory import EXACT, GUILBAUD, paradox_probability, quorum_availability
+from engine.streams import Stream
+
+
+def profile(text: str, candidates: str = "ABC") -> Profile:
+    return Profile(candidates, parse_votes(text))
+
+
+def random_profiles(many: int, candidates: str = "ABCD") -> Iterator[Profile]:
+    rng = Stream(1, "profiles")
+    for _ in range(many):
+        rankings = islice(cultures.impartial(candidates, rng), rng.between(2, 9))
+        yield Profile(candidates, [(ranking, rng.between(1, 3)) for ranking in rankings])
+
+
+def test_kemeny_elects_the_head_of_the_best_of_all_orders() -> None:
+    for one in random_profiles(80):
+        fit = {order: sum(one.support[a][b] for a, b in combinations(order, 2)) for order in permutations(range(4))}
+        assert rules.kemeny(one).winner == "ABCD"[max(fit, key=fit.__getitem__)[0]]
+
+
+def test_schulze_elects_whom_no_path_beats() -> None:
+    for one in random_profiles(80):
+        best = Counter[tuple[int, int]]()
+        for path in [path for length in (2, 3, 4) for path in permutations(range(4), length)]:
+            best[path[0], path[-1]] = max(best[path[0], path[-1]], min(one.margins[a][b] for a, b in pairwise(path)))
+        unbeaten = next(a for a in range(4) if all(best[a, b] >= best[b, a] for b in range(4)))
+        assert rules.schulze(one).winner == "ABCD"[unbeaten]
+
+
+@pytest.mark.parametrize(
+    ("rule", "votes", "scores", "winner"),
+    [
+        ("plurality", "A=B>C; B; abstain", (0.5, 1.5, 0), "B"),
+        ("plurality", "C; B", (0, 1, 1), "B"),
+        ("plurality", "abstain", (0, 0, 0), None),
+        ("borda", "A=B>C; C", (2, 2, 2), "A"),
+        ("copeland", "C>B>A; B>C>A", (0, 1.5, 1.5), "B"),
+        ("irv", "A:3; B>C:2; C>B:2", (3, 4, 0), "B"),
+        ("irv", "A:4; B:3; C:2", (4, 3, 0), "A"),
+        ("approval", "A>B>C; C>A=B; B=C>A", (1, 2, 2), "B"),
+        ("simple", "A:2; B; C", (2, 1, 1), None),
+    ],
+)
+def test_ties_and_short_ballots_count_as_stated(rule: str, votes: str, scores: object, winner: str | None) -> None:
+    count = rules.RULES[rule](profile(votes))
+    assert (count.scores, count.winner) == (scores, winner)
+
+
+@pytest.mark.parametrize("name", rules.PREFERENTIAL)
+def test_the_search_for_a_manipulation_misses_none(name: str) -> None:
+    rule, answers = rules.RULES[name], set()
+    ballots = [*map(strict, permutations("ABCD"))]
+    if name == "approval":
+        ballots = [(some,) for size in range(1, 5) for some in combinations("ABCD", size)]
+    for one in random_profiles(25):
+        voters, winner = list(one.votes.items()), str(rule(one).winner)
+        gains = any(
+            prefers(own, str(rule(Profile("ABCD", [*voters, (own, -weight), (ballot, weight)])).winner), winner)
+            for (own, weight), ballot in product(voters, ballots)
+        )
+        assert is_manipulable(rule, one, voters) == gains
+        answers.add(gains)
+    assert answers == {True, False}
+
+
+def test_with_many_candidates_a_coalition_still_compromises() -> None:
+    votes = profile("A:4; B:3; C>B:2", "ABCDEF")
+    plot = manipulation(rules.plurality, votes, parse_votes("C>B:2"))
+    assert plot is not None and named(plot.ballot)[::5] == ["B", "A"]
+    assert is_manipulable(rules.plurality, votes, votes.votes.items()) is None
+
+
+def test_mallows_halves_the_chance_of_a_ranking_with_each_swapped_pair() -> None:
+    drawn = Counter(islice(cultures.mallows("ABC", Stream(1, ""), 0.5), 10_500))
+    for order in permutations("ABC"):
+        expected = 4_000 / 2 ** sum(a > b for a, b in combinations(order, 2))
+        assert abs(drawn[strict(order)] - expected) < 4 * expected**0.5
+
+
+def test_single_peaked_rankings_grow_outwards_from_their_peak() -> None:
+    drawn = {"".join(named(one)) for one in islice(cultures.single_peaked("ABCD", Stream(1, "")), 200)}
+    assert drawn == {"ABCD", "BACD", "BCAD", "BCDA", "CBAD", "CBDA", "CDBA", "DCBA"}
+
+
+def test_a_plane_has_room_for_only_eighteen_orders_of_four() -> None:
+    assert 7 < len(set(islice(cultures.spatial("ABCD", Stream(1, "")), 2_000))) <= 18
+
+
+@pytest.mark.parametrize("voters", [2, 3, 4])
+def test_the_chance_of_the_paradox_is_its_share_of_all_profiles(voters: int) -> None:
+    every = product([(strict(order), 1) for order in permutations("ABC")], repeat=voters)
+    without = sum(rules.condorcet_winner(Profile("ABC", votes)) is None for votes in every)
+    assert paradox_probability(voters) == without / 6**voters
+
+
+def test_the_formulas_give_the_published_figures() -> None:
+    assert paradox_probability(EXACT) == pytest.approx(GUILBAUD, abs=0.001)
+    assert quorum_availability(5, 3, 0.9) == pytest.approx(0.99144)
+
+
+def test_delegations_end_at_a_voter_in_a_cycle_or_nowhere() -> None:
+    assert resolve({1: 2, 2: 3, 3: 3, 4: 5, 5: 6, 6: 5, 7: 99, 8: 6}) == ({1: 3, 2: 3, 3: 3}, [[5, 6]])
