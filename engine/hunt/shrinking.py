@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from msgspec.structs import replace
 
 from engine.duration import MILLISECOND, SECOND, at_least
+from engine.errors import ParameterError
 from engine.hunt.portfolio import Ground
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.trial import Outcome
@@ -59,7 +60,10 @@ class Shrinker:
             return False
         self._tried.add(key)
         self.tries += 1
-        outcome = self._ground.run(schedule)
+        try:
+            outcome = self._ground.run(schedule)
+        except ParameterError:  # too few agents for the other parameters
+            return False
         self._events += outcome.events
         if not self._broken.is_same(outcome.broken) or len(outcome.script) + must_be_shorter > self._longest:
             return False

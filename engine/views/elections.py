@@ -77,7 +77,7 @@ def verdicts(tally: Tally, verb: str) -> tuple[str, ...]:
     for rule, count in tally.counts.items():
         if count.winner != tally.count.winner:
             rules.setdefault(_quoted(count.winner), []).append(rule)
-    brief = f"{_quoted(tally.count.winner)} {verb} by {tally.rule}{' majority' if tally.rule in MAJORITIES else ''}"
+    brief = f"{_quoted(tally.count.winner)} {verb} by {'the rule ' if tally.rule in MAJORITIES else ''}{tally.rule}"
     if not rules:
         return f"{brief}, and by every other rule", brief
     others = "; ".join([f"{winner} would by {', '.join(names)}" for winner, names in rules.items()])
@@ -95,7 +95,7 @@ def _row(tally: Tally, rule: str, count: Count) -> RuleRow:
         tuple(map(float, count.scores)),
         tally.candidates.index(count.winner) if has_winner else -1,
         about=help_of(RULES[rule]),
-        note=f"takes {count.needed:,}" if count.needed else "tie" if count.is_tied and has_winner else "",
+        note=f"({count.needed:,} to pass)" if count.needed else "tie" if count.is_tied and has_winner else "",
         full=tally.profile(rule).eligible if rule in MAJORITIES else 0,
         is_binding=rule == tally.rule,
     )

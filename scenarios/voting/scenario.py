@@ -60,7 +60,7 @@ class Voting(Scenario):
         for voter, preference in zip(voters, self.electorate.preferences or self._culture(rng), strict=False):
             voter.preference = preference
         for voter in rng.sample(voters, round(given.delegation * len(voters))):
-            voter.delegate = rng.choice(voter.ctx.peers("voter") or [voter.id])
+            voter.delegate = voters[(voter.id + rng.below(len(voters) - 1 or 1)) % len(voters)].id  # any other one
         for voter in rng.sample(voters, round(given.strategic * len(voters))):
             sim.lifecycle.misbehave(voter.id, "strategic")
         for voter in voters:

@@ -20,7 +20,7 @@ def _who_wins(*candidates: str) -> Question:
 # fmt: off
 QUORUM = (
     step("a majority", "Five vote on a proposal: three are for it, two against.", CLOSED,
-         "It passes by a simple majority. The bars below show that it would fail where two thirds are needed."),
+         "It passes by a simple majority. The bars show that it would fail where two thirds are needed."),
     step("two fail", "v-1 and v-2, both for it, crash, and the chair asks again.", CLOSED,
          "The chair waited until the deadline. Three are a quorum, and so two of five have decided for all.",
          command="crash v-1,v-2\npropose", ask=_who_wins("yes", "no", "none")),

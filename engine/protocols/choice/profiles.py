@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from fractions import Fraction
 from functools import cached_property, lru_cache
 
 from engine.errors import ParameterError
@@ -15,6 +16,8 @@ empty one is an abstention."""
 
 Votes = Iterable[tuple[Ranking, int]]
 """Rankings, each with its number of votes."""
+
+Score = int | Fraction  # never a float, so that a tie is a tie
 
 NAME = re.compile(r"\w[\w .'-]{0,23}")
 
@@ -64,25 +67,42 @@ def places(ranking: Ranking, candidates: tuple[str, ...]) -> tuple[int, ...]:
 
 
 class Profile:
-    """The votes of an election, without abstentions; `eligible` is how many there could have been. It never changes."""
+    """The votes of an election, without abstentions; `eligible` is how many there could have been. It never changes.
 
-    def __init__(self, candidates: Sequence[str], votes: Votes, eligible: int = 0) -> None:
-        self.candidates = tuple(candidates)
-        self.votes = Counter[Ranking]()
+    Its `votes` come on top of those of a `base`, which is not counted again: thousands of ballots can be tried quickly.
+    """
+
+    def __init__(self, candidates: Sequence[str], votes: Votes, eligible: int = 0, base: Profile | None = None) -> None:
+        self.candidates, self._base = tuple(candidates), base
+        self._own = Counter[Ranking]()
         for ranking, weight in votes:
             if ranking:
-                self.votes[ranking] += weight
+                self._own[ranking] += weight
+        self.total: int = self._own.total() + (base.total if base else 0)
         self.eligible = eligible or self.total
+        self._first_places: dict[tuple[str, ...], dict[str, Score]] = {}
+
+    def plus(self, votes: Votes) -> Profile:
+        """The profile with more votes, or with fewer where their number is negative."""
+        return Profile(self.candidates, votes, self.eligible, self)
 
     @cached_property
-    def total(self) -> int:
-        """The votes that were cast."""
-        return self.votes.total()
+    def votes(self) -> Counter[Ranking]:
+        """How many votes each ranking has."""
+        return self._base.votes + self._own if self._base else self._own
 
     @cached_property
     def support(self) -> list[list[int]]:
         """The pairwise matrix: `support[a][b]` votes rank the candidate with the index a above that with b."""
-        return self._added([[0] * len(self.candidates)] * len(self.candidates), self.votes.items())
+        size = len(self.candidates)
+        support = [row.copy() for row in (self._base.support if self._base else [[0] * size] * size)]
+        for ranking, weight in self._own.items():
+            place = places(ranking, self.candidates)
+            for row, own in zip(support, place, strict=True):
+                for rival, rivals in enumerate(place):
+                    if own < rivals:
+                        row[rival] += weight
+        return support
 
     @cached_property
     def margins(self) -> list[list[int]]:
@@ -90,24 +110,20 @@ class Profile:
         support = self.support
         return [[votes - support[b][a] for b, votes in enumerate(row)] for a, row in enumerate(support)]
 
-    def plus(self, votes: Sequence[tuple[Ranking, int]]) -> Profile:
-        """The profile with more votes, or with fewer where their number is negative. Only these are counted anew."""
-        changed = Profile(self.candidates, (), self.eligible)
-        changed.votes = self.votes.copy()
-        for ranking, weight in votes:
-            changed.votes[ranking] += weight
-        changed.support = self._added(self.support, votes)
-        return changed
-
-    def _added(self, support: list[list[int]], votes: Votes) -> list[list[int]]:
-        support = [row.copy() for row in support]
-        for ranking, weight in votes:
-            place = places(ranking, self.candidates)
-            for row, own in zip(support, place, strict=True):
-                for other, others in enumerate(place):
-                    if own < others:
-                        row[other] += weight
-        return support
+    def first_places(self, standing: tuple[str, ...]) -> Mapping[str, Score]:
+        """The votes of each if only these stand. Tied favourites share a vote; one that ranks none is exhausted."""
+        if standing not in self._first_places:
+            votes: dict[str, Score] = dict.fromkeys(standing, 0)
+            if self._base:
+                votes.update(self._base.first_places(standing))
+            for ranking, weight in self._own.items():
+                for tier in ranking:
+                    if best := [one for one in tier if one in votes]:
+                        for one in best:
+                            votes[one] += weight if len(best) == 1 else Fraction(weight, len(best))
+                        break
+            self._first_places[standing] = votes
+        return self._first_places[standing]
 
 
 def format_ranking(ranking: Ranking) -> str:

@@ -12,9 +12,7 @@ from itertools import product
 
 from msgspec import Struct
 
-from engine.protocols.choice.profiles import Profile
-
-Score = int | Fraction  # never a float, so that a tie is a tie
+from engine.protocols.choice.profiles import Profile, Score
 
 STATUS_QUO = "no"
 """Wins where nothing has the majority that it needs, if it is among the candidates."""
@@ -43,7 +41,7 @@ def condorcet_winner(profile: Profile) -> str | None:
 
 def plurality(profile: Profile) -> Count:
     """most first places"""
-    return _by_points(profile, list(_first_places(profile, profile.candidates).values()), 1)
+    return _by_points(profile, list(profile.first_places(profile.candidates).values()), 1)
 
 
 def borda(profile: Profile) -> Count:
@@ -71,7 +69,7 @@ def instant_runoff(profile: Profile) -> Count:
     """instant run-off: last ones out"""
     standing, gaps = list(profile.candidates), list[Score]()
     while True:
-        votes = _first_places(profile, standing)
+        votes = profile.first_places(tuple(standing))
         order = sorted(standing, key=lambda one: -votes[one])
         lead = 2 * votes[order[0]] - sum(votes.values())
         if lead > 0 or len(standing) <= 2:
@@ -158,18 +156,6 @@ def family(rule: str, candidates: int) -> list[str]:
     return [one for one in rules if one != "kemeny" or candidates <= KEMENY_MOST]
 
 
-def _first_places(profile: Profile, standing: Sequence[str]) -> dict[str, Score]:
-    """Tied favourites share a vote; one that ranks none of those standing is exhausted."""
-    votes: dict[str, Score] = dict.fromkeys(standing, 0)
-    for ranking, weight in profile.votes.items():
-        for tier in ranking:
-            if best := [one for one in tier if one in votes]:
-                for one in best:
-                    votes[one] += weight if len(best) == 1 else Fraction(weight, len(best))
-                break
-    return votes
-
-
 def _worst(profile: Profile) -> list[int]:
     """Each candidate's smallest margin against a rival."""
     return [min(row[:own] + row[own + 1 :]) for own, row in enumerate(profile.margins)]
@@ -192,6 +178,6 @@ def _by_pairs(profile: Profile, scores: Sequence[Score]) -> Count:
 
 
 def _majority(profile: Profile, needed: int) -> Count:
-    votes = _first_places(profile, profile.candidates)
+    votes = profile.first_places(profile.candidates)
     otherwise = STATUS_QUO if STATUS_QUO in votes else None
     return Count(next((one for one in votes if votes[one] >= needed), otherwise), tuple(votes.values()), needed=needed)
