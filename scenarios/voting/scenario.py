@@ -34,7 +34,7 @@ class Voting(Scenario):
     name, title, family = "voting", "Voting", "Agreement"
     question = "Who decides an election: the voters, or the rule?"
     sources = (
-        "F. Brandt et al. (eds.), Handbook of Computational Social Choice, 2016, chapters 2 and 6",
+        "W. Zwicker, Introduction to the Theory of Voting, Handbook of Computational Social Choice, 2016",
         "D. Gifford, Weighted Voting for Replicated Data, SOSP 1979",
         "Robert's Rules of Order Newly Revised, 12th edition, 2020, §§40, 44, 45",
     )
@@ -44,6 +44,7 @@ class Voting(Scenario):
     misbehaviours, experiments = MISBEHAVIOURS, EXPERIMENTS
     liars: ClassVar[Mapping[str, int | str]] = {"voter": 3, "chair": 0}
     hunted: ClassVar[Mapping[str, Any]] = {"weights": "3,2,1,1,1", "candidates": 3, "delegation": 0.4, "deadline": 1.0}
+    varied = ("rule", "culture=spatial,single-peaked,mallows", "quorum=0,1", "delegation=0,1", "strategic=0.6")
     columns = (Column("prefers", "prefers", "left", 9, "its true ranking"), Column("votes", "votes", "right", 5))
     message_kinds = (MessageKind("proposal", "◇"), MessageKind("ballot", "●", "good"), MessageKind("result", "◆"))
     phases = "proposal", "ballot", "result"
