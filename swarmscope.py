@@ -92,6 +92,7 @@ if TYPE_CHECKING:
         BoardTask,
         Chain,
         Curve,
+        Election,
         Hearing,
         Journey,
         Journeys,
@@ -114,6 +115,7 @@ if TYPE_CHECKING:
         Pool,
         PoolWorker,
         Reorganisation,
+        RuleRow,
         Share,
         SpaceTime,
         Spread,
@@ -153,6 +155,7 @@ __all__ = [
     "Context",
     "Counter",
     "Curve",
+    "Election",
     "Experiment",
     "Finds",
     "Headline",
@@ -204,6 +207,7 @@ __all__ = [
     "Register",
     "Reorganisation",
     "Role",
+    "RuleRow",
     "Scenario",
     "ScenarioError",
     "ServiceParams",
@@ -296,7 +300,7 @@ _PUBLIC = {
     "engine.views.stage": (
         "BarRow Bars Bid Block Board BoardTask Chain Curve Hearing Journey Journeys Ledgers LifeState Lifeline "
         "Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow Plot Poll Polls Pool "
-        "PoolWorker Reorganisation Share SpaceTime Spread StageView Stay Stretch Tip Words"
+        "Election PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView Stay Stretch Tip Words"
     ),
     "engine.views.traffic": "spacetime",
     "scenarios.traces": "read_trace",
