@@ -65,7 +65,7 @@ if TYPE_CHECKING:
     )
     from engine.judge.models import Counter, Model, Queue, Register, Set
     from engine.messages import Message
-    from engine.misbehaviour import Acknowledgement, Misbehaviour
+    from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour
     from engine.notes import AgentId, Note
     from engine.params import NetworkParams, SwarmParams, param
     from engine.premises import Theory
@@ -123,6 +123,7 @@ if TYPE_CHECKING:
         Words,
     )
     from engine.views.traffic import spacetime
+    from engine.views.tree import Tree, TreeNode
     from scenarios.traces import read_trace
 
 __version__ = "0.1.0"
@@ -152,6 +153,7 @@ __all__ = [
     "Context",
     "Counter",
     "Curve",
+    "Dictated",
     "Experiment",
     "Headline",
     "Hearing",
@@ -224,6 +226,8 @@ __all__ = [
     "Tip",
     "Title",
     "TraceEvent",
+    "Tree",
+    "TreeNode",
     "VectorClock",
     "Votes",
     "Words",
@@ -268,7 +272,7 @@ _PUBLIC = {
         "Experiment InvariantSpec MetricSpec Role Title arg command hears liveness metric safety sometimes"
     ),
     "engine.messages": "Message",
-    "engine.misbehaviour": "Acknowledgement Misbehaviour",
+    "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour",
     "engine.notes": "AgentId Note",
     "engine.premises": "Theory",
     "engine.protocols.bounded": "Recent",
@@ -295,6 +299,7 @@ _PUBLIC = {
         "PoolWorker Reorganisation Share SpaceTime Spread StageView Stay Stretch Tip Words"
     ),
     "engine.views.traffic": "spacetime",
+    "engine.views.tree": "Tree TreeNode",
     "scenarios.traces": "read_trace",
 }
 _WHERE = {name: module for module, names in _PUBLIC.items() for name in names.split()}

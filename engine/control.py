@@ -20,6 +20,7 @@ from engine.events import IN_FLIGHT, NOBODY, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import CAPACITY, MASK
 from engine.lies import misbehaviour_of
+from engine.misbehaviour import Dictated
 from engine.reseeding import reseed
 from engine.streams import Stream
 from engine.topology.connectivity import Cut
@@ -212,7 +213,10 @@ class Control:
     def _misbehave(self, who: c.Selector, mode: str) -> None:
         scenario, twin = self._sim.scenario, self._sim.twin
         modes = [HONEST, *(m.name for m in scenario.misbehaviours)]
-        if mode not in modes and misbehaviour_of(mode, ()) is None:
+        chosen = misbehaviour_of(mode, scenario.misbehaviours)
+        if isinstance(chosen, Dictated):
+            chosen.check(self._sim.ids)
+        if mode != HONEST and chosen is None:
             nobody, whose = f"{scenario.name} has no", "its"
             if twin:
                 nobody, whose = f"neither {scenario.name} nor {twin.scenario.name} has a", "their"

@@ -22,7 +22,7 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from engine.history.describe import kind_of_type
-from engine.misbehaviour import Misbehaviour
+from engine.misbehaviour import Dictated, Misbehaviour
 
 if TYPE_CHECKING:
     from engine.agent import Agent
@@ -73,9 +73,12 @@ def read_lies(text: str) -> tuple[Lie, ...]:
 
 def misbehaviour_of(mode: str, declared: Sequence[Misbehaviour]) -> Misbehaviour | None:
     """What an agent in this mode does: one of the scenario's `declared` misbehaviours, or lies; None for neither."""
+    name, _, words = mode.partition(" ")
     for one in declared:
         if one.name == mode:
             return one
+        if one.name == name and isinstance(one, Dictated):
+            return replace(one, words=words)
     lies = read_lies(mode)
     return Liar(mode, "lies in what it sends", lies=lies) if lies else None
 

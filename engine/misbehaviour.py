@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct
@@ -85,6 +86,16 @@ class Misbehaviour(Struct):
 
     def on_wake(self, agent: Agent) -> None:
         """The time that `wake` set has come."""
+
+
+class Dictated(Misbehaviour):
+    """A misbehaviour that is told in words what to do: `byzantine g0 "says attack to g1"` gives the one called `says`
+    all that follows its name. The `words` with which it is declared are an example, and hold where none are given."""
+
+    words: str = ""
+
+    def check(self, names: Collection[str]) -> None:
+        """Raise CommandError where the words make no sense among agents with these names."""
 
 
 class Acknowledgement(Struct, frozen=True):

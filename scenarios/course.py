@@ -6,7 +6,8 @@ from typing import NamedTuple
 
 
 class Chapter(NamedTuple):
-    """Some experiments of one scenario, in their order. One without steps is watched instead of walked through."""
+    """Some experiments of one scenario, in their order. One without steps is watched instead of walked through.
+    A chapter goes on with another scenario in the next line, under the same title."""
 
     title: str
     scenario: str
@@ -21,6 +22,7 @@ COURSE = (
     Chapter("Auctions", "auction", ("honesty", "winners-crash", "two-managers")),
     Chapter("Elections and Raft", "raft", ("leader", "split", "minority", "figure-8")),
     Chapter("Paxos", "paxos", ("two-phases", "late", "duel", "leader", "unsafe")),
+    Chapter("Byzantine faults", "generals", ("four", "three", "by-hand", "seven", "signed")),
     Chapter("Byzantine faults", "pbft", ("crash", "one-liar", "one-too-many")),
     Chapter("Proof of work", "pow", ("fork", "confirmations", "majority")),
     Chapter("Finality", "finality", ("cut", "minority")),

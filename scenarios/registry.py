@@ -22,6 +22,7 @@ SCENARIOS: dict[str, str] = {
     "gossip": "scenarios.gossip.scenario:Gossip",
     "auction": "scenarios.auction.scenario:Auction",
     "paxos": "scenarios.paxos.scenario:Paxos",
+    "generals": "scenarios.generals.scenario:Generals",
     "pow": "scenarios.pow.scenario:ProofOfWork",
     "pbft": "scenarios.pbft.scenario:Pbft",
     "raft": "scenarios.raft.scenario:Raft",

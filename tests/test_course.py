@@ -36,6 +36,13 @@ def test_the_course_goes_on_with_the_first_lesson_that_is_not_done(
     assert [(one.done, one.next, one.is_here) for one in standings(done, SHORT)] == where
 
 
+def test_a_chapter_goes_on_with_another_scenario_under_its_number() -> None:
+    course = (SHORT[0], Chapter("One", "pbft", ("crash",)), SHORT[1])
+    found = standings(("gossip partition", "gossip last"), course)
+    assert [(one.number, one.is_sequel) for one in found] == [(1, False), (1, True), (2, False)]
+    assert found[1].is_here
+
+
 def test_what_is_done_stays_done_whatever_becomes_of_the_file() -> None:
     assert lessons_done() == frozenset()
     finish_lesson("gossip", "partition")
@@ -66,7 +73,7 @@ async def test_enter_goes_on_where_somebody_stopped() -> None:
         finish_lesson(COURSE[0].scenario, lesson)
     async with choosing(scenario="none") as (menu, pilot):
         text = " ".join(shown(menu.app).split())
-        assert f"course 1 of {len(COURSE)} ▰▰▱" in text
+        assert f"course 1 of {len({one.title for one in COURSE})} ▰▰▱" in text
         assert "● 1 Messages and time" in text and "◉ 2 Topology, partitions" in text and "○ 3 Rumours" in text
         await press(pilot, "enter")
         assert (live(menu.app).session.scenario, live(menu.app).session.tour) == ("gossip", "partition")

@@ -231,6 +231,7 @@ def test_typed_commands_and_scripts_are_one_language() -> None:
 
 
 SMALL = {
+    "generals": {},
     "gossip": {"agents": 12},
     "auction": {"tasks": 6},
     "pow": {"mining": "sampled", "blocks": 6, "miners": 4},

@@ -291,6 +291,8 @@ STORIES = (
         script(*(f"at 1s put c-1 k{number} {number}" for number in range(6)), crashes("c-1", 1.05, 0.7, 0.2, 10)), 40,
         {"Client": "todo=committed"}, plays=find("raft"),
     ),
+    # A lieutenant is down for a moment
+    Story("generals", {}, crashes("g1", 0.1, 1, 0.1, 1), 2, {"General": "campaign=all-decide"}),
     # Ballots: acceptors crash; proposers; all of them in turn; with a leader, whose mail comes twice
     Story(
         "paxos", {}, crashes("a-1,a-2,a-3,a-4,a-5", 0.5, 0.7, 0.1, 14), 60,

@@ -35,6 +35,7 @@ EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
 
 COMMON = {"topology", "latency", "latency_model", "loss"}
 PARAMETERS = {
+    "generals": "generals m traitors algorithm strategy order",
     "auction": "mode contractors managers tasks rule bids lease",
     "pow": "miners interval mining bits retarget blocks relay transactions attacker attacker_share gamma confirmations",
     "pbft": "f clients requests rate checkpoint_interval batch authentication timeout",
@@ -43,6 +44,7 @@ PARAMETERS = {
     "startup horizon",
 }
 METRICS = {
+    "generals": "messages rounds agreed valid",
     "auction": "tasks_announced tasks_done tasks_reawarded tasks_expired messages_per_task revenue_mean efficiency "
     "utilisation wait_mean",
     "pow": "blocks_mined height stale_rate heights_forked reorgs max_reorg_depth mean_block_interval difficulty "
@@ -56,6 +58,7 @@ METRICS = {
     "time_in_system_mean latency_p50 latency_p95 latency_p99 cost scalings",
 }
 CHOICES = {
+    ("generals", "algorithm"): "om sm",
     ("auction", "mode"): "contract-net single-item neighbours",
     ("auction", "rule"): "first-price second-price english",
     ("auction", "bids"): "truthful equilibrium shaded adaptive",
@@ -70,6 +73,7 @@ CHOICES = {
     ("scaling", "routing"): "central random round-robin least-loaded two-choices weighted",
 }
 SMALLEST: dict[str, dict[str, Any]] = {
+    "generals": {"generals": 2, "m": 0},
     "gossip": {"agents": 2},
     "auction": {"contractors": 1, "managers": 1, "tasks": 1},
     "pow": {"miners": 2},

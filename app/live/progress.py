@@ -36,6 +36,10 @@ class Standing(NamedTuple):
     """The lesson with which it goes on: the first that is not done, or the first of all."""
     is_here: bool
     """Whether the course goes on with this chapter."""
+    number: int
+    """Of the chapter, from 1."""
+    is_sequel: bool
+    """Whether it continues the one before with another scenario, and has the same number."""
 
     @property
     def is_done(self) -> bool:
@@ -49,5 +53,8 @@ def standings(done: Collection[str], course: Sequence[Chapter] = COURSE) -> list
     for chapter in course:
         left = [one for one in chapter.lessons if f"{chapter.scenario} {one}" not in done]
         is_here = bool(left) and all(one.is_done for one in found)
-        found.append(Standing(chapter, len(chapter.lessons) - len(left), [*left, *chapter.lessons][0], is_here))
+        is_sequel = bool(found) and found[-1].chapter.title == chapter.title
+        number = len({chapter.title, *(one.chapter.title for one in found)})
+        lesson = [*left, *chapter.lessons][0]
+        found.append(Standing(chapter, len(chapter.lessons) - len(left), lesson, is_here, number, is_sequel))
     return found

@@ -21,7 +21,7 @@ from app.screens.ticks import Tick, Ticks
 from engine.commands.grammar import parse
 from engine.commands.vocabulary import CommandSpec, ScenarioCommand, quote
 from engine.errors import CommandError, SwarmscopeError
-from engine.misbehaviour import Misbehaviour
+from engine.misbehaviour import Dictated, Misbehaviour
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 
@@ -294,12 +294,14 @@ class MisbehaveDialog(Dialog):
         self._agent = agent
         self._mode = mode
         self._offered = [Misbehaviour("honest", "follows the protocol"), *modes]
-        self.ABOUT = f"{agent} is {mode} now"
+        self.ABOUT = f"{agent} is {mode} now" if " " not in mode else f"{agent} now: {mode}"
 
     def fields(self) -> ComposeResult:
-        """The modes, with what each does."""
+        """The modes, with what each does; and a line for the words of one that is dictated."""
         width = max(len(mode.name) for mode in self._offered)
         yield OptionList(*(Option(_in_columns(mode, width), id=mode.name) for mode in self._offered), id="modes")
+        if any(isinstance(mode, Dictated) for mode in self._offered):
+            yield Input(id="mode-words", compact=True)
 
     def on_mount(self) -> None:
         """Begin with the first misbehaviour, or with honesty for one that misbehaves."""
@@ -307,14 +309,31 @@ class MisbehaveDialog(Dialog):
         modes.highlighted = 1 if self._mode == "honest" and len(self._offered) > 1 else 0
         modes.focus()
 
+    @property
+    def _highlighted(self) -> Misbehaviour:
+        return self._offered[self.query_one("#modes", OptionList).highlighted or 0]
+
+    @on(OptionList.OptionHighlighted)
+    def _offer_words(self) -> None:
+        """Those that the agent has now, else the example."""
+        mode, (name, _, words) = self._highlighted, self._mode.partition(" ")
+        for line in self.query(Input):
+            line.visible = isinstance(mode, Dictated)
+            if isinstance(mode, Dictated):
+                line.value = words if words and name == mode.name else mode.words
+
     @on(OptionList.OptionSelected)
     def _chosen(self) -> None:
-        self.action_accept()
+        if isinstance(self._highlighted, Dictated):
+            self.query_one(Input).focus()
+        else:
+            self.action_accept()
 
     def answer(self) -> Commands:
         """One byzantine command."""
-        at = self.query_one("#modes", OptionList).highlighted or 0
-        return [f"byzantine {quote(self._agent)} {self._offered[at].name}"]
+        mode = self._highlighted
+        said = f"{mode.name} {self.query_one(Input).value.strip()}" if isinstance(mode, Dictated) else mode.name
+        return [f"byzantine {quote(self._agent)} {quote(said)}"]
 
 
 def _in_columns(mode: Misbehaviour, width: int) -> Table:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import groupby
 
 from textual import events, on
 from textual.app import ComposeResult
@@ -145,10 +146,12 @@ class MenuScreen(SizedScreen):
 
     def _headline(self, width: int) -> Content:
         """What this is, and how far one is in the course."""
-        done = sum(one.is_done for one in self._course)
-        words = "the course is done" if done == len(self._course) else f"course {done} of {len(self._course)}"
+        parts = [list(same) for _, same in groupby(self._course, lambda one: one.number)]
+        chapters = [next((one for one in same if not one.is_done), same[0]) for same in parts]
+        done = sum(one.is_done for one in chapters)
+        words = "the course is done" if done == len(chapters) else f"course {done} of {len(chapters)}"
         bar = [("▰" if one.is_done or one.is_here else "▱", GOOD if one.is_done else "$accent" if one.is_here else DIM)
-               for one in self._course]  # fmt: skip
+               for one in chapters]  # fmt: skip
         gap = width - len(NAME) - len(words) - len(bar) - 2
         return NAME if gap < 1 else Content.assemble(NAME, " " * gap, (words, DIM), "  ", *bar)
 

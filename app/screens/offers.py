@@ -44,6 +44,11 @@ class Offer(NamedTuple):
         return self.standing.chapter.title if self.standing else self.scenario.title
 
     @property
+    def is_sequel(self) -> bool:
+        """Whether it continues the chapter before it."""
+        return self.standing is not None and self.standing.is_sequel
+
+    @property
     def mark(self) -> tuple[str, str]:
         """A glyph that says how far it is, with its colour."""
         if self.standing is None:
@@ -64,11 +69,11 @@ def offers(scenarios: Sequence[type[Scenario]], standings: Sequence[Standing]) -
     """The chapters of these scenarios, in the order of the course, and then the scenarios that it leaves out."""
     known = {one.name: one for one in scenarios}
     found: dict[str, Offer] = {}
-    for number, one in enumerate(standings, 1):
+    for one in standings:
         name = one.chapter.scenario
         if name in known:
-            id = name if name not in found else f"{name} {number}"
-            found[id] = Offer(id, known[name], number, one)
+            id = name if name not in found else f"{name} {one.number}"
+            found[id] = Offer(id, known[name], one.number, one)
     return [*found.values(), *[Offer(name, one) for name, one in known.items() if name not in found]]
 
 
@@ -94,7 +99,7 @@ class Offers(OptionList):
         options: list[Option] = []
         last: Offer | None = None
         for one in self._offers.values():
-            if last is not None:
+            if last is not None and not one.is_sequel:
                 options += self._way_from(last)
             if last is None or one.scenario.family != last.scenario.family:
                 options.append(Option(self._title(one.scenario.family), disabled=True))
@@ -200,7 +205,10 @@ class Offers(OptionList):
         room, standing = self._room, one.standing
         number = f"{one.number:{3 if room >= ROOMY else 2}} " if one.number and room > SLIM else " "
         many = f"{standing.done} of {len(standing.chapter.lessons)} " if standing and room >= ROOMY else ""
-        words = clip(clean(one.title), room - 2 - len(number) - len(many))
+        title = one.title
+        if one.is_sequel:
+            number, title = " " * len(number), f"└ {one.scenario.title}"
+        words = clip(clean(title), room - 2 - len(number) - len(many))
         gap = " " * (room - 2 - len(number) - cell_len(words) - len(many))
         return Content.assemble(
             ("▌" if chosen else " ", "$accent"),

@@ -12,6 +12,7 @@ from msgspec import Struct
 
 from engine.views.passages import Cause, Passage
 from engine.views.tone import Health, Tone
+from engine.views.tree import Tree
 
 
 class Curve(Struct, frozen=True):
@@ -493,6 +494,7 @@ StagePart = (
     | Lifelines
     | Journeys
     | Ledgers
+    | Tree
     | Logs
     | Polls
     | Bars

@@ -16,13 +16,15 @@ class Viewport(NamedTuple):
     """`back` columns before the newest, at `zoom` 0 (far) to 2 (near).
 
     `selected` was `asked` about where it was selected on the stage itself, which then has words on it. `causes` led to
-    it: each part numbers those of them that it shows."""
+    it: each part numbers those of them that it shows. `unfolded` says of the nodes of a tree that were folded or
+    unfolded by hand, by their keys, whether they are open."""
 
     back: int = 0
     zoom: int = NEAREST
     selected: str = ""
     asked: bool = True
     causes: tuple[Cause, ...] = ()
+    unfolded: tuple[tuple[str, bool], ...] = ()
 
     @property
     def numbered(self) -> list[tuple[int, Cause]]:

@@ -6,9 +6,11 @@ from __future__ import annotations
 from typing import Any
 
 from engine.views.stage import Bars, Chain, Ledgers, Lifelines, Logs, Matrix, Plot, StagePart, Words
+from engine.views.tree import Tree
 from widgets.kit.text import Line, cells, fit_line
 from widgets.kit.viewport import AT_EASE, Item, Picture, Viewport
 from widgets.stage import parts as kinds
+from widgets.stage.tree import GOOD_WIDTH
 
 GAP = 3  # columns between parts that stand side by side
 LEAST_HEIGHT = 5  # lines that a part needs above another one
@@ -40,6 +42,8 @@ def compose(
     if kinds.runs_through_time(parts[0]):
         led = _led(parts, inner, height, lens, drawn)
         return led._replace(lines=(led.lines + [[] for _ in range(height)])[:height])
+    if isinstance(parts[0], Tree):
+        return _with_tree(parts, inner, height, lens, drawn)
     widths = _side_by_side(parts, inner, height)
     if widths is not None:
         return _beside(parts, widths, height, lens, drawn)
@@ -89,6 +93,16 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
     rule: Line = [(" " + "─" * inner, "faint")]
     items = [*above.items, *[item._replace(y=item.y + len(above.lines) + 1) for item in below.items if item.y < used]]
     return Picture([*above.lines, rule, *below.lines[:used]], items, above.has_older or below.has_older)
+
+
+def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
+    """A tree keeps all lines, since it unfolds downwards. Where there is room, one more part stands beside it: what is
+    said of what is selected, else the next."""
+    own = max(GOOD_WIDTH, inner // 2)
+    others = parts[1:][-1:] if lens.selected and lens.asked else parts[1:2]
+    if others and inner - own - GAP >= kinds.least_width(others[0]):
+        return _beside((parts[0], *others), [own, inner - own - GAP], height, lens, drawn)
+    return _beside(parts[:1], [inner], height, lens, drawn)
 
 
 def _used(picture: Picture) -> int:

@@ -9,10 +9,12 @@ from textual.binding import Binding, BindingType
 from textual.message import Message
 
 from engine.views.stage import Chain, Journeys, Lifelines, Matrix, SpaceTime, StageView, Words
+from engine.views.tree import Tree
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line
 from widgets.kit.viewport import FARTHEST, NEAREST, Item, Viewport, item_at, next_item
+from widgets.stage import tree
 from widgets.stage.lanes import arrange, step
 from widgets.stage.layout import Drawn, compose
 
@@ -25,14 +27,14 @@ class Stage(LinedDrawing, can_focus=True):
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding(key, action, label, show=False, id=f"stage.{label.lower().replace(' ', '-')}", tooltip=tooltip)
         for key, action, label, tooltip in (
-            ("left", "go(-1, 0)", "Left", "Select what stands to the left, or a block's parent"),
-            ("right", "go(1, 0)", "Right", "Select what stands to the right, or a block's child"),
+            ("left", "go(-1, 0)", "Left", "Select what stands to the left, or a block's parent; fold a node"),
+            ("right", "go(1, 0)", "Right", "Select what stands to the right, or a block's child; unfold a node"),
             ("up", "go(0, -1)", "Up", "Select what stands above"),
             ("down", "go(0, 1)", "Down", "Select what stands below"),
             ("pageup", f"look_back({PAGE})", "Older", "Look at older blocks or columns"),
             ("pagedown", f"look_back({-PAGE})", "Newer", "Look at newer blocks or columns"),
-            ("less_than_sign", "near(-1)", "Farther", "See more blocks, smaller"),
-            ("greater_than_sign", "near(1)", "Nearer", "See fewer blocks, with their hashes"),
+            ("less_than_sign", "near(-1)", "Farther", "See more blocks, smaller; fold a tree"),
+            ("greater_than_sign", "near(1)", "Nearer", "See fewer blocks, with their hashes; unfold a tree"),
             ("escape", "let_go", "Let go", "Select nothing, and follow the newest"),
         )
     ]
@@ -71,6 +73,8 @@ class Stage(LinedDrawing, can_focus=True):
                 makers = [one.source for one in part.journeys if one.key == self.selected]
             elif isinstance(part, Lifelines):
                 makers = [line.id for line in part.lines for one in line.stretches if one.name == self.selected]
+            elif isinstance(part, Tree) and (node := part.find(self.selected)):
+                makers = [node.agent]
             else:
                 makers = []
             if makers and makers[0] is not None and makers[0] >= 0:
@@ -88,6 +92,8 @@ class Stage(LinedDrawing, can_focus=True):
     @property
     def hint(self) -> str:
         """What the keys do here, in few words."""
+        if self._tree is not None:
+            return "↑ ↓ select · ← → fold, unfold · < > all"
         if self.selected:
             return "esc lets go"
         if self._chain is not None:
@@ -129,6 +135,10 @@ class Stage(LinedDrawing, can_focus=True):
         chain = self._chain
         if chain is not None:
             self._select(step(chain, arrange(chain, 0, self.selected), self.selected, across, down))
+        elif self._tree is not None:
+            lens = tree.step(self._tree, self._lens._replace(selected=self.selected or self._marked), across, down)
+            self._select(lens.selected)
+            self._look(lens)
         elif self._items:
             found = next_item(self._items, self.selected or self._marked, across, down)
             if found is not None:
@@ -137,8 +147,10 @@ class Stage(LinedDrawing, can_focus=True):
             self.action_look_back(-across)
 
     def action_look_back(self, by: int) -> None:
-        """Move by so many columns towards the older ones."""
-        if by < 0 or self._has_older:
+        """Move by so many columns towards the older ones; in a tree, by so many rows up."""
+        if self._tree is not None:
+            self.action_go(0, -by)
+        elif by < 0 or self._has_older:
             most = max(
                 (_columns(part) - 1 for part in self._view.parts if isinstance(part, (Matrix, Chain))), default=0
             )
@@ -146,6 +158,9 @@ class Stage(LinedDrawing, can_focus=True):
 
     def action_near(self, by: int) -> None:
         """Nearer, with more to read, or farther, with more to see."""
+        if self._tree is not None:
+            self._look(tree.fold_all(self._tree, self._lens, is_open=by > 0))
+            return
         self._look(self._lens._replace(zoom=max(FARTHEST, min(NEAREST, self._lens.zoom + by))))
 
     def action_let_go(self) -> None:
@@ -154,9 +169,11 @@ class Stage(LinedDrawing, can_focus=True):
         self._select("")
 
     def on_click(self, event: events.Click) -> None:
-        """Select what is under the mouse."""
+        """Select what is under the mouse; a node of a tree that is selected already is folded or unfolded."""
         if self._items:
             item = item_at(self._items, event.x, event.y)
+            if self._tree is not None and item is not None and item.key == self.selected:
+                self._look(tree.toggle(self._tree, self._lens))
             self._select("" if item is None else item.key)
 
     def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
@@ -184,6 +201,12 @@ class Stage(LinedDrawing, can_focus=True):
         """The fork view, where it is what the stage is about."""
         first = self._view.parts[0] if self._view.parts else None
         return first if isinstance(first, Chain) else None
+
+    @property
+    def _tree(self) -> Tree | None:
+        """The tree, where it is what the stage is about."""
+        first = self._view.parts[0] if self._view.parts else None
+        return first if isinstance(first, Tree) else None
 
     # Drawing
 

@@ -23,6 +23,7 @@ from engine.views.stage import (
     StagePart,
     Words,
 )
+from engine.views.tree import Tree
 from widgets.kit.viewport import Picture, Viewport
 from widgets.stage import (
     bars,
@@ -39,6 +40,7 @@ from widgets.stage import (
     pool,
     spacetime,
     spread,
+    tree,
     words,
 )
 
@@ -61,6 +63,7 @@ _KINDS: dict[type[Any], _Kind] = {
     Journeys: _Kind(journeys.draw, journeys.LEAST_WIDTH, runs=True),
     Ledgers: _Kind(ledgers.draw, ledgers.LEAST_WIDTH, runs=True),
     Logs: _Kind(logs.draw, logs.LEAST_WIDTH, runs=True),
+    Tree: _Kind(tree.draw, tree.LEAST_WIDTH),
     Polls: _Kind(polls.draw, polls.LEAST_WIDTH),
     Board: _Kind(lambda part, width, height, _: board.picture(part, width, height), board.LEAST_WIDTH,
                        board.natural_width),

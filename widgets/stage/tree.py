@@ -1,0 +1,148 @@
+"""A tree as an outline: a row for each node that is not folded away, and how keys move through it."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from engine.views.tree import Tree, TreeNode, walk
+from widgets.kit.glyphs import CLOSED, FOLD, OPEN
+from widgets.kit.text import Line, clean, count, fit_line, line_cells
+from widgets.kit.viewport import Item, Picture, Viewport
+
+LEAST_WIDTH = 36
+GOOD_WIDTH = 74  # that it keeps for itself before anything stands beside it
+GAP = 2  # columns between the parts of a row
+LEAST_LABEL = 20  # columns; rather than have fewer, it does without values in words, and then without marks
+STEADY = (26, 16, 0, 13)  # columns that each part has where there is room, so that they do not jump as the tree fills
+MOST_MARKS = 12  # of more it is said how many there are of each sort
+
+
+class Row(NamedTuple):
+    """A node behind the lines that lead to it; without one, it stands for `more` that are left out."""
+
+    guides: str
+    node: TreeNode | None
+    parent: str = ""
+    is_open: bool = False
+    more: int = 0
+
+
+def rows_of(tree: Tree, lens: Viewport) -> list[Row]:
+    """All that is not folded away, from top to bottom."""
+    return list(_rows(tree.roots, tree.more, dict(lens.unfolded), "", ""))
+
+
+def _rows(nodes: Sequence[TreeNode], more: int, unfolded: Mapping[str, bool], parent: str, stem: str) -> Iterator[Row]:
+    for node in nodes:
+        twig, onwards = ("", "") if not parent else ("└─", "  ") if node is nodes[-1] and not more else ("├─", "│ ")
+        is_open = _has_branches(node) and unfolded.get(node.key, node.is_open)
+        yield Row(stem + twig, node, parent, is_open)
+        if is_open:
+            yield from _rows(node.children, node.more, unfolded, node.key, stem + onwards)
+    if more:
+        yield Row(f"{stem}└─" if parent else "", None, more=more)
+
+
+def _has_branches(node: TreeNode) -> bool:
+    return bool(node.children or node.more)
+
+
+# Keys
+
+
+def step(tree: Tree, lens: Viewport, across: int, down: int) -> Viewport:
+    """So many rows down; to the right unfolds and then goes in, to the left folds and then goes out."""
+    rows = {row.node.key: row for row in rows_of(tree, lens) if row.node}
+    keys, row = list(rows), rows.get(lens.selected)
+    if row is None or row.node is None:
+        return lens._replace(selected=keys[0] if keys else "")
+    if down:
+        return lens._replace(selected=keys[max(0, min(len(keys) - 1, keys.index(lens.selected) + down))])
+    if _has_branches(row.node) and row.is_open != (across > 0):
+        return _with_folds(lens, [row.node], is_open=across > 0)
+    inner = row.node.children[0].key if row.node.children else ""
+    return lens._replace(selected=(inner if across > 0 else row.parent) or lens.selected)
+
+
+def fold_all(tree: Tree, lens: Viewport, *, is_open: bool) -> Viewport:
+    """Fold or unfold what is selected with all below it; the whole tree where no node is."""
+    node = tree.find(lens.selected)
+    return _with_folds(lens, walk([node] if node else tree.roots), is_open=is_open)
+
+
+def toggle(tree: Tree, lens: Viewport) -> Viewport:
+    """Fold the selected node if it is unfolded, and the other way round."""
+    for row in rows_of(tree, lens):
+        if row.node and row.node.key == lens.selected:
+            return _with_folds(lens, [row.node], is_open=not row.is_open)
+    return lens
+
+
+def _with_folds(lens: Viewport, nodes: Iterable[TreeNode], *, is_open: bool) -> Viewport:
+    changed = {node.key: is_open for node in nodes if _has_branches(node)}
+    return lens._replace(unfolded=tuple((dict(lens.unfolded) | changed).items()))
+
+
+# Drawing
+
+
+def draw(tree: Tree, width: int, height: int, lens: Viewport) -> Picture:
+    """The rows around the selected one, in at most `height` lines of at most `width` cells."""
+    rows = rows_of(tree, lens)
+    room = max(1, height - 1 if len(rows) < height else height - 2)
+    at = next((at for at, row in enumerate(rows) if row.node and row.node.key == lens.selected), 0)
+    top = max(0, min(at - room // 2, len(rows) - room))
+    shown = rows[top : top + room]
+    heads: list[Line] = [[(clean(tree.title), "title!")], *[[(clean(head), "dim")] for head in tree.heads]]
+    table = [heads, *map(_columns, shown)]
+    widths = _widths(table, width)
+    lines = [fit_line(_joined(columns, widths), width) for columns in table]
+    if len(shown) < len(rows):
+        hidden = {"above": top, "below": len(rows) - top - room}
+        words = ", ".join([f"{count(many)} {where}" for where, many in hidden.items() if many])
+        lines.append(fit_line([(f"{FOLD} {words}", "dim")], width))
+    items = [Item(y, 0, width, row.node.key) for y, row in enumerate(shown, 1) if row.node and y < height]
+    return Picture(lines[:height], items)
+
+
+def _columns(row: Row) -> list[Line]:
+    """Label, value, marks and outcome."""
+    node = row.node
+    if node is None:
+        return [[(row.guides, "faint"), (f"{FOLD} {count(row.more)} more", "dim")], [], [], []]
+    handle = OPEN if row.is_open else CLOSED if _has_branches(node) else " "
+    name, blank, rest = clean(node.label).partition(" ")
+    label = [(name, f"@{node.agent}!" if node.agent >= 0 else "plain"), (blank + rest, "plain")]
+    marks: Line = [(mark.glyph, mark.tone) for mark in node.marks]
+    if len(marks) > MOST_MARKS:
+        marks = [(f"{glyph}{count(many)} ", tone) for (glyph, tone), many in sorted(Counter(marks).items())]
+    return [
+        [(row.guides, "faint"), (f"{handle} ", "dim"), *label],
+        [(node.value.glyph, node.value.tone), (f" {clean(node.value.meaning)}", node.value.tone)],
+        marks,
+        [(clean(node.outcome), node.tone if row.parent else f"{node.tone}!")],
+    ]
+
+
+def _widths(table: list[list[Line]], width: int) -> list[int]:
+    needed = [max(map(line_cells, column)) for column in zip(*table, strict=True)]
+    steady = [max(pair) for pair in zip(needed, STEADY, strict=True)]
+    if sum(steady) + GAP * (len(steady) - 1) <= width:
+        return steady
+    label, value, marks, outcome = needed
+    for rest in ([value, marks, outcome], [1, marks, outcome], [1, 0, outcome]):
+        left = width - sum(GAP + one for one in rest if one)
+        if left >= min(label, LEAST_LABEL):
+            break
+    return [max(1, min(label, left)), *rest]
+
+
+def _joined(columns: list[Line], widths: list[int]) -> Line:
+    line: Line = []
+    for column, width in zip(columns, widths, strict=True):
+        if width:
+            glyph = [piece for piece in column[:1] if len(piece[0]) == 1]
+            line += [*fit_line(column if width > 1 else glyph, width), (" " * GAP, "plain")]
+    return line[:-1]
