@@ -38,8 +38,8 @@ class Step(Struct, frozen=True):
     keys: str = ""
     """What is pressed for it, by the ids of app/keys.py: `crash`, or several with blanks between."""
     command: str = ""
-    """What those keys come to as a command. A tour that has any begins without the script of its experiment: the person
-    does it, or lets the tour do it."""
+    """What those keys come to as a command, or several in a line each. A tour that has any begins without the script
+    of its experiment: the person does it, or lets the tour do it."""
     look: str = ""
     """What it speaks of: `agents`, `messages`, `stage`, `metrics` or `story`; the rest of the screen steps back."""
     select: str = ""

@@ -151,7 +151,8 @@ class Lesson:
         if self.go_on() or step is None:
             return
         if self._can_do(step):
-            command(step.command)
+            for line in step.command.splitlines():
+                command(line)
             self._done_for = step
             self._driver.paused = self.guide.is_done
         elif self._can_hurry(step):

@@ -45,7 +45,7 @@ class Orders(Note):
 
 class Relays(Note):
     round: int
-    tells = "{who} passes on what it heard in round {round}."
+    tells = "{who} relays round {round}."
 
 
 class Rejects(Note):

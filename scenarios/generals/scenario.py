@@ -107,8 +107,8 @@ class Generals(Scenario):
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
         talkative = ("honest", "random", "flip", "split") if self.params.algorithm == "om" else ("honest",)
         is_whole = all(one.mode in talkative and sim.lifecycle.is_up(one.id) for one in army(sim))
-        cost = Theory(self.params.cost) if is_whole else Theory(withheld="some may say more or less")
-        return {"messages": cost, "rounds": Theory(self.params.m + 1)}
+        cost = Theory(words=f"{self.params.cost:,}") if is_whole else Theory(withheld="some may say more or less")
+        return {"messages": cost, "rounds": Theory(words=str(self.params.m + 1))}
 
     @safety(Verdict)
     def IC1(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:  # noqa: N802

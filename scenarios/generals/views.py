@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -33,7 +34,7 @@ def stage(sim: Simulation) -> StageView:
     """The tree, and who told whom what."""
     given = sim.params
     title = f"{given.algorithm.upper()}({given.m}) among {given.generals} generals"
-    return StageView(title, (tree(sim), spacetime(sim, sim.present()[:LANES])))
+    return StageView(title, (tree(sim), spacetime(sim, sim.present()[:LANES], notes={})))
 
 
 def _progress(sim: Simulation) -> object:
@@ -78,6 +79,7 @@ def _node(sim: Simulation, hearer: General, path: Path, rounds: int, room: int) 
         below = hearer.others(path)
         votes = hearer.votes(path, rounds) if depth <= rounds else []
         marks = [SIGNS[vote] for vote in votes] + [SIGNS[None]] * (1 + len(below) - len(votes))
+        marks.insert(bisect(below, hearer.id), marks.pop(0))  # in the order of the generals, so that rows compare
         outcome = f"counts as {SIGNS[hearer.majority(votes)].glyph}" if any(votes) else ""
         node = replace(node, marks=tuple(marks), outcome=outcome, tone="dim")
     else:
@@ -112,7 +114,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     if node.outcome:
         attack, retreat = node.marks.count(SIGNS["attack"]), node.marks.count(SIGNS["retreat"])
         votes = "this, and what the others say of it" if sim.params.algorithm == "om" else "orders that g0 has signed"
-        lines.append((f"{votes}: {attack} for attack, {retreat} for retreat; it {node.outcome}", "plain"))
+        lines.append((f"{votes}: {attack} for attack, {retreat} for retreat → {node.outcome}", "plain"))
     return Words(key, (*lines, ("silence and a tie mean retreat; no general sees who lies", "dim")))
 
 
@@ -132,5 +134,5 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         what = f"lieutenants pass on what they heard in round {number - 1}" if number > 1 else "g0 gives its order"
         yield Headline((f"{brief}: {what}", brief), "accent", NEWS - 1)
     elif verdict := next((one.data for one in reversed(sim.trace.notes) if isinstance(one.data, Verdict)), None):
-        texts = f"{verdict.outcome}; “order attack” begins another campaign", verdict.outcome
+        texts = f"{verdict.outcome}; the command “order attack” begins another campaign", verdict.outcome
         yield Headline((*texts, verdict.outcome.partition(";")[0]), verdict.mood(), NOW + 1)

@@ -12,7 +12,7 @@ from widgets.kit.text import Line, clean, count, fit_line, line_cells
 from widgets.kit.viewport import Item, Picture, Viewport
 
 LEAST_WIDTH = 36
-GOOD_WIDTH = 74  # that it keeps for itself before anything stands beside it
+GOOD_WIDTH = 72  # that it keeps for itself before anything stands beside it
 GAP = 2  # columns between the parts of a row
 LEAST_LABEL = 20  # columns; rather than have fewer, it does without values in words, and then without marks
 STEADY = (26, 16, 0, 13)  # columns that each part has where there is room, so that they do not jump as the tree fills
