@@ -120,10 +120,11 @@ if TYPE_CHECKING:
         Stay,
         Stretch,
         Tip,
+        Tree,
+        TreeNode,
         Words,
     )
     from engine.views.traffic import spacetime
-    from engine.views.tree import Tree, TreeNode
     from scenarios.traces import read_trace
 
 __version__ = "0.1.0"
@@ -296,10 +297,9 @@ _PUBLIC = {
     "engine.views.stage": (
         "BarRow Bars Bid Block Board BoardTask Chain Curve Hearing Journey Journeys Ledgers LifeState Lifeline "
         "Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow Plot Poll Polls Pool "
-        "PoolWorker Reorganisation Share SpaceTime Spread StageView Stay Stretch Tip Words"
+        "PoolWorker Reorganisation Share SpaceTime Spread StageView Stay Stretch Tip Tree TreeNode Words"
     ),
     "engine.views.traffic": "spacetime",
-    "engine.views.tree": "Tree TreeNode",
     "scenarios.traces": "read_trace",
 }
 _WHERE = {name: module for module, names in _PUBLIC.items() for name in names.split()}

@@ -11,7 +11,8 @@ from engine.errors import CommandError, ParameterError
 from engine.hunt.portfolio import Ground
 from engine.misbehaviour import Misbehaviour
 from engine.simulation import Simulation
-from engine.views.tree import walk
+from engine.views.causes import causes_of
+from engine.views.stage import walk
 from scenarios.generals import views
 from scenarios.generals.messages import Attack, Path, Retreat, Word
 from scenarios.generals.referee import army
@@ -210,6 +211,12 @@ async def test_words_are_typed_in_the_dialog_and_keys_fold_the_tree() -> None:
         assert "g2 says g0 said" in shown(screen.app)
         await press(pilot, "3", "down", "left")
         assert "g2 says g0 said" not in shown(screen.app)
+
+
+def test_why_follows_a_word_from_hand_to_hand() -> None:
+    sim = fought(generals=5, m=2)
+    causes = causes_of(sim, views.tree(sim), "g1 ← g3 ← g2", 0, sim.trace.event)
+    assert [cause.way for cause in causes] == [(0, 2), (2, 3), (3, 1)]
 
 
 def test_the_tree_has_a_node_for_each_message_unless_they_are_too_many() -> None:

@@ -97,3 +97,12 @@ async def test_where_several_are_to_crash_the_next_one_is_selected_and_the_run_w
             assert screen.sim.commands[-1].endswith(f" crash {crashed}")
             assert screen.driver.paused
         assert screen._lesson.guide.is_done
+
+
+async def test_a_step_may_give_several_commands() -> None:
+    async with playing({"generals": 3, "m": 1, "traitors": 0}, scenario="generals", tour="three") as (screen, pilot):
+        assert screen._lesson is not None
+        screen._lesson.guide.go_on()
+        screen._lesson.guide.go_on()
+        await press(pilot, "T")
+        assert [line.split()[-1] for line in screen.sim.commands] == ["honest", "split", "attack"]

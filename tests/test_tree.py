@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from itertools import product
 
-from engine.views.stage import MatrixCell
-from engine.views.tree import Tree, TreeNode
+from engine.views.stage import MatrixCell, Tree, TreeNode
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import AT_EASE, Viewport
 from widgets.stage import tree

@@ -198,5 +198,5 @@ def lesson_for(
     lesson = Lesson(driver, tour, panes, key_of, select, bring)
     if session.bookmark is not None:
         lesson.guide.resume(session.bookmark)
-        driver.paused = driver.paused or bool(lesson.guide.step and lesson.guide.step.command)
+    driver.paused = driver.paused or bool(lesson.guide.step and lesson.guide.step.command)
     return lesson

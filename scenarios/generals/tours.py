@@ -30,7 +30,7 @@ FOUR = (
 )  # fmt: skip
 THREE = (
     _betray("g2", "flip", "Now they are only three. Make g2 a traitor: choose flip.", "One in three is a traitor."),
-    _decide("g0 orders attack ▲. g2 will claim that it said retreat ▽.", OBEYS,
+    _decide("g0 orders attack ▲. g2 will claim that it said retreat ▽. A tie means retreat.", OBEYS,
             "One word against another: g1 retreats, against a loyal order. Should it rather trust g0 in a tie?"),
     Step("the other traitor", "Once more: now g2 is loyal, and g0 tells each something else.", "verdict",
          "g1 has heard just the same, ▲ ▽. If each trusted g0, they would split now. No rule is right both times.",

@@ -8,19 +8,20 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from engine.agent import Agent
+from engine.history.trace import MASK
 from engine.simulation import Simulation
 from engine.views.headline import NEWS, NOW
 from engine.views.kept import kept_while, moment_of
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
-from engine.views.stage import MatrixCell, StageView, Words
-from engine.views.traffic import spacetime
-from engine.views.tree import Tree, TreeNode
+from engine.views.stage import MatrixCell, StageView, Tree, TreeNode, Words
+from engine.views.traffic import recent, spacetime
 from scenarios.generals.general import COMMANDER, DEFAULT, General
 from scenarios.generals.messages import Path, Verdict
 from scenarios.generals.referee import army, is_judged
 
-NODES, BRANCHES, LANES = 4_000, 40, 10  # at most: of the tree, of one node, of the space-time diagram
+NODES, DEPTH, BRANCHES = 4_000, 20, 40  # at most: in the tree, and of one node
+LANES = 10  # of the space-time diagram
 LIVE = 1_000  # messages of a campaign up to which the tree grows with each of them, and not round by round
 SIGNS = {
     "attack": MatrixCell("▲", "attack", "accent"),
@@ -67,12 +68,21 @@ def tree(sim: Simulation) -> Tree:
     return Tree("who said that who said", tuple(roots), heads, len(lieutenants) - len(shown))
 
 
+@kept_while(lambda sim: (sim.restores, sim.events))
+def _arrivals(sim: Simulation) -> dict[tuple[int, int, Path], int]:
+    """The latest events by which words arrived, by campaign, hearer and path."""
+    events = [(one, sim.trace.ring[one.index & MASK]) for one in recent(sim, 0)]
+    return {(event[5].campaign, one.target, event[5].path): one.index for one, event in events if event}
+
+
 def _node(sim: Simulation, hearer: General, path: Path, rounds: int, room: int) -> TreeNode:
     """What a lieutenant has heard by a path in so many rounds, with at most `room` nodes below it."""
     campaign, speaker, depth = hearer.campaign, army(sim)[path[-1]], len(path)
     key = " ← ".join([sim.names[one] for one in (hearer.id, *path[:0:-1])])
     label = f"{_called(speaker)} says " + " ".join([f"{sim.names[one]} said" for one in path[-2::-1]])
-    node = TreeNode(key, label, _heard(hearer, speaker, path) if depth <= rounds else SIGNS[None], agent=speaker.id)
+    value, arrivals = _heard(hearer, speaker, path) if depth <= rounds else SIGNS[None], _arrivals(sim)
+    hops = [arrivals.get((campaign.number, to, path[:at])) for at, to in enumerate((*path[1:], hearer.id), 1)]
+    node = TreeNode(key, label, value, agent=speaker.id, events=tuple(filter(None, hops)))
     if depth > sim.params.m:
         return node
     if sim.params.algorithm == "om":
@@ -85,7 +95,7 @@ def _node(sim: Simulation, hearer: General, path: Path, rounds: int, room: int) 
     else:
         paths = (*campaign.heard, *campaign.rejected)
         below = sorted({one[depth] for one in paths if depth < len(one) <= rounds and one[:depth] == path})
-    shown = below[: min(BRANCHES, room)]
+    shown = below[: min(BRANCHES, room)] if depth < DEPTH else []
     children = [_node(sim, hearer, (*path, one), rounds, room // len(shown) - 1) for one in shown]
     return replace(node, children=tuple(children), more=len(below) - len(shown))
 

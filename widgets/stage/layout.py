@@ -5,8 +5,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.views.stage import Bars, Chain, Ledgers, Lifelines, Logs, Matrix, Plot, StagePart, Words
-from engine.views.tree import Tree
+from engine.views.stage import Bars, Chain, Ledgers, Lifelines, Logs, Matrix, Plot, StagePart, Tree, Words
 from widgets.kit.text import Line, cells, fit_line
 from widgets.kit.viewport import AT_EASE, Item, Picture, Viewport
 from widgets.stage import parts as kinds
@@ -96,13 +95,19 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
 
 
 def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
-    """A tree keeps all lines, since it unfolds downwards. Where there is room, one more part stands beside it: what is
+    """A tree has all lines that it needs. One more part stands beside it, or else in the lines that it leaves: what is
     said of what is selected, else the next."""
     own = max(GOOD_WIDTH, inner // 2)
     others = parts[1:][-1:] if lens.selected and lens.asked else parts[1:2]
     if others and inner - own - GAP >= kinds.least_width(others[0]):
         return _beside((parts[0], *others), [own, inner - own - GAP], height, lens, drawn)
-    return _beside(parts[:1], [inner], height, lens, drawn)
+    above = _beside(parts[:1], [inner], height, lens, drawn)
+    top = _used(above) + 1
+    if not others or height - top < (LEAST_HERO if kinds.runs_through_time(others[0]) else LEAST_HEIGHT):
+        return above
+    below = _beside(others, [inner], height - top, lens, drawn, 1)
+    items = [*above.items, *[item._replace(y=item.y + top) for item in below.items]]
+    return Picture([*above.lines[:top], *below.lines], items)
 
 
 def _used(picture: Picture) -> int:

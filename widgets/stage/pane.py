@@ -8,8 +8,7 @@ from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
-from engine.views.stage import Chain, Journeys, Lifelines, Matrix, SpaceTime, StageView, Words
-from engine.views.tree import Tree
+from engine.views.stage import Chain, Journeys, Lifelines, Matrix, SpaceTime, StageView, Tree, Words
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line

@@ -21,9 +21,9 @@ from engine.views.stage import (
     SpaceTime,
     Spread,
     StagePart,
+    Tree,
     Words,
 )
-from engine.views.tree import Tree
 from widgets.kit.viewport import Picture, Viewport
 from widgets.stage import (
     bars,

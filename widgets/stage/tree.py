@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from engine.views.tree import Tree, TreeNode, walk
+from engine.views.stage import Tree, TreeNode, walk
 from widgets.kit.glyphs import CLOSED, FOLD, OPEN
 from widgets.kit.text import Line, clean, count, fit_line, line_cells
 from widgets.kit.viewport import Item, Picture, Viewport
