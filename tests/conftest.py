@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import gc
 import signal
 from collections.abc import Callable
 from hashlib import blake2b
 from pathlib import Path
+from tempfile import mkdtemp
 
 import pytest
 from hypothesis import settings
 
+from app.commandline.cli import COLLECTING
 from tests.fidelity import pytest_terminal_summary  # noqa: F401 - prints the table of what was published
 
 # A job in the background of a script, and all that it starts, ignores Ctrl+C; what is tested of it does not.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+
+gc.set_threshold(*COLLECTING)  # as in the program
 
 settings.register_profile("swarmscope", deadline=None, derandomize=True)
 settings.load_profile("swarmscope")
@@ -119,7 +124,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if sample := config.getoption("--sample"):
         share, _, word = sample.partition("/")
         chosen = [item for item in items if is_in_sample(item.nodeid, int(share), word)]
-        config.hook.pytest_deselected(items=[item for item in items if item not in chosen])
+        config.hook.pytest_deselected(items=list(set(items) - set(chosen)))
         items[:] = chosen
 
 
@@ -128,10 +133,15 @@ def is_in_sample(test: str, share: int, word: str) -> bool:
     return int.from_bytes(blake2b(f"{word} {test}".encode(), digest_size=8).digest(), "big") % share == 0
 
 
+@pytest.fixture(scope="session")
+def _homes(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("homes")
+
+
 @pytest.fixture(autouse=True)
-def _own_home(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+def _own_home(_homes: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """No test reads or writes what belongs to whoever runs it, nor depends on their terminal."""
-    home = tmp_path_factory.mktemp("home")
+    home = Path(mkdtemp(dir=_homes))  # pytest's own would look through all folders so far, for each test
     monkeypatch.setenv("HOME", str(home))
     for name in ("CONFIG", "DATA", "STATE", "CACHE"):
         monkeypatch.setenv(f"XDG_{name}_HOME", str(home / name.lower()))
