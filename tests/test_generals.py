@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 
 from engine.errors import CommandError, ParameterError
-from engine.hunt.portfolio import Ground
 from engine.misbehaviour import Misbehaviour
 from engine.simulation import Simulation
 from engine.views.causes import causes_of
@@ -19,9 +18,6 @@ from scenarios.generals.referee import army
 from scenarios.generals.scenario import Generals
 from scenarios.launch import launch
 from tests.app_fixtures import playing, press, shown
-from tests.planted import Planted, with_fault
-from tests.planted.generals import SIGNED
-from tests.test_hunt import hunted
 
 FOUR = {"generals": 4, "m": 1, "traitors": 0}
 each_algorithm = pytest.mark.parametrize("algorithm", ["om", "sm"])
@@ -125,12 +121,6 @@ def test_a_signed_order_is_of_no_use_in_the_next_campaign() -> None:
     sim.apply("order attack")
     army(sim)[1].on_message(2, Retreat(2, old.path, old.signatures))
     assert army(sim)[1].campaign.rejected == {(0, 2): "forged"}
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("agent", SIGNED)
-def test_faults_planted_in_sm_are_found(agent: type) -> None:
-    assert hunted(Ground(with_fault(Planted("generals", agent)), {"algorithm": "sm"}), 4_000).found
 
 
 # --- who counts as loyal --------------------------------------------------------------------------

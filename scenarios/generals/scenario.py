@@ -38,7 +38,7 @@ class Generals(Scenario):
     misbehaviours, experiments = MISBEHAVIOURS, EXPERIMENTS
     liars: ClassVar[Mapping[str, int | str]] = {"general": "spare"}
     hunted: ClassVar[Mapping[str, Any]] = {"generals": 4, "m": 1, "traitors": 0}
-    unsafe = ()
+    varied, unsafe = ("algorithm", "order"), ()
     message_kinds = tuple([MessageKind(order, views.SIGNS[order].glyph, views.SIGNS[order].tone) for order in WORDS])
     params: GeneralsParams
 

@@ -21,6 +21,7 @@ from scenarios.generals.messages import Path, Verdict
 from scenarios.generals.referee import army, is_judged
 
 NODES, DEPTH, BRANCHES = 4_000, 20, 40  # at most: in the tree, and of one node
+FEW = 8  # lieutenants; of more, an unfolded one would push the others out of sight
 LANES = 10  # of the space-time diagram
 LIVE = 1_000  # messages of a campaign up to which the tree grows with each of them, and not round by round
 SIGNS = {
@@ -45,12 +46,12 @@ def _progress(sim: Simulation) -> object:
 
 @kept_while(_progress)
 def tree(sim: Simulation) -> Tree:
-    """A root for each general; that of the first loyal lieutenant is unfolded."""
+    """A root for each general; among few, that of the first loyal lieutenant is unfolded."""
     commander, *lieutenants = army(sim)
     wants = SIGNS[commander.campaign.heard[()][0].order]
     roots = [TreeNode(commander.name, f"{_called(commander)} commands", wants, agent=COMMANDER)]
     shown = lieutenants[:BRANCHES]
-    first = next((one for one in shown if one.campaign.standing != "traitor"), None)
+    first = next((one for one in shown if one.campaign.standing != "traitor"), None) if len(shown) <= FEW else None
     for one in shown:
         campaign = one.campaign
         rounds = min(campaign.round - (sim.params.cost > LIVE), sim.params.m + 1)

@@ -1,4 +1,4 @@
-"""What people get wrong about the generals. `SIGNED` has the faults that show with `algorithm=sm` only."""
+"""What people get wrong about the generals. The last three faults show with `algorithm=sm` only."""
 
 from __future__ import annotations
 
@@ -69,5 +69,13 @@ class KeepsRetreatToItself(General):
         return (word for word in super().news(ended) if not ended or word.order == "attack")
 
 
-FAULTY = (StopsEarly, LeavesItselfOut, WantsAll, SkipsSilence, Oversleeps)
-SIGNED = (TakesLateOrders, TrustsSignatures, KeepsRetreatToItself)
+FAULTY = (
+    StopsEarly,
+    LeavesItselfOut,
+    WantsAll,
+    SkipsSilence,
+    Oversleeps,
+    TakesLateOrders,
+    TrustsSignatures,
+    KeepsRetreatToItself,
+)
