@@ -297,6 +297,8 @@ STORIES = (
         {"Chair": "poll=raises",
          "Voter": "preference=told delegate=told proposal=told ballot=told sincere=sincere_winner informed=messages"},
     ),
+    # A lieutenant is down for a moment
+    Story("generals", {}, crashes("g1", 0.1, 1, 0.1, 1), 2, {"General": "campaign=all-decide"}),
     # Ballots: acceptors crash; proposers; all of them in turn; with a leader, whose mail comes twice
     Story(
         "paxos", {}, crashes("a-1,a-2,a-3,a-4,a-5", 0.5, 0.7, 0.1, 14), 60,

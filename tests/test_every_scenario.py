@@ -36,6 +36,7 @@ EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
 COMMON = {"topology", "latency", "latency_model", "loss"}
 PARAMETERS = {
     "voting": "voters candidates rule culture profile quorum weights deadline delegation strategic",
+    "generals": "generals m traitors algorithm strategy order",
     "auction": "mode contractors managers tasks rule bids lease",
     "pow": "miners interval mining bits retarget blocks relay transactions attacker attacker_share gamma confirmations",
     "pbft": "f clients requests rate checkpoint_interval batch authentication timeout",
@@ -45,6 +46,7 @@ PARAMETERS = {
 }
 METRICS = {
     "voting": "winner condorcet_winner turnout quorum_reached messages rules_agree manipulable",
+    "generals": "messages rounds agreed valid",
     "auction": "tasks_announced tasks_done tasks_reawarded tasks_expired messages_per_task revenue_mean efficiency "
     "utilisation wait_mean",
     "pow": "blocks_mined height stale_rate heights_forked reorgs max_reorg_depth mean_block_interval difficulty "
@@ -61,6 +63,7 @@ CHOICES = {
     ("voting", "rule"): "simple absolute two-thirds unanimous weighted plurality borda copeland irv schulze kemeny "
     "approval",
     ("voting", "culture"): "impartial spatial single-peaked mallows file",
+    ("generals", "algorithm"): "om sm",
     ("auction", "mode"): "contract-net single-item neighbours",
     ("auction", "rule"): "first-price second-price english",
     ("auction", "bids"): "truthful equilibrium shaded adaptive",
@@ -75,6 +78,7 @@ CHOICES = {
     ("scaling", "routing"): "central random round-robin least-loaded two-choices weighted",
 }
 SMALLEST: dict[str, dict[str, Any]] = {
+    "generals": {"generals": 2, "m": 0},
     "gossip": {"agents": 2},
     "voting": {"voters": 1, "candidates": 2, "delegation": 1, "strategic": 1},
     "auction": {"contractors": 1, "managers": 1, "tasks": 1},

@@ -22,6 +22,7 @@ from engine.views.stage import (
     SpaceTime,
     Spread,
     StagePart,
+    Tree,
     Words,
 )
 from widgets.kit.viewport import Picture, Viewport
@@ -41,6 +42,7 @@ from widgets.stage import (
     pool,
     spacetime,
     spread,
+    tree,
     words,
 )
 
@@ -64,6 +66,7 @@ _KINDS: dict[type[Any], _Kind] = {
     Ledgers: _Kind(ledgers.draw, ledgers.LEAST_WIDTH, runs=True),
     Election: _Kind(election.draw, election.LEAST_WIDTH, runs=True),
     Logs: _Kind(logs.draw, logs.LEAST_WIDTH, runs=True),
+    Tree: _Kind(tree.draw, tree.LEAST_WIDTH),
     Polls: _Kind(polls.draw, polls.LEAST_WIDTH),
     Board: _Kind(lambda part, width, height, _: board.picture(part, width, height), board.LEAST_WIDTH,
                        board.natural_width),
