@@ -23,6 +23,7 @@ SCENARIOS: dict[str, str] = {
     "auction": "scenarios.auction.scenario:Auction",
     "voting": "scenarios.voting.scenario:Voting",
     "paxos": "scenarios.paxos.scenario:Paxos",
+    "generals": "scenarios.generals.scenario:Generals",
     "pow": "scenarios.pow.scenario:ProofOfWork",
     "pbft": "scenarios.pbft.scenario:Pbft",
     "raft": "scenarios.raft.scenario:Raft",
