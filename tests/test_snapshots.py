@@ -107,6 +107,7 @@ def test_menu_with_a_mistake(take: Take) -> None:
 
 MOMENTS = (("auction", "winners-crash", 9.0), ("pow", "partition", 285.0), ("pbft", "crash", 5.07),
            ("voting", "rules", 4.5),
+           ("raft", "minority", 2.0), ("paxos", "collision", 3.0),
            ("scaling", "startup", 38.0), ("finality", "cut", 158.0), ("generals", "seven", 0.25))  # fmt: skip
 
 
