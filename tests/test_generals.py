@@ -214,3 +214,8 @@ def test_the_tree_has_a_node_for_each_message_unless_they_are_too_many() -> None
     assert len([*walk(views.tree(fought(generals=7, m=2)).roots[1:])]) == 156
     large = views.tree(fought(generals=60))
     assert len([*walk(large.roots)]) <= views.NODES and len(large.roots) + large.more == 60
+
+
+def test_whoever_dictates_without_quotes_is_told_of_them() -> None:
+    with pytest.raises(CommandError, match="in one pair of quotes"):
+        fought().apply("byzantine g3 says attack to g1")

@@ -218,3 +218,9 @@ def test_the_stage_has_each_rules_winner_and_the_matrix() -> None:
         assert words in drawn(sim, 80, 10)
     assert "▸ approval ♛ N" in drawn(sim, 40, 4)
     assert figures(sim, "rules_agree") == [5]
+
+
+def test_the_alphabet_of_ties_knows_no_capitals() -> None:
+    sim = launch(Voting, {"profile": "de Gaulle>Mitterrand; Mitterrand>de Gaulle"}, 0)
+    sim.finish()
+    assert sim.metrics()["winner"] == "de Gaulle"

@@ -544,7 +544,10 @@ class _Parser:
             raise self.error("expected a number within 64 bits, found a larger one", start) from None
 
     def byzantine(self) -> c.Byzantine:
-        return c.Byzantine(self.selector(), self.word("a mode, or 'honest' to end it", "MODE").text)
+        who, mode = self.selector(), self.word("a mode, or 'honest' to end it", "MODE")
+        if not self.ended():
+            raise self.unexpected("the end of the command, or all words of the mode in one pair of quotes", self.peek())
+        return c.Byzantine(who, mode.text)
 
     def own_command(self, spec: c.CommandSpec) -> c.ScenarioCommand:
         args: list[c.Argument] = []

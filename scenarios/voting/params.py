@@ -10,7 +10,7 @@ from typing import Annotated, Literal
 
 from engine.errors import ParameterError
 from engine.params import NetworkParams, param
-from engine.protocols.choice.profiles import Ranking, named, parse_votes
+from engine.protocols.choice.profiles import Ranking, alphabetical, named, parse_votes
 from engine.protocols.choice.rules import KEMENY_MOST, MAJORITIES, STATUS_QUO
 from scenarios.preflib import SUFFIXES, read_preflib
 
@@ -57,7 +57,7 @@ class Electorate:
         if objection := objection_to(given.rule, len(self.candidates)):
             raise ParameterError(objection)
         if not re.fullmatch(r"(\d{1,6}( *, *\d{1,6})*)?", given.weights):
-            raise ParameterError(f"weights={given.weights:.40} is not right: give up to six digits each, as in 3,1,1")
+            raise ParameterError(f"weights={given.weights:.40} is not right: give whole numbers to 999999, as in 3,1,1")
         weights = [int(one) for one in given.weights.split(",") if one]
         voters = len(self.preferences) or (len(weights) if weights and given.voters == VOTERS else given.voters)
         if len(weights) > (voters := min(voters, MOST_VOTERS)):
@@ -73,7 +73,7 @@ class Electorate:
         if not 1 <= (voters := sum([many for _, many in votes])) <= MOST_VOTERS:
             raise ParameterError(f"the profile has {voters:,} voters; it may have 1 to {MOST_VOTERS:,}")
         names = {*declared, *(one for ranking, _ in votes for one in named(ranking))}
-        self.candidates = MOTION if names <= {*MOTION} and given.rule in MAJORITIES else tuple(sorted(names))
+        self.candidates = MOTION if names <= {*MOTION} and given.rule in MAJORITIES else alphabetical(names)
         self.preferences = [ranking for ranking, many in votes for _ in range(many)]
 
 

@@ -92,7 +92,7 @@ class Voting(Scenario):
             raise CommandError(f"{candidate!r:.40} does not stand; the candidates are {', '.join(standing)}")
         while twin in standing:
             twin += "'"
-        self._reopen(sim, "", tuple(sorted([*standing, twin])))
+        self._reopen(sim, "", profiles.alphabetical([*standing, twin]))
         for one in sim.agents:
             if isinstance(one, Voter) and one.preference:
                 one.preference = profiles.with_clone(one.preference, candidate, twin, is_ahead=one.id % 2 == 0)

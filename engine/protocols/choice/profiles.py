@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from fractions import Fraction
 from functools import cached_property, lru_cache
+from unicodedata import normalize
 
 from engine.errors import ParameterError
 
@@ -20,6 +21,11 @@ Votes = Iterable[tuple[Ranking, int]]
 Score = int | Fraction  # never a float, so that a tie is a tie
 
 NAME = re.compile(r"\w[\w .'-]{0,23}")
+
+
+def alphabetical(candidates: Iterable[str]) -> tuple[str, ...]:
+    """The order that breaks ties: a capital or an accent does not move a letter from its place."""
+    return tuple(sorted(candidates, key=lambda name: (normalize("NFKD", name).casefold(), name)))
 
 
 def strict(order: Iterable[str]) -> Ranking:
