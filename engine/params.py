@@ -13,7 +13,7 @@ import difflib
 from collections.abc import Mapping
 from functools import lru_cache
 from inspect import get_annotations
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal, SupportsIndex, TypeVar
 
 import msgspec
 from msgspec import Meta, Struct
@@ -194,3 +194,9 @@ def find_spec(params: type[Struct], name: str, scenario: str = "the scenario") -
         hint = f"did you mean {near[0]}?" if near else f"it has {', '.join(known)}"
         raise ParameterError(f"{scenario} has no parameter {name!r}; {hint}")
     return known[name]
+
+
+def check_count(name: str, count: object, least: int = 0) -> None:
+    """Raise ParameterError unless an argument that was given from Python is a whole number, and large enough."""
+    if not isinstance(count, SupportsIndex) or int(count) < least:
+        raise ParameterError(f"{name}={count!r:.40} is not right: it is a whole number, {least} or more")

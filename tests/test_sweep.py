@@ -212,3 +212,14 @@ def test_what_cannot_be_done_is_told_in_a_sentence(
 
 def test_two_runs_side_by_side_are_no_sweep(capsys: pytest.CaptureFixture[str]) -> None:
     assert "finality is two runs" in refused(capsys, "finality")
+
+
+def test_a_figure_without_numbers_is_not_passed_over_in_silence(capsys: pytest.CaptureFixture[str]) -> None:
+    assert "winner is a name" in refused(capsys, "voting", "--metric", "winner")
+    early = told(capsys, "generals", "--metric", "agreed", "--until", "1ms", "--seeds", "1")
+    assert "no run has a value of agreed" in early
+
+
+def test_only_answers_that_were_given_can_be_opened(capsys: pytest.CaptureFixture[str]) -> None:
+    text = told(capsys, "generals", "--metric", "IC1", "--seeds", "2", "--jobs", "1")
+    assert "yes      swarmscope play" in text and "no       swarmscope play" not in text

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Any
 
 import numpy
 import pytest
 
 import swarmscope
+from engine.errors import ParameterError
 
 
 def test_a_sweep_gives_plain_rows_in_the_order_of_its_points(relay: str) -> None:
@@ -66,3 +68,9 @@ def test_values_may_be_arrays_and_ranges(relay: str, tmp_path: Path) -> None:
 def test_what_cannot_be_swept_is_an_error() -> None:
     with pytest.raises(swarmscope.ParameterError, match="did you mean agents"):
         swarmscope.sweep("gossip", {"agent": [1]})
+
+
+@pytest.mark.parametrize("given", [{"seeds": 0}, {"seeds": [1, 2]}, {"jobs": -1}])
+def test_a_sweep_refuses_what_is_no_count(relay: str, given: dict[str, Any]) -> None:
+    with pytest.raises(ParameterError, match="a whole number"):
+        swarmscope.sweep(relay, {}, **given)

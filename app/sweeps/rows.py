@@ -17,6 +17,7 @@ from app.sweeps.order import Order
 from app.sweeps.running import Sweep
 from app.sweeps.telling import SIZE, Findings, find_out
 from app.sweeps.trial import Row
+from engine.params import check_count
 from engine.scenario import Scenario
 from widgets.sweep.picture import draw
 
@@ -57,6 +58,8 @@ def sweep(
     cluster: str | None,
 ) -> SweepRows:
     """Does what `swarmscope.sweep` says."""
+    check_count("seeds", seeds, 1)
+    check_count("jobs", jobs or 0)
     kind = scenario if isinstance(scenario, type) else None
     name = kind.name if kind is not None else str(scenario)
     given = {name: _plain(value) for name, value in params.items()}

@@ -116,7 +116,9 @@ def in_text(found: Findings, opening: Opening) -> str:
 
 def _points(tally: Tally) -> str:
     summaries = tally.summaries()
-    if not 1 <= len(summaries) <= MOST_POINTS:
+    if not summaries:
+        return f"no run has a value of {tally.figure.name}"
+    if len(summaries) > MOST_POINTS:
         return ""
     share = tally.figure.is_share or tally.is_binary
     unit = f" ({tally.figure.unit})" if tally.figure.unit and not share else ""
@@ -162,9 +164,7 @@ def _number(value: float | None, share: bool) -> str:
 
 def _commands(found: Findings, opening: Opening) -> str:
     """How to open the runs that somebody may want to see, each in a single line, so that it can be copied."""
-    wanted = {"lowest": found.tally.lowest, "highest": found.tally.highest, "broken": found.first_broken}
-    if found.tally.is_binary:
-        wanted = {"no": found.tally.lowest, "yes": found.tally.highest, "broken": found.first_broken}
+    wanted = {**found.tally.examples, "broken": found.first_broken}
     commands = {word: opening.command(job) for word, job in wanted.items() if job is not None}
     return "\n".join([f"  {word:<7}  {command}" for word, command in commands.items()])
 

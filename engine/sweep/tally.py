@@ -96,6 +96,16 @@ class Tally:
             return len({one.estimate.value for one in self.summaries()}) > 1
         return self._ends[0] < self._ends[1]
 
+    @property
+    def examples(self) -> dict[str, Job]:
+        """The runs with the lowest and the highest value; or one for each of no and yes, where there is one."""
+        if self.lowest is None or self.highest is None:
+            return {}
+        if not self.is_binary:
+            return {"lowest": self.lowest, "highest": self.highest}
+        ends = zip(self._ends, (self.lowest, self.highest), strict=True)
+        return {"yes" if value else "no": job for value, job in ends}
+
     def estimate(self, values: Sequence[float]) -> Estimate:
         """What these values say together."""
         if self.is_binary:
@@ -157,7 +167,7 @@ class Tally:
 
 def figures_of(scenario: type[Scenario]) -> list[Figure]:
     """All that can be looked at: metrics, then invariants. Raises ParameterError for a scenario that has neither."""
-    figures = [Figure(one.name, one.help, one.unit, one.is_share) for one in scenario.metrics]
+    figures = [Figure(one.name, one.help, one.unit, one.is_share) for one in scenario.metrics if not one.is_name]
     figures += [Figure(one.name, one.help, is_invariant=True) for one in scenario.invariants]
     if not figures:
         raise ParameterError(f"{scenario.name} declares neither metrics nor invariants, so there is nothing to compare")
@@ -166,6 +176,8 @@ def figures_of(scenario: type[Scenario]) -> list[Figure]:
 
 def find_figure(scenario: type[Scenario], name: str) -> Figure:
     """The metric or the invariant with this name. Raises ParameterError where there is none."""
+    if any(one.name == name and one.is_name for one in scenario.metrics):
+        raise ParameterError(f"{name} is a name, which has no mean; choose a number, and read {name} in each run's row")
     figures = figures_of(scenario)
     wanted = next((one for one in figures if one.name == name), None)
     if wanted is None:
