@@ -9,6 +9,7 @@ from typing import Any
 from app.export.vector import as_svg
 from app.hunting import Budget, Hunt, Quarry, replay
 from engine.hunt.trial import Break
+from engine.params import check_count
 from engine.simulation import Simulation
 from engine.views.causes import causes_of
 from engine.views.traffic import spacetime
@@ -48,6 +49,8 @@ class Finds(list[Find]):
 
 def hunt(quarry: Quarry, budget: Budget, jobs: int) -> Finds:
     """Does what `swarmscope.hunt` says."""
+    check_count("jobs", jobs)
+    check_count("liars", quarry.liars or 0)
     if quarry.kind is not None and quarry.kind.__module__ == "__main__" and sys.platform != "linux":
         jobs = 1  # a process that is no copy of this one could not find it
     going = Hunt(quarry, budget, jobs, lambda hunt: True)

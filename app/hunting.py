@@ -13,11 +13,11 @@ from msgspec import Struct
 
 from app.jobs import Crew
 from app.recordings.recorder import Recorder
-from app.stuck import unstuck
+from app.stuck import StuckError, unstuck
 from app.travel.history import History
-from engine.commands.selection import suggest
 from engine.duration import parse_duration, seconds
 from engine.errors import ParameterError, ScenarioError
+from engine.hunt.declared import check_name
 from engine.hunt.faults import KINDS
 from engine.hunt.ground import Ground
 from engine.hunt.hunter import Hunter
@@ -48,18 +48,12 @@ class Quarry(Struct, frozen=True):
         kind = self.kind or find(self.scenario)
         if issubclass(kind, Pair):
             raise ScenarioError(f"{kind.name} is two runs; hunt in each of its two scenarios by itself")
-        _check(self.invariant, [RAISED, *(one.name for one in kind.invariants)], f"{kind.name} has no invariant")
+        check_name(self.invariant, [RAISED, *(one.name for one in kind.invariants)], f"{kind.name} has no invariant")
         for one in self.faults:
-            _check(one, [*KINDS, *(spec.name for spec in kind.commands)], "there is no kind of fault")
+            check_name(one, [*KINDS, *(spec.name for spec in kind.commands)], "there is no kind of fault")
         return Ground(
-            kind, self.params, self.seed, faults=self.faults, liars=self.liars, invariant=self.invariant
-        )  # fmt: skip
-
-
-def _check(name: str, known: Sequence[str], none: str) -> None:
-    if name and name not in known:
-        hint = suggest(name, known) or f"; there is {', '.join(known)}"
-        raise ScenarioError(f"{none} {name!r}{hint}")
+            kind, self.params, self.seed, faults=self.faults, liars=self.liars, invariant=self.invariant, guard=unstuck
+        )
 
 
 class Budget(Struct, frozen=True):
@@ -108,6 +102,9 @@ class Hunt:
         if self.hunter.found is None:
             return None
         self.shrinker = Shrinker(self.ground, self.hunter.found, self._goes_on)
+        broken = self.hunter.found.broken
+        if broken is not None and broken.about.endswith(StuckError.__name__):
+            return self.hunter.found  # each of hundreds of tries would wait for seconds
         with unstuck(self.ground.progress):
             return self.shrinker.shrink()
 

@@ -187,6 +187,8 @@ class Odds:
 def usual_condition(recording: Recording, number: int) -> str:
     """What somebody who does not say it wants to know of a recording: what a hunt found to break, what stopped the run,
     or an invariant that was broken at its end; empty where there is none."""
+    if any(one.name == recording.found and one.kind == "liveness" for one in recording.kind.invariants):
+        return f"{recording.found} holds"  # no event breaks it: what was lost is the chance that it comes true
     if recording.found and recording.found != RAISED:
         return f"{recording.found} broken"
     if recording.found:

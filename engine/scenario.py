@@ -76,6 +76,11 @@ class Scenario:
         if cls.Params is NetworkParams and any(role.count == "agents" for role in cls.roles):
             cls.Params = SwarmParams
 
+    @staticmethod
+    def has_enough_agents(params: Any) -> bool:
+        """False where a run is allowed, but too small for what the protocol promises: `hunt` shrinks no find to it."""
+        return True
+
     # Setting up and going on
 
     def population(self) -> Sequence[tuple[str, str]]:

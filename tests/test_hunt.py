@@ -19,6 +19,7 @@ from engine.streams import Stream
 from scenarios.launch import launch
 from scenarios.registry import find, names
 from tests.planted import SCENARIOS, Planted, planted_in, with_fault
+from tests.planted.generals import WantsAll
 from tests.planted.gossip import CountsAnswers, ForgetsFacts
 from tests.planted.pbft import ForgetsHowFarItWas
 
@@ -181,6 +182,19 @@ def test_a_fault_and_a_value_that_are_unsafe_together_meet_only_if_both_are_name
 def test_what_cannot_be_varied_is_said(varied: str, words: str) -> None:
     with pytest.raises(SwarmscopeError, match=words):
         Ground(declaring(varied=(varied,)), {})
+
+
+def test_small_runs_give_way_to_what_the_user_asks_for() -> None:
+    assert len(Ground(find("voting"), {"voters": 3}).home.survey.people["voter"]) == 3  # fewer than the hunted weights
+    assert len(Ground(find("generals"), {"m": 2}).home.survey.people["general"]) == 7
+    assert Ground(find("generals"), {"generals": 3}).home.params["m"] == 1
+
+
+def test_a_find_is_not_shrunk_to_so_few_agents_that_the_sound_protocol_breaks_too() -> None:
+    found = shrunk(Ground(with_fault(Planted("generals", WantsAll)), {}, faults=("byzantine",), invariant="IC2"), 500)
+    sound = launch(find("generals"), found.schedule.params, found.schedule.seed, "\n".join(found.script))
+    sound.finish()
+    assert not sound.invariant_checker.broken
 
 
 def test_a_find_keeps_only_the_variant_that_it_needs() -> None:

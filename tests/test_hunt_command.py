@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 import swarmscope
+from app import stuck
 from app.commandline.cli import main
 from app.hunting import Budget, Hunt, Quarry
 from app.recordings.format import read
 from app.recordings.replay import opened, verify
 from app.recordings.trust import Trust
+from engine.errors import ParameterError
 from tests.test_cli import refused, told
 
 
@@ -98,3 +102,47 @@ def test_however_many_processes_hunt_they_find_the_same() -> None:
     assert alone.run() is together.run() is None
     one, other = alone.hunter, together.hunter
     assert (one.runs, one.events, one.pairs) == (other.runs, other.events, other.pairs)
+
+
+def rewrite(file: str, old: str, new: str) -> None:
+    Path(file).write_text(Path(file).read_text(encoding="utf-8").replace(old, new), encoding="utf-8")
+
+
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        ('unsafe = ("leave")', "unsafe is 'leave'; write it as in unsafe = ('leave',)"),
+        ("varied = None", "varied is None"),
+        ("hunted = 3", "hunted is 3"),
+        ("liars = 1", "liars is 1"),
+        ('unsafe = ("crsh",)', "unsafe names no kind of fault by 'crsh'; did you mean 'crash'?"),
+        ('liars = {"db": 1}', "liars names no role by 'db'; there is coordinator, participant"),
+        ('liars = {"participant": "f"}', "has no parameter 'f'"),
+    ],
+)
+def test_a_mistaken_declaration_is_named(
+    capsys: pytest.CaptureFixture[str], faulty: str, line: str, words: str
+) -> None:
+    rewrite(faulty, 'hunted = {"transactions": 6}', line)
+    assert words in refused(capsys, "hunt", faulty, "--budget", "1", "--jobs", "1")
+
+
+@pytest.mark.parametrize("given", [{"jobs": -1}, {"liars": -1}, {"jobs": "2"}])
+def test_python_refuses_what_is_no_count(given: dict[str, Any]) -> None:
+    with pytest.raises(ParameterError, match="a whole number"):
+        swarmscope.hunt("gossip", budget=1, **given)
+
+
+@pytest.mark.slow
+def test_a_handler_that_never_ends_is_a_find(faulty: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(stuck, "LONGEST", 0.3)
+    rewrite(faulty, "self.yes: dict[int, set[int]] = {}", "while True: pass")
+    [find] = swarmscope.hunt(faulty, budget=1, jobs=1)
+    assert find["invariant"] == "no-code-raises" and "not come to an end" in find.sim.failures[0].error
+
+
+def test_what_never_comes_true_has_a_time_and_odds(capsys: pytest.CaptureFixture[str], faulty: str) -> None:
+    text = told(capsys, "hunt", faulty, "--faults", "leave", "--invariant", "all-decided", "--jobs", "1", status=1)
+    assert "-1us" not in text and "W says why" not in text
+    odds = told(capsys, "odds", "mine-all-decided.swarm", "--scenario", faulty, "--futures", "10", "--jobs", "1")
+    assert "the odds of “all-decided holds”" in odds

@@ -101,3 +101,16 @@ async def test_a_line_has_as_many_faults_as_fit_and_old_lines_go() -> None:
         ):
             line = "".join(text for text, _ in schedules.draw_row(KEPT - 1, width))
             assert line.endswith(words) and line.split()[:2] == ["10,001", "plain"] and len(line) <= width
+
+
+async def test_a_find_opens_on_the_agent_that_broke_it(faulty: str) -> None:
+    async with hunting(Quarry(faulty)) as (_, pilot):
+        await press(pilot, "enter")
+        run = live(pilot.app)
+        assert run.sim.names[run.selected].startswith("db-")
+
+
+async def test_a_find_opens_with_what_has_not_come_true(faulty: str) -> None:
+    async with hunting(Quarry(faulty, invariant="all-decided", faults=("leave",))) as (screen, pilot):
+        await press(pilot, "enter")
+        assert "all-decided has not come true: " in shown(screen.app)

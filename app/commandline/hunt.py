@@ -133,7 +133,8 @@ def _so_far(hunt: Hunt) -> str:
     words = (
         f"{plural(hunter.runs, 'run')}, {plural(hunter.events, 'event')}, {plural(len(hunter.pairs), 'pair')} of notes"
     )
-    return f"{words}; made short in {plural(hunt.shrinker.tries, 'more run')}" if hunt.shrinker else words
+    tries = hunt.shrinker.tries if hunt.shrinker else 0
+    return f"{words}; made short in {plural(tries, 'more run')}" if tries else words
 
 
 def _replay(file: str, scenario: str) -> str:
@@ -152,6 +153,10 @@ def _told(hunt: Hunt, found: Outcome | None, replay: str) -> str:
         return f"nothing was found in {_so_far(hunt)}\n{drawn}faults that were tried: {kinds}"
     broken, schedule = found.broken, found.schedule
     settings = "".join(f" -p {name}={in_shell(str(value))}" for name, value in schedule.params.items())
+    is_liveness = any(
+        one.name == broken.invariant and one.kind == "liveness" for one in hunt.ground.scenario.invariants
+    )
+    hint = "[ goes back to what happened before" if is_liveness else "W says why"
     lines = [
         f"✗ {broken}",
         "",
@@ -159,6 +164,6 @@ def _told(hunt: Hunt, found: Outcome | None, replay: str) -> str:
         "",
         f"with --seed {schedule.seed}{settings}",
         f"found after {_so_far(hunt)}",
-        *([f"{replay} opens it there; W says why"] if replay else []),
+        *([f"{replay} opens it there; {hint}"] if replay else []),
     ]
     return "\n".join(lines)

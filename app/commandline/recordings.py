@@ -48,7 +48,9 @@ def replay(
 
     paused = paused or bool(recording.found)
     scenario, params, seed = recording.scenario, recording.params, recording.seed
-    session = Session(scenario, params, seed, (), speed, paused, replay=lambda: opened(recording, number))
+    session = Session(
+        scenario, params, seed, (), speed, paused, replay=lambda: opened(recording, number), found=recording.found
+    )
     return run_app(session, Viewing(**viewing))
 
 

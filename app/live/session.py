@@ -60,6 +60,8 @@ class Session(Struct, frozen=True):
     """Begins it where it was recorded."""
     file: str = ""
     """The recording that it comes from."""
+    found: str = ""
+    """The invariant that a hunt has found to be broken where the recording opens."""
 
     def seeded(self) -> Session:
         """The same with a seed, short enough to be typed, where nobody has chosen one."""

@@ -40,6 +40,7 @@ def recorded(file: str, scenario: str | None = None) -> Session:
         paused=bool(recording.found),
         replay=lambda: opened(recording, number),
         file=file,
+        found=recording.found,
     )
 
 

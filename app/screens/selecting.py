@@ -30,7 +30,8 @@ class Selecting(RunScreen):
 
     def __init__(self, driver: Driver, session: Session, framer: Framer | None = None) -> None:
         super().__init__(driver, session, framer)
-        self._selected: int | None = None
+        breaking = self._find_event(self.sim.events) if session.found and self.sim.events else None
+        self._selected = self.sim.ids.get(breaking.agent) if breaking else None  # so that `w` explains a find
         self._broken = ""  # the broken invariant that is selected
 
     # What is selected

@@ -14,6 +14,7 @@ from app.screens.run import RunScreen
 from app.travel.lookout import Lookout
 from engine.history.strides import Noted, OfAgent, Phases, Stride
 from engine.views.framing import Framer
+from engine.views.headline import overdue
 from engine.views.panes import Headline
 from widgets.kit.text import seconds
 from widgets.timeline.timeline import Timeline
@@ -25,12 +26,15 @@ class Stepping(RunScreen):
     def __init__(self, driver: Driver, session: Session, framer: Framer | None = None) -> None:
         super().__init__(driver, session, framer)
         self._steps = Steps(driver)
+        self._found_at = self.sim.events if session.found and session.replay else None
 
     def _told_now(self, headline: Headline) -> Headline:
         """What the last step did, for as long as the run stands there; else what is decisive."""
         told = self._steps.told
         if told is not None and isinstance(self._framer, TwoFramer):  # the left run is the one that steps
             return replace(told, texts=tuple([f"{self._framer.labels[0]}: {text}" for text in told.texts]))
+        if self.sim.events == self._found_at:
+            headline = overdue(self.sim, self.session.found) or headline
         return told or headline
 
     def interrupt(self) -> bool:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext, suppress
 from typing import Any
 
 from engine.duration import MILLISECOND
 from engine.errors import ParameterError
+from engine.hunt.declared import check_declarations
 from engine.hunt.faults import Draws, kinds_for
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.survey import look_at
@@ -25,6 +27,7 @@ DRAWS = 20  # of a variant, before the hunt does without one
 
 class Ground:
     """What is hunted: a scenario, what the user has said of its parameters, faults and liars, and what is looked for.
+    The first survey is made within `guard(progress)`, which may end code that is stuck.
     Raises ScenarioError or ParameterError for what cannot be hunted."""
 
     def __init__(
@@ -36,17 +39,30 @@ class Ground:
         faults: Sequence[str] = (),
         liars: int | None = None,
         invariant: str = "",
+        guard: Callable[[Callable[[], object]], AbstractContextManager[object]] = nullcontext,
     ) -> None:
+        check_declarations(scenario)
         self.scenario, self.asked, self.seed = scenario, params, seed
         self.faults, self.liars, self.invariant = faults, liars, invariant
         self.variants = Variants(scenario, params, faults)
         self._sites: Recent[str, Site] = Recent(SITES)
         self._sim: Simulation | None = None
-        self.home = self.site({**scenario.hunted, **params})
-        """Where most trials are made: the small runs that the scenario suggests."""
+        with guard(self.progress):
+            self.home = self._home()
         crowd = max(len(self.home.survey.people.get(role, ())) for role in self.home.liars) if liars else 0
         if liars and liars > crowd:
             raise ParameterError(f"{liars} liars are too many: at most {crowd} of a role can lie in the hunted runs")
+
+    def _home(self) -> Site:
+        """Where most trials are made: the small runs that the scenario suggests. A suggested value that does not go
+        with what the user asks for is left out."""
+        hunted = self.scenario.hunted
+        for left_out in (None, *hunted):
+            params = {**{name: value for name, value in hunted.items() if name != left_out}, **self.asked}
+            with suppress(ParameterError):
+                if (site := self.site(params)).has_enough_agents:
+                    return site
+        return self.site({**hunted, **self.asked})
 
     def site(self, params: Mapping[str, Any]) -> Site:
         """The scenario with these parameters. Raises ParameterError where they do not go together."""
@@ -89,6 +105,7 @@ class Site:
         }
         if ground.liars is not None:
             self.liars = dict.fromkeys(self.liars or self.survey.people, ground.liars)
+        self.has_enough_agents = scenario.has_enough_agents(values)
         self.spared = ground.variants.spared(values)
         self.kinds = kinds_for(scenario, self.liars, ground.faults, self.spared)
         self.terms = Terms(ground.invariant, self.survey.patience, self.survey.most_events)

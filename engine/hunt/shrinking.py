@@ -61,7 +61,10 @@ class Shrinker:
         self._tried.add(key)
         self.tries += 1
         try:
-            outcome = self._ground.site(schedule.params).run(schedule)
+            site = self._ground.site(schedule.params)
+            if not site.has_enough_agents and self._ground.site(self.found.schedule.params).has_enough_agents:
+                return False  # it would break for that reason alone
+            outcome = site.run(schedule)
         except ParameterError:  # too few agents for the other parameters
             return False
         self._events += outcome.events

@@ -173,7 +173,8 @@ def _end(sim: Simulation, calm: int, terms: Terms) -> Break | None:
         if sim.now < until or is_spent or look >= max(LOOKS, changed + LOOKS // 4):
             break
     name, detail = next(iter(missing.items()))
-    return Break(name, sim.events, sim.now, f"{detail}, {format_duration(sim.now - calm)} after all was well again")
+    when = f"{format_duration(sim.now - calm)} after all was well again" if sim.now > calm else "and the run is over"
+    return Break(name, sim.events, sim.now, f"{detail}, {when}")
 
 
 def _pairs(sim: Simulation) -> dict[Pair, tuple[int, str]]:

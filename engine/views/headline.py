@@ -24,6 +24,12 @@ def headline(sim: Simulation, story: NarrationLine | None = None, *, goes_on: bo
     return max([*found, *own, *_news(sim), _quiet(story)], key=lambda headline: headline.rank)
 
 
+def overdue(sim: Simulation, invariant: str) -> Headline | None:
+    """What a liveness invariant still lacks, for whoever has waited long enough; the run itself cannot know that."""
+    missing, brief = sim.invariant_checker.outstanding().get(invariant), f"{invariant} has not come true"
+    return Headline((f"{brief}: {missing}", brief), "bad", BROKEN) if missing else None
+
+
 def _headlines(sim: Simulation) -> Iterator[Headline]:
     broken = sim.invariant_checker.broken
     if broken:

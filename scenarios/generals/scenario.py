@@ -48,6 +48,10 @@ class Generals(Scenario):
         self.params.check()
         self.horizon += seconds((self.params.m + 2) * self.params.round_length)
 
+    @staticmethod
+    def has_enough_agents(params: GeneralsParams) -> bool:
+        return params.tolerated == params.m
+
     def begin(self, sim: Simulation) -> None:
         given = self.params
         sure = [COMMANDER] if given.commander == "traitor" else []
