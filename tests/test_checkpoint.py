@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import pickle
+import weakref
 from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 from typing import Any
@@ -437,3 +438,14 @@ def _goes_on(checkpoint: bytes) -> tuple[str, dict[str, Any]]:
 def test_its_size_is_that_of_its_bytes() -> None:
     checkpoint = theatre(2).checkpoint()
     assert checkpoint.size == len(checkpoint.data)
+
+
+def test_runs_that_go_back_all_the_time_are_freed() -> None:
+    def run() -> weakref.ref[Simulation]:
+        sim = launch("gossip", {"agents": 6}, 0)
+        sim.restore(sim.checkpoint())
+        return weakref.ref(sim)
+
+    gc.collect()
+    first = run()
+    assert any(run() and first() is None for _ in range(3_000))

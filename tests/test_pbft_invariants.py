@@ -14,6 +14,7 @@ from engine.protocols.replicated import Batch, Request
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.pbft import measures
+from scenarios.pbft.messages import PrePrepare
 from scenarios.pbft.replica import Replica
 
 Doctoring = Callable[[Replica, Batch], Batch]
@@ -136,3 +137,15 @@ def test_what_they_remember_stays_small(name: str) -> None:
     sim.finish()
     assert len(sim.invariant_checker.memory[name]) <= 610
     assert len(sim.meters.counters) < 600
+
+
+@pytest.mark.parametrize(("view", "words"), [(1, "as number 7 of view 1, after"), (0, "which it had left for view 1")])
+def test_a_replica_that_goes_back_on_its_word_is_named(view: int, words: str) -> None:
+    sim = launch("pbft", {}, 1)
+    r3 = measures.replicas(sim)[3]
+    first = PrePrepare(view=1, seq=7, digest=bytes(32), batch=(), replica=1)
+    r3.accept(first)
+    r3.accept(first)
+    assert not detail(sim, "keeps-its-word")
+    r3.accept(first.but(view=view, digest=bytes([1]) * 32))
+    assert words in detail(sim, "keeps-its-word")

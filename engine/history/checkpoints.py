@@ -61,17 +61,21 @@ def write(state: dict[str, Any]) -> bytes:
     return pickle.dumps(state, protocol=pickle.HIGHEST_PROTOCOL)
 
 
+MANY_OBJECTS = 20_000
+
+
 @contextmanager
 def without_collection() -> Iterator[None]:
     """No garbage is collected meanwhile: Python would look at all that a checkpoint brings back, several times, and
-    none of it is garbage. What was made then counts as old."""
-    enabled = gc.isenabled()
+    none of it is garbage. Where that was much, it counts as old. Only then: it makes all garbage old as well, and puts
+    off the next collection, so many small runs that go back would never be freed."""
+    enabled, before = gc.isenabled(), gc.get_count()[0]
     gc.disable()
     try:
         yield
     finally:
         if enabled:
-            if not gc.get_freeze_count():
+            if gc.get_count()[0] - before > MANY_OBJECTS and not gc.get_freeze_count():
                 gc.freeze()
                 gc.unfreeze()
             gc.enable()

@@ -54,6 +54,14 @@ class Answered(Note):
 # --- of replicas ----------------------------------------------------------------------------------
 
 
+class Accepts(Note):
+    """A replica has taken a pre-prepare into its log."""
+
+    view: int
+    seq: int
+    digest: str
+
+
 class Executed(Note):
     """A replica has carried out a block; `requests` are those in it that were new to it, each with the client, its
     timestamp, and its digest."""

@@ -278,6 +278,23 @@ class Pbft(Scenario):
             return ""
         return f"{name} carries out number {seq} after block {parent}, where others have {before}"
 
+    @safety(notes.Accepts, notes.WantsView, of_correct=True)
+    def keeps_its_word(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+        """a correct replica accepts one batch for a number in a view, and never acts in a view that it has left: what
+        agreement rests on (§4.2, §4.4)"""
+        said, name = noted.data, sim.names[noted.agent]
+        if said.view < memory.get(name, 0):
+            return f"{name} acts in view {said.view}, which it had left for view {memory[name]}"
+        memory[name] = said.view
+        if not isinstance(said, notes.Accepts):
+            return ""
+        view, digest = memory.get((name, said.seq), (None, ""))
+        memory[name, said.seq] = said.view, said.digest
+        memory.pop((name, said.seq - self.params.window), None)
+        if view == said.view and digest != said.digest:
+            return f"{name} accepts {said.digest} as number {said.seq} of view {view}, after {digest}"
+        return ""
+
     @safety(notes.Asked, notes.TwoFaced, notes.Executed)
     def validity(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
         """correct replicas carry out only what clients asked for"""

@@ -125,4 +125,4 @@ FAULTY = (
     HidesWhatPrepared, NeverAsksAgain, BelievesOneState, MixesVotes, BeginsAfresh, LosesItsPlaceInAView,
     BelievesTheFirst,
 )  # fmt: skip
-HARD = (AcceptsTwice, BelievesOneState, LosesItsPlaceInAView)
+HARD = (BelievesOneState,)

@@ -86,4 +86,4 @@ FAULTY = (
     ForgetsWhatCame, ForgetsWhatIsOpen, GivesOutOnce, ExpectsOneResult, TrustsForEver, TakesAnybodyIn,
     LetsGoTooSoon, SubmitsOnce, AcceptsTwice, BeatsNoMore,
 )  # fmt: skip
-HARD = (TakesAnybodyIn, BeatsNoMore)
+HARD = (BeatsNoMore,)
