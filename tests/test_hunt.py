@@ -146,6 +146,11 @@ def test_some_trials_are_of_the_usual_size_and_progress_is_seen_in_each() -> Non
     assert ground.progress() != seen
 
 
+def test_no_trial_is_of_a_usual_size_that_promises_nothing() -> None:
+    ground = Ground(find("generals"), {"generals": 4})
+    assert attempt(ground, Plan("plain", ROOMY - 1))[0].schedule.params["m"] == 1
+
+
 def variants(ground: Ground, name: str) -> set[object]:
     return {ground.variant(Stream(number, "test")).params.get(name) for number in range(30)} - {None}
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.commands.vocabulary import quote
 from engine.duration import MILLISECOND
+from engine.errors import ParameterError
 from engine.hunt.ground import Ground, Site
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.trial import Outcome, carry_out, go_to
@@ -46,7 +48,9 @@ def _site(ground: Ground, plan: Plan) -> Site:
     if plan.lead is not None:
         return ground.site(plan.lead.schedule.params)
     if plan.number % ROOMY == ROOMY - 1:
-        return ground.site(ground.asked)
+        with suppress(ParameterError):  # what the user has asked for may go with small runs only
+            if (usual := ground.site(ground.asked)).has_enough_agents:
+                return usual
     stay = plan.number // STAY
     return ground.variant(Stream(ground.seed, f"variant/{stay}")) if stay % 2 else ground.home
 

@@ -20,7 +20,7 @@ from tests.benchmarks.figures import Figure
 from tests.planted import SCENARIOS, Planted, planted_in, with_fault
 
 LIMIT = 60.0  # CPU seconds of one hunt
-ALONE = 3.0  # the same for one way of looking by itself, in the table
+ALONE = 1.0  # the same for one way of looking by itself, in the table
 SEEDS = 5  # in the table
 FOUND = 0.9  # the share of faults that is to be found within the limit
 LINES = 6  # of a shrunk script, at most
