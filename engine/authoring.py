@@ -275,7 +275,7 @@ def check_scenario(kind: type[Scenario]) -> None:
         raise ScenarioError(f"{named}: goal is reached once all that is marked @liveness holds, and nothing is")
     invariants = [spec.name for spec in kind.invariants]
     for one in kind.misbehaviours:
-        if kind.roles and not any(one.is_for(role.name) for role in kind.roles):
+        if kind.roles and not any(one.is_for(role.kind) for role in kind.roles):
             roles = ", ".join([role.name for role in kind.roles])
             raise ScenarioError(f"{named}: {one.name} is for the role {one.role!r}, and its roles are {roles}")
         for broken in one.breaks or ():

@@ -50,9 +50,9 @@ class Misbehaviour(Struct):
         """Whether it does anything itself."""
         return type(self) is not Misbehaviour
 
-    def is_for(self, role: str) -> bool:
-        """Whether agents of a role can misbehave so."""
-        return self.role in ("", role)
+    def is_for(self, kind: type[Agent]) -> bool:
+        """Whether agents of a class can misbehave so: that of its role, or one that is derived from it."""
+        return self.role in ("", *[kind_of_type(base) for base in kind.__mro__])
 
     def begins(self, agent: Agent) -> None:
         """The agent misbehaves from now on, or does again after a restart."""

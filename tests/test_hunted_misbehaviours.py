@@ -35,7 +35,7 @@ def test_the_hunt_finds_what_it_breaks(name: str, mode: str) -> None:
     def begin(self: Scenario, sim: Simulation) -> None:
         kind.begin(self, sim)
         for agent in sim.agents:
-            if said.is_for(agent.role):
+            if said.is_for(type(agent)):
                 sim.lifecycle.misbehave(agent.id, mode)
 
     misbehaving = type(kind.__name__, (kind,), {"begin": begin, "name": name})

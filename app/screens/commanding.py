@@ -102,7 +102,7 @@ class Commanding(RunScreen):
         name = self._name_of(self.selected)
         found = [run.agent(run.ids[name]) for run in self.runs if name in run.ids]
         now = next((agent.mode for agent in found if agent.mode != HONEST), HONEST)
-        offered = [mode for mode in modes if any(mode.is_for(agent.role) for agent in found)]
+        offered = [mode for mode in modes if any(mode.is_for(type(agent)) for agent in found)]
         if not offered and now == HONEST:
             roles = " or ".join(dict.fromkeys(mode.role for mode in modes))
             self.tell(f"{name} has no misbehaviours; select any {roles}")

@@ -17,7 +17,7 @@ def record(sim: Simulation, noted: Noted) -> None:
     ctx, lies = client.ctx, client.id in sim.lifecycle.misbehaved
     if client.pending is not None:
         order = client.pending.transfer
-        payee = next(name for name in reversed(sim.names) if account_of(sim.seed, name) == order.to)
+        payee = next((name for name in reversed(sim.names) if account_of(sim.seed, name) == order.to), order.to)
         if lies:
             ctx.returned(ctx.invoked("may-receive", payee, order.amount + isinstance(noted.data, notes.TwoFaced)))
         else:
