@@ -50,7 +50,11 @@ class Quarry(Struct, frozen=True):
             raise ScenarioError(f"{kind.name} is two runs; hunt in each of its two scenarios by itself")
         check_name(self.invariant, [RAISED, *(one.name for one in kind.invariants)], f"{kind.name} has no invariant")
         for one in self.faults:
-            check_name(one, [*KINDS, *(spec.name for spec in kind.commands)], "there is no kind of fault")
+            check_name(
+                one,
+                [*KINDS, *(spec.name for spec in kind.commands), *(mode.name for mode in kind.misbehaviours)],
+                "there is no kind of fault",
+            )
         return Ground(
             kind, self.params, self.seed, faults=self.faults, liars=self.liars, invariant=self.invariant, guard=unstuck
         )

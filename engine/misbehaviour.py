@@ -34,12 +34,14 @@ class Misbehaviour(Struct):
 
     `Deaf(breaks=("agreement",))` says which invariants it can break; () says that it breaks none, None that this was
     not looked into. `Deaf(role="replica")` says whom it is for, so that it is offered to nobody else.
+    `Deaf(shows_with="reads=lease partition")` has the parameters and faults with which `hunt --faults deaf` tries it.
     """
 
     name: str = ""
     help: str = ""
     breaks: tuple[str, ...] | None = None
     role: str = ""
+    shows_with: str = ""
 
     def __post_init__(self) -> None:
         self.name = self.name or kind_of_type(type(self))

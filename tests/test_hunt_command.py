@@ -51,6 +51,11 @@ def test_python_gets_the_same_find_as_a_row_with_a_picture(capsys: pytest.Captur
     assert nothing == [] and "5 runs" in nothing._repr_html_()
 
 
+def test_a_misbehaviour_that_is_named_is_in_every_trial() -> None:
+    [found] = swarmscope.hunt("raft", faults=["answers-alone"], budget=50, jobs=1)
+    assert found["invariant"] == "linearizable" and found["script"][0].endswith(" answers-alone")
+
+
 def test_where_nothing_is_found_all_is_well(capsys: pytest.CaptureFixture[str]) -> None:
     text = told(capsys, "hunt", "gossip", "--budget", "20", "--faults", "crash,loss", "--jobs", "1")
     assert text.startswith("nothing was found in 20 runs, ") and text.endswith("tried: crash, loss\n")

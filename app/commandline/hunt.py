@@ -46,7 +46,7 @@ class BudgetType(click.ParamType["Budget"]):
 @click.option("--budget", type=BudgetType(), metavar="60s|10000", default="60s", show_default=True,
               help="How long to look: a time, or a number of runs.")  # fmt: skip
 @click.option("--faults", metavar="KIND,…", default="",
-              help="Kinds of faults, such as crash,partition; else all that the scenario has to bear.")  # fmt: skip
+              help="Kinds of faults, such as crash,partition, or misbehaviours; else all that it has to bear.")  # fmt: skip
 @settings_option
 @click.option("--liars", type=click.IntRange(min=0), metavar="N",
               help="How many agents may lie; else as many as the scenario tolerates.")  # fmt: skip
@@ -148,7 +148,10 @@ def _replay(file: str, scenario: str) -> str:
 def _told(hunt: Hunt, found: Outcome | None, replay: str) -> str:
     """The same for people; `replay` is how to look at it."""
     if found is None or found.broken is None:
-        kinds, varied = ", ".join(hunt.ground.home.kinds), ", ".join(hunt.ground.variants.choices)
+        kinds, varied = (
+            ", ".join([*(one.name for one in hunt.ground.modes), *hunt.ground.home.kinds]),
+            ", ".join(hunt.ground.variants.choices),
+        )
         drawn = f"parameters that were drawn: {varied}\n" if varied else ""
         return f"nothing was found in {_so_far(hunt)}\n{drawn}faults that were tried: {kinds}"
     broken, schedule = found.broken, found.schedule

@@ -178,7 +178,7 @@ def _lie(draws: Draws, at: int) -> Drawn:
         return
     # The more kinds of things one says, the more there is to lie about.
     role, name = draw.choice([one for one in draws.liars for _ in draws.survey.says.get(one[0]) or [None]])
-    modes = [one.name for one in draws.scenario.misbehaviours if one.name not in draws.spared]
+    modes = [mode for mode, names in draws.survey.suited.items() if name in names and mode not in draws.spared]
     says = draws.survey.says.get(role, ())
     lies = not modes or (bool(says) and draw.chance(0.6))
     mode = _lies(draws, says) if lies and says else draw.choice(modes) if modes else ""

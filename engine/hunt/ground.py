@@ -6,10 +6,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from typing import Any
 
+from engine.commands.vocabulary import quote
 from engine.duration import MILLISECOND
 from engine.errors import ParameterError
 from engine.hunt.declared import check_declarations
-from engine.hunt.faults import Draws, kinds_for
+from engine.hunt.faults import LIARS, Draws, kinds_for
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.survey import look_at
 from engine.hunt.trial import Outcome, Terms, begin, carry_out
@@ -42,9 +43,15 @@ class Ground:
         guard: Callable[[Callable[[], object]], AbstractContextManager[object]] = nullcontext,
     ) -> None:
         check_declarations(scenario)
-        self.scenario, self.asked, self.seed = scenario, params, seed
-        self.faults, self.liars, self.invariant = faults, liars, invariant
-        self.variants = Variants(scenario, params, faults)
+        self.modes = [one for one in scenario.misbehaviours if one.name in faults]
+        """The misbehaviours that are named: every trial has one of them, besides its other faults."""
+        hints = " ".join(one.shows_with for one in self.modes).split()
+        named = [kind for kind in faults if all(kind != one.name for one in self.modes)]
+        self.scenario, self.seed, self.liars = scenario, seed, liars
+        self.asked = {**dict(word.split("=", 1) for word in hints if "=" in word), **params}
+        self.faults = named or [word for word in hints if "=" not in word]
+        self.invariants = (invariant,) if invariant else tuple(name for one in self.modes for name in one.breaks or ())
+        self.variants = Variants(scenario, self.asked, self.faults)
         self._sites: Recent[str, Site] = Recent(SITES)
         self._sim: Simulation | None = None
         with guard(self.progress):
@@ -107,8 +114,8 @@ class Site:
             self.liars = dict.fromkeys(self.liars or self.survey.people, ground.liars)
         self.has_enough_agents = scenario.has_enough_agents(values)
         self.spared = ground.variants.spared(values)
-        self.kinds = kinds_for(scenario, self.liars, ground.faults, self.spared)
-        self.terms = Terms(ground.invariant, self.survey.patience, self.survey.most_events)
+        self.kinds = kinds_for(scenario, {} if ground.modes else self.liars, ground.faults, self.spared)
+        self.terms = Terms(ground.invariants, self.survey.patience, self.survey.most_events)
 
     def draws(self, stream: Stream, kinds: Sequence[str] = (), besides: Iterable[Fault] = ()) -> Draws:
         """Draws faults of all kinds, or of these; to go with others, whose liars count."""
@@ -117,10 +124,25 @@ class Site:
 
     def schedule(self, stream: Stream, faults: Sequence[Fault], seed: int | None = None, since: int = 0) -> Schedule:
         """A schedule of these faults, which end soon after the last one, or after a moment that has come already."""
+        faults = [*faults, *self._misbehaving(stream, faults)]
         last = max([since, *(one.at for one in faults)])
         calm = last + MILLISECOND + (self.survey.window >> stream.choice((3, 3, 1, 0)))
         seed = (self.ground.seed + stream.below(SEEDS)) % (1 << 64) if seed is None else seed
         return Schedule(seed, self.params, tuple(sorted(faults)), calm)
+
+    def _misbehaving(self, stream: Stream, faults: Sequence[Fault]) -> list[Fault]:
+        """A named misbehaviour from the start, unless these faults have one: of all or some of those whom it suits."""
+        if not self.ground.modes or any(one.text.startswith(f"{LIARS} ") for one in faults):
+            return []
+        mode = stream.choice(self.ground.modes).name
+        names = self.survey.suited[mode]
+        many = (
+            stream.choice((len(names), 1 + stream.below(len(names) or 1)))
+            if self.ground.liars is None
+            else self.ground.liars
+        )
+        chosen = sorted(stream.sample(names, min(many, len(names))))
+        return [Fault(0, f"{LIARS} {','.join(map(quote, chosen))} {quote(mode)}")] if chosen else []
 
     def run(self, schedule: Schedule) -> Outcome:
         """One trial."""

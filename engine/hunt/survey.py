@@ -41,6 +41,7 @@ class Survey(Struct, frozen=True):
     Faults strike within the `window`; times are µs."""
 
     people: Mapping[str, tuple[str, ...]]
+    suited: Mapping[str, tuple[str, ...]]  # for each misbehaviour, who can have it
     moments: tuple[int, ...]
     says: Mapping[str, tuple[tuple[str, Mapping[Field, str]], ...]]
     lineages: tuple[tuple[Delivery, ...], ...]
@@ -55,6 +56,10 @@ def look_at(begin: Callable[[], Simulation]) -> Survey:
     people: dict[str, tuple[str, ...]] = {}
     for name, role in zip(sim.names, sim.lifecycle.roles, strict=True):
         people[role] = (*people.get(role, ()), name)
+    suited = {
+        mode.name: tuple(one.name for one in sim.agents if mode.is_for(type(one)))
+        for mode in sim.scenario.misbehaviours
+    }
     sim.finish(events=MOST_EVENTS)
     window = max(sim.now, MILLISECOND)
     said: dict[str, dict[str, dict[Field, str]]] = {role: {} for role in people}
@@ -64,6 +69,7 @@ def look_at(begin: Callable[[], Simulation]) -> Survey:
         _listen(_in_trouble(begin, names[0], window), said)
     return Survey(
         people,
+        suited,
         tuple(sorted({note.time for note in sim.trace.notes})) or (0,),
         {role: (*usual.get(role, ()), *sorted(kinds.items())) for role, kinds in said.items()},
         tuple(_lineages(sim)),

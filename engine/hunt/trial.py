@@ -58,12 +58,16 @@ class Outcome(Struct, frozen=True):
 
 
 class Terms(Struct, frozen=True):
-    """What is looked for: one invariant by name, or any; how long (µs) the calm lasts in which what must come true in
-    the end has to; and after how many events a trial is given up."""
+    """What is looked for: some invariants by name, or any; how long (µs) the calm lasts in which what must come true
+    in the end has to; and after how many events a trial is given up."""
 
-    invariant: str = ""
+    invariants: tuple[str, ...] = ()
     patience: int = 60 * SECOND
     most_events: int = 100_000
+
+    def looks_for(self, invariant: str) -> bool:
+        """Whether it is a find when this one breaks."""
+        return not self.invariants or invariant in self.invariants
 
 
 def begin(kind: type[Scenario], schedule: Schedule, *, digest: bool = False) -> Simulation:
@@ -127,20 +131,20 @@ def _go_on(sim: Simulation, until: int, terms: Terms, *, to_the_end: bool = Fals
             sim.run_to(until, CHUNK, wait=not to_the_end, to_the_end=to_the_end)
         except CommandError:
             continue  # it cannot be carried out at that moment: a crash of an agent that is down
-        if found := broken_by_now(sim, terms.invariant):
+        if found := broken_by_now(sim, terms):
             return found
         if sim.events < events + CHUNK or sim.events > terms.most_events:
             return None
 
 
-def broken_by_now(sim: Simulation, invariant: str = "") -> Break | None:
-    """The first safety invariant that is broken, or code that raised; only the one that is named, if one is."""
+def broken_by_now(sim: Simulation, terms: Terms) -> Break | None:
+    """The first safety invariant that is broken, or code that raised; of those that are looked for."""
     found = [
         Break(name, one.index, one.time, one.detail)
         for name, one in sim.invariant_checker.broken.items()
-        if invariant in ("", name)
+        if terms.looks_for(name)
     ]
-    for one in sim.failures if invariant in ("", RAISED) else ():
+    for one in sim.failures if terms.looks_for(RAISED) else ():
         agent = sim.ids.get(one.agent, NOBODY)
         if agent not in sim.lifecycle.misbehaved:
             role = sim.lifecycle.roles[agent] if agent != NOBODY else "scenario"
@@ -164,7 +168,7 @@ def _end(sim: Simulation, calm: int, terms: Terms) -> Break | None:
         found = {
             name: detail
             for name, detail in sim.invariant_checker.outstanding().items()
-            if terms.invariant in ("", name) and (name in missing or not missing)
+            if terms.looks_for(name) and (name in missing or not missing)
         }
         missing, changed = found, changed if found == missing else look
         is_spent = sim.events > terms.most_events

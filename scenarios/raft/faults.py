@@ -81,8 +81,13 @@ MISBEHAVIOURS: tuple[Misbehaviour, ...] = (
     ForgetsVote(role="server", breaks=("election-safety", "log-matching", *LOGS)),
     ForgetsLog(role="server", breaks=LOGS),
     LosesWrites(role="server", breaks=LOGS),
-    CountsOldTerms(role="server", breaks=LOGS),
+    # Figure 8 takes four leaders in a row, none of which gets far.
+    CountsOldTerms(role="server", breaks=LOGS, shows_with="election_timeout=30ms-60ms pipeline=1 loss=0.3"),
     AnswersAlone(role="server", breaks=("linearizable",)),
-    ClingsToPower(role="server", breaks=("linearizable",)),
-    ChangesAtOnce(role="server", breaks=("election-safety", "log-matching", *LOGS)),
+    ClingsToPower(role="server", breaks=("linearizable",), shows_with="reads=lease partition"),
+    ChangesAtOnce(
+        role="server",
+        breaks=("election-safety", "log-matching", *LOGS),
+        shows_with="membership=single partition reconfigure",
+    ),
 )
