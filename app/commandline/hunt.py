@@ -46,7 +46,7 @@ class BudgetType(click.ParamType["Budget"]):
 @click.option("--budget", type=BudgetType(), metavar="60s|10000", default="60s", show_default=True,
               help="How long to look: a time, or a number of runs.")  # fmt: skip
 @click.option("--faults", metavar="KIND,…", default="",
-              help="Kinds of faults, such as crash,partition, or misbehaviours; else all that it has to bear.")  # fmt: skip
+              help="Faults such as crash,partition, or misbehaviours; else all that it has to bear.")  # fmt: skip
 @settings_option
 @click.option("--liars", type=click.IntRange(min=0), metavar="N",
               help="How many agents may lie; else as many as the scenario tolerates.")  # fmt: skip

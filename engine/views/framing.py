@@ -18,6 +18,7 @@ from engine.failures import AUTHORS_FAULTS
 from engine.history.causes import Find
 from engine.history.describe import kind_of, letter_of, summary_of
 from engine.history.trace import TraceEvent
+from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.topology.connectivity import reachability
 from engine.views.calls import calls
@@ -48,7 +49,7 @@ from engine.views.rows import plain_row
 from engine.views.sequence import sequence
 from engine.views.stage import Ledgers, MessageKind, Plot, SpaceTime, StageView, Words
 from engine.views.state import event_in_words, state_of
-from engine.views.story import Story, cannot_tell, plain_story, tell
+from engine.views.story import Story, cannot_tell, is_silent, plain_story, tell
 from engine.views.tearing import MOST_SIDES, torn
 from engine.views.tone import Health, Tone
 from engine.views.traffic import kinds_of, recent, spacetime
@@ -278,8 +279,9 @@ class Framer:
         if sim.restores != self._restores:  # the run stands at another moment: its notes are others
             self._restores, self._told = sim.restores, 0
             self._story.clear()
+        by_notes = type(sim.scenario).narrate is Scenario.narrate
         for note in trace.notes:
-            if note.serial > self._told:
+            if note.serial > self._told and not (by_notes and is_silent(note.data)):
                 self._tell(trace.describe_note(note))
         self._told = trace.note_count
         return self._story.lines()

@@ -9,9 +9,9 @@ from msgspec.structs import replace
 
 from engine.commands.vocabulary import PERCENT
 from engine.duration import brief_duration
-from engine.failures import error_in_words
+from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import TraceEvent
-from engine.notes import ENGINES
+from engine.notes import ENGINES, Note
 from engine.views.panes import NarrationLine
 from engine.views.tone import Tone
 
@@ -60,6 +60,14 @@ class Story:
     def lines(self) -> tuple[NarrationLine, ...]:
         """All of them."""
         return tuple([told.line for told in self._told])
+
+
+def is_silent(said: object) -> bool:
+    """Whether it is a note without a sentence. Most are, and need not be put into words for the story."""
+    try:
+        return isinstance(said, Note) and not said.says()
+    except AUTHORS_FAULTS:  # which the story will tell
+        return False
 
 
 def tell(sim: Simulation, event: TraceEvent) -> NarrationLine | None:
