@@ -29,6 +29,7 @@ import styles
 from app.commandline.interrupts import ENDINGS
 from app.containment import contain
 from app.faults import Fault, Faults
+from app.files import told_of_damage
 from app.keys import Action
 from app.live.beginning import begin
 from app.live.bookmark import resumed
@@ -97,9 +98,19 @@ class SwarmscopeApp(App[int]):
     def on_mount(self) -> None:
         """Read the settings, and open the menu or the run."""
         self._heed_signals()
+        told_of_damage.append(self._warn_of_damage)
         self._use_settings()
         if self._first is None or not self.play(self._first):
             self.push_screen(MenuScreen())
+
+    def on_unmount(self) -> None:
+        """There is no screen to say anything on any more."""
+        with suppress(ValueError):  # it may have ended before it began
+            told_of_damage.remove(self._warn_of_damage)
+
+    def _warn_of_damage(self, words: str) -> None:
+        # Not at once: the screen that is just being left takes all notifications with it.
+        self.call_after_refresh(self._warn, words, title="A damaged file was put aside")
 
     def show_menu(self) -> None:
         """From a run to the menu, as it was left, or to the hunt that found it; where there is none, open it."""

@@ -7,7 +7,7 @@ import os
 import shlex
 import stat
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TextIO, TypeVar
@@ -135,6 +135,10 @@ def free_file(stem: str, suffix: str) -> str:
     return file
 
 
+told_of_damage: list[Callable[[str], None]] = []
+"""Who is told, in a sentence, that a file was put aside."""
+
+
 def read_kept(place: Path, kind: type[T]) -> T | None:
     """What a small file of the program's own holds; None where there is none. One that is damaged is put aside as
     `NAME.damaged`: whoever writes it anew then writes over nothing."""
@@ -146,7 +150,9 @@ def read_kept(place: Path, kind: type[T]) -> T | None:
         return None
     except (MsgspecError, UnicodeDecodeError, RecursionError):
         with suppress(OSError):
-            place.rename(free_file(str(place), ".damaged"))
+            aside = place.rename(free_file(str(place), ".damaged"))
+            for tell in told_of_damage:
+                tell(f"{place.name} could not be read, and is begun anew; what it held is kept as {aside}")
         return None
 
 

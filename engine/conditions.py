@@ -122,7 +122,7 @@ class _Agents(Part):
         return have >= need > 0
 
     def progress(self, sim: Simulation) -> Progress:
-        ids = _named(sim, self._who, everybody=self._everybody)
+        ids = named(sim, self._who, everybody=self._everybody)
         need = len(ids) if self._need is None else self._need
         return Progress(min(need, self._passing(sim, ids)), need)
 
@@ -138,7 +138,7 @@ class Happened(Part):
 
     def hear(self, sim: Simulation, noted: Noted) -> None:
         """Count a note, if it is meant."""
-        if noted.kind == self.kind and (not self._who or noted.agent in _named(sim, self._who, everybody=True)):
+        if noted.kind == self.kind and (not self._who or noted.agent in named(sim, self._who, everybody=True)):
             self.count += 1
             self.last = noted
 
@@ -178,7 +178,7 @@ def _kinds_of(kind: type[Note]) -> Iterator[type[Note]]:
         yield from _kinds_of(one)
 
 
-def _named(sim: Simulation, word: str, *, everybody: bool = False) -> list[int]:
+def named(sim: Simulation, word: str, *, everybody: bool = False) -> list[int]:
     """The agents that a word names just now: nobody where there are none, which another moment may change."""
     agent = sim.ids.get(word)
     if agent is not None and (everybody or agent not in sim.lifecycle.left):  # asked after each event
@@ -332,7 +332,7 @@ class _Reader:
         if quality == "left":
             return _Agents(who, need, lambda sim, ids: sum(one in sim.lifecycle.left for one in ids), everybody=True)
         word = f"health:{quality}" if quality in _HEALTH else quality
-        return _Agents(who, need, lambda sim, ids: len({*ids} & {*_named(sim, word)}))
+        return _Agents(who, need, lambda sim, ids: len({*ids} & {*named(sim, word)}))
 
     def _who(self, agents: list[str], what: str, first: int) -> tuple[str, int | None]:
         """Whom `r2`, `any replica` or `3 of replica` name, and how many of them are needed; None for all."""

@@ -67,6 +67,11 @@ class Stops:
         return list(self._stops)
 
     @property
+    def is_awaited(self) -> bool:
+        """Whether somebody waits for a condition."""
+        return bool(self._awaited)
+
+    @property
     def in_force(self) -> bool:
         """Whether the run is to stop now when one comes true: not on its way to another moment."""
         return self._enforced and bool(self)

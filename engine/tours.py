@@ -39,7 +39,7 @@ class Step(Struct, frozen=True):
     """What is pressed for it, by the ids of app/keys.py: `crash`, or several with blanks between."""
     command: str = ""
     """What those keys come to as a command. A tour that has any begins without the script of its experiment: the person
-    does it, or lets the tour do it."""
+    does it, in a dialog that is filled in with it, or lets the tour do it."""
     look: str = ""
     """What it speaks of: `agents`, `messages`, `stage`, `metrics` or `story`; the rest of the screen steps back."""
     select: str = ""
@@ -47,3 +47,5 @@ class Step(Struct, frozen=True):
     is taken. With commas between, the next one is selected after each command, and the run stands still until the last
     has had its own."""
     ask: Question | None = None
+    figure: str = ""
+    """The metric that stands first in its pane meanwhile; after it come those of `seen` and `when`."""

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import re
-import subprocess
-import sys
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
-from tests.test_terminal import ROOT, Open, terminal  # noqa: F401 - a fixture
+from tests.test_terminal import Open, terminal  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.terminal
 
@@ -69,7 +67,7 @@ def test_the_mouse_and_another_size_while_it_runs(terminal: Open) -> None:  # no
     here.resize(59, 17)
     here.wait_for("needs 60×18 characters; this terminal has 59×17.")
     here.resize(200, 60)
-    here.wait_for("1 Agents", "2 Messages", "3 Who told whom", "4 Metrics", "5 What just happened")
+    here.wait_for("━ 1 Agents", "2 Messages", "3 Who told whom", "4 Metrics", "5 What just happened")
 
 
 def test_themes_other_keys_and_letters_for_arrows(terminal: Open, settings: Callable[[str], dict[str, str]]) -> None:  # noqa: F811
@@ -126,6 +124,8 @@ def test_few_colours_or_none(terminal: Open, settings: Callable[[str], dict[str,
     bare.wait_for("paused", "? Help")
     bare.press("c")
     bare.wait_for("a-01 crashes")
+    used = {colour for row in bare.screen.buffer.values() for cell in row.values() for colour in (cell.fg, cell.bg)}
+    assert all(colour == "default" or colour == colour[:2] * 3 for colour in used), "nothing but greys"
 
 
 @pytest.mark.parametrize("told", [{"LC_ALL": "C"}, {"TERM": "linux"}, {}])
@@ -137,14 +137,9 @@ def test_plain_signs(terminal: Open, settings: Callable[[str], dict[str, str]], 
     assert here.settle().isascii()
 
 
-def test_version_and_paths(settings: Callable[[str], dict[str, str]]) -> None:
-    folder = settings("")["XDG_CONFIG_HOME"]
-    version, paths = (
-        subprocess.run(
-            [sys.executable, "-m", "app", asked], cwd=ROOT, env={"XDG_CONFIG_HOME": folder, "HOME": folder},
-            capture_output=True, text=True, check=True,
-        ).stdout
-        for asked in ("--version", "paths")
-    )  # fmt: skip
-    assert re.fullmatch(r"swarmscope, version \d+\.\d+\.\d+\n", version)
-    assert f"{folder}/swarmscope/settings.toml" in paths
+def test_version_and_paths(terminal: Open, settings: Callable[[str], dict[str, str]]) -> None:  # noqa: F811
+    mine = settings("")
+    version, paths = (terminal(asked, size=(200, 60), **mine) for asked in ("--version", "paths"))
+    assert version.status() == paths.status() == 0
+    assert re.fullmatch(r"swarmscope, version \d+\.\d+\.\d+", version.text.strip())
+    assert f"{mine['XDG_CONFIG_HOME']}/swarmscope/settings.toml" in paths.text

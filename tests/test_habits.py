@@ -7,6 +7,7 @@ import re
 import sys
 import time
 from base64 import b64decode
+from pathlib import Path
 
 import pytest
 
@@ -130,3 +131,21 @@ def test_no_key_of_a_burst_is_lost(terminal: Open) -> None:  # noqa: F811
     here.wait_for("paused", "0 events")
     here.press(":crash a-02\r:crash a-03\rg2s\r1/a-0\rp\rh:freeze a-04\r")
     here.wait_for("t 2.00s", "✕ a-02", "✕ a-03", "◐ a-04", "The network splits", "is whole again")
+
+
+def test_conditions_that_stop_the_run_are_listed(terminal: Open) -> None:  # noqa: F811
+    here = terminal(*GOSSIP, "--paused")
+    here.wait_for("paused")
+    here.press(":stop when a-02 crashed\r:stop when time > 5s\r:")
+    here.wait_for("the run stops when a-02 crashed; when time > 5s  ·  “stop never” forgets that")
+    here.press("stop never\r")
+    here.wait_for("no condition stops the run", gone="the run stops when")
+
+
+def test_a_damaged_file_that_is_put_aside_is_named(terminal: Open, tmp_path: Path) -> None:  # noqa: F811
+    (tmp_path / "swarmscope").mkdir()
+    (tmp_path / "swarmscope" / "progress.json").write_text('["gossip fi', encoding="utf-8")
+    here = terminal(*GOSSIP, "--paused", XDG_STATE_HOME=str(tmp_path))
+    here.wait_for("paused")
+    here.press("m")
+    here.wait_for("Experiments", "A damaged file was put aside", "progress.json could not be read")

@@ -6,10 +6,13 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any
 
+import pytest
 from textual.pilot import Pilot
 
+from app.live.driver import Driver
 from app.screens.live import LiveScreen
-from tests.app_fixtures import WIDE, forward, playing, press, shown
+from scenarios.launch import launch
+from tests.app_fixtures import NARROW, WIDE, forward, playing, press, shown
 
 
 @asynccontextmanager
@@ -97,3 +100,48 @@ async def test_where_several_are_to_crash_the_next_one_is_selected_and_the_run_w
             assert screen.sim.commands[-1].endswith(f" crash {crashed}")
             assert screen.driver.paused
         assert screen._lesson.guide.is_done
+
+
+def skip_to(screen: LiveScreen, goal: str) -> None:
+    """Begin a later step."""
+    assert screen._lesson is not None
+    while (step := screen._lesson.guide.step) and step.goal != goal:
+        screen._lesson.guide.go_on()
+    screen.draw(everything=True)
+
+
+@pytest.mark.parametrize(
+    ("scenario", "tour", "goal", "key", "given"),
+    [
+        ("messaging", "two-generals", "cut the way back", "p", "partition a-02 > a-01,"),
+        ("messaging", "at-least-once", "lose more", "l", "loss 50%"),
+        ("pow", "majority", "pay, and cheat", "i", "double-spend miner-8 miner-1 3"),
+    ],
+)
+async def test_a_dialog_is_filled_in_and_beside_the_step(
+    scenario: str, tour: str, goal: str, key: str, given: str
+) -> None:
+    async with playing({}, scenario=scenario, tour=tour, size=(120, 40)) as (screen, pilot):
+        skip_to(screen, goal)
+        await press(pilot, key)
+        assert pilot.app.screen.query_one("#dialog").region.right <= screen.query_one("#tour").region.x
+        await press(pilot, "enter")
+        assert given in screen.sim.commands[-1]
+
+
+async def test_the_figure_that_a_step_speaks_of_is_in_sight_at_any_size() -> None:
+    async with playing({}, scenario="pow", tour="retarget", size=(120, 40)) as (_, pilot):
+        assert "▸difficulty" in shown(pilot.app)
+        await pilot.resize_terminal(*NARROW)
+        await press(pilot, ".")
+        assert "▸difficulty" in shown(pilot.app)
+
+
+def test_flat_out_a_run_goes_past_its_end_to_what_a_tour_waits_for() -> None:
+    driver = Driver(launch("gossip", {"agents": 8}, 7))
+    driver.sim.stops.wait_for("time > 20s", lambda _: True)
+    driver.set_speed(None)
+    driver.paused = False
+    while not driver.paused:
+        driver._slice(0.01)
+    assert driver.sim.over and driver.sim.now > 20_000_000

@@ -143,3 +143,10 @@ async def test_the_strip_stands_below_and_covers_no_pane() -> None:
         top = screen._lesson.pane.region.y
         assert top == NARROW[1] - STRIP_HEIGHT
         assert all(pane.region.bottom <= top for pane in screen._panes if pane.display)
+
+
+def test_what_a_step_said_can_still_be_read_when_the_run_was_quicker() -> None:
+    guide = led(Step("begin", "Watch the curve.", "time >= 0s", "It rose."))
+    for lines in (panel(guide.view(), CAPS, PANEL_WIDTH, 30), strip(guide.view(), CAPS, 80, STRIP_HEIGHT)):
+        said = " ".join(text(lines))
+        assert said.index("Watch the curve.") < said.index("It rose.")

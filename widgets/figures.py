@@ -140,6 +140,8 @@ class Figures(LinedDrawing, can_focus=True):
         super().__init__(name=name, id=id, classes=classes)
         self.chosen = ""
         """The name of the figure that somebody chose; until then the first one is explained, whichever that is."""
+        self.first: tuple[str, ...] = ()
+        """The names of the figures that stand before all others."""
         self._order: list[tuple[MetricView, Tone]] = []
         self._grid = Grid(1, 1)
         self._cell = (1, 1)  # columns and lines from one figure to the next
@@ -150,7 +152,8 @@ class Figures(LinedDrawing, can_focus=True):
 
     def show(self, metrics: tuple[MetricView, ...]) -> None:
         """Draw these figures."""
-        self._order = most_telling(metrics)
+        rank = {name: at for at, name in enumerate(self.first)}
+        self._order = sorted(most_telling(metrics), key=lambda one: rank.get(one[0].name, len(rank)))
         self.draw_again()
 
     # drawing

@@ -43,6 +43,7 @@ class MetricsPane(Pane):
         self.table.display = self.closeup.display = False
         self._metrics: tuple[MetricView, ...] = ()
         self._selected = ""  # a figure that somebody chose; the cursor stands on one in any case
+        self._to_point_at = ""  # the figure that the cursor of the table goes to, once that is in sight
         self._is_turned = False  # by somebody, who then decides
         super().__init__(
             self.figures, self.table, self.closeup, number=number, faces=FACES, name=name, id=id, classes=classes
@@ -62,7 +63,15 @@ class MetricsPane(Pane):
         self._metrics = metrics
         self._turn()
         self._in_sight.show(metrics)
+        if self._to_point_at and self.table.display and self.table.size.height and metrics:
+            self.table.chosen, self._to_point_at = self._to_point_at, ""
         self._tell_counted()
+
+    def put_first(self, names: tuple[str, ...]) -> None:
+        """Have these figures in sight from the next frame on: a tour speaks of them."""
+        if names != self.figures.first:
+            self.figures.first = names
+            self._to_point_at = names[0] if names else ""
 
     def show_more(self, view: FigureView) -> None:
         """Draw what there is to the figure that is large."""

@@ -293,8 +293,9 @@ class NetworkPane(Drawing, can_focus=True):
             self._write(x, y, glyph, "chosen!/turned" if self.selected in crowd else ink)
         elif node is not None and agent == self.selected:
             if not self._placing.gathered:
-                self._write(x - 1, y, "▐", "chosen")
-                self._write(x + 1, y, "▌", "chosen")
+                for beside, edge in ((x - 1, "▐"), (x + 1, "▌")):
+                    if (beside, y) not in self._placing.spots.values():  # it may be the one that is down
+                        self._write(beside, y, edge, "chosen")
             self._write(x, y, self._mark_of(node), "chosen!/turned")
         elif node is not None and self._placing.gathered:
             is_plain = node.health == Health.UP and node.tone == "plain"

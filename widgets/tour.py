@@ -60,7 +60,10 @@ def panel(view: TourView, caps: tuple[Cap, ...], width: int, height: int) -> lis
     path = _path(view)
     number = fit(f"{view.number} of {view.steps}", max(0, room - line_cells(path)), "right")
     head = [[*_paragraph(view.title, "title!", room), [*path, (number, "dim")]]]
-    now = [*_now(view, room), *_question(view, room), *_meter(view, room)]
+    if view.is_done:  # in the order in which it came about
+        now = [*_said(view, room), *_question(view, room), *_now(view, room)]
+    else:
+        now = [*_now(view, room), *_question(view, room), *_meter(view, room)]
     foot = [_caps(caps)]
     left = height - 1 - sum(len(block) + 1 for block in (*head, *now, foot))
     seen = [_marked(YES, "good", text, "dim", room) for text in view.seen]
@@ -100,7 +103,8 @@ def _halves(view: TourView, width: int, rows: int) -> tuple[int, list[Line], lis
     if not view.question:
         aside = _flat(_meter(view, width // 3))
         text = width - width // 3 - 4 if aside else width - 3
-        return text, _flat(_now(view, text)), aside
+        said, now = _flat(_said(view, text)), _flat(_now(view, text))
+        return text, said + now if len(said + now) <= rows else now, aside
     halves, least = [], width // 3
     if _is_open(view):  # no answer is cut before it is given
         least = min(max(cells(one.text) for one in view.choices) + 5, width * 2 // 3)
@@ -124,6 +128,13 @@ def _halves(view: TourView, width: int, rows: int) -> tuple[int, list[Line], lis
         left = [*_paragraph(view.question, "accent!", text), *_paragraph(view.says, "title", text)]
         right = right[-len(view.choices) :]
     return text, left, right
+
+
+def _said(view: TourView, width: int) -> list[list[Line]]:
+    """What stands above that where there is room: what led to it, or at the end what was seen last."""
+    if view.is_over:
+        return [_marked(YES, "good", text, "dim", width) for text in view.seen[-1:]]
+    return [_paragraph(view.said, "plain", width)] if view.said else []
 
 
 def _now(view: TourView, width: int) -> list[list[Line]]:

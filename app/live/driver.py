@@ -247,9 +247,10 @@ class Driver:
             self._stop_when_over(done)
 
     def _stop_when_over(self, done: int) -> None:
-        """Flat out, a run would be far past its end before anybody saw it: pause at the very event, once."""
+        """Flat out, a run would be far past its end before anybody saw it: pause at the very event, once. Not where
+        a tour waits for something that comes later."""
         over = self._is_over
-        if (over and not self._was_over) or not done:
+        if (over and not self._was_over and not self.sim.stops.is_awaited) or not done:
             self.paused = self.ended = True
         self._was_over = over
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -70,6 +71,16 @@ class Guide:
     def is_asking(self) -> bool:
         """Whether a question waits for its answer: nothing is to happen before."""
         return self.step is not None and self.step.ask is not None and self.number not in self._chosen
+
+    @property
+    def figures(self) -> tuple[str, ...]:
+        """The metrics that the step speaks of: its `figure`, those in what was seen, those that it waits for."""
+        step = self.step
+        if step is None:
+            return ()
+        known = {metric.name for metric in self.sim.scenario.metrics}
+        words = [step.figure, *re.findall(r"{(\w+)", step.seen), *step.when.split()]
+        return tuple(dict.fromkeys(word for word in words if word in known))
 
     def selects(self, deeds: int = 0) -> int | None:
         """Whom the step selects as it begins, or after so many commands of the person's; None for nobody."""
@@ -203,6 +214,7 @@ class Guide:
             len(steps),
             seen,
             says=self.seen[self.number] or step.says if self.is_done else step.says,
+            said=step.says if self.is_done and step.seen and not (step.command or step.keys or step.ask) else "",
             keys=self._keys(step),
             goal=step.goal,
             have=progress.have,

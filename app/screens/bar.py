@@ -121,10 +121,12 @@ class PromptBar(Vertical):
         *,
         id: str,
         before: Callable[[], str] = str,
+        instead: Callable[[], str] = str,
     ) -> None:
-        """`before` gives what stands before the prompt, asked anew whenever the line appears."""
+        """`before` gives what stands before the prompt, and `instead` what there is to say instead of the hint; both
+        are asked anew whenever the line appears."""
         super().__init__(id=id, classes="bar")
-        self._before = before
+        self._before, self._instead = before, instead
         self._prompt = prompt
         self._hint = hint
         self._candidates = candidates
@@ -146,7 +148,7 @@ class PromptBar(Vertical):
         """Show the line and type into it, from the next key on; one that is open already keeps what stands in it."""
         if not self.is_open or text:
             self._line.begin(text)
-            self._say(self._hint)
+            self._say(self._instead() or self._hint)
             self.query_one(".bar-prompt", Static).update(f"{self._before()}{self._prompt}")
         self.add_class("-open")
         self.screen.set_focus(self._line)
@@ -172,7 +174,7 @@ class PromptBar(Vertical):
         event.stop()
         found = self._candidates(event.value) if event.value else []
         shown = "  ".join(found[:12]) + ("  …" if len(found) > 12 else "")
-        self._say(shown or self._hint)
+        self._say(shown or self._instead() or self._hint)
         self.post_message(self.Changed(self, event.value))
 
     @on(Input.Submitted)

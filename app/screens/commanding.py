@@ -6,11 +6,13 @@ from textual import on
 
 from app.screens.bar import PromptBar
 from app.screens.dialogs import Dialog, LinkDialog, MisbehaveDialog, OwnDialog, PartitionDialog
+from app.screens.lesson import Lesson
 from app.screens.run import RunScreen
+from engine.commands import vocabulary as c
 from engine.commands.grammar import complete, last_word, parse
 from engine.commands.qualities import words
 from engine.commands.vocabulary import CommandSpec, quote
-from engine.conditions import first_words
+from engine.conditions import first_words, named
 from engine.control import HONEST
 from engine.duration import SECOND, format_duration
 from engine.errors import CommandError
@@ -20,10 +22,14 @@ ONLY_STOPS = "nothing can be changed here, but  stop when …  stops the run whe
 
 CHANGING = PartitionDialog, LinkDialog, MisbehaveDialog, OwnDialog
 """The dialogs whose answer changes what happens in the run."""
+ON_LINKS = c.SetLatency, c.SetLoss, c.SetDuplicate, c.SetReorder, c.SetBandwidth
+FILLED_IN = "filled in for the tour: enter does it"
 
 
 class Commanding(RunScreen):
     """What the live screen can do to the run. Whatever a key does is a command that could be typed."""
+
+    _lesson: Lesson | None = None
 
     @property
     def specs(self) -> dict[str, CommandSpec]:
@@ -35,10 +41,16 @@ class Commanding(RunScreen):
         timed = parse(text, self.specs)
         if timed is not None:
             self.driver.apply(timed)
-            self._acted()
+            if isinstance(timed.command, c.Stop):
+                self.app.clear_notifications()
+                self.tell(self._stops() or "no condition stops the run any more")
+            elif self._lesson:
+                self._lesson.acted(timed.command)
 
-    def _acted(self) -> None:
-        """A command was carried out."""
+    def _stops(self) -> str:
+        """All conditions that stop the run, in a line; empty where there is none."""
+        listed = "; when ".join(self.sim.stops.conditions)
+        return f"the run stops when {listed}  ·  “stop never” forgets that" if listed else ""
 
     def _do(self, text: str) -> None:
         try:
@@ -52,7 +64,23 @@ class Commanding(RunScreen):
         dialog.carry_out = self.command
         if isinstance(dialog, CHANGING):
             dialog.begins = self._new_branch()
+        dialog.set_class(bool(self._lesson and self._lesson.pane.has_class("-beside")), "-beside-tour")
         super().ask(dialog)
+
+    def _asked_for(self) -> c.Command | None:
+        """The command that the step of a tour waits for."""
+        timed = parse(self._lesson.asks_for, self.specs) if self._lesson else None
+        return timed.command if timed else None
+
+    def _propose(self, dialog: Dialog) -> None:
+        """Open a dialog that holds what the tour asks for."""
+        dialog.purpose = FILLED_IN
+        self.ask(dialog)
+
+    def _names_in(self, who: c.Selector) -> list[str]:
+        """Whom a selector names; not those that it leaves to chance."""
+        words = [item.name for item in who.items if item.count is None and item.share is None]
+        return [self._name_of(agent) for word in words for agent in named(self.sim, word)]
 
     def action_crash(self) -> None:
         """Crash the selected agent."""
@@ -74,7 +102,12 @@ class Commanding(RunScreen):
         if len(names) < 2:
             self.tell("a partition needs two agents; only one is left", title="Not done")
             return
-        self.ask(PartitionDialog(names, self._name_of(self.selected)))
+        selected = self._name_of(self.selected)
+        match asked := self._asked_for():
+            case c.Partition((side, _)) | c.OneWay(side) if 0 < len(left := self._names_in(side)) < len(names):
+                self._propose(PartitionDialog(names, selected, left, one_way=isinstance(asked, c.OneWay)))
+            case _:
+                self.ask(PartitionDialog(names, selected))
 
     def action_heal(self) -> None:
         """Remove all partitions."""
@@ -89,7 +122,11 @@ class Commanding(RunScreen):
         """Ask what the links shall be like."""
         if self.refuses():
             return
-        self.ask(LinkDialog(self._name_of(self.selected)))
+        selected, asked = self._name_of(self.selected), self._asked_for()
+        if isinstance(asked, ON_LINKS) and asked.links is None:
+            self._propose(LinkDialog(selected, proposed=asked))
+        else:
+            self.ask(LinkDialog(selected))
 
     def action_misbehave(self) -> None:
         """Ask how the selected agent shall misbehave."""
@@ -101,7 +138,11 @@ class Commanding(RunScreen):
             return
         name = self._name_of(self.selected)
         found = [run.agent(run.ids[name]).mode for run in self.runs if name in run.ids]
-        self.ask(MisbehaveDialog(name, next((mode for mode in found if mode != HONEST), HONEST), modes))
+        now, asked = next((mode for mode in found if mode != HONEST), HONEST), self._asked_for()
+        if isinstance(asked, c.Byzantine) and name in self._names_in(asked.who):
+            self._propose(MisbehaveDialog(name, now, modes, asked.mode))
+        else:
+            self.ask(MisbehaveDialog(name, now, modes))
 
     def action_own(self) -> None:
         """Ask for one of the scenario's own commands."""
@@ -110,7 +151,11 @@ class Commanding(RunScreen):
         if not self.scenario.commands:
             self.tell(f"{self.scenario.title} has no commands of its own; the command line takes all others")
             return
-        self.ask(OwnDialog(self.scenario, self.sim, self._name_of(self.selected)))
+        selected, asked = self._name_of(self.selected), self._asked_for()
+        if isinstance(asked, c.ScenarioCommand):
+            self._propose(OwnDialog(self.scenario, self.sim, selected, asked))
+        else:
+            self.ask(OwnDialog(self.scenario, self.sim, selected))
 
     # The line
 
@@ -120,7 +165,9 @@ class Commanding(RunScreen):
         hint = HINT.format(quote(self.sim.names[0]), format_duration(later))
         if self.driver.runs.refusal:
             hint = ONLY_STOPS
-        return PromptBar(":", hint, self._candidates, history, id="command-bar", before=self._new_branch)
+        return PromptBar(
+            ":", hint, self._candidates, history, id="command-bar", before=self._new_branch, instead=self._stops
+        )
 
     def _new_branch(self) -> str:
         """Which branch a command would begin, for the line in which it is typed."""

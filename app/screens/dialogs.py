@@ -19,7 +19,7 @@ from app.files import check_new, typed_path
 from app.screens.dialogkeys import DialogKeys
 from app.screens.ticks import Tick, Ticks
 from engine.commands.grammar import parse
-from engine.commands.vocabulary import CommandSpec, ScenarioCommand, quote
+from engine.commands.vocabulary import Command, CommandSpec, ScenarioCommand, quote
 from engine.errors import CommandError, SwarmscopeError
 from engine.misbehaviour import Misbehaviour
 from engine.scenario import Scenario
@@ -45,6 +45,8 @@ class Dialog(ModalScreen[None]):
     carry_out: Callable[[str], None]
     begins = ""
     """What the answer begins besides what it does, on the frame."""
+    purpose = ""
+    """What it is filled in for, on the frame."""
     ROOMY = 30
     """Rows from which on there is room for blank lines."""
 
@@ -59,7 +61,7 @@ class Dialog(ModalScreen[None]):
         """Heading, what it is about, the fields, what is wrong with them, buttons."""
         self._set_tight(self.app.size.height)
         with Vertical(id="dialog") as box:
-            box.border_subtitle = self.begins
+            box.border_title, box.border_subtitle = Text(self.purpose), self.begins
             yield Label(self.HEADING, id="dialog-title")
             if self.ABOUT:
                 yield Static(self.ABOUT, id="dialog-about", markup=False)
@@ -138,7 +140,7 @@ class SaveDialog(Dialog):
 
 
 class PartitionDialog(Dialog):
-    """Who stands on which side of a cut."""
+    """Who stands on which side of a cut; at first those of `left` on the left one, or else half of all."""
 
     HEADING, ACCEPT = "Partition the network", "Cut"
     ABOUT = "space moves an agent across; ticked agents stand on the left side"
@@ -152,18 +154,18 @@ class PartitionDialog(Dialog):
         Binding("ctrl+s", "accept", "Apply", id="dialog.apply", show=False),
     ]
 
-    def __init__(self, names: Sequence[str], selected: str | None) -> None:
+    def __init__(
+        self, names: Sequence[str], selected: str | None, left: Sequence[str] = (), *, one_way: bool = False
+    ) -> None:
         super().__init__()
         self._names = list(names)
+        self._left, self._one_way = set(left or names[: len(names) // 2]), one_way
         self._selected = selected
 
     def fields(self) -> ComposeResult:
         """The agents, a tick for those on the left side; and whether one way is left open."""
-        half = len(self._names) // 2
-        yield Ticks(
-            *((name, name, place < half) for place, name in enumerate(self._names)), id="partition-left", compact=True
-        )
-        yield Tick("one way: the left still hears the right", id="one-way", compact=True)
+        yield Ticks(*((name, name, name in self._left) for name in self._names), id="partition-left", compact=True)
+        yield Tick("one way: the left still hears the right", self._one_way, id="one-way", compact=True)
         yield Static("", id="partition-text", markup=False)
 
     def on_mount(self) -> None:
@@ -232,7 +234,8 @@ def _few(names: Sequence[str]) -> str:
 
 
 class LinkDialog(Dialog):
-    """Latency, loss, duplication, reordering and bandwidth, on all links, those of one agent, or one link."""
+    """Latency, loss, duplication, reordering and bandwidth, on all links, those of one agent, or one link.
+    `proposed` is a command that sets one of them, and is filled in."""
 
     HEADING = "Links"
     ABOUT = "an empty field changes nothing"
@@ -244,8 +247,11 @@ class LinkDialog(Dialog):
         ("bandwidth", "bandwidth", "64kB/s, or off"),
     )
 
-    def __init__(self, selected: str | None, link: tuple[str, str] | None = None) -> None:
+    def __init__(
+        self, selected: str | None, link: tuple[str, str] | None = None, *, proposed: Command | None = None
+    ) -> None:
         super().__init__()
+        self._field, _, self._value = str(proposed or "latency").partition(" ")
         self._where: list[tuple[str, str]] = [("every link", "")]
         if link is not None:
             a, b = map(quote, link)
@@ -262,11 +268,12 @@ class LinkDialog(Dialog):
             yield Select(self._where, value=self._where[0][1], allow_blank=False, id="link-where", compact=True)
             for name, label, placeholder in self.FIELDS:
                 yield Label(label)
-                yield Input(placeholder=placeholder, id=f"link-{name}", compact=True)
+                value = self._value if name == self._field else ""
+                yield Input(value, placeholder=placeholder, id=f"link-{name}", compact=True)
 
     def on_mount(self) -> None:
-        """Begin with the latency."""
-        self.query_one("#link-latency", Input).focus()
+        """Begin with the latency, or with what is filled in."""
+        self.query_one(f"#link-{self._field}", Input).focus()
 
     def answer(self) -> Commands:
         """One command for each field that was filled in."""
@@ -289,8 +296,9 @@ class MisbehaveDialog(Dialog):
 
     HEADING = "Misbehave"
 
-    def __init__(self, agent: str, mode: str, modes: Sequence[Misbehaviour]) -> None:
+    def __init__(self, agent: str, mode: str, modes: Sequence[Misbehaviour], proposed: str = "") -> None:
         super().__init__()
+        self._proposed = proposed
         self._agent = agent
         self._mode = mode
         self._offered = [Misbehaviour("honest", "follows the protocol"), *modes]
@@ -302,9 +310,11 @@ class MisbehaveDialog(Dialog):
         yield OptionList(*(Option(_in_columns(mode, width), id=mode.name) for mode in self._offered), id="modes")
 
     def on_mount(self) -> None:
-        """Begin with the first misbehaviour, or with honesty for one that misbehaves."""
+        """Begin with what is proposed; else with the first misbehaviour, or with honesty for one that misbehaves."""
         modes = self.query_one("#modes", OptionList)
-        modes.highlighted = 1 if self._mode == "honest" and len(self._offered) > 1 else 0
+        usual = 1 if self._mode == "honest" and len(self._offered) > 1 else 0
+        modes.highlighted = next((at for at, mode in enumerate(self._offered) if mode.name == self._proposed), usual)
+        modes.call_after_refresh(modes.scroll_to_highlight)
         modes.focus()
 
     @on(OptionList.OptionSelected)
@@ -326,10 +336,13 @@ def _in_columns(mode: Misbehaviour, width: int) -> Table:
 
 
 class OwnDialog(Dialog):
-    """One of the scenario's own commands, with its arguments."""
+    """One of the scenario's own commands, with its arguments; at first the one that is `proposed`, if any is."""
 
-    def __init__(self, scenario: Scenario, sim: Simulation, selected: str | None) -> None:
+    def __init__(
+        self, scenario: Scenario, sim: Simulation, selected: str | None, proposed: ScenarioCommand | None = None
+    ) -> None:
         super().__init__()
+        self._proposed = proposed
         self._sim = sim
         self._specs = {spec.name: spec for spec in scenario.commands}
         self._selected = selected
@@ -337,8 +350,8 @@ class OwnDialog(Dialog):
 
     def fields(self) -> ComposeResult:
         """Which command, and a field for each of its arguments."""
-        names = list(self._specs)
-        yield Select([(f"{n}: {s.help}", n) for n, s in self._specs.items()], value=names[0], allow_blank=False,
+        first = self._proposed.name if self._proposed else next(iter(self._specs))
+        yield Select([(f"{n}: {s.help}", n) for n, s in self._specs.items()], value=first, allow_blank=False,
                      id="own-name", compact=True)  # fmt: skip
         yield VerticalScroll(id="own-args")
 
@@ -355,12 +368,14 @@ class OwnDialog(Dialog):
             field = Input(value=value, id=f"own-{arg.name}", compact=True)
             await box.mount(field)
             first = first or (None if value or arg.optional else field)
-        (first or self.query_one("#own-name")).focus()
+        (first or self.query_one("#accept" if self._proposed else "#own-name")).focus()
 
     def _proposals(self) -> list[str]:
         """What each argument might be: agents like those of the command's example, the selected one if it is one of
         them; and the example's figures. A text is left for the user to write."""
         spec = self._spec()
+        if self._proposed and self._proposed.name == spec.name:
+            return [str(told) for _, told in zip_longest(spec.args, self._proposed.args, fillvalue="")]
         example = parse(spec.example, self._specs)
         given = example.command.args if example is not None and isinstance(example.command, ScenarioCommand) else ()
         proposals: list[str] = []

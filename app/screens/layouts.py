@@ -7,6 +7,7 @@ from typing import Literal, NamedTuple
 AGENTS, MESSAGES, STAGE, METRICS, STORY = range(1, 6)
 ROOMY, TALL = 160, 45  # columns from which all panes stand side by side, and rows from which some share a column
 LEAST_BESIDE = 76  # columns in which a small terminal shows network and stage beside one another
+LEAST_THREE = 100  # columns in which three panes can be read beside one another; a tour may leave fewer
 
 SizeClass = Literal["small", "medium", "broad", "large"]
 """One pane at a time; agents and messages in one place; all panes in rows; all panes, some above others."""
@@ -40,6 +41,7 @@ _AGENTS_AND_STORY: Division = ((50, AGENTS), (50, STORY))
 _HERO: Division = ((99, STAGE), (1, STORY))  # the story has as little as a pane can have
 _MESSAGES: Division = ((1, ((68, MESSAGES), (32, _AGENTS_AND_STORY))),)
 _FIGURES: Division = ((60, METRICS), (40, ((62, STAGE), (38, STORY))))
+_TWO_BELOW: Division = ((56, STAGE), (44, ((46, MESSAGES), (54, ((56, METRICS), (44, STORY))))))
 _LECTURE: Division = ((68, STAGE), (32, ((46, MESSAGES), (54, STORY))))
 _LECTURE_BESIDE: Division = ((82, ((44, MESSAGES), (56, STAGE))), (18, STORY))
 
@@ -85,6 +87,8 @@ def plan(preset: str, size: SizeClass, width: int, *, wide: bool, current: int, 
         return ((1, current),)
     table = _ACROSS if wide else _BESIDE
     found = table.get((preset, size)) or table.get((preset, "broad")) or table[preset, "medium"]
+    if preset == OVERVIEW and wide and width < LEAST_THREE:
+        found = _TWO_BELOW
     return found if guest in panes(found) else _instead(found, PRESETS[preset].gives_way, guest)
 
 

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from msgspec.structs import replace
 from textual.geometry import Size
 
 from app.keys import BY_ID, LIVE, Action
 from app.live.bookmark import keep_bookmark
 from app.live.driver import Driver
-from app.live.guide import Guide
+from app.live.guide import PRESS, Guide
 from app.live.progress import finish_lesson
 from app.live.session import Session
+from engine.commands.vocabulary import Command
 from engine.declarations import Experiment
 from engine.errors import CommandError
 from engine.tours import Step
@@ -44,7 +46,7 @@ class Lesson:
         sims = [history.sim for history in driver.runs.histories]
         self.guide = Guide(sims[0], tour, lambda id: (key_of(BY_ID[id]), BY_ID[id].label.lower()), sims[-1])
         self.pane = TourPane(id="tour")
-        self._done_for: Step | None = None  # the step whose command the tour has given
+        self._done_for: Step | None = None  # the step whose command has been given
         self._hurried: Step | None = None  # the step up to whose end the run goes as fast as it can
         self._deeds = 0  # commands that the person has given for this step
 
@@ -66,16 +68,29 @@ class Lesson:
         step = self.guide.step
         if step is not None and self.guide.number != self._begun:
             self._begun, self._deeds = self.guide.number, 0
-            self._driver.paused = self._driver.paused or bool(step.command)  # nothing is missed before the deed is done
-            if step.look:
-                self._bring(self._panes[step.look])
+            if step.command or step.when.startswith(PRESS):  # nothing is missed before the deed is done
+                self._driver.paused = True
+            self.bring_pane()
             if (agent := self.guide.selects()) is not None:
                 self._select(agent)
         view = self.guide.view()
+        if step is self._done_for and not self.guide.is_read:  # its key has been pressed
+            view = replace(view, keys=())
         self.pane.show(view, tuple([(self._key_of(BY_ID[id]), label) for id, label in self._own_keys()]))
         self._spotlight(view.look)
         if self.guide.has_come_to_the_end:
             finish_lesson(self._driver.sim.scenario.name, self.guide.tour.name)
+
+    def bring_pane(self) -> None:
+        """Have the pane in sight that the step speaks of."""
+        if (step := self.guide.step) and step.look:
+            self._bring(self._panes[step.look])
+
+    @property
+    def asks_for(self) -> str:
+        """The command that the person is to give now; empty where there is none."""
+        step = self.guide.step
+        return step.command if step and not self.guide.is_asking and not self.guide.is_done else ""
 
     def _spotlight(self, name: str) -> None:
         is_lit = bool(name) and self._panes[name].display  # a small screen may not have room for it
@@ -123,7 +138,7 @@ class Lesson:
         self._driver.paused = bool(self.guide.step and self.guide.step.command)
         return True
 
-    def acted(self) -> None:
+    def acted(self, command: Command) -> None:
         """The person has given a command: what a step waits for may begin, unless another agent needs one as well."""
         step = self.guide.step
         if step is not None and step.command and not self.guide.is_asking:
@@ -132,6 +147,8 @@ class Lesson:
             self._driver.paused = self.guide.is_done or following is not None
             if following is not None:
                 self._select(following)
+            elif str(command).split()[0] == step.command.split()[0]:
+                self._done_for = step
 
     def go_on(self) -> bool:
         """Leave a step that has been read; False where there is none."""
@@ -197,5 +214,5 @@ def lesson_for(
     lesson = Lesson(driver, tour, panes, key_of, select, bring)
     if session.bookmark is not None:
         lesson.guide.resume(session.bookmark)
-        driver.paused = driver.paused or bool(lesson.guide.step and lesson.guide.step.command)
+    driver.paused = driver.paused or lesson.guide.is_asking or bool(lesson.guide.step and lesson.guide.step.command)
     return lesson

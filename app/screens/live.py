@@ -137,6 +137,8 @@ class LiveScreen(
     def resized(self, width: int, height: int) -> None:
         """Another size: other panes may fit, and two stages beside one another."""
         self._arrange()
+        if self._lesson:
+            self._lesson.bring_pane()
         self.draw(everything=True)
 
     # Drawing
@@ -166,6 +168,7 @@ class LiveScreen(
         self._framer.in_a_hurry = "promises" not in due
         parts = {part for part in due - {"promises"} if self._is_wanted(part) and not stands}
         self._framer.watched = self._selected
+        self._metrics.put_first(self._lesson.guide.figures if self._lesson else ())
         self._framer.is_led = self._lesson is not None
         self._framer.is_guessed = self.closer.is_guessed = bool(self._lesson and self._lesson.guide.is_asking)
         self._show("", self._timeline, lambda: self._timeline.show(self._with_odds(self.branch_shown.view())))
@@ -319,10 +322,6 @@ class LiveScreen(
         self.closer.look()
 
     # A tour
-
-    def _acted(self) -> None:
-        if self._lesson:
-            self._lesson.acted()
 
     def hear(self, action: str) -> None:
         """A key did this."""

@@ -30,7 +30,8 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         name, first = min(broken.items(), key=lambda item: item[1].index)
         more = f" ({len(broken)} are broken)" if len(broken) > 1 else ""
         brief = f"{name} is broken"
-        yield Headline((f"{brief}: {first.detail}{more}", f"{brief}{more}", brief), "bad", BROKEN, "cause", first.index)
+        told = [f"{brief}: {detail}{more}" for detail in dict.fromkeys([first.detail, first.detail.split("; ")[0]])]
+        yield Headline((*told, f"{brief}{more}", brief), "bad", BROKEN, "cause", first.index)
     if sim.failures:
         first_failure = sim.failures[0]
         who = first_failure.agent or "the scenario"

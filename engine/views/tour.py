@@ -35,4 +35,5 @@ class TourView(Struct, frozen=True):
     still: tuple[str, ...] = ()  # what the steps after it are for
     is_done: bool = False  # the step has shown what it is there for, and waits to be left
     is_over: bool = False
+    said: str = ""  # what led to what it has shown: the run may have been quicker than the reader
     further: str = ""  # at its end, what to try next

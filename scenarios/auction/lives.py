@@ -45,7 +45,7 @@ def lives(sim: Simulation) -> Lifelines:
     record = _latest(sim)
     notes = {} if record is None else _bids(sim, record)
     lines = [
-        Lifeline(one.id, one.name, tuple(strip), weight=3)
+        Lifeline(one.id, one.name, tuple(strip), weight=4)
         for one in measures.managers(sim)
         if (strip := past.leads[one.id] + past.down[one.id] + past.calls[one.id])
     ]
@@ -53,11 +53,13 @@ def lives(sim: Simulation) -> Lifelines:
     chosen = sorted(here, key=lambda one: (not past.works[one.id], one.id))[:LINES]
     for one in sorted(chosen, key=lambda one: one.id):
         rests = [Stretch(start, end, FREE) for start, end in past.up(one)]
+        is_busy = any(work.end >= sim.now for work in past.works[one.id])  # in whichever of its rows
+        is_news = bool(past.down[one.id]) or (record is not None and record.winner == one.id)
         for number, strip in enumerate(_side_by_side(past.works[one.id])):
             strip = sorted(rests + past.down[one.id], key=lambda one: one.start) + strip if number == 0 else strip
             is_open = any(one.end >= sim.now and one.state == WORKS for one in strip[-1:])
             note = notes.get(one.id, ("", "dim")) if number == 0 else ("", "dim")
-            weight = 2 * (number == 0) + is_open
+            weight = int(is_open) if number else 4 if is_news else 2 + is_busy
             lines.append(Lifeline(one.id, "" if number else one.name, tuple(strip), *note, weight))
     others = tuple([(len(here) - len(chosen)) * (state == FREE) for state in range(len(STATES))])
     head = "" if record is None else f"bids for {record.task.id}"

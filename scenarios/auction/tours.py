@@ -37,7 +37,7 @@ WINNERS_CRASH = (
         "{who} is up again. Its old task is with somebody else; it just bids for the next ones.",
         keys="restart",
         command="restart health:crashed",
-        look="stage",
+        look="agents",
         select="health:crashed",
     ),
     Step(
@@ -80,7 +80,7 @@ STANDBY = (
         "s-1 gives tasks away",
         "s-1 asks the contractors what they work on, so that no task is done twice. Then it goes on.",
         "awarded 3 times",
-        "The last one went to {to}. Tasks that came meanwhile were late, not lost.",
+        "The newest task went to {to}. Tasks that came meanwhile were late, not lost.",
         look="stage",
     ),
     Step(
@@ -165,7 +165,7 @@ SLOW_CLOCKS = (
     ),
     Step(
         "slow their clocks",
-        "Let the contractors' clocks run too slowly: type skew contractor -60%.",
+        "Let the contractors' clocks run too slowly: type “skew contractor -60%”.",
         "clock",
         "What they take for 1 s now lasts 2.5 s by the clock of m-1. Nobody notices yet.",
         keys="command",
@@ -185,8 +185,8 @@ SLOW_CLOCKS = (
         "two do one task",
         "m-1 gives their tasks to others as soon as the loans are over.",
         "one-award broken",
-        "Two are at work on one task, {took} after the cut. By its slow clock the first still may be.",
-        look="stage",
+        "Two are at work on one task, {took} after the cut. By its slow clock, the loan of the first still runs.",
+        look="story",
         ask=Question(
             "Do the seven stop in time?",
             (
@@ -218,13 +218,13 @@ HONESTY = (
         "all are honest",
         "So far each bids just what the thing is worth to it.",
         "tasks_done >= 20",
-        "Who wins pays less than the thing is worth to it. By that c-01 has gained {c-01.profit:.2f} so far.",
+        "The winner pays less than the thing is worth to it. By that c-01 has gained {c-01.profit:.2f} so far.",
         look="stage",
         select="c-01",
     ),
     Step(
         "bid too much",
-        "Let c-01 bid ten times what things are worth to it: type deviate c-01 10.",
+        "Let c-01 bid ten times what things are worth to it: type “deviate c-01 10”.",
         "deviates and c-01 delivered 30 times",
         "It has won 30 more, many for more than they are worth to it. Its gain is now {c-01.profit:.2f}.",
         keys="command",
@@ -232,7 +232,7 @@ HONESTY = (
         look="stage",
         select="c-01",
         ask=Question(
-            "It will win nearly always. And gain?",
+            "It will win nearly always. Will it gain?",
             (
                 Answer("more than before", "c-01 profit > 1"),
                 Answer("it loses", "c-01 profit < 0"),
@@ -241,7 +241,7 @@ HONESTY = (
     ),
     Step(
         "bid too little",
-        "Now let it bid a tenth of what they are worth to it: type deviate c-01 0.1.",
+        "Now let it bid a tenth of what they are worth to it: type “deviate c-01 0.1”.",
         "deviates",
         "Would it get things for next to nothing now?",
         keys="command",
@@ -258,7 +258,7 @@ HONESTY = (
     ),
     Step(
         "be honest again",
-        "Let it be honest again: type deviate c-01 1.",
+        "Let it be honest again: type “deviate c-01 1”.",
         "deviates and c-01 delivered 2 times",
         "It won twice, and gained by both. The others set the price, so the best bid is what a thing is worth to it.",
         keys="command",
@@ -278,9 +278,9 @@ LEARNING = (
     ),
     Step(
         "let them learn",
-        "Let both try lower bids, and keep to what pays: type bidding contractor adaptive.",
+        "Let both try lower bids, and keep to what pays: type “bidding contractor adaptive”.",
         "bidding and revenue_mean < 0.6",
-        "It fell to {revenue_mean}, and falls on. Now who wins also gains: c-01 has {c-01.profit:.2f} so far.",
+        "It fell to {revenue_mean}, and falls on. Now the winner also gains: c-01 has {c-01.profit:.2f} so far.",
         keys="command",
         command="bidding contractor adaptive",
         look="stage",
@@ -295,7 +295,7 @@ LEARNING = (
     ),
     Step(
         "one is honest",
-        "Let only c-02 be honest again: type bidding c-02 truthful.",
+        "Let only c-02 be honest again: type “bidding c-02 truthful”.",
         "bidding",
         "It will win more often from here on. Will it also gain more?",
         keys="command",
@@ -313,7 +313,7 @@ LEARNING = (
     ),
     Step(
         "what theory says",
-        "Let both bid half of what things are worth to them: type bidding contractor equilibrium.",
+        "Let both bid half of what things are worth to them: type “bidding contractor equilibrium”.",
         "bidding and awarded 60 times",
         "By theory neither can do better alone. The mean payment sinks towards 0.33; it is {revenue_mean} now.",
         keys="command",
@@ -382,7 +382,7 @@ SHILL = (
     ),
     Step(
         "what things bring",
-        "Watch the mean payment come near what theory expects of five bidders.",
+        "Watch “revenue mean”, the mean payment, come near what theory expects of five bidders.",
         "tasks_done >= 12",
         "{tasks_done} things brought {revenue_mean} on average; by theory it is 0.67 in the long run.",
         look="metrics",
@@ -431,16 +431,16 @@ NEIGHBOURS = (
     ),
     Step(
         "tasks wander",
-        "Who gets a task asks its own neighbours in turn.",
+        "Whoever gets a task asks its own neighbours in turn.",
         "traded 10 times",
         "Each step makes it cheaper. A task stays where neither neighbour does it for less.",
         look="messages",
     ),
     Step(
         "send one yourself",
-        "Give c-01 another task, and see who does it in the end: type announce c-01.",
+        "Give c-01 another task, and see who does it in the end: type “announce c-01”.",
         "c-01 announced",
-        "c-01 has {task}. Follow it on the board: where is it done?",
+        "c-01 has {task}. Look for it in the next step: in whose line is it done?",
         keys="command",
         command="announce c-01",
         look="stage",
@@ -450,7 +450,7 @@ NEIGHBOURS = (
         "is it the best?",
         "Let all 40 tasks be done; + makes time go faster.",
         "tasks_done >= 40",
-        "The best there is would cost {efficiency} of what this did. Tasks got stuck between two dearer neighbours.",
+        "The best assignment would cost {efficiency} of this one. Tasks got stuck between two dearer neighbours.",
         keys="faster",
         look="stage",
         ask=Question(
@@ -475,7 +475,7 @@ EVERYBODY = (
         "one step is enough",
         "Watch how far tasks wander. On a ring some go on and on.",
         "traded 10 times",
-        "Who gets a task asks all others once more, and mostly keeps it: they were asked before.",
+        "Whoever gets a task asks all others once more, and mostly keeps it: they were asked before.",
         look="messages",
     ),
     Step(
@@ -497,7 +497,7 @@ EVERYBODY = (
         "what it brings",
         "Let all 40 tasks be done; + makes time go faster.",
         "tasks_done >= 40",
-        "The best there is would cost {efficiency} of what this did. On a ring it is about 80 %.",
+        "The best assignment would cost {efficiency} of this one. On a ring it is about 80 %.",
         keys="faster",
         look="stage",
     ),

@@ -100,6 +100,12 @@ def stage(sim: Simulation) -> StageView:
     return StageView(TITLES[sim.params.mode], (*parts, _revenue(sim)) if sim.params.sells else parts)
 
 
+def _policy(sim: Simulation) -> str:
+    """How the contractors bid just now, in a word: commands change it."""
+    found = {one.policy if one.factor == 1 else "mixed" for one in sim.alive(Contractor)} or {sim.params.bids}
+    return found.pop() if len(found) == 1 else "mixed"
+
+
 def board(sim: Simulation) -> Board:
     """Tasks that are open, the one that was called last first; and the latest that ended."""
     given: AuctionParams = sim.params
@@ -107,7 +113,7 @@ def board(sim: Simulation) -> Board:
     newest = sorted(found.values(), key=lambda one: -one[0])
     open_, ended = ([one for one in newest if one[1] == over] for over in (False, True))
     return Board(
-        title="traded among neighbours" if given.trades else f"{given.rule}, bids {given.bids}",
+        title="traded among neighbours" if given.trades else f"{given.rule}, bids {_policy(sim)}",
         tasks=tuple([row() for _, _, row in open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED]]),
         total=sim.meters.value("tasks_announced"),
         rising=given.sells,

@@ -18,7 +18,7 @@ FIRST = (
     ),
     Step(
         "take one event back",
-        "Time is yours: let single events happen, and take the last one back.",
+        "Time is yours: let single events happen, and take the last one back. The second line says what each did.",
         "press back",
         "Any moment can be had again. Do something else there, and a second future begins: the timeline shows both.",
         keys="step back",
@@ -36,7 +36,7 @@ FIRST = (
     ),
     Step(
         "somebody has news",
-        "Now a-02 is selected. Choose “rumour”, and let it know something new.",
+        "Now a-02 is selected. Let it know something new: a “rumour”.",
         "rumour",
         "{who} has news, called {key}. The curve begins anew, with one agent.",
         keys="own",
@@ -130,7 +130,7 @@ TWO_TRUTHS = (
     ),
     Step(
         "cut the network",
-        "Cut the network in two.",
+        "Cut the network in two: a-01 to a-19, and the other eleven.",
         "partition",
         "Two sides, and neither hears the other.",
         keys="partition",
@@ -139,9 +139,9 @@ TWO_TRUTHS = (
     ),
     Step(
         "one side changes it",
-        "The ferry leaves at one now. Choose “update”, and let a-01 say so in f1.",
-        "rumour",
-        "{who} calls it version {version}: “{text}”. On its side all take it over, since it is newer.",
+        "The ferry leaves at one now. Let a-01 say so, in an “update” of f1.",
+        "replaced 18 times and rumour",
+        "{who} calls it version {version}: “{text}”. On its side all have taken it over, since it is newer.",
         keys="own",
         command='update a-01 f1 "the ferry leaves at one"',
         look="stage",
@@ -150,8 +150,8 @@ TWO_TRUTHS = (
     Step(
         "so does the other",
         "a-30, on the other side, has not heard of that. Let it update f1 as well: the ferry leaves at two.",
-        "rumour",
-        "{who} says “{text}”, and calls it version {version} as well: two truths of the same age.",
+        "replaced 10 times and rumour",
+        "{who} and its side say “{text}”, and call it version {version} as well: two truths of the same age.",
         keys="own",
         command='update a-30 f1 "the ferry leaves at two"',
         look="stage",

@@ -199,7 +199,7 @@ class Redelivered(Note):
     name: str
     times: int
     tells = "{who} has not heard in time that {name} has done its task, and gives it out again."
-    landmark = "↺ nothing from {name}"
+    landmark = "↺ {name}'s task goes out again"
     tone = "warn"
 
     def marks(self) -> str:

@@ -11,15 +11,16 @@ TWO_GENERALS = (
         "cut the way back",
         "Two generals must attack together. Cut the way back: nothing that a-02 sends gets through.",
         "partition",
-        "Letters still get from a-01 to a-02. No answer gets back.",
+        "Letters still get from a-01 to a-02. No answer gets back. (b-1, a broker, has no part in this.)",
+        keys="partition",
         command="partition a-02 > *",
         look="messages",
     ),
     Step(
         "the letter comes",
         "Let a-01 tell a-02 the plan.",
-        "delivered",
-        "{took} later a-02 has read it. It sends a receipt, and that dies at the cut.",
+        "delivered and transmission 2 times",
+        "a-02 has read it, and has sent a receipt. That died at the cut: ✕.",
         keys="own",
         command=PLAN,
         look="stage",
@@ -52,8 +53,8 @@ TWO_GENERALS = (
     Step(
         "once more",
         "Let a-01 tell a-02 the plan again.",
-        "delivered",
-        "Now the receipt gets back. But a-02 cannot know that it did: whoever speaks last is never sure.",
+        "delivered and not a-01 state:waits",
+        "Now the receipt is back. But a-02 cannot know that it did: whoever speaks last is never sure.",
         keys="own",
         command=PLAN,
         look="stage",
@@ -66,14 +67,7 @@ AT_LEAST_ONCE = (
         "letters are lost",
         "12 agents write to one another, and one message in five is lost. Whoever gets no receipt sends again.",
         "delivered >= 50",
-        "{delivered} have come, after {transmissions} tries.",
-        look="stage",
-    ),
-    Step(
-        "copies come",
-        "Each letter is sent again until there is a receipt.",
-        "duplicates >= 20",
-        "{duplicates} came again. Their receipts were lost, not they: from outside, that looks the same.",
+        "{delivered} have come, after {transmissions} tries; {duplicates} came again.",
         look="stage",
         ask=Question(
             "What comes of that?",
@@ -82,6 +76,13 @@ AT_LEAST_ONCE = (
                 Answer("some come twice", "duplicates > 0"),
             ),
         ),
+    ),
+    Step(
+        "copies come",
+        "Why is a letter sent again that has come already? Watch for “receipt lost”.",
+        "duplicates >= 20",
+        "{duplicates} came again. Their receipts were lost, not they: from outside, that looks the same.",
+        look="stage",
     ),
     Step(
         "lose more",
@@ -104,16 +105,9 @@ AT_LEAST_ONCE = (
 EXACTLY_ONCE = (
     Step(
         "letters are lost",
-        "One message in five is lost, and letters are sent again until there is a receipt.",
+        "Letters are sent again until there is a receipt. Here each agent remembers which ones it has had.",
         "delivered >= 50",
-        "{delivered} have come, after {transmissions} tries.",
-        look="stage",
-    ),
-    Step(
-        "copies come",
-        "Here each agent remembers the numbers of the letters that it has had.",
-        "duplicates >= 20",
-        "{duplicates} came again: no network can prevent it. Whoever had them already threw them away.",
+        "{delivered} have come, after {transmissions} tries; {duplicates} came again.",
         look="stage",
         ask=Question(
             "Does anything still come twice?",
@@ -122,6 +116,13 @@ EXACTLY_ONCE = (
                 Answer("yes, but nobody acts on it", "duplicates > 0 and nothing-twice holds"),
             ),
         ),
+    ),
+    Step(
+        "copies come",
+        "Watch the count of those that came again: they are “passed over”.",
+        "duplicates >= 20",
+        "{duplicates} came again: no network can prevent it. Whoever had them already threw them away.",
+        look="stage",
     ),
     Step(
         "lose more",
@@ -158,11 +159,12 @@ def _hoarding(ahead: str, question: Question, seen: str, until: str) -> tuple[St
             "slowed",
             "It does not say so. Its next tasks are given to it as before.",
             command="slow a-03 x10",
-            look="stage",
+            look="agents",
+            select="a-03",
         ),
         Step(
             "tasks wait",
-            "Let 100 more be done, and watch what a-03 has in hand.",
+            "While 100 more are done, watch the bars of a-03: so long its tasks take.",
             "delivered 100 times",
             seen,
             look="stage",
@@ -173,7 +175,7 @@ def _hoarding(ahead: str, question: Question, seen: str, until: str) -> tuple[St
             "Let it go on: one by one, the tasks that a-03 has are done as well.",
             until,
             "Now half of the tasks are done within {latency_p50}, 19 of 20 within {latency_p95}.",
-            look="stage",
+            look="metrics",
         ),
     )
 
@@ -188,7 +190,7 @@ HOARDING = _hoarding(
         ),
     ),
     "a-03 sits on tasks that others would have done long ago. They are free, but they do not have them.",
-    "latency_p95 >= 2s",
+    "delivered 50 times and latency_p95 >= 2s",
 )
 ONE_AHEAD = _hoarding(
     "Each is given its next task only when it has done the last one.",
@@ -204,14 +206,14 @@ ONE_AHEAD = _hoarding(
 )
 
 
-def _without_a_broker(promise: str, question: Question, seen: str) -> tuple[Step, ...]:
+def _without_a_broker(promise: str, seen: str) -> tuple[Step, ...]:
     """What becomes of tasks while there is no broker, by what was promised."""
     return (
         Step(
             "tasks get done",
             "Whoever has a task gives it to the broker b-1, which gives it to a worker that is free.",
             "delivered >= 20",
-            "{delivered} are done.",
+            "Each task is a letter to b-1, and its bar is the work on it. {delivered} are done.",
             look="stage",
         ),
         Step(
@@ -230,6 +232,13 @@ def _without_a_broker(promise: str, question: Question, seen: str) -> tuple[Step
             "sent 40 times",
             "40 more tasks have come up, and there is no broker to take them.",
             look="stage",
+            ask=Question(
+                "What becomes of them without a broker?",
+                (
+                    Answer("they are lost", "not any a-* state:waits"),
+                    Answer("their senders keep them", "any a-* state:waits"),
+                ),
+            ),
         ),
         Step(
             "it is back",
@@ -240,30 +249,15 @@ def _without_a_broker(promise: str, question: Question, seen: str) -> tuple[Step
             command="restart b-1",
             look="stage",
             select="b-1",
-            ask=question,
         ),
     )
 
 
 BROKER_CRASH = _without_a_broker(
-    "Who gets no receipt keeps its task, and tries again, later each time.",
-    Question(
-        "What becomes of those 40?",
-        (
-            Answer("they are lost", "dead_lettered > 0"),
-            Answer("they are done later", "dead_lettered = 0"),
-        ),
-    ),
+    "For each of them, its sender wants a receipt.",
     "{delivered} are done by now, and none was given up: whoever had one kept it until b-1 was back.",
 )
 SENT_ONCE = _without_a_broker(
     "Here each is sent once, and nobody waits for a receipt.",
-    Question(
-        "What becomes of those 40?",
-        (
-            Answer("they are done later", "transmissions > 100000"),
-            Answer("they are lost", "transmissions <= 100000"),
-        ),
-    ),
     "{sent} had come up, and {delivered} are done. What was sent while b-1 was down is gone: nobody has noticed.",
 )

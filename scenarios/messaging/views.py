@@ -33,6 +33,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         state = f"{len(agent.queue)} wait" if agent.queue else ""
     elif isinstance(agent, Endpoint) and agent.tasks:
         state = "works"
+    elif waiting:  # for a receipt
+        state = "waits"
     tone: Tone = "warn" if agent.given_up else "accent" if state == "works" else "plain"
     cells = (str(agent.count), str(waiting or ""), str(len(agent.taken)), str(agent.given_up or ""))
     return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, cells, tone=tone)

@@ -220,7 +220,7 @@ HALVES = (
     ),
     Step(
         "cut the network",
-        "Cut it in two halves: tick r0 ♛, r1 and the client c-1. All others are on the other side.",
+        "Cut it in two halves: r0 ♛, r1 and the client c-1 on one side, all others on the other.",
         "partition",
         "Two replicas here, two there. Nothing gets across.",
         keys="partition",

@@ -36,7 +36,8 @@ PLAIN_END = 100  # mean intervals after which a run without an end is stopped
 SETTLING = 4  # delays of the network after the last find, before a run is over
 MOST_PAID = 1 << 60
 SAMPLED = ("blocks_mined", "height", "stale_rate", "heights_forked", "reorgs", "mean_block_interval", "difficulty",
-           "tx_confirmed", "attacker_revenue", "propagation_p50", "propagation_p90")  # fmt: skip
+           "tx_confirmed", "attacker_revenue", "propagation_p50", "propagation_p90",
+           "double_spends_tried", "double_spends_won")  # fmt: skip
 MOST_REAL_BITS = 26  # of difficulty, where nonces are searched: half a minute a block
 
 

@@ -7,9 +7,9 @@ from engine.tours import Answer, Question, Step
 FORK = (
     Step(
         "a chain grows",
-        "Eight miners search for the next block. It is a matter of luck who finds it: watch the stage.",
+        "Eight miners search for the next block. It is a matter of luck who finds it: watch the chain.",
         "found 3 times and one-chain holds",
-        "{who} found the newest one, and told the others. All search on from there: block by block a chain grows.",
+        "{who} found the newest one, and told the others. All search on from there: ◀ and ▲ say who stands where.",
         look="stage",
     ),
     Step(
@@ -26,11 +26,11 @@ FORK = (
         "The next block made one end longer, and {who} goes over to it. The work on the other end was in vain.",
         look="stage",
         ask=Question(
-            "Which of the two blocks will count?",
+            "What decides which of the two counts?",
             (
-                Answer("the one found first", "reorgs = 0"),
-                Answer("the one built on first", "reorgs > 0"),
-                Answer("both of them", "stale_rate = 0%"),
+                Answer("which was found first", "reorgs = 0"),
+                Answer("where the next one goes", "reorgs > 0"),
+                Answer("nothing: both count", "stale_rate = 0%"),
             ),
         ),
     ),
@@ -108,7 +108,7 @@ MAJORITY = (
         "payments in blocks",
         "Miners put payments into blocks. Each block goes on from the one before.",
         "found 3 times",
-        "Who is paid waits for a few blocks, the payment's own and those after it: its confirmations.",
+        "Whoever is paid waits for a few blocks, the payment's own and those after it: its confirmations.",
         look="stage",
     ),
     Step(
@@ -164,7 +164,7 @@ CONFIRMATIONS = (
         "one race",
         "Miner-1 ships as soon as 1 block holds the payment. Who will be ahead?",
         "double-spend-wins or double-spend-ends",
-        "The hidden branch came to {blocks}, the open one to {against}. The longer one counts.",
+        "The hidden branch came to a length of {blocks}, the open one to {against}. The longer one counts.",
         look="stage",
     ),
     Step(
@@ -197,7 +197,7 @@ CONFIRMATIONS = (
         "double-spend 20 times",
         "Now it has won {double_spends_won} in all. With 6 confirmations one try in forty succeeds, on average.",
         keys="flat-out",
-        look="stage",
+        look="metrics",
     ),
 )
 
@@ -232,11 +232,11 @@ SELFISH = (
     ),
     Step(
         "500 blocks",
-        "Let it run as fast as the machine can, and watch miner-8's share of the chain.",
+        "Let it run flat out, and watch miner-8's share of the chain: “attacker revenue”.",
         "blocks_mined >= 500",
         "{attacker_revenue} of the chain is its own, with 40% of the machines. The others lose more work than it does.",
         keys="flat-out",
-        look="stage",
+        look="metrics",
         ask=Question(
             "With 40% of the machines, how much of the chain will it get?",
             (
@@ -253,8 +253,9 @@ RETARGET = (
         "20 blocks",
         "A block takes thousands of tries, and should take 10 s. After every 20 blocks all look how long those took.",
         "retarget",
-        "They should take 200 s, and did not quite. So a block takes {after:,} tries from now on, and not {before:,}.",
+        "They took {took} instead of 200 s. So a block takes {after:,} tries from now on, and not {before:,}.",
         look="metrics",
+        figure="difficulty",
     ),
     Step(
         "buy machines",
@@ -269,8 +270,9 @@ RETARGET = (
         "it gets harder",
         "Nobody is in charge, but all can count: the next 20 blocks come too fast.",
         "retarget 2 times",
-        "Two looks later a block takes {after:,} tries. Each worked that out from the chain, and all agree.",
+        "Two adjustments later a block takes {after:,} tries. Each worked that out from the chain, and all agree.",
         look="metrics",
+        figure="difficulty",
         ask=Question(
             "Will blocks stay that fast?",
             (
@@ -283,8 +285,10 @@ RETARGET = (
         "20 more blocks",
         "Watch the curve of blocks mined, which has become steep. How long do 20 blocks take now?",
         "mined 20 times",
-        "{took}. On average it is 200 s again, more or less by luck: more machines do not make more blocks.",
+        "They took {took}. On average it is 200 s again: more machines do not make more blocks.",
         look="metrics",
+        select="miner-8",
+        figure="blocks_mined",
     ),
 )
 
@@ -325,7 +329,7 @@ ECLIPSE = (
         "release miner-4",
         "Let it hear everybody again.",
         "miner-4 left-branch",
-        "After {took} it heard of a longer chain, and gave up its own. A payment that it saw only there never was.",
+        "After {took} it heard of a longer chain, and gave up its own. What was paid only there is undone.",
         keys="own",
         command="release miner-4",
         look="stage",
@@ -370,14 +374,14 @@ CATCH_UP = (
     ),
     Step(
         "it catches up",
-        "Watch the 5 beside the chain: there miner-5 stands.",
+        "Watch ▲ 5 below the chain: there miner-5 stands.",
         "miner-5 state:mines",
         "{took} later it stands where all do. Blocks are hard to find, but quick to fetch and to check.",
         look="stage",
         ask=Question(
             "How does it get the blocks that it lacks?",
             (
-                Answer("it searches for them", "not miner-5 state:mines"),
+                Answer("it mines them anew", "not miner-5 state:mines"),
                 Answer("it asks the others", "miner-5 state:mines"),
             ),
         ),

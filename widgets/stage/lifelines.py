@@ -64,7 +64,7 @@ def draw(part: Lifelines, width: int, height: int, lens: Viewport) -> Picture:
     _draw_periods(sheet, part, axis, above or room)
     if above:
         _draw_curves(sheet, part, axis, above)
-    shown, tail = _fitting(part, room - above)
+    shown, tail = _fitting(part, room - above, lens.selected)
     for row in (*range(1, 1 + above), *range(2 + above, height - bool(tail))):
         if sheet.is_free(gutter + axis.now, row, 1):
             sheet.put(gutter + axis.now, row, "│", "faint")
@@ -110,12 +110,13 @@ def _axis(part: Lifelines, across: int, left: int) -> Axis:
     return Axis(start, span, across, left, min(across - 1, (now - start) * across // span))
 
 
-def _fitting(part: Lifelines, room: int) -> tuple[list[Lifeline], Line]:
-    """The lines that have room, and what the last line of the picture says: of the others, and of all."""
+def _fitting(part: Lifelines, room: int, selected: str) -> tuple[list[Lifeline], Line]:
+    """The lines that have room, the selected one among them, and what the last line says: of the others, and of all."""
     lines, others = part.lines, list(part.others) or [0] * len(part.legend)
     besides = 0  # rows without a name: what those above them are at, too
     if len(lines) > room or any(others) or part.notes:
-        kept = frozenset(sorted(range(len(lines)), key=lambda at: (-lines[at].weight, at))[: max(0, room - 1)])
+        claims = [(not selected or line.name != selected, -line.weight) for line in lines]
+        kept = frozenset(sorted(range(len(lines)), key=claims.__getitem__)[: max(0, room - 1)])
         for line in [line for at, line in enumerate(lines) if at not in kept]:
             last = [stretch.state for stretch in line.stretches if stretch.end >= part.now][-1:]
             besides += len(last) * (not line.name)

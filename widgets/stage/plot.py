@@ -115,7 +115,11 @@ def _even_ticks(low: float, high: float, rows: int) -> tuple[list[float], float]
         top = low + step * (rows - 1) / max(1, lines)
         if lines and top <= high + HEADROOM * (high - low):
             return found, max(high, top)
-    return ticks(low, high, most), high
+    found = ticks(low, high, most)
+    if len(found) < 2:  # one value alone is no scale
+        finer = ticks(low, high, 6)
+        found = sorted({*finer[:1], *finer[-1:]})
+    return found, high
 
 
 def ticks(low: float, high: float, most: int) -> list[float]:

@@ -268,8 +268,9 @@ def _name_cuts(sheet: Sheet, part: Spread, axes: Axes, across: int) -> None:
 
 
 def _put_below(sheet: Sheet, x: int, words: str, ink: str) -> None:
+    """In the first of three lines that is free there; else at the foot of the picture, where it covers no figure."""
     free = (y for y, row in enumerate(sheet.cells[:3]) if set(row[x : x + len(words) + 1]) <= set(" ·│"))
-    sheet.put(x, next(free, 0), words, ink)
+    sheet.put(x, next(free, sheet.height - 3), words, ink)
 
 
 def _draw_now(sheet: Sheet, part: Spread, axes: Axes, rows: int, across: int) -> None:
