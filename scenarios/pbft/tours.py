@@ -79,7 +79,7 @@ TWO_STORIES = (
         "what comes of the lie",
         "The replicas tell one another what they were told. Watch the votes.",
         "new-view",
-        "Neither story got 3 votes to the end, so neither was carried out. After {took} {who} took over from r0.",
+        "Neither story got 3 votes twice, so neither was carried out under r0. After {took} {who} took over from r0.",
         look="stage",
         ask=Question(
             "Which story is believed?",
@@ -127,7 +127,7 @@ ONE_LIAR = (
         ask=Question(
             "What harm does the liar do?",
             (
-                Answer("clients are told lies", "true-answers broken"),
+                Answer("clients believe lies", "true-answers broken"),
                 Answer("answers take longer", "commit_latency_p50 > 500ms"),
                 Answer("hardly any", "true-answers holds"),
             ),
@@ -194,7 +194,7 @@ ONE_TOO_MANY = (
         "the chain forks",
         "r0 tells r2 one story, and r3 the other. Watch the votes.",
         "agreement broken",
-        "The chain forks: r2 and r3 carried out different requests under one number. Each saw 3 votes, two of them by "
+        "Agreement is broken: r2 and r3 carried out different requests under one number. Each saw 3 votes, two of them by "
         "liars.",
         look="stage",
         ask=Question(
@@ -280,9 +280,9 @@ SLOW_PRIMARY = (
     ),
     Step(
         "five more answers",
-        "Watch the bars: how long do clients wait now?",
+        "How long do clients wait now? Each ! is one that has waited for a second.",
         "answered 5 times",
-        "Up to {commit_latency_p95}, and r0 is still primary. It's never late enough to be blamed.",
+        "Answers take about {commit_latency_p95}, and r0 is still primary. It's never late enough to be blamed.",
         look="stage",
         ask=Question(
             "What will the others do?",
@@ -297,7 +297,7 @@ SLOW_PRIMARY = (
         "too slow",
         "r0 overdoes it: make it silent.",
         "new-view",
-        "{took} later {who} is primary. Only who is silent for too long is replaced; who is just slow enough stays.",
+        "{took} later {who} is primary. One that is silent for too long is replaced; one that is merely slow stays.",
         keys="misbehave",
         command="byzantine r0 silent",
         look="stage",

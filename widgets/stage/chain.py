@@ -381,7 +381,9 @@ class _Painter:
             facts.append((f"{self.lens.back} column{'s' if self.lens.back > 1 else ''} back  ", "accent"))
         if self.chain.hidden_note:
             facts.append((f"{EDGE['hidden']} {clean(self.chain.hidden_note)}  ", "warn"))
-        present = {block.status for block in self.chain.blocks}
+        present = {
+            block.status for block in self.chain.blocks if block.status != "stale" or block.id not in self.believed
+        }
         meanings: list[Line] = [[(" 1 ", "dim!/turned"), (" a block and its maker", "dim")]]
         meanings += [
             [(f"   {EDGE[one]}1{EDGE[one]} {words}", "dim")] for one, words in MEANING.items() if one in present
