@@ -15,7 +15,7 @@ the library raises ImportError, with what shadows it, rather than run somebody e
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import cache
 from importlib import import_module
 from importlib.machinery import ModuleSpec, PathFinder
@@ -26,6 +26,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from types import ModuleType
 
+    from app.finds import Finds
     from app.sweeps.rows import SweepRows
     from engine.agent import Agent
     from engine.commands.vocabulary import ArgSpec, CommandSpec
@@ -55,6 +56,7 @@ if TYPE_CHECKING:
         TaskError,
     )
     from engine.history.trace import Noted, TraceEvent
+    from engine.invariants import Unpromised
     from engine.judge.guarantees import (
         linearizable,
         monotonic_reads,
@@ -65,7 +67,7 @@ if TYPE_CHECKING:
     )
     from engine.judge.models import Counter, Model, Queue, Register, Set
     from engine.messages import Message
-    from engine.misbehaviour import Acknowledgement, Misbehaviour
+    from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour
     from engine.notes import AgentId, Note
     from engine.params import NetworkParams, SwarmParams, param
     from engine.premises import Theory
@@ -91,6 +93,7 @@ if TYPE_CHECKING:
         BoardTask,
         Chain,
         Curve,
+        Election,
         Hearing,
         Journey,
         Journeys,
@@ -113,6 +116,7 @@ if TYPE_CHECKING:
         Pool,
         PoolWorker,
         Reorganisation,
+        RuleRow,
         Share,
         SpaceTime,
         Spread,
@@ -120,6 +124,8 @@ if TYPE_CHECKING:
         Stay,
         Stretch,
         Tip,
+        Tree,
+        TreeNode,
         Words,
     )
     from engine.views.traffic import spacetime
@@ -152,7 +158,10 @@ __all__ = [
     "Context",
     "Counter",
     "Curve",
+    "Dictated",
+    "Election",
     "Experiment",
+    "Finds",
     "Headline",
     "Hearing",
     "InvariantSpec",
@@ -202,6 +211,7 @@ __all__ = [
     "Register",
     "Reorganisation",
     "Role",
+    "RuleRow",
     "Scenario",
     "ScenarioError",
     "ServiceParams",
@@ -224,6 +234,9 @@ __all__ = [
     "Tip",
     "Title",
     "TraceEvent",
+    "Tree",
+    "TreeNode",
+    "Unpromised",
     "VectorClock",
     "Votes",
     "Words",
@@ -231,6 +244,7 @@ __all__ = [
     "arg",
     "command",
     "hears",
+    "hunt",
     "lifelines",
     "linearizable",
     "liveness",
@@ -255,6 +269,8 @@ _HOME = Path(__file__).resolve().parent
 _OURS = ("app", "engine", "scenarios", "styles", "widgets")
 
 _PUBLIC = {
+    "app.finds": "Finds",
+    "engine.invariants": "Unpromised",
     "app.sweeps.rows": "SweepRows",
     "engine.agent": "Agent",
     "engine.commands.vocabulary": "ArgSpec CommandSpec",
@@ -268,7 +284,7 @@ _PUBLIC = {
         "Experiment InvariantSpec MetricSpec Role Title arg command hears liveness metric safety sometimes"
     ),
     "engine.messages": "Message",
-    "engine.misbehaviour": "Acknowledgement Misbehaviour",
+    "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour",
     "engine.notes": "AgentId Note",
     "engine.premises": "Theory",
     "engine.protocols.bounded": "Recent",
@@ -292,7 +308,8 @@ _PUBLIC = {
     "engine.views.stage": (
         "BarRow Bars Bid Block Board BoardTask Chain Curve Hearing Journey Journeys Ledgers LifeState Lifeline "
         "Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow Plot Poll Polls Pool "
-        "PoolWorker Reorganisation Share SpaceTime Spread StageView Stay Stretch Tip Words"
+        "Election PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView Stay Stretch Tip "
+        "Tree TreeNode Words"
     ),
     "engine.views.traffic": "spacetime",
     "scenarios.traces": "read_trace",
@@ -365,6 +382,37 @@ def sweep(
     from app.sweeps.rows import sweep as do
 
     return do(scenario, params or {}, seeds, seed, until, script, latin, jobs, out, cluster)
+
+
+def hunt(
+    scenario: str | Path | type[Scenario],
+    params: Mapping[str, Any] | None = None,
+    seed: int = 0,
+    *,
+    budget: int | str = "60s",
+    invariant: str = "",
+    faults: Sequence[str] = (),
+    liars: int | None = None,
+    jobs: int | None = None,
+) -> Finds:
+    """Look for a schedule of faults that breaks a scenario, and return a list: empty, or with a dict for the find.
+
+        assert not hunt("./mine.py", budget=2_000)
+
+    `budget` is a number of runs, with which the same seed finds the same, or a time such as `"60s"`. `invariant` names
+    the only one to look for, `faults` the only kinds to try, `liars` how many agents may lie. A find has `invariant`,
+    the shrunk `script` as lines, `seed`, `params`, `digest`, and the `runs` and `events` that it took; its attribute
+    `sim` is the run where it breaks, and a notebook shows the messages that led there. No file is written.
+
+    Raises ScenarioError or ParameterError for what cannot be hunted.
+    """
+    _refuse_shadows(_OURS)
+    from app.finds import hunt as do
+    from app.hunting import Budget, Quarry
+
+    name, kind = (scenario.name, scenario) if isinstance(scenario, type) else (str(scenario), None)
+    kinds = tuple(faults.split(",") if isinstance(faults, str) else faults)
+    return do(Quarry(name, params or {}, seed, invariant, kinds, liars, kind), Budget.read(str(budget)), jobs or 0)
 
 
 def main() -> int:

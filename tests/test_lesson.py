@@ -145,3 +145,22 @@ def test_flat_out_a_run_goes_past_its_end_to_what_a_tour_waits_for() -> None:
     while not driver.paused:
         driver._slice(0.01)
     assert driver.sim.over and driver.sim.now > 20_000_000
+
+
+async def test_a_step_may_give_several_commands() -> None:
+    async with playing({"generals": 3, "m": 1, "traitors": 0}, scenario="generals", tour="three") as (screen, pilot):
+        assert screen._lesson is not None
+        screen._lesson.guide.go_on()
+        screen._lesson.guide.go_on()
+        await press(pilot, "T")
+        assert [line.split()[-1] for line in screen.sim.commands] == ["honest", "split", "attack"]
+
+
+async def test_a_deed_is_asked_for_until_it_has_hit_the_right_agent() -> None:
+    async with playing({}, scenario="messaging", tour="broker-crash") as (screen, pilot):
+        screen.command("crash a-01,b-1")
+        skip_to(screen, "it is back")
+        for name, offered in (("a-01", "T  do it"), ("b-1", "T  hurry")):
+            screen._select(screen.sim.ids[name])
+            await press(pilot, "r")
+            assert offered in shown(pilot.app)

@@ -48,6 +48,7 @@ class Lesson:
         self.pane = TourPane(id="tour")
         self._done_for: Step | None = None  # the step whose command has been given
         self._hurried: Step | None = None  # the step up to whose end the run goes as fast as it can
+        self._selected = ""  # whom this step has selected
         self._deeds = 0  # commands that the person has given for this step
 
     def room(self, size: Size) -> Size:
@@ -67,12 +68,11 @@ class Lesson:
             self._driver.paused = True
         step = self.guide.step
         if step is not None and self.guide.number != self._begun:
-            self._begun, self._deeds = self.guide.number, 0
+            self._begun, self._deeds, self._done_for = self.guide.number, 0, None
             if step.command or step.when.startswith(PRESS):  # nothing is missed before the deed is done
                 self._driver.paused = True
             self.bring_pane()
-            if (agent := self.guide.selects()) is not None:
-                self._select(agent)
+            self._point_at(self.guide.selects())
         view = self.guide.view()
         if step is self._done_for and not self.guide.is_read:  # its key has been pressed
             view = replace(view, keys=())
@@ -90,7 +90,10 @@ class Lesson:
     def asks_for(self) -> str:
         """The command that the person is to give now; empty where there is none."""
         step = self.guide.step
-        return step.command if step and not self.guide.is_asking and not self.guide.is_done else ""
+        if step is None or not step.command or self.guide.is_asking or self.guide.is_done:
+            return ""
+        lines = step.command.splitlines()
+        return lines[min(self._deeds, len(lines) - 1)]
 
     def _spotlight(self, name: str) -> None:
         is_lit = bool(name) and self._panes[name].display  # a small screen may not have room for it
@@ -146,9 +149,20 @@ class Lesson:
             following = None if self.guide.is_done else self.guide.selects(self._deeds)
             self._driver.paused = self.guide.is_done or following is not None
             if following is not None:
-                self._select(following)
-            elif str(command).split()[0] == step.command.split()[0]:
+                self._point_at(following)
+            elif self._completes(step, command):
                 self._done_for = step
+
+    def _completes(self, step: Step, command: Command) -> bool:
+        """Whether a command is the last that a step asks for; one that hit another agent is not."""
+        lines, (verb, *words) = step.command.splitlines(), str(command).replace(",", " ").split()
+        is_aimed = not self._selected or self._selected in words
+        return is_aimed and self._deeds >= len(lines) and verb == lines[-1].split()[0]
+
+    def _point_at(self, agent: int | None) -> None:
+        self._selected = "" if agent is None else self.guide.sim.names[agent]
+        if agent is not None:
+            self._select(agent)
 
     def go_on(self) -> bool:
         """Leave a step that has been read; False where there is none."""
@@ -168,7 +182,8 @@ class Lesson:
         if self.go_on() or step is None:
             return
         if self._can_do(step):
-            command(step.command)
+            for line in step.command.splitlines():
+                command(line)
             self._done_for = step
             self._driver.paused = self.guide.is_done
         elif self._can_hurry(step):

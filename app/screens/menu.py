@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import groupby
 
 from textual import events, on
 from textual.app import ComposeResult
@@ -21,7 +22,6 @@ from app.live.recent import RecentRun, recent_runs
 from app.live.session import Session, as_typed, session_of
 from app.program import PROGRAM
 from app.screens.fields import SEED, Choice, Field, Summary
-from app.screens.help import HelpScreen
 from app.screens.keyline import KeyLine
 from app.screens.offers import AHEAD, DIM, DONE, GOOD, HERE, Offers, offers
 from app.screens.preview import SOON, Preview
@@ -145,10 +145,12 @@ class MenuScreen(SizedScreen):
 
     def _headline(self, width: int) -> Content:
         """What this is, and how far one is in the course."""
-        done = sum(one.is_done for one in self._course)
-        words = "the course is done" if done == len(self._course) else f"course {done} of {len(self._course)}"
+        parts = [list(same) for _, same in groupby(self._course, lambda one: one.number)]
+        chapters = [next((one for one in same if not one.is_done), same[0]) for same in parts]
+        done = sum(one.is_done for one in chapters)
+        words = "the course is done" if done == len(chapters) else f"course {done} of {len(chapters)}"
         bar = [("▰" if one.is_done or one.is_here else "▱", GOOD if one.is_done else "$accent" if one.is_here else DIM)
-               for one in self._course]  # fmt: skip
+               for one in chapters]  # fmt: skip
         gap = width - len(NAME) - len(words) - len(bar) - 2
         return NAME if gap < 1 else Content.assemble(NAME, " " * gap, (words, DIM), "  ", *bar)
 
@@ -462,6 +464,8 @@ class MenuScreen(SizedScreen):
 
     def action_help(self) -> None:
         """All keys."""
+        from app.screens.help import HelpScreen  # the menu opens sooner without it
+
         self.app.push_screen(HelpScreen(MENU, self._chosen()))
 
     def action_quit(self) -> None:

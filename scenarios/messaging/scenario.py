@@ -82,7 +82,9 @@ class Messaging(Scenario):
         Column("dead", "dead", "right", 5, "letters that it has given up"),
     )
     misbehaviours = (Ungrateful(), Stammerer(), Flooder())
-    hunted: ClassVar[Mapping[str, Any]] = {"agents": 3}
+    varied = ("pattern", "delivery", "steps", "brokers=1,2", "prefetch=1,3", "batch=1,3", "pool=0,1", "cache=0,2")
+    unsafe = ("leave", "delivery=at-most-once")
+    hunted: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 0.3, "retries": 2}
     params: MessagingParams
 
     # What it counts
@@ -147,7 +149,7 @@ class Messaging(Scenario):
 
     @metric(unit="s", of="latency")
     def latency_p95(self, sim: Simulation) -> float | None:
-        """the same for 19 of 20"""
+        """time that 19 of 20 letters, questions or tasks take at most"""
         return self._latency(sim, 0.95)
 
     @metric(is_share=True)

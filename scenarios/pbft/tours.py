@@ -79,7 +79,7 @@ TWO_STORIES = (
         "what comes of the lie",
         "The replicas tell one another what they were told. Watch the votes.",
         "new-view",
-        "Neither story got 3 votes twice, so neither was carried out under r0. After {took} {who} took over from r0.",
+        "Neither story got 3 votes twice, so neither was carried out under r0. After {took} {who} took over.",
         look="stage",
         ask=Question(
             "Which story is believed?",
@@ -194,8 +194,8 @@ ONE_TOO_MANY = (
         "the chain forks",
         "r0 tells r2 one story, and r3 the other. Watch the votes.",
         "agreement broken",
-        "Agreement is broken: r2 and r3 carried out different requests under one number. Each saw 3 votes, two of them by "
-        "liars.",
+        "Agreement is broken: r2 and r3 carried out different requests under one number. Each saw 3 votes, two of "
+        "them by liars.",
         look="stage",
         ask=Question(
             "Which story is believed?",
