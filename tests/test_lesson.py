@@ -116,6 +116,7 @@ def skip_to(screen: LiveScreen, goal: str) -> None:
         ("messaging", "two-generals", "cut the way back", "p", "partition a-02 > a-01,"),
         ("messaging", "at-least-once", "lose more", "l", "loss 50%"),
         ("pow", "majority", "pay, and cheat", "i", "double-spend miner-8 miner-1 3"),
+        ("scaling", "wave", "no forecast", "i", "policy target-utilisation"),
     ],
 )
 async def test_a_dialog_is_filled_in_and_beside_the_step(

@@ -372,10 +372,10 @@ class OwnDialog(Dialog):
         """Which command, and a field for each of its arguments."""
         first = self._proposed.name if self._proposed else next(iter(self._specs))
         yield Select([(f"{n}: {s.help}", n) for n, s in self._specs.items()], value=first, allow_blank=False,
-                     id="own-name", compact=True)  # fmt: skip
+                     id="which-command", compact=True)  # fmt: skip
         yield VerticalScroll(id="own-args")
 
-    @on(Select.Changed, "#own-name")
+    @on(Select.Changed, "#which-command")
     async def _show_arguments(self) -> None:
         box = self.query_one("#own-args", VerticalScroll)
         await box.remove_children()
@@ -384,11 +384,11 @@ class OwnDialog(Dialog):
             if len(arg.choices) == 1:  # a word that always stands there
                 continue
             about = f"{arg.name}{' (may stay empty)' if arg.optional else ''}: {arg.help or arg.kind}"
-            await box.mount(Label(about))
+            await box.mount(Label(f"{about} ({', '.join(arg.choices)})" if arg.choices else about))
             field = Input(value=value, id=f"own-{arg.name}", compact=True)
             await box.mount(field)
             first = first or (None if value or arg.optional else field)
-        (first or self.query_one("#accept" if self._proposed else "#own-name")).focus()
+        (first or self.query_one("#accept" if self._proposed else "#which-command")).focus()
 
     def _proposals(self) -> list[str]:
         """What each argument might be: agents like those of the command's example, the selected one if it is one of
@@ -417,7 +417,7 @@ class OwnDialog(Dialog):
         return quote(fitting[0]) if fitting else ""
 
     def _spec(self) -> CommandSpec:
-        return self._specs[str(self.query_one("#own-name", Select).value)]
+        return self._specs[str(self.query_one("#which-command", Select).value)]
 
     def answer(self) -> Commands:
         """The command as it would be typed."""

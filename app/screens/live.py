@@ -330,9 +330,10 @@ class LiveScreen(
 
     def action_toggle_pause(self) -> None:
         """Pause, or go on; where a step of the tour has been read, to the next one."""
-        if not (self._lesson and self._lesson.go_on()):
+        is_next_step = bool(self._lesson and self._lesson.go_on())
+        if not is_next_step:
             super().action_toggle_pause()
-        self.draw()
+        self.draw(everything=is_next_step)
 
     def action_tour(self, what: str) -> None:
         """Go `on` or `back` in the tour, or `leave` it."""

@@ -21,7 +21,7 @@ def headline(sim: Simulation, story: NarrationLine | None = None, *, goes_on: bo
     never said to be over."""
     own = sim.scenario.headlines(sim) or ()
     found = [one for one in _headlines(sim) if not (goes_on and one.rank == ENDED)]
-    return max([*found, *own, *_news(sim), _quiet(story)], key=lambda headline: headline.rank)
+    return max([*found, *own, *_news(sim), _quiet(sim, story)], key=lambda headline: headline.rank)
 
 
 def _headlines(sim: Simulation) -> Iterator[Headline]:
@@ -64,7 +64,7 @@ def _news(sim: Simulation) -> Iterator[Headline]:
             return
 
 
-def _quiet(story: NarrationLine | None) -> Headline:
+def _quiet(sim: Simulation, story: NarrationLine | None) -> Headline:
     if story is None:
-        return Headline(("nothing has happened yet",), "dim", QUIET)
+        return Headline(("nothing to tell yet" if sim.events else "nothing has happened yet",), "dim", QUIET)
     return Headline((story.text,), "dim", QUIET, index=story.index)

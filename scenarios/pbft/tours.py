@@ -472,6 +472,6 @@ NO_PROOF = (
         "A client believes what two replicas say alike. r3 can be all of them.",
         "true-answers broken",
         "A client was told that nothing was paid, though it was. Whoever can be anybody counts for more than one.",
-        look="stage",
+        look="story",
     ),
 )

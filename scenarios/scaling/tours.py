@@ -14,7 +14,7 @@ STARTUP = (
     ),
     Step(
         "a rush",
-        "Now a rush. Choose spike: let four times as many tasks come for half a minute.",
+        "Now a rush, a “spike”: let four times as many tasks come for half a minute.",
         "spike",
         "Far more tasks come now than {workers} can do.",
         keys="own",
@@ -47,7 +47,7 @@ STARTUP = (
         "nothing waits",
         "More and more workers are ready. Watch the queue melt.",
         "queue = 0",
-        "That took {took}. The rush was over long before: {workers} are there, with little to do.",
+        "That took {took}. The rush was over long before: {workers} are there or on their way, for 3 tasks a second.",
         look="stage",
     ),
 )
@@ -62,7 +62,7 @@ CHOICES = (
     ),
     Step(
         "look at none",
-        "Now let every task join any queue, without a look. Choose routing, then random.",
+        "Now let every task join any queue, without a look: routing “random”.",
         "routing",
         "As many tasks as before, and as many workers. Only the look is left out.",
         keys="own",
@@ -85,7 +85,7 @@ CHOICES = (
     ),
     Step(
         "look at two again",
-        "Let them look at two queues again: routing, then two-choices.",
+        "Let them look at two queues again: routing “two-choices”.",
         "routing",
         "From now on tasks avoid the longer one of two queues.",
         keys="own",
@@ -105,13 +105,13 @@ KILLED = (
     Step(
         "all are well",
         "Six workers do tasks. Once a second each says that it's alive: that's its heartbeat.",
-        "time > 6s",
+        "time > 6s and worker state:works",
         "{done} done. The coordinator hears from all six.",
         look="messages",
     ),
     Step(
         "kill two",
-        "Choose kill, to crash two of them in the middle of their tasks.",
+        "All six are at work. Kill two of them in the middle of their tasks.",
         "crash 2 times",
         "Two are down. They could tell nobody, so they still get tasks.",
         keys="own",
@@ -129,7 +129,7 @@ KILLED = (
         "they are given up",
         "They might only be slow. So the coordinator waits for 6 seconds before it gives them up.",
         "dead 2 times",
-        "Tasks given out again: {retried}. Lost: {lost}.",
+        "Given out again: {retried}. Lost: {lost}.",
         look="stage",
         ask=Question(
             "What becomes of their tasks?",
@@ -152,7 +152,7 @@ KILLED = (
 SUSPICION = (
     Step(
         "all are heard",
-        "Ten workers send a heartbeat every second. Who is silent for 2 seconds is suspected, and gets no tasks.",
+        "Ten workers send a heartbeat every second. Whoever is silent for 2 seconds is suspected, and gets no tasks.",
         "time > 10s",
         "All are heard in time, and nobody is suspected.",
         look="messages",
@@ -168,7 +168,7 @@ SUSPICION = (
     ),
     Step(
         "ten suspicions",
-        "Watch who is suspected.",
+        "Watch the lines of the workers: ? is one that is suspected.",
         "suspected 10 times",
         "Ten times within {took}, and every time it was a healthy worker whose heartbeat was late.",
         look="stage",
@@ -182,9 +182,9 @@ SUSPICION = (
     ),
     Step(
         "a detector that learns",
-        "Choose detector, then phi: φ learns how late heartbeats usually are.",
+        "Take the detector “phi”: φ learns how late heartbeats usually are.",
         "detector",
-        "It suspects only who is silent for unusually long.",
+        "It suspects only those that are silent for unusually long.",
         keys="own",
         command="detector phi",
         look="stage",
@@ -221,7 +221,7 @@ WAVE = (
     ),
     Step(
         "no forecast",
-        "Take the forecast away. Choose policy, then target-utilisation: it goes by how busy the workers are.",
+        "Take the forecast away. The policy “target-utilisation” goes by how busy the workers are.",
         "policy",
         "From now on the pool calls for workers when those that it has are busy.",
         keys="own",
@@ -240,7 +240,7 @@ WAVE = (
 OVERLOAD = (
     Step(
         "a rush",
-        "Four workers, and there may be six at most. Choose spike: four times as many tasks for 40 seconds.",
+        "Four workers, and there may be six at most. Begin a “spike”: four times as many tasks for 40 seconds.",
         "spike",
         "More tasks come now than six workers could do.",
         keys="own",
@@ -318,10 +318,10 @@ GREY = (
 TEAMS = (
     Step(
         "three teams",
-        "Tasks go to three leads, and each lead has workers of its own. Watch the three groups.",
+        "Tasks go to three leads, and each lead has workers of its own.",
         "time > 8s",
         "{done} done by three teams.",
-        look="stage",
+        look="agents",
     ),
     Step(
         "a lead dies",
@@ -330,7 +330,7 @@ TEAMS = (
         "Its workers have nobody now who gives them tasks, or takes their results.",
         keys="crash",
         command="crash lead-2",
-        look="stage",
+        look="messages",
         select="lead-2",
     ),
     Step(

@@ -190,7 +190,7 @@ def _note(sim: Simulation, agent: int) -> tuple[str, Tone]:
     _, text, tone = _look(sim, worker)
     if tone == "good" and sim.params.routing == "central" and slot.tasks:
         text = f"task {next(iter(slot.tasks))}"
-    if slot.state == "suspected" or not sim.lifecycle.is_alive(agent):
+    if slot.state == "suspected" or sim.health(agent) == Health.CRASHED:
         suspicion = _suspicion(boss, slot)
         text = text if suspicion is None else f"silent, suspicion {suspicion:.1f}"
     return text, "dim" if tone == "good" else tone
