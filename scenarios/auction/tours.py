@@ -482,7 +482,7 @@ EVERYBODY = (
         "what it takes",
         "On a ring of eight, each task takes about 8 messages. Here?",
         "tasks_done >= 20",
-        "{messages_per_task} for each task: every one is offered to seven, and again by whoever takes it.",
+        "{messages_per_task} messages for each task: every one is offered to seven, and again by whoever takes it.",
         look="metrics",
         ask=Question(
             "How many messages for a task?",
