@@ -164,7 +164,7 @@ class Drawing(Widget):
         if bold:
             style += Style(bold=True)
         if self._aside and theme.ansi:
-            style = Style(dim=True)
+            style = Style(color=Color.parse("bright_black"))  # not every terminal knows “dim”
         elif self._aside:
             ground_below = None if style.bgcolor is None else self._mixed(style.bgcolor, ASIDE)
             style += Style(color=self._mixed(style.color, ASIDE), bgcolor=ground_below)
