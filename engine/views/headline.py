@@ -21,7 +21,7 @@ def headline(sim: Simulation, story: NarrationLine | None = None, *, goes_on: bo
     never said to be over."""
     own = sim.scenario.headlines(sim) or ()
     found = [one for one in _headlines(sim) if not (goes_on and one.rank == ENDED)]
-    return max([*found, *own, *_news(sim), _quiet(story)], key=lambda headline: headline.rank)
+    return max([*found, *own, *_news(sim), _quiet(sim, story)], key=lambda headline: headline.rank)
 
 
 def overdue(sim: Simulation, invariant: str) -> Headline | None:
@@ -36,7 +36,8 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         name, first = min(broken.items(), key=lambda item: item[1].index)
         more = f" ({len(broken)} are broken)" if len(broken) > 1 else ""
         brief = f"{name} is broken"
-        yield Headline((f"{brief}: {first.detail}{more}", f"{brief}{more}", brief), "bad", BROKEN, "cause", first.index)
+        told = [f"{brief}: {detail}{more}" for detail in dict.fromkeys([first.detail, first.detail.split("; ")[0]])]
+        yield Headline((*told, f"{brief}{more}", brief), "bad", BROKEN, "cause", first.index)
     if sim.failures:
         first_failure = sim.failures[0]
         who = first_failure.agent or "the scenario"
@@ -69,7 +70,7 @@ def _news(sim: Simulation) -> Iterator[Headline]:
             return
 
 
-def _quiet(story: NarrationLine | None) -> Headline:
+def _quiet(sim: Simulation, story: NarrationLine | None) -> Headline:
     if story is None:
-        return Headline(("nothing has happened yet",), "dim", QUIET)
+        return Headline(("nothing to tell yet" if sim.events else "nothing has happened yet",), "dim", QUIET)
     return Headline((story.text,), "dim", QUIET, index=story.index)

@@ -202,7 +202,7 @@ class Pbft(Scenario):
 
     @metric(unit="s", of="latency")
     def commit_latency_p95(self, sim: Simulation) -> float | None:
-        """the same, which 95 in 100 took at most"""
+        """time from request to answer, which 95 in 100 took at most"""
         return self._latency(sim, 0.95)
 
     @metric(unit="/s")
