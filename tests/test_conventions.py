@@ -86,6 +86,19 @@ def test_themes_other_keys_and_letters_for_arrows(terminal: Open, settings: Call
     here.wait_for("Links", "bandwidth")
 
 
+def test_a_theme_of_ones_own(terminal: Open, settings: Callable[[str], dict[str, str]]) -> None:  # noqa: F811
+    mine = settings('[look]\ntheme = "paper"\n')
+    themes = Path(mine["XDG_CONFIG_HOME"], "swarmscope", "themes")
+    themes.mkdir()
+    (themes / "paper.toml").write_text('dark = false\nground = "#fbf7ee"\naccent = "#123f7a"\n', encoding="utf-8")
+    here = terminal(*GOSSIP, **mine)
+    here.wait_for("paused", "? Help")
+    here.settle()
+    cells = [cell for row in here.screen.buffer.values() for cell in row.values()]
+    assert sum(cell.bg == "fbf7ee" for cell in cells) > len(cells) / 2
+    assert any(cell.fg == "123f7a" for cell in cells)
+
+
 DIALOGS = {
     "p": ("Partition the network", "3 A third", "o One way", "left still hears the right"),
     "l": ("Links", "bandwidth"),
