@@ -54,6 +54,16 @@ def test_play_takes_commands_and_says_what_cannot_be_done(capsys: pytest.Capture
     assert any("The run ends here: " in line for line in lines)
 
 
+def test_play_helps_and_tells_each_refusal_once(capsys: pytest.CaptureFixture[str], typing: int) -> None:
+    os.write(typing, b"help\ncrash zz\ncrash zz\n")
+    os.close(typing)
+    assert main(["play", *GOSSIP, "--speed", "max"]) == 0
+    told = capsys.readouterr().out
+    [commands] = [line for line in told.splitlines() if line.startswith("The commands are: ")]
+    assert "crash" in commands and "rumour" in commands
+    assert told.count("no agent or role matches 'zz'") == 2
+
+
 def test_play_tells_of_two_runs_at_once(capsys: pytest.CaptureFixture[str], typing: int) -> None:
     os.close(typing)
     assert main(["play", "finality", "--narrate", "--speed", "max", "--seed", "7"]) == 0

@@ -12,6 +12,8 @@ from app.commandline.narrating import Narrator
 from app.commandline.told_tour import ToldTour
 from app.live.driver import Driver
 from app.plaintext import say
+from app.program import PROGRAM
+from engine.commands.grammar import command_names
 from engine.commands.vocabulary import Stop
 from engine.declarations import Experiment
 from engine.duration import NEVER, SECOND
@@ -94,14 +96,25 @@ class Telling:
         is_done = self._tour.is_over if self._tour else all(sim.over for sim in self._sims)
         return is_done or self._sims[0].now >= self._horizon
 
+    @property
+    def _note_count(self) -> int:
+        return sum(sim.trace.note_count for sim in self._sims)
+
     def _take(self, line: str) -> None:
         """Do what was typed, or say why not."""
         if self._tour and self._tour.takes(line):
             return
+        own = {spec.name: spec for spec in self._runs.scenario.commands}
+        if line in ("help", "?") and line not in own:
+            names = ", ".join(name for name in command_names(own) if name != "stop")
+            say(f"The commands are: {names}. `{PROGRAM} commands` says how they are written.")
+            return
+        notes = self._note_count
         try:
             self._carry_out(line)
         except CommandError as error:
-            say(f"Not done: {error.message}")
+            if self._note_count == notes:  # what a run itself refuses is in its story
+                say(f"Not done: {error.message}")
         else:
             if self._tour:
                 self._tour.acted()

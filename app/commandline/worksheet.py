@@ -69,7 +69,7 @@ def _tasks(kind: type[Scenario], scenario: str, tour: Experiment) -> Iterator[st
         yield from _task(number, step)
     yield from ("", "## In the end", "", "What did this show? Say it in a sentence of your own.", *ROOM)
     if not issubclass(kind, Pair):  # two runs do not fit into one recording
-        yield from ("", "Press `s` to save your run, and hand in the file together with this sheet.")
+        yield from ("", "Press `s` to save your run and `q` to end it; then hand in the file with this sheet.")
 
 
 def _task(number: int, step: Step) -> Iterator[str]:

@@ -101,7 +101,7 @@ def complete(
     names = [c.quote(name) for name in agents]
     role_names = [c.quote(role) for role in roles]
     known: dict[str, Iterable[str]] = {
-        "COMMAND": _command_names(own),
+        "COMMAND": command_names(own),
         "WHO": [*role_names, *map(c.quote, called), *(names + _globs(agents) if word else _globs(agents) + names)],
         "AGENT": names,
         "CONDITION": figures,
@@ -118,7 +118,8 @@ def last_word(text: str) -> str:
     return match.group() if match else ""
 
 
-def _command_names(own: Mapping[str, c.CommandSpec]) -> list[str]:
+def command_names(own: Mapping[str, c.CommandSpec]) -> list[str]:
+    """The built-in commands, then a scenario's `own`."""
     return list(dict.fromkeys([*(usage.name for usage in c.BUILTIN), *own]))
 
 
@@ -395,7 +396,7 @@ class _Parser:
             return self.own_command(self.own[name.text])
         if name.text == "at":
             raise self.unexpected("a command, as one 'at' is enough", name)
-        nearest = suggest(name.text[:40], ["at", *_command_names(self.own)])
+        nearest = suggest(name.text[:40], ["at", *command_names(self.own)])
         expected = nearest or "; expected one such as crash, partition or heal"
         raise self.error(f"there is no command {name.text[:40]!r}{expected}", name.start)
 
