@@ -45,8 +45,8 @@ from app.terminal.signs import PLAIN, wants_plain
 from app.themes import FOLDER, USUAL, ThemeError, further_colours, ours, own
 from engine.errors import SwarmscopeError
 from scenarios.launch import launch, launch_sides
-from scenarios.pair import Pair
 from scenarios.registry import find
+from scenarios.sides import SideBySide
 from widgets.kit.drawing import is_a_click
 
 if TYPE_CHECKING:
@@ -377,10 +377,10 @@ class SwarmscopeApp(App[int]):
         driver.frame = 1 / self._viewing.fps
         driver.runs.refusal = ONLY_WATCHED if self._viewing.read_only else ""
         played = driver.runs.scenario
-        if isinstance(played, Pair):
-            from app.screens.pair import PairScreen
+        if isinstance(played, SideBySide):
+            from app.screens.sides import SidesScreen
 
-            return PairScreen(played, driver, session)
+            return SidesScreen(played, driver, session)
         return LiveScreen(driver, session)
 
     def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
@@ -404,7 +404,7 @@ def run_app(session: Session | None = None, viewing: Viewing | None = None) -> i
     what is wrong with the run, before the screen opens."""
     if session is not None:
         kind = find(session.scenario)
-        if issubclass(kind, Pair):
+        if issubclass(kind, SideBySide):
             launch_sides(kind, session.params, session.seed or 0, session.script)
         else:
             launch(kind, session.params, session.seed or 0, session.script)

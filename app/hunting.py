@@ -28,8 +28,8 @@ from engine.hunt.portfolio import Ground, Plan
 from engine.hunt.shrinking import Shrinker
 from engine.hunt.trial import RAISED, Break, Outcome
 from scenarios.launch import launch, read_script
-from scenarios.pair import Pair
 from scenarios.registry import find
+from scenarios.sides import SideBySide
 
 ALONE = 2  # rounds before other processes help
 AHEAD = 4  # plans that each of them is given at once
@@ -48,8 +48,8 @@ class Quarry(Struct, frozen=True):
     def ground(self) -> Ground:
         """Where it is hunted. Raises ScenarioError or ParameterError for what is not right."""
         kind = find(self.scenario)
-        if issubclass(kind, Pair):
-            raise ScenarioError(f"{kind.name} is two runs; hunt in each of its two scenarios by itself")
+        if issubclass(kind, SideBySide):
+            raise ScenarioError(f"{kind.name} is several runs; hunt in each of its scenarios by itself")
         _check(self.invariant, [RAISED, *(one.name for one in kind.invariants)], f"{kind.name} has no invariant")
         for one in self.faults:
             _check(one, [*KINDS, *(spec.name for spec in kind.commands)], "there is no kind of fault")

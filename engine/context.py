@@ -301,6 +301,12 @@ class Context:
         """Put something worth saying into the trace: the narration, the invariants and the panes build on notes."""
         self.sim.note(self.id, note, data)
 
+    def note_once(self, note: Note, *fields: str) -> None:
+        """Note what every agent finds for itself, unless one has noted the same of late: the same in all its fields, or
+        in those that are named."""
+        if self.sim.trace.is_news(note, fields):
+            self.sim.note(self.id, note)
+
     def invoked(self, call: str, key: str = "", argument: Any = None) -> int:
         """Tell the judges that a client begins an operation, `write` of the key `x` for instance; returns its number.
         See engine/judge/operations.py."""

@@ -45,7 +45,7 @@ class Control:
         """Carry out `command` now. Raises CommandError, and changes nothing, if it cannot be done."""
         # Each command draws its random agents from a stream of its own; one that is refused leaves no gap.
         sim = self._sim
-        if sim.twin is None:
+        if sim.twins is None:
             self._draws = Stream(sim.luck, f"command/{self.carried_out + 1}")
         else:  # the other run may have carried out more, or fewer
             self._draws = Lots(sim.luck, f"command/{sim.now}/{command}/{self._times(command)}", sim.names)
@@ -146,19 +146,19 @@ class Control:
     def who(self, selector: c.Selector, *, everybody: bool = False) -> list[int]:
         """The ids that a selector means among the agents that have not left. Where another run is given the same
         commands, `*` is whom both have, or `everybody` in this one."""
-        twin = self._sim.twin
-        return resolve(twin.own(selector, everybody=everybody) if twin else selector, self._crowd(), self._draws)
+        twins = self._sim.twins
+        return resolve(twins.own(selector, everybody=everybody) if twins else selector, self._crowd(), self._draws)
 
     def _sides(self, groups: Sequence[c.Selector]) -> list[list[int]]:
-        twin = self._sim.twin
-        return resolve_sides([twin.own(one) for one in groups] if twin else groups, self._crowd(), self._draws)
+        twins = self._sim.twins
+        return resolve_sides([twins.own(one) for one in groups] if twins else groups, self._crowd(), self._draws)
 
     def _crowd(self) -> Crowd:
         sim = self._sim
         names = {sim.names[agent]: agent for agent in sim.present()}
         roles = {name: sim.agent(agent).role for name, agent in names.items()}
         titles = [title.name for title in sim.scenario.titles]
-        shared = [agent for name, agent in names.items() if roles[name] in sim.twin.roles] if sim.twin else ()
+        shared = [agent for name, agent in names.items() if roles[name] in sim.twins.roles] if sim.twins else ()
         return Crowd(names, roles, partial(called, sim), titles, shared)
 
     def _each(
@@ -210,13 +210,14 @@ class Control:
             self._sim.note(agent, "clock", {"offset": offset, "rate": rate})
 
     def _misbehave(self, who: c.Selector, mode: str) -> None:
-        scenario, twin = self._sim.scenario, self._sim.twin
+        scenario, twins = self._sim.scenario, self._sim.twins
         modes = [HONEST, *(m.name for m in scenario.misbehaviours)]
         if mode not in modes and misbehaviour_of(mode, ()) is None:
             nobody, whose = f"{scenario.name} has no", "its"
-            if twin:
-                nobody, whose = f"neither {scenario.name} nor {twin.scenario.name} has a", "their"
-                modes += [m.name for m in twin.scenario.misbehaviours]
+            if twins:
+                names = " nor ".join([one.name for one in (scenario, *twins.scenarios)])
+                nobody, whose = f"neither {names} has a", "their"
+                modes = list(dict.fromkeys([*modes, *(m.name for one in twins.scenarios for m in one.misbehaviours)]))
             near = difflib.get_close_matches(mode, modes, n=1)
             hint = f"did you mean {near[0]}?" if near else f"{whose} modes are {', '.join(modes)}"
             raise CommandError(f"{nobody} misbehaviour {mode!r}; {hint}")
@@ -266,7 +267,7 @@ class Control:
         sim.network.cut(cut)
         names = sim.names.__getitem__
         # In a pair it is told as it was commanded, so that both say the same, whoever else one of them has.
-        said = "" if sim.twin else sim.reachability().describe(names)
+        said = "" if sim.twins else sim.reachability().describe(names)
         sim.note(None, "partition", {"text": said or cut.describe(names)})
 
     def _link(self, name: str, value: Any, links: c.Links | None) -> None:

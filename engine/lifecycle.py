@@ -101,8 +101,8 @@ class Lifecycle:
         """Add an agent while the run goes on, linked in the manner of the topology."""
         sim = self._sim
         number = len(sim.agents) + 1
-        if sim.twin is not None:
-            number -= sim.twin.others(self.roles)  # so that whoever joins both runs has one name
+        if sim.twins is not None:
+            number -= sim.twins.others(self.roles)  # so that whoever joins both runs has one name
         with blamed_on(sim.scenario, "newcomer()"):
             role = sim.scenario.newcomer(role)
         with blamed_on(sim.scenario, "next_name()"):

@@ -53,6 +53,7 @@ class Scenario:
     unsafe: ClassVar[tuple[str, ...]] = ("leave",)  # faults that it need not bear; `hunt` takes them if named
     hunted: ClassVar[Mapping[str, Any]] = {}  # the parameters of the small runs in which `hunt` looks for faults
     metrics: ClassVar[tuple[MetricSpec, ...]] = ()
+    foremost: ClassVar[tuple[str, ...]] = ()  # metrics that come first, also before those of a base class
     invariants: ClassVar[tuple[InvariantSpec, ...]] = ()
     observers: ClassVar[tuple[ObserverSpec, ...]] = ()
     experiments: ClassVar[tuple[Experiment, ...]] = ()
@@ -67,6 +68,8 @@ class Scenario:
         """Add what the methods of the class declare to what it has declared otherwise, or has from its base."""
         super().__init_subclass__(**given)
         cls.metrics = _with(cls.metrics, declared(cls, MetricSpec))
+        if cls.foremost:
+            cls.metrics = tuple(sorted(cls.metrics, key=lambda one: one.name not in cls.foremost))
         cls.invariants = _with(cls.invariants, declared(cls, InvariantSpec))
         cls.commands = _with(cls.commands, declared(cls, CommandSpec))
         cls.observers = _with(cls.observers, declared(cls, ObserverSpec))

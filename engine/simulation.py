@@ -19,7 +19,7 @@ from engine.authoring import (
 from engine.calendar import Calendar
 from engine.commands.agenda import Agenda
 from engine.commands.grammar import parse
-from engine.commands.twins import Twin
+from engine.commands.twins import Twins
 from engine.commands.vocabulary import KINDS, Command, ScheduledCommand, Stop
 from engine.control import Control
 from engine.duration import NEVER, SECOND, seconds
@@ -67,7 +67,7 @@ class Simulation:
 
     With `record`, the scenario's `sample` is remembered over time in `series`, which costs time and changes nothing.
     Without `digest` a run is a sixth quicker, and proves nothing: for bulk runs whose digest nobody reads.
-    `twin` is the scenario of another run that is given the same commands: chance strikes the same agents in both.
+    `twins` are the scenarios of other runs that are given the same commands: chance strikes the same agents in all.
     """
 
     def __init__(
@@ -77,7 +77,7 @@ class Simulation:
         *,
         record: bool = False,
         digest: bool = True,
-        twin: Scenario | None = None,
+        twins: tuple[Scenario, ...] = (),
     ) -> None:
         if type(seed) is not int or not 0 <= seed <= MAX_SEED:
             raise ScenarioError(f"the seed {seed!r} is not right: a seed is a whole number from 0 to {MAX_SEED}")
@@ -86,7 +86,7 @@ class Simulation:
         self.seed = seed
         self.luck = seed  # from which chance is drawn: the seed until a command `reseed`
         self.record = record
-        self.twin = None if twin is None else Twin(scenario, twin)
+        self.twins = Twins(scenario, twins) if twins else None
         self.calendar = Calendar()
         self.agents: list[Agent] = []
         self.names: list[str] = []

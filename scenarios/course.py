@@ -23,5 +23,6 @@ COURSE = (
     Chapter("Paxos", "paxos", ("two-phases", "late", "duel", "leader", "unsafe")),
     Chapter("Byzantine faults", "pbft", ("crash", "one-liar", "one-too-many")),
     Chapter("Proof of work", "pow", ("fork", "confirmations", "majority")),
+    Chapter("Hybrid consensus", "hybrid", ("silent", "majority", "accountable", "committee")),
     Chapter("Finality", "finality", ("cut", "minority")),
 )

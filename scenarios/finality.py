@@ -1,38 +1,44 @@
-"""Finality: proof of work beside PBFT, among as many nodes and under the same faults.
+"""Finality: proof of work, PBFT and the two combined, among as many nodes and under the same faults.
 
-Both have the same payments: with proof of work the nodes sign them, with PBFT a client asks for one after another.
+All have the same payments: with proof of work the nodes sign them, with PBFT a client asks for one after another.
 
 Nakamoto's chain always goes on, and takes back what it said; Castro and Liskov's waits, and never takes anything back.
 Under a partition a system can have the one or the other, but not both (E. Brewer's conjecture; S. Gilbert, N. Lynch,
-2002).
+2002). With Casper's votes on the chain each payee can choose: the tip goes on, and what is final waits.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Annotated, ClassVar
+from typing import Annotated
 
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from engine.declarations import Experiment, Role
+from engine.misbehaviour import Misbehaviour
 from engine.params import NetworkParams, param
+from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Headline
 from engine.views.replicated import chain_view
 from engine.views.stage import Chain, StageView
 from scenarios import finality_tours as tours
 from scenarios import ledgers
-from scenarios.pair import Pair, Side
+from scenarios.hybrid.gadget import GadgetNode
+from scenarios.hybrid.params import HybridParams, equal_stakes
+from scenarios.hybrid.scenario import Hybrid
 from scenarios.payments import Client, PayingMiner
 from scenarios.pbft import measures
 from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.scenario import Pbft
+from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 from scenarios.pow.scenario import ProofOfWork
+from scenarios.sides import Side, SideBySide
 
 NODE = "node"
-"""The role of those that both sides have; PBFT has a client besides."""
+"""The role of those that all sides have; PBFT has a client besides."""
 
 EXAMPLES = {
     "pay": "pay node-1 node-2 5",
@@ -44,12 +50,12 @@ EXAMPLES = {
 
 
 def node(number: int) -> str:
-    """The name of a node, from 1: the same on both sides."""
+    """The name of a node, from 1: the same on all sides."""
     return f"node-{number}"
 
 
 class FinalityParams(NetworkParams, frozen=True, kw_only=True):
-    """What both sides are given."""
+    """What all sides are given."""
 
     f: Annotated[int, param("faulty nodes that PBFT tolerates; there are 3f+1 nodes", low=1, high=33)] = 2
     interval: Annotated[
@@ -59,6 +65,7 @@ class FinalityParams(NetworkParams, frozen=True, kw_only=True):
     confirmations: Annotated[
         int, param("blocks after which proof of work calls a payment settled", low=1, high=100)
     ] = 6
+    checkpoint_every: Annotated[int, param("blocks between the checkpoints of the hybrid", low=1, high=100)] = 2
 
 
 class NodesThatMine(ProofOfWork):
@@ -70,7 +77,7 @@ class NodesThatMine(ProofOfWork):
     def population(self) -> Sequence[tuple[str, str]]:
         return [(name, NODE) for name in self.accounts()]
 
-    def create(self, name: str, role: str) -> PayingMiner:
+    def create(self, name: str, role: str) -> Miner:
         return PayingMiner(self.params, self.accounts(), self.power_of(int(name.rpartition("-")[2])))
 
     def stage(self, sim: Simulation) -> StageView:
@@ -94,8 +101,47 @@ class NodesThatVote(Pbft):
         return StageView("the same payments", (ledgers.voted(sim), chain, *others))
 
 
-class Finality(Pair):
-    """The two side by side."""
+class AllValidate(HybridParams, frozen=True, kw_only=True):
+    """Those who mine are the validators."""
+
+    @property
+    def stakes(self) -> dict[int, int]:
+        return equal_stakes(0, self.miners)
+
+
+class PayingValidator(GadgetNode, PayingMiner):
+    """Mines, votes, and signs the payments that are its own."""
+
+    durable = tuple(dict.fromkeys((*GadgetNode.durable, *PayingMiner.durable)))
+
+
+class NodesThatDoBoth(Hybrid, NodesThatMine):
+    """Casper FFG among nodes."""
+
+    Params = AllValidate
+
+    def population(self) -> Sequence[tuple[str, str]]:
+        return NodesThatMine.population(self)
+
+    def create(self, name: str, role: str) -> PayingValidator:
+        return PayingValidator(self.params, self.accounts(), self.power_of(int(name.rpartition("-")[2])))
+
+    def stage(self, sim: Simulation) -> StageView:
+        """The same as on the other sides."""
+        return StageView("mined, and settled by votes", (ledgers.mined(sim), *super().stage(sim).parts))
+
+
+def _offered(*kinds: type[Scenario]) -> tuple[Misbehaviour, ...]:
+    """The misbehaviours of some scenarios; of those that have one name, the first."""
+    found: dict[str, Misbehaviour] = {}
+    for kind in kinds:
+        for one in kind.misbehaviours:
+            found.setdefault(one.name, one)
+    return tuple(found.values())
+
+
+class Finality(SideBySide):
+    """The three side by side."""
 
     name = "finality"
     title = "Finality"
@@ -103,22 +149,24 @@ class Finality(Pair):
     question = "The network is cut: is it better to go on, or to wait?"
     teaches = (
         "What it costs to agree when the network is cut. As many nodes, as many payments a second and the same faults, "
-        "twice: proof of work goes on on both sides of a partition, forks, and afterwards takes back what one side "
-        "believed; PBFT waits where it has no quorum, and what it has decided is final at once."
+        "thrice: proof of work goes on on both sides of a partition, forks, and afterwards takes back what one side "
+        "believed; PBFT waits where it has no quorum, and what it has decided is final at once; the hybrid mines "
+        "on, and settles only what two thirds have voted for."
     )
     sources = (
         "S. Nakamoto, Bitcoin: A Peer-to-Peer Electronic Cash System, 2008",
         "M. Castro, B. Liskov, Practical Byzantine Fault Tolerance, OSDI 1999",
+        "V. Buterin, V. Griffith, Casper the Friendly Finality Gadget, 2017",
         "S. Gilbert, N. Lynch, Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant "
         "Web Services, ACM SIGACT News 33(2), 2002",
     )
     Params = FinalityParams
-    labels: ClassVar[tuple[str, str]] = ("PoW", "PBFT")
+    labels = ("PoW", "PBFT", "Hybrid")
     horizon = 600.0
     default_speed = 5.0
     preview_at = 170.0
     commands = tuple([replace(spec, example=EXAMPLES[spec.name]) for spec in ProofOfWork.commands])
-    misbehaviours = (*ProofOfWork.misbehaviours, *Pbft.misbehaviours)
+    misbehaviours = _offered(ProofOfWork, Pbft, Hybrid)
     experiments = (
         Experiment(
             "cut",
@@ -126,7 +174,7 @@ class Finality(Pair):
             "From second 60 to second 150 neither side of the partition has the five votes that PBFT needs: its chain "
             "stands still, and goes on after the heal as if nothing had happened. Proof of work does not wait: each "
             "side finds blocks on its own, the chain forks, and at the heal the side with less work takes its blocks "
-            "back.",
+            "back. The hybrid forks as well, but settles nothing meanwhile, so nothing settled is taken back.",
             {},
             "at 60s partition node-[1-4] | node-[5-7]\nat 150s heal",
             "p cuts, h heals; select a block with the arrows and see who had it when",
@@ -148,7 +196,7 @@ class Finality(Pair):
         Experiment(
             "crash",
             "One crash too many",
-            "With two of seven nodes down both go on. When a third one crashes at second 120, PBFT is one vote short "
+            "With two of seven nodes down all go on. When a third one crashes at second 120, PBFT is one vote short "
             "and waits until it restarts; proof of work does not care who is there, and only gets slower.",
             {},
             "at 60s crash node-6,node-7\nat 120s crash node-5\nat 240s restart node-5",
@@ -160,10 +208,10 @@ class Finality(Pair):
 
     params: FinalityParams
 
-    def compare(self, left: Simulation, right: Simulation) -> Iterator[Headline]:
-        return ledgers.compare(left, right)
+    def compare(self, runs: Sequence[Simulation]) -> Iterator[Headline]:
+        return ledgers.compare(*runs[:2])
 
-    def sides(self) -> tuple[Side, Side]:
+    def sides(self) -> tuple[Side, ...]:
         given = self.params
         network = {name: getattr(given, name) for name in NetworkParams.__struct_fields__}
         mining = PowParams(
@@ -175,6 +223,7 @@ class Finality(Pair):
             **network,
         )
         voting = PbftParams(f=given.f, clients=1, requests=0, rate=given.transactions, **network)
+        both = AllValidate(**asdict(mining), validators=mining.miners, checkpoint_every=given.checkpoint_every)
         return (
             Side(
                 self.labels[0],
@@ -182,4 +231,5 @@ class Finality(Pair):
                 ("height", "reorgs", "max_reorg_depth", "tx_confirmed", "stale_rate"),
             ),
             Side(self.labels[1], NodesThatVote(voting), ("height", "committed", "commit_latency_p50", "view_changes")),
+            Side(self.labels[2], NodesThatDoBoth(both), ("finalised_height", "height", "finality_delay")),
         )

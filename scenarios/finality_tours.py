@@ -1,4 +1,4 @@
-"""The experiments of finality as lessons. Conditions that begin with `right: ` are about those that vote."""
+"""The experiments of finality as lessons. Conditions that begin with `PBFT: ` are about those that vote."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from engine.tours import Answer, Question, Step
 
 SETTLED = Step(
     "payments are settled",
-    "Seven nodes, twice, with the same payments. PoW: they mine blocks. PBFT: they vote. Green is settled.",
-    "right: answered 4 times",
+    "Seven nodes, the same payments. PoW: they mine. PBFT: they vote. Hybrid: they do both. Green is settled.",
+    "PBFT: answered 4 times",
     "Voting takes {commit_latency_p50}, and is final. A mined payment is safe after 6 blocks, in a minute or so.",
     look="stage",
 )
@@ -26,15 +26,15 @@ CUT = (
     Step(
         "who goes on",
         "New payments come. It takes 5 votes of 7 to settle one, or whoever finds the next block.",
-        "right: asks-all 2 times",
+        "PBFT: asks-all 2 times",
         "Voting stands still: neither side has 5 votes. Mining needs nobody's consent.",
         look="stage",
         ask=Question(
             "Who can still settle payments?",
             (
-                Answer("voters: 4 beat 3", "right: every-request-is-answered holds"),
-                Answer("miners", "right: every-request-is-answered broken"),
-                Answer("nobody", "right: node-1 crashed"),
+                Answer("voters: 4 beat 3", "PBFT: every-request-is-answered holds"),
+                Answer("miners", "PBFT: every-request-is-answered broken"),
+                Answer("nobody", "PBFT: node-1 crashed"),
             ),
         ),
     ),
@@ -54,6 +54,13 @@ CUT = (
         command="heal",
         look="stage",
     ),
+    Step(
+        "the hybrid catches up",
+        "The hybrid has mined on like PoW, and has waited to settle like PBFT.",
+        "Hybrid: finalised",
+        "Its votes get through again: all up to height {height} is final. It took back nothing that it had settled.",
+        look="stage",
+    ),
 )
 
 MINORITY = (
@@ -70,14 +77,14 @@ MINORITY = (
     Step(
         "five are enough",
         "It takes 5 votes of 7 to settle a payment.",
-        "right: answered 4 times",
+        "PBFT: answered 4 times",
         "Voting goes on without the two: any 5 have 3 in common with any other 5, so nobody can decide otherwise.",
         look="stage",
         ask=Question(
             "Can voters settle payments now?",
             (
-                Answer("yes, as before", "right: every-request-is-answered holds"),
-                Answer("no: two are missing", "right: every-request-is-answered broken"),
+                Answer("yes, as before", "PBFT: every-request-is-answered holds"),
+                Answer("no: two are missing", "PBFT: every-request-is-answered broken"),
             ),
         ),
     ),
@@ -105,7 +112,7 @@ CRASH = (
         "two crash",
         "Crash node-6 and node-7.",
         "node-6 crashed and node-7 crashed",
-        "Five of seven are up, on both sides.",
+        "Five of seven are up, in each lane.",
         keys="crash",
         command="crash node-6,node-7",
         look="stage",
@@ -114,14 +121,14 @@ CRASH = (
     Step(
         "five are enough",
         "It takes 5 votes of 7 to settle a payment.",
-        "right: answered 3 times",
-        "Both go on. Voting bears two that fail.",
+        "PBFT: answered 3 times",
+        "All go on. Voting bears two that fail.",
         look="stage",
     ),
     Step(
         "one crash too many",
         "Crash node-5 as well.",
-        "right: asks-all 2 times",
+        "PBFT: asks-all 2 times",
         "Voting is one vote short, and stands still. Mining does not care who is there; it only gets slower.",
         keys="crash",
         command="crash node-5",
@@ -131,7 +138,7 @@ CRASH = (
     Step(
         "restart one",
         "Restart node-5.",
-        "right: answered",
+        "PBFT: answered",
         "One more vote, and all that waited is settled. To stand still was the price for never taking anything back.",
         keys="restart",
         command="restart node-5",

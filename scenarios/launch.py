@@ -13,8 +13,8 @@ from engine.failures import AUTHORS_FAULTS
 from engine.params import read_params
 from engine.scenario import Scenario
 from engine.simulation import Simulation
-from scenarios.pair import Pair, check_moment, concerned
 from scenarios.registry import find
+from scenarios.sides import SideBySide, check_moment, concerned
 
 if TYPE_CHECKING:
     from engine.commands.vocabulary import ScheduledCommand
@@ -40,12 +40,12 @@ def launch(
     Raises ScenarioError, ParameterError or CommandError for what is not right about them.
     """
     kind = find(str(scenario)) if isinstance(scenario, (str, Path)) else scenario
-    if not (isinstance(kind, type) and issubclass(kind, (Scenario, Pair))):
+    if not (isinstance(kind, type) and issubclass(kind, (Scenario, SideBySide))):
         raise ScenarioError(
             f"{kind!r:.80} is no scenario; give a name such as 'gossip', the path of a file, or a class"
         )
-    if issubclass(kind, Pair):
-        raise ScenarioError(f"{kind.name} is two runs; play it, or run each of its two scenarios")
+    if issubclass(kind, SideBySide):
+        raise ScenarioError(f"{kind.name} is several runs; play it, or run each of its scenarios")
     check_scenario(kind)
     values = read_params(kind.Params, params, kind.name)
     commands = read_script(script, kind) if isinstance(script, str) else script or ()
@@ -53,24 +53,24 @@ def launch(
 
 
 def launch_sides(
-    kind: type[Pair], params: Mapping[str, Any], seed: int, script: str | Sequence[ScheduledCommand] | None = None
-) -> tuple[Pair, Simulation, Simulation]:
-    """Both runs of a pair, with the same seed and script, and the pair itself. Raises as `launch` does."""
-    pair = kind(read_params(kind.Params, params, kind.name))
+    kind: type[SideBySide], params: Mapping[str, Any], seed: int, script: str | Sequence[ScheduledCommand] | None = None
+) -> tuple[SideBySide, *tuple[Simulation, ...]]:
+    """A scenario of several runs, and each of them, with the same seed and script. Raises as `launch` does."""
+    whole = kind(read_params(kind.Params, params, kind.name))
     commands = read_script(script, kind) if isinstance(script, str) else script or ()
-    one, other = (side.scenario for side in pair.sides())
-    left, right = (_started(own, seed, (), record=True, twin=twin) for own, twin in ((one, other), (other, one)))
+    sides = [side.scenario for side in whole.sides()]
+    runs = [_started(own, seed, (), True, tuple([one for one in sides if one is not own])) for own in sides]
     for timed in commands:
         check_moment(timed)
-        for sim in concerned(timed.command, (left, right)):
+        for sim in concerned(timed.command, runs):
             sim.schedule(timed)
-    return pair, left, right
+    return whole, *runs
 
 
 def _started(
-    scenario: Scenario, seed: int, commands: Sequence[ScheduledCommand], record: bool, twin: Scenario | None = None
+    scenario: Scenario, seed: int, commands: Sequence[ScheduledCommand], record: bool, twins: tuple[Scenario, ...] = ()
 ) -> Simulation:
-    sim = Simulation(scenario, seed, record=record, twin=twin)
+    sim = Simulation(scenario, seed, record=record, twins=twins)
     _check_figures(sim)
     for timed in commands:
         sim.schedule(timed)

@@ -1,4 +1,4 @@
-"""What each node's ledger says of the payments of finality: with proof of work, and with PBFT."""
+"""What each node's ledger says of the payments of finality: with proof of work, with PBFT, and with both."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from engine.simulation import Simulation
 from engine.views.kept import kept_while
 from engine.views.panes import Headline
 from engine.views.stage import Ledgers, MatrixCell, Share, Stay
+from scenarios.hybrid.node import Node
 from scenarios.payments import Client, PayingMiner, Payment, plan
 from scenarios.pbft import measures as voting
 
@@ -31,13 +32,15 @@ NEVER_ASKED, WAITS, IN_BLOCK, DEEPER, SETTLED, TAKEN_BACK, AGAIN, AFTER_ALL = ra
 
 @kept_while()
 def mined(sim: Simulation) -> Ledgers:
-    """With proof of work: a payment is in a block, is settled once so many follow, and may be taken back."""
+    """With proof of work: a payment is in a block, may be taken back, and is settled once so many follow; with
+    votes on the chain, once its block is final."""
     payments = plan(sim.seed, sim.params.transactions, sim.params.miners).until(sim.now)[-SHOWN:]
     nodes = [one for one in sim.agents[: sim.params.miners] if isinstance(one, PayingMiner)]
     names = {one.number: nodes[one.payer].signed_as.get(one.number, "") for one in payments}
     rows, ever = [], set[int]()
     for node in nodes:
         depths, undone = _depths(node, payments[0].time if payments else 0), _undone(node)
+        enough = node.tree.tip.height - node.final.height + 1 if isinstance(node, Node) else sim.params.confirmations
         row = bytearray()
         for number, name in names.items():
             depth, was_undone = depths.get(name, 0), name in undone
@@ -45,10 +48,10 @@ def mined(sim: Simulation) -> Ledgers:
                 ever.add(number)
             if not name:
                 state = NEVER_ASKED
-            elif depth >= sim.params.confirmations:
+            elif depth >= max(1, enough):
                 state = AFTER_ALL if was_undone else SETTLED
             elif depth:
-                state = AGAIN if was_undone else DEEPER if 2 * depth > sim.params.confirmations else IN_BLOCK
+                state = AGAIN if was_undone else DEEPER if 2 * depth > enough else IN_BLOCK
             else:
                 state = TAKEN_BACK if was_undone else WAITS
             row.append(state)

@@ -1,4 +1,4 @@
-"""The payments that both sides of finality have to settle: the same amounts to the same nodes at the same moments."""
+"""The payments that all sides of finality have to settle: the same amounts to the same nodes at the same moments."""
 
 from __future__ import annotations
 

@@ -25,6 +25,7 @@ SCENARIOS: dict[str, str] = {
     "pow": "scenarios.pow.scenario:ProofOfWork",
     "pbft": "scenarios.pbft.scenario:Pbft",
     "raft": "scenarios.raft.scenario:Raft",
+    "hybrid": "scenarios.hybrid.scenario:Hybrid",
     "finality": "scenarios.finality:Finality",
     "scaling": "scenarios.scaling.scenario:Scaling",
 }

@@ -125,4 +125,4 @@ def test_code_that_goes_in_a_circle_is_named_and_nothing_more_is_tried(
 
 def test_two_runs_side_by_side_are_not_checked(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "finality"]) == 2
-    assert "check each of its two scenarios by itself" in capsys.readouterr().err
+    assert "check each of its scenarios by itself" in capsys.readouterr().err

@@ -22,13 +22,13 @@ from engine.views.framing import Framer
 from engine.views.panes import Landmark
 from engine.views.stage import Chain, Matrix, Plot, Words
 from scenarios.launch import launch, launch_sides, read_script
-from scenarios.pair import Pair
 from scenarios.registry import find, names
+from scenarios.sides import SideBySide
 from widgets.kit.text import cells, line_cells
 from widgets.stage.layout import compose
 
 NAMES = names()
-SINGLE = tuple(name for name in NAMES if not issubclass(find(name), Pair))
+SINGLE = tuple(name for name in NAMES if not issubclass(find(name), SideBySide))
 each = pytest.mark.parametrize("name", NAMES)
 each_single = pytest.mark.parametrize("name", SINGLE)
 EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
@@ -153,7 +153,7 @@ def test_it_declares_what_makes_it_worth_playing_with(name: str) -> None:
 @each
 def test_there_are_experiments_to_try(name: str) -> None:
     kind = find(name)
-    assert len(kind.experiments) >= (1 if issubclass(kind, Pair) else 3)
+    assert len(kind.experiments) >= (1 if issubclass(kind, SideBySide) else 3)
     assert len({one.name for one in kind.experiments}) == len(kind.experiments)
 
 
@@ -239,7 +239,7 @@ def test_notes_of_the_engine_are_left_to_the_engine(name: str) -> None:
 def test_the_stage_fits_any_pane(name: str, size: tuple[int, int]) -> None:
     kind = find(name)
     sims: tuple[Simulation, ...]
-    if issubclass(kind, Pair):
+    if issubclass(kind, SideBySide):
         _, *sides = launch_sides(kind, {}, 2)
         sims = tuple(sides)
     else:

@@ -139,4 +139,4 @@ async def test_two_runs_side_by_side_cannot_be_exported() -> None:
     async with playing({}, scenario="finality") as (screen, pilot):
         await press(pilot, "e")
         assert pilot.app.screen is screen
-        assert any("one of the two scenarios to export it" in one for one in toasts(pilot.app))
+        assert any("one of the scenarios to export it" in one for one in toasts(pilot.app))

@@ -11,8 +11,8 @@ import pytest
 
 from app.commandline.cli import main as command_line
 from app.live.driver import Driver
-from app.live.pair import TwoRuns
-from app.live.pair_frames import PairFramer
+from app.live.sides import RunsInStep
+from app.live.sides_frames import SidesFramer
 from app.travel.history import go_on
 from engine.commands.grammar import parse
 from engine.duration import NEVER, SECOND
@@ -22,8 +22,7 @@ from engine.views.stage import Chain, Ledgers, StageView
 from scenarios.finality import Finality
 from scenarios.launch import launch_sides
 from scenarios.ledgers import AFTER_ALL, AGAIN, NEVER_ASKED, TAKEN_BACK, WAITS
-from scenarios.pair import Pair
-from scenarios.pow.scenario import ProofOfWork
+from scenarios.sides import SideBySide
 from tests.app_fixtures import Clock, playing, press, shown
 from widgets.stage.layout import compose
 
@@ -33,7 +32,7 @@ each_seed = pytest.mark.parametrize("seed", range(3))
 
 def started(name: str, seed: int) -> tuple[Simulation, Simulation]:
     one = EXPERIMENTS[name]
-    _, mining, voting = launch_sides(Finality, one.params, seed, one.script)
+    _, mining, voting, _ = launch_sides(Finality, one.params, seed, one.script)
     return mining, voting
 
 
@@ -69,7 +68,7 @@ def unbroken(sim: Simulation) -> bool:
 def scripted(script: str, seed: int = 1, until: float = 10) -> tuple[Simulation, Simulation]:
     """Both sides after a script, of which each does what it can."""
     _, *sims = launch_sides(Finality, {}, seed, script)
-    for sim in sims:
+    for sim in sims[:2]:
         go_on(sim, round(until * SECOND), NEVER)
     return sims[0], sims[1]
 
@@ -93,8 +92,8 @@ def run(tmp_path: Path, script: str) -> int:
 def test_a_misbehaviour_goes_to_the_side_that_has_it(mode: str) -> None:
     script = f"at 1s byzantine node-2 {mode}"
     mining, voting = scripted(script, until=2)
-    mines = mode in {one.name for one in ProofOfWork.misbehaviours}
-    assert [sim.agent(1).mode for sim in (mining, voting)] == ([mode, "honest"] if mines else ["honest", mode])
+    for sim in (mining, voting):
+        assert sim.agent(1).mode == (mode if mode in {one.name for one in sim.scenario.misbehaviours} else "honest")
     assert not [note for sim in (mining, voting) for note in sim.trace.notes if note.kind == "refused"]
     for sim in scripted(f"{script}\nat 2s byzantine node-2 honest", until=3):
         assert sim.agent(1).mode == "honest"
@@ -102,7 +101,9 @@ def test_a_misbehaviour_goes_to_the_side_that_has_it(mode: str) -> None:
 
 def test_a_misbehaviour_that_neither_side_has_is_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert run(tmp_path, "at 1s byzantine node-2 silnet") == 2
-    assert "neither pow nor pbft has a misbehaviour 'silnet'; did you mean silent?" in capsys.readouterr().err
+    assert (
+        "neither pow nor pbft nor hybrid has a misbehaviour 'silnet'; did you mean silent?" in capsys.readouterr().err
+    )
 
 
 def test_who_pays_decides_on_which_side(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -181,14 +182,14 @@ def test_what_has_another_number_on_each_side_is_not_mixed_up() -> None:
     mining, voting = scripted("at 1s latency 1s\nat 2s drop m1", until=1.5)
     assert len(mining.pending) == 1
     assert not voting.pending
-    with pytest.raises(CommandError, match="the two runs have different events; name a time, as in 'at 5s heal'"):
+    with pytest.raises(CommandError, match="the runs have different events; name a time, as in 'at 5s heal'"):
         scripted("at event 12 heal")
 
 
 def driven() -> Driver:
-    _, mining, voting = launch_sides(Finality, {}, 1)
+    _, *runs = launch_sides(Finality, {}, 1)
     clock = Clock()
-    return Driver(TwoRuns(mining, voting, clock), paused=True, clock=clock)
+    return Driver(RunsInStep(runs, clock), paused=True, clock=clock)
 
 
 def given(driver: Driver, text: str) -> None:
@@ -199,7 +200,7 @@ def given(driver: Driver, text: str) -> None:
 
 def test_what_is_typed_is_carried_out_where_it_can_be_also_after_going_back() -> None:
     driver = driven()
-    mining, voting = driver.sim, driver.runs.right.sim
+    mining, voting = driver.sim, driver.runs.histories[1].sim
     driver.go_to_time(5 * SECOND)
     for text in ("byzantine node-2 silent", "byzantine node-3 selfish", "pay node-1 node-2 5", "crash 1", "crash 1"):
         given(driver, text)
@@ -225,15 +226,15 @@ def test_a_new_branch_can_keep_what_only_one_side_is_to_do() -> None:
     ]  # fmt: skip
     driver.branch_off(to_come[:2])
     driver.go_to_time(8 * SECOND)
-    assert [driver.runs.right.sim.agent(1).mode, driver.sim.agent(2).mode] == ["silent", "honest"]
-    assert down(driver.sim) == down(driver.runs.right.sim) != []
+    assert [driver.runs.histories[1].sim.agent(1).mode, driver.sim.agent(2).mode] == ["silent", "honest"]
+    assert down(driver.sim) == down(driver.runs.histories[1].sim) != []
 
 
 async def test_the_dialogs_offer_what_either_side_can_do() -> None:
     async with playing(scenario="finality", params={}) as (screen, pilot):
-        assert isinstance(screen.driver.runs, TwoRuns)
+        assert isinstance(screen.driver.runs, RunsInStep)
         await press(pilot, "b", *["down"] * 5, "enter")
-        assert screen.driver.runs.right.sim.agent(0).mode == "silent"
+        assert screen.driver.runs.histories[1].sim.agent(0).mode == "silent"
         await press(pilot, "b")
         assert "node-1 is silent now" in shown(screen.app)
         await press(pilot, "escape", "i")
@@ -295,18 +296,18 @@ def test_a_cut_is_told_once_though_one_side_has_a_client_that_stands_on_both_sid
     pair, *sims = launch_sides(Finality, {}, 1, "at 2s partition node-[1-4] | node-[5-7]")
     for sim in sims:
         sim.run(until=3)
-    assert isinstance(pair, Pair)
-    told = [line.text for line in PairFramer(pair, *sims).narration() if "splits" in line.text]
+    assert isinstance(pair, SideBySide)
+    told = [line.text for line in SidesFramer(pair, *sims).narration() if "splits" in line.text]
     assert told == ["The network splits: {node-1…node-4} | {node-5…node-7}."]
 
 
 def test_the_ledgers_are_right_after_going_back() -> None:
     driver = driven()
     driver.go_to_time(100 * SECOND)
-    before = [stage(sim).parts[0] for sim in (driver.sim, driver.runs.right.sim)]
+    before = [stage(sim).parts[0] for sim in (driver.sim, driver.runs.histories[1].sim)]
     driver.go_to_time(160 * SECOND)
     driver.go_to_time(100 * SECOND)
-    assert [stage(sim).parts[0] for sim in (driver.sim, driver.runs.right.sim)] == before
+    assert [stage(sim).parts[0] for sim in (driver.sim, driver.runs.histories[1].sim)] == before
 
 
 def test_a_node_that_is_down_does_not_pay_and_the_client_asks_all_the_same() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.live.pair_frames import PairFramer
+from app.live.sides_frames import SidesFramer
 from engine.views.framing import Framer
 from engine.views.headline import headline
 from engine.views.panes import Headline
@@ -64,10 +64,10 @@ def test_letters_that_pile_up_are_told_with_whom_they_are_for() -> None:
 
 
 def compared(until: float, script: str = "") -> str:
-    pair, left, right = launch_sides(Finality, {}, 7, script)
-    left.run(until=until)
-    right.run(until=until)
-    return PairFramer(pair, left, right).headline().texts[0]
+    whole, *runs = launch_sides(Finality, {}, 7, script)
+    for sim in runs:
+        sim.run(until=until)
+    return SidesFramer(whole, *runs).headline().texts[0]
 
 
 def test_two_runs_are_told_beside_one_another() -> None:

@@ -62,7 +62,7 @@ def test_what_cannot_be_hunted_is_said_at_once(capsys: pytest.CaptureFixture[str
 
 
 def test_two_runs_side_by_side_are_hunted_one_by_one(capsys: pytest.CaptureFixture[str]) -> None:
-    assert refused(capsys, "hunt", "finality").startswith("finality is two runs")
+    assert refused(capsys, "hunt", "finality").startswith("finality is several runs")
 
 
 def test_whoever_interrupts_the_hunt_is_told_how_far_it_was(

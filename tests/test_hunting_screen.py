@@ -84,7 +84,7 @@ async def test_where_it_is_narrow_the_find_takes_the_place_of_the_schedules(faul
 
 async def test_what_cannot_be_hunted_is_said() -> None:
     async with hunting(Quarry("finality")) as (screen, _):
-        assert "✗ finality is two runs; hunt in each of its two scenarios by itself" in shown(screen.app)
+        assert "✗ finality is several runs; hunt in each of its scenarios by itself" in shown(screen.app)
 
 
 async def test_a_line_has_as_many_faults_as_fit_and_old_lines_go() -> None:

@@ -20,8 +20,8 @@ from engine.views.framing import Framer
 from engine.views.panes import Item
 from engine.views.state import INSIDE, MOST
 from scenarios.launch import launch, launch_sides
-from scenarios.pair import Pair
 from scenarios.registry import find, names
+from scenarios.sides import SideBySide
 from tests.app_fixtures import forward, live, playing, press, shown
 from tests.engine_fixtures import Parcel, theatre
 from widgets.inspector import Inspector
@@ -45,7 +45,9 @@ def every(items: tuple[Item, ...]) -> Iterator[Item]:
 
 def runs(name: str) -> tuple[Simulation, ...]:
     kind, script = find(name), STRIKES.get(name, "")
-    sims = launch_sides(kind, {}, 7)[1:] if issubclass(kind, Pair) else (launch(name, {}, 7, script, record=True),)
+    sims = (
+        launch_sides(kind, {}, 7)[1:] if issubclass(kind, SideBySide) else (launch(name, {}, 7, script, record=True),)
+    )
     for sim in sims:
         sim.run(until=AWHILE.get(name, 5.0))
     return sims

@@ -88,7 +88,7 @@ def test_a_tour_leads_through_a_run_in_words(capsys: pytest.CaptureFixture[str],
 def test_a_told_tour_waits_for_the_answer_the_deed_and_the_reader(capsys: pytest.CaptureFixture[str]) -> None:
     kind = find("gossip")
     sim = launch(kind, {"agents": 40}, 7, record=True)
-    tour = ToldTour([sim], tour_of(kind, "partition"))
+    tour = ToldTour(sim, tour_of(kind, "partition"))
     assert not tour.look(), "the run goes on until everybody knows"
     sim.run(until=4)
     assert tour.look() and not tour.takes("heal"), "a command is no answer"

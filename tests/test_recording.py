@@ -515,7 +515,7 @@ HEAD = f"{FIRST} 1\nprogram 0.1.0\nscenario gossip\nsource {'a' * 32}\nseed 7\n"
         (HEAD + "digest 5 soon abc\n", "line 6: a digest is written like"),
         (HEAD + f"digest 50 2s {'0' * 32}\ndigest 5 3s {'0' * 32}\n", "of an earlier moment"),
         (HEAD + f"end 5 2s {'0' * 32}\nat 3s heal\n", "line 7: it goes on after its end"),
-        (HEAD.replace("gossip", "finality"), "is two runs"),
+        (HEAD.replace("gossip", "finality"), "is several runs"),
         (HEAD + "branch two\n", "line 6: a branch is begun like"),
         (HEAD + "branch 2 of 1 at event 5 soon\n", "line 6: a branch is begun like"),
         (HEAD + "branch 2\n", "line 6: there is no branch 2 to go on with"),

@@ -211,4 +211,4 @@ def test_what_cannot_be_done_is_told_in_a_sentence(
 
 
 def test_two_runs_side_by_side_are_no_sweep(capsys: pytest.CaptureFixture[str]) -> None:
-    assert "finality is two runs" in refused(capsys, "finality")
+    assert "finality is several runs" in refused(capsys, "finality")

@@ -26,12 +26,12 @@ def check(scenario: str, settings: tuple[str, ...], seed: int, as_json: bool) ->
     from app.commandline import output
     from app.commandline.checking import Subject, check, report, report_text
     from engine.params import read_params
-    from scenarios.pair import Pair
     from scenarios.registry import find
+    from scenarios.sides import SideBySide
 
     kind = find(scenario)
-    if issubclass(kind, Pair):
-        raise ScenarioError(f"{kind.name} is two runs; check each of its two scenarios by itself")
+    if issubclass(kind, SideBySide):
+        raise ScenarioError(f"{kind.name} is several runs; check each of its scenarios by itself")
     given = read_settings(settings)
     read_params(kind.Params, given, kind.name)
     found = []

@@ -74,7 +74,7 @@ _NOTES = (
     "the left side first, and `*` is the rest. A share is of all agents that it speaks of (clients too), and never",
     "more than are left.",
     "",
-    "Of two runs side by side (`finality`) each does what it can, and a command is refused only if neither can.",
+    "Of runs side by side (`finality`) each does what it can, and a command is refused only if none can.",
     "Counts, shares and `*` are of the agents that both have, and chance strikes the same ones in both; `*` is all",
     "there are where agents are to recover, and at the ends of links. A title or a state is meant where somebody",
     "has it.",

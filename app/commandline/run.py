@@ -81,8 +81,8 @@ def run(
     usage; 130 after Ctrl+C.
     """
     from scenarios.launch import launch, launch_sides
-    from scenarios.pair import Pair
     from scenarios.registry import find
+    from scenarios.sides import SideBySide
 
     check_outputs((record, trace), (script, scenario))
     if as_json and STDOUT in (record, trace):
@@ -93,9 +93,9 @@ def run(
     kind = find(scenario)
     given, commands = set_up(kind, settings, script, experiment)
     labels: tuple[str, ...] = ()
-    if issubclass(kind, Pair):
+    if issubclass(kind, SideBySide):
         if record or trace:
-            raise ScenarioError(f"{kind.name} is two runs; record each of its two scenarios by itself")
+            raise ScenarioError(f"{kind.name} is several runs; record each of its scenarios by itself")
         labels = kind.labels
         _, *sims = launch_sides(kind, given, seed, commands)
         until = round(kind.horizon * SECOND) if until is None else until

@@ -17,7 +17,7 @@ from engine.declarations import Experiment
 from engine.duration import NEVER, SECOND
 from engine.errors import CommandError
 from scenarios.launch import read_script
-from scenarios.pair import Pair
+from scenarios.sides import SideBySide, by_label
 
 LOOK = 0.05  # seconds between two looks at the clock, and at what was typed
 MOST = 2_000  # events between them, where the machine cannot keep up
@@ -61,10 +61,10 @@ class Telling:
     def __init__(self, driver: Driver, tour: Experiment | None = None) -> None:
         self._driver, self._runs, self._typed = driver, driver.runs, Typed()
         scenario = self._runs.scenario
-        labels = scenario.labels if isinstance(scenario, Pair) else ("",)
+        labels = scenario.labels if isinstance(scenario, SideBySide) else ("",)
         self._sims = [history.sim for history in self._runs.histories]
         self._narrators = [Narrator(sim, label) for sim, label in zip(self._sims, labels, strict=True)]
-        self._tour = ToldTour(self._sims, tour) if tour else None
+        self._tour = ToldTour(self._sims[0], tour, by_label(type(scenario), self._sims)) if tour else None
         self._horizon = round(scenario.horizon * SECOND)
         self._began = (driver.clock(), 0)  # from when on the run is paced
 

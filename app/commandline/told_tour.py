@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping
 
 from app.live.guide import PRESS, Guide
 from app.plaintext import say
@@ -14,10 +14,10 @@ GO_ON = "Enter goes on."
 
 
 class ToldTour:
-    """Leads through a tour of one run, or of two side by side. What keys do on the screen is done by commands here."""
+    """Leads through a tour of one run, or of several `sides`. What keys do on the screen is done by commands here."""
 
-    def __init__(self, sims: Sequence[Simulation], tour: Experiment) -> None:
-        self._guide = Guide(sims[0], tour, lambda id: (id, id), sims[-1])
+    def __init__(self, sim: Simulation, tour: Experiment, sides: Mapping[str, Simulation] = {}) -> None:
+        self._guide = Guide(sim, tour, lambda id: (id, id), sides)
         self._steps = len(tour.steps)
         self._said = (-1, False)  # of which step, and whether it had shown what it is there for
         self._has_acted = False

@@ -60,7 +60,7 @@ def _find(words: tuple[str, ...]) -> tuple[type[Scenario], str, Experiment]:
 
 
 def _tasks(kind: type[Scenario], scenario: str, tour: Experiment) -> Iterator[str]:
-    from scenarios.pair import Pair
+    from scenarios.sides import SideBySide
 
     yield from (f"# {tour.title}", "", f"*{kind.title}: {kind.question}*", "", "Name:", *ROOM[:2], "")
     yield from ("Begin it in a terminal:", "", f"    swarmscope play {scenario} --tour {tour.name}", "")
@@ -68,7 +68,7 @@ def _tasks(kind: type[Scenario], scenario: str, tour: Experiment) -> Iterator[st
     for number, step in enumerate(tour.steps, 1):
         yield from _task(number, step)
     yield from ("", "## In the end", "", "What did this show? Say it in a sentence of your own.", *ROOM)
-    if not issubclass(kind, Pair):  # two runs do not fit into one recording
+    if not issubclass(kind, SideBySide):  # several runs do not fit into one recording
         yield from ("", "Press `s` to save your run, and hand in the file together with this sheet.")
 
 

@@ -69,7 +69,7 @@ class SharedPrefix(NamedTuple):
         """Whether they may part after what has been compared."""
         return self.moment == NEVER and not self.left
 
-    def in_words(self, labels: tuple[str, str]) -> tuple[str, ...]:
+    def in_words(self, labels: Sequence[str]) -> tuple[str, ...]:
         """Three sentences, or one where they do not part."""
         if self.is_open:
             return (f"They share {self.events:,} events at least, to {format_duration(self.compared)}; "
@@ -82,7 +82,7 @@ class SharedPrefix(NamedTuple):
             f"{labels[1]}: {self.right}",
         )
 
-    def in_a_line(self, labels: tuple[str, str], width: int) -> str:
+    def in_a_line(self, labels: Sequence[str], width: int) -> str:
         """The same in one line of at most so many characters: the longer words are cut first."""
         head, *sides = self.in_words(labels)
         if not sides:

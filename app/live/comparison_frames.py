@@ -10,7 +10,7 @@ from operator import attrgetter
 from msgspec.structs import replace
 
 from app.live.comparison import TwoBranches, cut
-from app.live.pair_frames import TwoFramer
+from app.live.sides_frames import RunsFramer
 from engine.views.framing import PARTS
 from engine.views.panes import AgentRow, AgentsView, Column, Frame, Inspection, MetricView, NarrationLine, StatusView
 from widgets.kit.text import seconds
@@ -21,13 +21,14 @@ DIFFERS = "≠"
 NOBODY = "–"  # in place of the state of an agent that one of the two does not have
 
 
-class BranchesFramer(TwoFramer):
+class BranchesFramer(RunsFramer):
     """Frames of two branches: all figures of both, and the messages of the one that is `shown` (0 or 1)."""
 
     def __init__(self, branches: TwoBranches, shown: int = 0) -> None:
         left, right = branches.sides
         super().__init__(branches.labels, left.sim, right.sim)
         self.names = branches.names
+        (self.right,) = self.others
         self._branches = branches
         self._apart: list[int] = []
         self.shown = shown

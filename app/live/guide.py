@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from app.live.bookmark import Bookmark
@@ -19,22 +19,21 @@ from engine.views.figures import metric_views
 from engine.views.tour import Choice, TourView
 
 PRESS = "press "  # so begins the condition of a step that waits for a key
-RIGHT = "right: "  # and one that is read for the right one of two runs
 
 
 class Guide:
-    """Leads through one tour of one run, or of two side by side, of which the left one is meant unless a condition
-    begins with `right: `. `key_of` gives the key and the label of an action by its id."""
+    """Leads through one tour of one run, or of several `sides`, of which the first is meant unless a condition
+    begins with another's label: `PBFT: `. `key_of` gives the key and the label of an action by its id."""
 
     def __init__(
         self,
         sim: Simulation,
         tour: Experiment,
         key_of: Callable[[str], tuple[str, str]],
-        right: Simulation | None = None,
+        sides: Mapping[str, Simulation] = {},
     ) -> None:
         self.sim, self.tour, self._key_of = sim, tour, key_of
-        self._right_one = right or sim
+        self._sides = sides
         self.watched = sim
         """The run that shows what the step waits for."""
         self.number = 0
@@ -179,8 +178,8 @@ class Guide:
 
     def _meant(self, condition: str) -> tuple[Simulation, str]:
         """For which run a condition is read, and what is left of it then."""
-        is_right = condition.startswith(RIGHT)
-        return self._right_one if is_right else self.sim, condition.removeprefix(RIGHT)
+        label, _, rest = condition.partition(": ")
+        return (self._sides[label], rest) if label in self._sides else (self.sim, condition)
 
     def _answer_of_the_run(self, step: Step) -> int:
         assert step.ask is not None

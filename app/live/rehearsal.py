@@ -9,14 +9,14 @@ from engine.errors import ScenarioError
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.launch import launch, launch_sides, read_script
-from scenarios.pair import Pair, concerned
+from scenarios.sides import SideBySide, by_label, concerned
 
 
 def rehearse(kind: type[Scenario], tour: Experiment, seed: int) -> Guide:
     """Play a tour to its end, always giving the first answer; its guide then knows what each step has shown. Raises
     ScenarioError for a step that does not come within the scenario's horizon."""
     runs = _launch(kind, tour, seed)
-    guide = Guide(runs[0], tour, lambda id: (id, id), runs[-1])
+    guide = Guide(runs[0], tour, lambda id: (id, id), by_label(kind, runs))
     patience = round(runs[0].scenario.horizon * SECOND)
     while step := guide.step:
         guide.answer(1)
@@ -44,6 +44,6 @@ def rehearse(kind: type[Scenario], tour: Experiment, seed: int) -> Guide:
 
 def _launch(kind: type[Scenario], tour: Experiment, seed: int) -> tuple[Simulation, ...]:
     script = "" if tour.is_by_hand else tour.script
-    if issubclass(kind, Pair):
+    if issubclass(kind, SideBySide):
         return launch_sides(kind, tour.params, seed, script)[1:]
     return (launch(kind, tour.params, seed, script, record=True),)

@@ -44,8 +44,8 @@ from engine.commands.grammar import parse
 from engine.commands.vocabulary import Stop
 from engine.duration import parse_duration
 from engine.errors import CommandError, ParameterError, SwarmscopeError
-from scenarios.pair import Pair
 from scenarios.registry import SOURCE, find, is_file_name
+from scenarios.sides import SideBySide
 
 if TYPE_CHECKING:
     from engine.commands.vocabulary import ScheduledCommand
@@ -376,8 +376,10 @@ class _Reader:
                     f"{self.source} does not say which scenario it is of; it needs a line “scenario NAME”"
                 )
             self._found = self._find(self.source, name, self._head.get("source", ""))
-            if issubclass(self._found[0], Pair):
-                raise RecordingError(f"{self.source} is of {name}, which is two runs; record each of them by itself")
+            if issubclass(self._found[0], SideBySide):
+                raise RecordingError(
+                    f"{self.source} is of {name}, which is several runs; record each of them by itself"
+                )
         return self._found
 
     def recording(self) -> Recording:

@@ -218,7 +218,7 @@ def open_comparison(live: LiveScreen, number: int) -> CompareScreen:
     there is no such branch, or nothing to compare."""
     driver = live.driver
     if len(driver.runs.histories) > 1:
-        raise CommandError("two runs stand side by side here already; play one of the two to compare its branches")
+        raise CommandError("several runs stand side by side here already; play one of them to compare its branches")
     own, branches = driver.history.branch, driver.history.tree.branches
     if number not in branches:
         raise CommandError(f"there is no branch {number}; there are {', '.join(map(str, sorted(branches)))}")

@@ -27,7 +27,7 @@ class Deciding(RunScreen):
     def action_odds(self) -> None:
         """Ask of what the odds are wanted."""
         if len(self.runs) > 1:
-            self.tell("this is two runs; play one of them to see when it was decided", title="Not done")
+            self.tell("this is several runs; play one of them to see when it was decided", title="Not done")
         elif not self.driver.history.branch.events:
             self.tell("nothing has happened yet that could have decided anything", title="Not done")
         else:

@@ -33,6 +33,7 @@ class InspectScreen(ModalScreen[None]):
         self._framer = framer
         self._agent = agent
         self._beside: int | None = None
+        self._twin = 0  # which of the other runs
         self._held: Inspection | None = None
         self._seen: tuple[int, int, int, bool] = (-1, 0, 0, False)
         self._before: tuple[tuple[History, int, int, int], tuple[Item, ...]] | None = None  # for which event, and what
@@ -72,7 +73,7 @@ class InspectScreen(ModalScreen[None]):
         elif self._beside is not None:
             self.query_one(Inspector).show(now, self._framer.inspect(self._beside))
         else:
-            twin = self._framer.twin(self._agent)
+            twin = self._framer.twin(self._agent, self._twin)
             self.query_one(Inspector).show(now if twin else self._with_changes(now), twin)
 
     def _with_changes(self, now: Inspection) -> Inspection:
@@ -107,10 +108,11 @@ class InspectScreen(ModalScreen[None]):
         return present[(present.index(agent) + by) % len(present)]
 
     def action_beside(self) -> None:
-        """Another agent beside this one, the nearest of its role, or this one alone again."""
+        """Beside this agent the same one in each further run, then the nearest of its role, then as at first."""
         sim, alone = self._framer.sim, self._beside is None
         self._beside = self._held = None
-        if alone:
+        self._twin = self._twin + 1 if alone and self._framer.twin(self._agent, self._twin + 1) else 0
+        if alone and not self._twin:
             others = [agent for agent in sim.present() if agent != self._agent]
             like = [agent for agent in others if sim.agents[agent].role == sim.agents[self._agent].role]
             after = [agent for agent in like or others if agent > self._agent]

@@ -15,6 +15,7 @@ from app.live.session import Session
 from engine.declarations import Experiment
 from engine.errors import CommandError
 from engine.tours import Step
+from scenarios.sides import by_label
 from widgets.kit.drawing import Drawing
 from widgets.kit.pane import Pane
 from widgets.tour import PANEL_WIDTH, STRIP_HEIGHT, TIGHT_HEIGHT, TourPane
@@ -42,7 +43,8 @@ class Lesson:
         self._select, self._bring = select, bring
         self._begun = -1  # the step for which its pane was brought and its agent selected
         sims = [history.sim for history in driver.runs.histories]
-        self.guide = Guide(sims[0], tour, lambda id: (key_of(BY_ID[id]), BY_ID[id].label.lower()), sims[-1])
+        sides = by_label(type(driver.runs.scenario), sims)
+        self.guide = Guide(sims[0], tour, lambda id: (key_of(BY_ID[id]), BY_ID[id].label.lower()), sides)
         self.pane = TourPane(id="tour")
         self._done_for: Step | None = None  # the step whose command the tour has given
         self._hurried: Step | None = None  # the step up to whose end the run goes as fast as it can

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from functools import partial
+from itertools import pairwise
 from typing import Any
 
 from msgspec.structs import replace
@@ -51,7 +52,7 @@ from widgets.kit.pane import Pane
 from widgets.kit.text import count
 from widgets.messages import FACES, MessagesPane
 
-SIDE_BY_SIDE = 180  # columns from which two stages stand beside one another
+SIDE_BY_SIDE = 180  # columns from which several stages stand beside one another
 LEAST_WHOLE = 24  # rows from which on each has room for more than its first picture
 NAMES = ("Agents", "Messages", "Stage", "Metrics", "Story")
 TURNS = {
@@ -76,7 +77,7 @@ class LiveScreen(
         super().__init__(driver, session, framer)
         self._frames = 0
         self._wide = True  # whether the stage wants the whole width
-        self._whole_stages = False  # whether two of them have room for all that they show
+        self._whole_stages = False  # whether several of them have room for all that they show
         self.recording = LiveRecording(driver, session, lambda words: self.tell(words, title="Not done"))
         self.leaving = Leaving(driver, session, self.recording)
         self._face = FACES[0]
@@ -359,17 +360,17 @@ class LiveScreen(
         return idle | CHANGING if self.driver.runs.refusal else idle
 
     def action_pane(self, number: int) -> None:
-        """To another pane; where there are two stages, 3 again goes over to the other one."""
+        """To another pane; where there are several stages, 3 again goes over to the next one."""
         if self._lesson and self._lesson.answer(number):
             self.draw(everything=True)
             return
-        other = number == 3 and self._stage.has_focus_within
+        after = [other for one, other in pairwise(self._stages) if number == STAGE and one.has_focus_within]
         before = self._in_sight
         self._current = number
         self._arrange()
         self.focus_home()
-        if other:
-            self._stages[-1].focus()
+        if after:
+            after[0].focus()
         if self._in_sight != before:
             self.draw(everything=True)
         else:  # all is there already, but for what is selected in this pane

@@ -17,7 +17,7 @@ from engine.scenario import Scenario
 from engine.views.framing import Framer
 from engine.views.stage import StageView
 from scenarios.launch import launch, launch_sides
-from scenarios.pair import Pair
+from scenarios.sides import SideBySide
 from widgets.stage.pane import StagePane
 
 SEED = 7
@@ -29,7 +29,7 @@ MOST_AGENTS = 200  # of a run that is small enough to go on beside a menu
 
 
 class SmallRun:
-    """A run, or both of a pair, on the way to the moment that the scenario shows in the menu. Raises SwarmscopeError
+    """A run, or several, on the way to the moment that the scenario shows in the menu. Raises SwarmscopeError
     for parameters that do not fit together."""
 
     def __init__(self, scenario: type[Scenario], params: Mapping[str, Any]) -> None:
@@ -40,12 +40,12 @@ class SmallRun:
         agents = len(scenario(read_params(scenario.Params, self._params, scenario.name)).population())
         if agents > MOST_AGENTS:
             raise SwarmscopeError(f"{plural(agents, 'agent')} are too many for this small picture; enter plays them")
-        if issubclass(scenario, Pair):
-            from app.live.pair_frames import PairFramer  # the menu opens sooner without it
+        if issubclass(scenario, SideBySide):
+            from app.live.sides_frames import SidesFramer  # the menu opens sooner without it
 
-            pair, *sims = launch_sides(scenario, self._params, SEED, scenario.experiments[0].script)
+            whole, *sims = launch_sides(scenario, self._params, SEED, scenario.experiments[0].script)
             self._sims = tuple(sims)
-            self._views = PairFramer(pair, *self._sims)
+            self._views = SidesFramer(whole, *self._sims)
         else:
             self._sims = (launch(scenario, self._params, SEED, record=True),)
             self._views = Framer(self._sims[0])
@@ -69,10 +69,10 @@ class SmallRun:
             sim.run(until=self._scenario.preview_at * self._frames / FRAMES)
 
     def stage(self) -> StageView:
-        """What there is to see now; of a pair, what both have."""
+        """What there is to see now; of several runs, what all have."""
         if len(self._sims) == 1:
             return self._views.stage()  # type: ignore[no-any-return]
-        views = self._views.stages(("", ""))
+        views = self._views.stages([""] * len(self._sims))
         return StageView(self._scenario.title, tuple([part for view in views for part in view.parts]))
 
 

@@ -69,7 +69,7 @@ class RunScreen(SizedScreen):
         self._agents = AgentsPane(number=1, id="agents")
         self._messages = MessagesPane(number=2, id="messages")
         self._stage = StagePane(number=3, id="stage")
-        self._stages = (self._stage, *[StagePane(number=None, id="stage-right") for _ in self.runs[1:]])
+        self._stages = (self._stage, *[StagePane(number=None, id=f"stage-{at}") for at in range(1, len(self.runs))])
         self._metrics = MetricsPane(number=4, id="metrics")
         self._story = NarrationPane(number=5, id="narration")
         self._panes: tuple[Pane, ...] = (self._agents, self._messages, self._stage, self._metrics, self._story)

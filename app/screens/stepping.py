@@ -7,8 +7,8 @@ from msgspec.structs import replace
 from textual import on
 
 from app.live.driver import Driver
-from app.live.pair_frames import TwoFramer
 from app.live.session import Session
+from app.live.sides_frames import RunsFramer
 from app.live.steps import Steps
 from app.screens.run import RunScreen
 from app.travel.lookout import Lookout
@@ -29,7 +29,7 @@ class Stepping(RunScreen):
     def _told_now(self, headline: Headline) -> Headline:
         """What the last step did, for as long as the run stands there; else what is decisive."""
         told = self._steps.told
-        if told is not None and isinstance(self._framer, TwoFramer):  # the left run is the one that steps
+        if told is not None and isinstance(self._framer, RunsFramer):  # the left run is the one that steps
             return replace(told, texts=tuple([f"{self._framer.labels[0]}: {text}" for text in told.texts]))
         return told or headline
 

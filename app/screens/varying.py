@@ -141,7 +141,7 @@ def ask_what_differs(live: LiveScreen) -> None:
     """Ask for the one thing, and open the screen with both runs."""
     driver = live.driver
     if len(driver.runs.histories) > 1:
-        live.tell("two runs stand side by side here already; play one of the two to vary it", title="Not done")
+        live.tell("several runs stand side by side here already; play one of them to vary it", title="Not done")
         return
     driver.paused = True
 

@@ -19,8 +19,8 @@ from engine.errors import ScenarioError
 from engine.history.describe import plural
 from engine.sweep.plan import Job, make_plan
 from scenarios.launch import read_script
-from scenarios.pair import Pair
 from scenarios.registry import SOURCE, find
+from scenarios.sides import SideBySide
 
 if TYPE_CHECKING:
     from app.sweeps.order import Order
@@ -36,8 +36,8 @@ class Sweep:
 
     def __init__(self, order: Order, kind: type[Scenario] | None = None) -> None:
         self.kind = find(order.scenario) if kind is None else kind
-        if issubclass(self.kind, Pair):
-            raise ScenarioError(f"{self.kind.name} is two runs; sweep each of its two scenarios")
+        if issubclass(self.kind, SideBySide):
+            raise ScenarioError(f"{self.kind.name} is several runs; sweep each of its scenarios")
         read_script(order.script, self.kind)
         self.order = order if kind else replace(order, source=source_of(self.kind))  # a notebook has no file
         self.plan = make_plan(self.kind.Params, order.params, order.seeds, order.seed, order.latin, self.kind.name)

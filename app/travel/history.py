@@ -366,8 +366,8 @@ class History:
     def clone(self) -> History:
         """Another simulation of the same run in the same tree."""
         sim = self._sim
-        twin = None if sim.twin is None else sim.twin.scenario
-        other = Simulation(type(sim.scenario)(sim.params), sim.seed, record=sim.record, twin=twin)
+        twins = () if sim.twins is None else sim.twins.scenarios
+        other = Simulation(type(sim.scenario)(sim.params), sim.seed, record=sim.record, twins=twins)
         return History(other, self.clock, self.tree)
 
     def aside(self) -> History:

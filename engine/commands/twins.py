@@ -1,4 +1,4 @@
-"""Two runs that are given the same commands: whom both have, so that what chance strikes is the same in both."""
+"""Runs that are given the same commands: whom all have, so that what chance strikes is the same in each."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ EVERYBODY = Item("**")  # a glob, and so a name that all have
 _MANY = 1 << 30
 
 
-class Twin:
-    """The other one of two runs, as far as commands need to know it.
+class Twins:
+    """The other runs, as far as commands need to know them.
 
-    `roles` are those of the agents that both have, out of whom chance draws. `only` are words for agents that the other
-    run alone has: their names, roles and titles.
+    `roles` are those of the agents that all have, out of whom chance draws. `only` are words for agents that only other
+    runs have (their names, roles and titles), each with a scenario that has it.
     """
 
-    def __init__(self, own: Scenario, other: Scenario) -> None:
-        self.scenario = other
-        here, there = dict(own.population()), dict(other.population())
-        self.roles = frozenset([role for name, role in here.items() if name in there])
-        self.only = _words(there, other) - _words(here, own)
+    def __init__(self, own: Scenario, others: Sequence[Scenario]) -> None:
+        self.scenarios = tuple(others)
+        here, there = dict(own.population()), [dict(other.population()) for other in others]
+        self.roles = frozenset([role for name, role in here.items() if all(name in one for one in there)])
+        self.only = {word: other.name for other in others for word in sorted(_words(other) - _words(own))}
         self._first = len(here)
 
     def others(self, roles: Sequence[str]) -> int:
@@ -38,20 +38,20 @@ class Twin:
         return sum([role not in self.roles for role in roles[self._first :]])
 
     def own(self, selector: Selector, *, everybody: bool = False) -> Selector:
-        """A selector without what means agents of the other run alone; with `everybody`, `*` is all that this one has.
+        """A selector without what means agents of other runs alone; with `everybody`, `*` is all that this one has.
         Raises CommandError where nothing is left."""
         own = [item for item in selector.items if item.name not in self.only]
         if not own:
-            raise CommandError(f"{selector} is only in the run of {self.scenario.name}")
+            raise CommandError(f"{selector} is only in the run of {self.only[selector.items[0].name]}")
         return Selector(tuple([EVERYBODY if everybody and item == REST else item for item in own]))
 
     def concerns_other(self, selector: Selector) -> bool:
-        """Whether a selector means agents of the other run alone."""
+        """Whether a selector means agents of other runs alone."""
         return all(item.name in self.only for item in selector.items)
 
 
 class Lots:
-    """Draws that fall on the same names in both runs, even where one of them has an agent more: each agent has a lot,
+    """Draws that fall on the same names in all runs, even where one of them has an agent more: each agent has a lot,
     and the lowest ones are drawn."""
 
     def __init__(self, seed: int, occasion: str, names: Sequence[str]) -> None:
@@ -76,6 +76,7 @@ def selectors(command: Any) -> Iterator[Selector]:
             yield from selectors(part)
 
 
-def _words(population: dict[str, str], scenario: Scenario) -> frozenset[str]:
+def _words(scenario: Scenario) -> frozenset[str]:
+    population = dict(scenario.population())
     roles = set(population.values())
     return frozenset({*population, *roles, *(f"role:{role}" for role in roles), *(one.name for one in scenario.titles)})

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import starmap
+from operator import attrgetter
 from typing import Any
 
 from msgspec import Struct
@@ -75,11 +76,15 @@ class Trace:
     def is_first(self, note: Noted, *fields: str) -> bool:
         """Whether no older note that is still kept says the same in these fields: of what many agents come to see, one
         need be told."""
-        said = [note.data[name] for name in fields]
-        return not any(
-            other.kind == note.kind and other.serial < note.serial and [other.data[name] for name in fields] == said
-            for other in reversed(self.notes)
-        )
+        return not any(other.serial < note.serial for other in self._saying(note.data, fields))
+
+    def is_news(self, note: Note, fields: Sequence[str] = ()) -> bool:
+        """The same of a note that is not made yet; without `fields`, all of them count."""
+        return not any(self._saying(note, fields or note.__struct_fields__))
+
+    def _saying(self, note: Note, fields: Sequence[str]) -> Iterator[Noted]:
+        kind, said = type(note), attrgetter(*fields)
+        return (one for one in reversed(self.notes) if type(one.data) is kind and said(one.data) == said(note))
 
     def event(self, index: int) -> TraceEvent | None:
         """The event with this index; None when it is not kept any more, or has not happened."""

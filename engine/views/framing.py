@@ -314,8 +314,8 @@ class Framer:
             reach=sim.reachability().explain(agent, sim.names.__getitem__) if sim.network.cuts else "",
         )
 
-    def twin(self, agent: int) -> Inspection | None:
-        """The same agent in another run that is shown; None where there is no other."""
+    def twin(self, agent: int, which: int = 0) -> Inspection | None:
+        """The same agent in one of the other runs that are shown, from 0; None where there is no such."""
         return None
 
 

@@ -118,6 +118,9 @@ class Chain(Struct, frozen=True):
     reorganisations: tuple[Reorganisation, ...] = ()  # the latest few, oldest first
     final: int = -1  # blocks up to this height can never be undone; −1 where nothing ever is final
     hidden_note: str = ""  # about the hidden branch: "1 ahead, publishes on the next find"
+    checkpoint_every: int = 0  # heights between the blocks that are voted on; then a line is drawn after `final`
+    justified: frozenset[str] = frozenset()  # the ids of checkpoints that are half way to being final
+    finalised: frozenset[str] = frozenset()  # and of those that somebody holds for final, on whatever branch
 
 
 BidStatus = Literal["open", "best", "won", "lost", "refused", "late"]

@@ -261,7 +261,7 @@ class Replica(Party):
         if self.changing or slot.view != self.view or slot.pre_prepare is None:
             return
         if not slot.prepared:
-            if slot.prepares.count(*slot.key()) < 2 * self.given.f:
+            if slot.prepares.count(*slot.key()) < self.given.quorum - 1:
                 return
             slot.prepared = True
             slot.last_prepared = slot.pre_prepare.but(auth=b"")

@@ -99,7 +99,7 @@ class Secretive(Strategy):
         super().ends(miner)
 
     def consider(self, miner: Miner, record: Record, sender: int) -> None:
-        if record.work > miner.shown().work:
+        if miner.rank(record) > miner.rank(miner.shown()):
             miner.public = record
             miner.pass_on(record, sender)
             self.overtaken(miner)
@@ -125,7 +125,7 @@ class Secretive(Strategy):
         miner.ctx.note(notes.Revealed(self.reveals, len(out), short(last.id), last.height))
         for record in out:
             miner.publish(record)
-        if last.work > miner.shown().work:
+        if miner.rank(last) > miner.rank(miner.shown()):
             miner.public = last
 
     def follow_public(self, miner: Miner) -> None:

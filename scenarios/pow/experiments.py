@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.declarations import Experiment
 from scenarios.pow import tours
 
-EXPERIMENTS = (
+EXPERIMENTS: tuple[Experiment, ...] = (
     Experiment(
         "fork",
         "See the chain fork and heal",

@@ -76,6 +76,7 @@ class HeadersFirst(Peer):
     """Holds a tree of blocks, and learns what it lacks of others'."""
 
     durable: ClassVar[tuple[str, ...]] = (*Peer.durable, "tree", "hidden", "public")
+    fetches_lighter: ClassVar[bool] = False  # whether a branch with less work than its own may matter to it
 
     def __init__(self, params: PowParams) -> None:
         super().__init__(params)
@@ -137,7 +138,7 @@ class HeadersFirst(Peer):
         if more and last.height > self.asked_from:
             # Whether or not these were news: a long branch that has less work up to here may have more in the end.
             self._ask_headers_of(sender, last)
-        elif (best := self.headers_ahead.best()) is not None and best.work <= self.tree.tip.work:
+        elif not self.fetches_lighter and (best := self.headers_ahead.best()) and best.work <= self.tree.tip.work:
             self.headers_ahead = HeadersAhead()  # no branch to go over to
         self.fetch()
 

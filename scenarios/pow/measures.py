@@ -80,7 +80,7 @@ def canon(sim: Simulation) -> Canon:
     public = [one for one in live if one.public is None]
     public = [one for one in public if not one.only] or public or live
     followers = Counter([one.tree.tip.id for one in public])
-    best = max(public, key=lambda one: (one.shown().work, followers[one.tree.tip.id], -one.id))
+    best = max(public, key=lambda one: (one.rank(one.shown()), followers[one.tree.tip.id], -one.id))
     records = best.tree.records
     return Canon(best, records[records[best.hidden[0]].parent] if best.public and best.hidden else best.tree.tip)
 

@@ -276,6 +276,14 @@ class Reorg(Rare):
         return "accent" if self.depth == 1 else "warn"
 
 
+class Overruled(Reorg):
+    """The same for what counts before work, where something does."""
+
+    def says(self) -> str:
+        """From where to where, and at what cost."""
+        return "{who} leaves {left} for {joined}, whose branch has the checkpoint that was voted for: {many} undone."
+
+
 class Refusal(Note):
     """The first refusal of a block or payment."""
 

@@ -159,14 +159,30 @@ class Relay(HeadersFirst):
 
     # The branch that it follows
 
+    def rank(self, record: Record) -> tuple[int, int]:
+        """The fork choice rule, by which the highest branch is followed: what counts before work, here nothing; and
+        its work."""
+        return 0, record.work
+
     def consider(self, record: Record, sender: int, *, wins_tie: bool = False) -> None:
         """A valid block has come from somebody: follow its branch if that took more work than the present one; of two
         that took as much the one seen first stays, unless the other one `wins_tie`."""
-        tip = self.tree.tip
-        if record.work > tip.work or (wins_tie and record.work == tip.work):
+        new, own = self.rank(record), self.rank(self.tree.tip)
+        if new > own or (wins_tie and new == own):
             if self.adopt(record):
                 self.pass_on(record, sender)
             self.mine()
+
+    def follow_best(self) -> None:
+        """Ranks have changed: go over to the highest valid branch of all that it holds."""
+        while True:
+            best = max([one for one in self.tree.records.values() if one.id not in self.hidden], key=self.rank)
+            if self.rank(best) <= self.rank(self.tree.tip):
+                return
+            if self.adopt(best):
+                self.pass_on(best, self.id)
+                self.mine()
+                return
 
     def mine(self) -> None:
         """Mine on the tip, from now on."""

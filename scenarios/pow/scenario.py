@@ -48,7 +48,7 @@ class ProofOfWork(Scenario):
 
     name, title, family = "pow", "Proof of work", "Agreement"
     question = "How do strangers who trust nobody agree on one history?"
-    sources = (
+    sources: ClassVar[tuple[str, ...]] = (
         "S. Nakamoto, Bitcoin: A Peer-to-Peer Electronic Cash System, 2008",
         "C. Decker, R. Wattenhofer, Information Propagation in the Bitcoin Network, IEEE P2P 2013",
         "I. Eyal, E. G. Sirer, Majority Is Not Enough: Bitcoin Mining Is Vulnerable, FC 2014 (selfish mining)",
@@ -360,7 +360,10 @@ class ProofOfWork(Scenario):
             sim.meters.gauge("max reorg depth", max(data.depth, sim.meters.gauges.get("max reorg depth", 0)))
             if sim.trace.is_first(noted, "left", "joined"):
                 times = sim.meters.count(f"reorgs of {data.depth}")
-                sim.note(noted.agent, notes.Reorg(times, data.left, data.joined, data.depth, data.height))
+                one = miner(sim, noted.agent)
+                by_work = one.rank(one.tree.tip)[0] == one.rank(one.tree.records[one.reorgs[-1].left])[0]
+                kind = notes.Reorg if by_work else notes.Overruled
+                sim.note(noted.agent, kind(times, data.left, data.joined, data.depth, data.height))
 
     @hears(notes.RefusedBlock)
     def tell_of_block(self, sim: Simulation, noted: Noted) -> None:
@@ -495,7 +498,8 @@ class ProofOfWork(Scenario):
 
     def sample(self, sim: Simulation) -> Mapping[str, float]:
         """Those whose course is worth its price."""
-        return {name: value for name in SAMPLED if (value := getattr(self, name)(sim)) is not None}
+        names = (*self.foremost, *SAMPLED)
+        return {name: value for name in names if (value := getattr(self, name)(sim)) is not None}
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         return {name: says(sim) for name, says in premises.OF_FIGURES.items()}
@@ -504,7 +508,7 @@ class ProofOfWork(Scenario):
 
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
-    message_kinds = (
+    message_kinds: ClassVar[tuple[MessageKind, ...]] = (
         MessageKind("block", "■"),
         MessageKind("transfer", "◆", "violet"),
         MessageKind("get-data", "▸", "dim"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
@@ -45,6 +45,25 @@ class BlockTree:
     def is_active(self, record: Record) -> bool:
         """Whether a block is on the branch that is followed."""
         return record.height < len(self.active) and self.active[record.height] == record.id
+
+    def at(self, height: int) -> Record:
+        """The block of the active branch at a height."""
+        return self.records[self.active[height]]
+
+    def back_from(self, record: Record, most: int | None = None) -> Iterator[Record]:
+        """A block and those before it, newest first, as far as they are held; not the first one, which nobody mined."""
+        lowest = 0 if most is None else max(0, record.height - most)
+        while record.height > lowest and record.parent in self.records:
+            yield record
+            record = self.records[record.parent]
+
+    def descends(self, record: Record, ancestor: Record) -> bool:
+        """Whether a block is another one, or builds on it."""
+        while record.height > ancestor.height and record.parent in self.records:
+            if self.is_active(record):
+                return self.is_active(ancestor)
+            record = self.records[record.parent]
+        return record.id == ancestor.id
 
     def switch(self, to: Record) -> Switch:
         """Follow the branch that ends in `to`: undo what is not on it, apply what is."""

@@ -93,7 +93,7 @@ def stage(sim: Simulation) -> StageView:
     """The fork view, and the race for the next block; once blocks were in vain, or may be, how many that are."""
     how = " · finds are sampled" if sim.params.mining == "sampled" else ""
     forked = measures.tally(sim).stale or measures.attackers(sim)
-    parts = _chain(sim), search(sim), course(sim) if forked else waits(sim)
+    parts = fork_view(sim), search(sim), course(sim) if forked else waits(sim)
     return StageView(f"The chain, and who believes which{how}", parts)
 
 
@@ -101,7 +101,7 @@ def search(sim: Simulation) -> Bars:
     """The race for the next block: the chances of each are its share of the hash power, however long it has tried."""
     shares, counted, rows = measures.shares(sim), measures.tally(sim), []
     for one in measures.miners(sim):
-        if one.id in sim.lifecycle.left:
+        if one.id in sim.lifecycle.left or not (one.power or one.hashes):
             continue
         share = shares.get(one.id, 0.0)
         tried = f"{round(one.hashes_done()):,} hashes"
@@ -144,7 +144,7 @@ def _seen(sim: Simulation) -> tuple[object, ...]:
 
 
 @kept_while(_seen)
-def _chain(sim: Simulation) -> Chain:
+def fork_view(sim: Simulation) -> Chain:
     """The newest blocks of all branches, and who stands where."""
     canon, found = measures.canon(sim), measures.finds(sim)
     lowest = sorted(find.height for find in found)[-MOST_BLOCKS] + 1 if len(found) > MOST_BLOCKS else 0

@@ -16,7 +16,7 @@ from engine.sweep.plan import Job
 from scenarios.registry import names
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio
 
-SWEPT = tuple(name for name in names() if name != "finality")  # which is two runs
+SWEPT = tuple(name for name in names() if name != "finality")  # which is several runs
 PROCESSES = 2
 
 

@@ -28,6 +28,7 @@ MEANING: dict[BlockStatus, str] = {
     "orphan": "without parent",
 }
 TIP, BELOW = "◀", "▲"
+CHECKPOINT, JUSTIFIED, FINAL, FINALITY = "◇", "◈", "◆", "║"
 LEFT, MARGIN = 2, 22  # columns before the first tile, and behind the last one for who believes in it
 SHORT = 7  # cells of those who believe in it, where there is little room
 FOLDED = 7  # cells of a folded column
@@ -127,7 +128,7 @@ class _Painter:
         it comes, so that the canonical chain stays where it is."""
         lanes = sorted({0, *self.lanes.values()})
         above, below, room = lanes.index(0), len(lanes) - lanes.index(0) - 1, bottom - top
-        spare, kept = (0, 0) if self.chain.final >= 0 else (1, RACE)
+        spare, kept = (0, 0) if self.chain.final >= 0 and not self.chain.checkpoint_every else (1, RACE)
         deep = 3 if self.scale is LARGE else 2 if self.scale.tile >= SCALES[0].tile else 1
         sides = ((max(above, spare), max(below, spare)), (above, max(below, spare)), (above, below))
         plans = [(*side, deep + gap, rest) for rest in (kept, 0) for side in sides for gap in (2, 1)]
@@ -165,6 +166,9 @@ class _Painter:
         for tip in self.chain.tips:
             self._say_who(tip)
         self._tell_ends()
+        if self.chain.checkpoint_every:
+            self._checkpoints()
+            self._line_of_finality(int(head), end)
         self._hatch()
         self._heights(min(self.y.values()) - 1 if self.step == 1 else self.y[0] - 1)
         lines = sheet.lines()
@@ -338,6 +342,34 @@ class _Painter:
             elif branch.lane and block.note:
                 self._say(x, y, (clean(block.note),), "dim")
 
+    def _checkpoints(self) -> None:
+        """Above each checkpoint its height, and how far it has come."""
+        chain = self.chain
+        for key, lane in self.lanes.items():
+            block = self.tree.blocks[key]
+            if lane not in self.y or block.height % chain.checkpoint_every:
+                continue
+            if key in chain.finalised or (lane == 0 and block.height <= chain.final):
+                glyph, ink = FINAL, "good!" if lane == 0 else "bad!"
+            else:
+                glyph, ink = (JUSTIFIED, "accent!") if key in chain.justified else (CHECKPOINT, "dim")
+            if lane == 0 or glyph != CHECKPOINT:
+                texts = (f"{glyph}{block.height}", glyph)
+                fitting = tuple([text for text in texts if len(text) <= self.scale.tile])
+                self._say(self.left[block.height], self.y[lane] - 1, fitting, ink)
+
+    def _line_of_finality(self, top: int, bottom: int) -> None:
+        """Across all lanes, behind the last final block; branches and words pass over it."""
+        if self.chain.final not in self.left:
+            return
+        x = self.left[self.chain.final] + self.scale.cell - 1
+        for y in range(top, bottom):
+            if self.sheet.is_free(x, y, 1) or (y == self.y[0] and self.sheet.cells[y][x : x + 1] == ["━"]):
+                self.sheet.put(x, y, FINALITY, "good!")
+        for at, words, ink in ((x - len("final "), "final", "good!"), (x + 2, "may still change", "dim")):
+            if top < self.y[0] - 1 and at >= 0 and self.sheet.is_free(at, top, len(words)):
+                self.sheet.put(at, top, words, ink)
+
     def _hatch(self) -> None:
         """While the network is cut, a hatched band between the canonical chain and what is believed beyond the cut."""
         main = self.tree.branches[0].blocks
@@ -365,7 +397,7 @@ class _Painter:
             text = str(one.first)
             if (
                 not one.folded
-                and (one.first % 5 == 0 or column == last or beside)
+                and ((one.first % 5 == 0 and not self.chain.checkpoint_every) or column == last or beside)
                 and self.sheet.is_free(x, y, len(text) + 1)
             ):
                 self.sheet.put(x + (self.scale.tile > 2), y, text, "dim")
@@ -386,7 +418,11 @@ class _Painter:
         meanings += [
             [(f"   {EDGE[one]}1{EDGE[one]} {words}", "dim")] for one, words in MEANING.items() if one in present
         ]
-        if self.chain.final >= 0:
+        if self.chain.checkpoint_every:
+            meanings.append([(f"   {CHECKPOINT} checkpoint", "dim")])
+            meanings.append([(f"   {JUSTIFIED}", "accent"), (" justified", "dim")])
+            meanings.append([(f"   {FINAL}", "good"), (f" final, up to {self.chain.final}", "dim")])
+        elif self.chain.final >= 0:
             meanings.append([(f"   ═ final, up to {self.chain.final}", "dim")])
         room = self.sheet.width - line_cells(facts) - LEFT
         while meanings and sum(map(line_cells, meanings)) > room:

@@ -64,6 +64,8 @@ def _columns(chain: Chain, blocks: dict[str, Block], room: int, watched: str) ->
         return [Column(height, height) for height in range(low, high + 1)]
     forked = {block.height for block in chain.blocks if block.status != "canonical"}
     shown = {low, *forked, *[height - 1 for height in forked]}
+    if chain.checkpoint_every:
+        shown.add(chain.final)
     for tip in chain.tips:
         if tip.block in blocks:
             shown.add(blocks[tip.block].height)

@@ -9,9 +9,9 @@ import pytest
 
 from app.commandline.cli import main as command_line
 from app.live.driver import Driver
-from app.live.pair import TwoRuns
-from app.live.pair_frames import PairFramer
-from app.screens.pair import PairScreen
+from app.live.sides import RunsInStep
+from app.live.sides_frames import SidesFramer
+from app.screens.sides import SidesScreen
 from engine.commands.grammar import parse
 from engine.commands.vocabulary import ScheduledCommand
 from engine.duration import SECOND
@@ -20,10 +20,10 @@ from engine.simulation import Simulation
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
 from tests.app_fixtures import Clock, live, opened, press, shown, toasts
-from tests.pair_fixtures import SHOUT, Race
+from tests.sides_fixtures import SHOUT, Race
 
 PARAMS = {"agents": 8}
-OWN = "from tests.pair_fixtures import Race as Original\n\n\nclass Race(Original):\n    pass\n"
+OWN = "from tests.sides_fixtures import Race as Original\n\n\nclass Race(Original):\n    pass\n"
 
 
 def sides(script: str = "") -> tuple[Simulation, Simulation]:
@@ -76,7 +76,7 @@ def test_chance_strikes_the_same_agents_whatever_else_one_side_was_told() -> Non
 
 
 def test_a_pair_is_no_single_run() -> None:
-    with pytest.raises(ScenarioError, match="race is two runs; play it"):
+    with pytest.raises(ScenarioError, match="race is several runs; play it"):
         launch(Race, {}, 1)
 
 
@@ -94,7 +94,7 @@ def test_the_command_line_runs_both(race: str, capsys: pytest.CaptureFixture[str
 
 def driven() -> tuple[Driver, Clock]:
     clock = Clock()
-    return Driver(TwoRuns(*sides(), clock), speed=1.0, clock=clock), clock
+    return Driver(RunsInStep(sides(), clock), speed=1.0, clock=clock), clock
 
 
 def test_the_right_run_is_always_where_the_left_one_is() -> None:
@@ -102,13 +102,13 @@ def test_the_right_run_is_always_where_the_left_one_is() -> None:
     for _ in range(20):
         clock.pass_by(0.1)
         driver._slice(0.01)
-        assert driver.runs.right.sim.now == driver.sim.now
+        assert driver.runs.histories[1].sim.now == driver.sim.now
     assert driver.sim.seconds == pytest.approx(2.0)
 
 
 def test_what_somebody_waits_for_in_the_right_run_stops_both_at_one_moment() -> None:
     driver, clock = driven()
-    right, reached = driver.runs.right.sim, list[int]()
+    right, reached = driver.runs.histories[1].sim, list[int]()
     right.stops.wait_for("time > 1s", lambda at: not reached.append(at.time))
     while not driver.paused:
         clock.pass_by(0.1)
@@ -121,7 +121,7 @@ def test_a_command_is_carried_out_in_both() -> None:
     driver, _ = driven()
     driver.apply(timed("crash a-03"))
     assert not driver.sim.lifecycle.is_alive(2)
-    assert not driver.runs.right.sim.lifecycle.is_alive(2)
+    assert not driver.runs.histories[1].sim.lifecycle.is_alive(2)
 
 
 def test_what_neither_can_do_is_refused_and_what_one_can_do_is_not() -> None:
@@ -129,7 +129,7 @@ def test_what_neither_can_do_is_refused_and_what_one_can_do_is_not() -> None:
     with pytest.raises(CommandError, match="no agent or role matches"):
         driver.apply(timed("crash nobody"))
     driver.apply(timed("shout a-02"))
-    assert driver.runs.right.sim.commands == []
+    assert driver.runs.histories[1].sim.commands == []
     with pytest.raises(CommandError, match="no agent"):
         driver.apply(timed("shout nobody"))
 
@@ -143,34 +143,34 @@ def test_going_back_undoes_the_same_in_both() -> None:
     assert driver.back()
     assert driver.sim.events == at
     assert driver.sim.digest == digest
-    assert driver.runs.right.sim.lifecycle.is_alive(2)
+    assert driver.runs.histories[1].sim.lifecycle.is_alive(2)
     _, straight = sides()
     straight.run_to(driver.sim.now)
-    assert driver.runs.right.sim.digest == straight.digest
+    assert driver.runs.histories[1].sim.digest == straight.digest
 
 
 def test_a_step_takes_the_right_run_along() -> None:
     driver, _ = driven()
     for _ in range(30):
         assert driver.step()
-        assert driver.runs.right.sim.now == driver.sim.now
+        assert driver.runs.histories[1].sim.now == driver.sim.now
 
 
 # --- shown ----------------------------------------------------------------------------------------
 
 
-def framer(until: float = 6.0) -> PairFramer:
+def framer(until: float = 6.0) -> SidesFramer:
     pair, left, right = launch_sides(Race, PARAMS, 3, "at 2s crash a-02")
     for sim in (left, right):
         sim.run(until=until)
-    return PairFramer(pair, left, right)
+    return SidesFramer(pair, left, right)
 
 
 def test_the_status_adds_up_both() -> None:
     both = framer()
     status = both.status()
     assert status.scenario == "race"
-    assert status.events == both.sim.events + both.right.sim.events
+    assert status.events == both.sim.events + both.others[0].sim.events
     assert status.holding + len(status.broken) + len(status.waiting) == 2 * len(both.sim.invariants())
 
 
@@ -204,13 +204,13 @@ async def test_every_key_acts_on_both_runs(race: str) -> None:
     app = SwarmscopeApp(Session(race, PARAMS, 3, paused=True), clock=Clock(), settings=Settings())
     async with opened(app) as pilot:
         screen = live(app)
-        assert isinstance(screen, PairScreen)
+        assert isinstance(screen, SidesScreen)
         driver = screen.driver
-        for sim in (driver.sim, driver.runs.right.sim):
+        for sim in (driver.sim, driver.runs.histories[1].sim):
             sim.run(until=2)
         screen.draw(everything=True)
         await press(pilot, "c")
-        assert driver.sim.commands == driver.runs.right.sim.commands == ["at 2s crash a-01"]
+        assert driver.sim.commands == driver.runs.histories[1].sim.commands == ["at 2s crash a-01"]
         assert "3 push: blocks" in shown(app)
         assert "pull: blocks" in shown(app)
         await press(pilot, "3", "left")
@@ -230,7 +230,7 @@ async def test_every_key_acts_on_both_runs(race: str) -> None:
             pages.append(shown(app))
         assert any("Telling against asking" in page for page in pages)
         await press(pilot, "escape", "R")
-        assert isinstance(live(app), PairScreen)
+        assert isinstance(live(app), SidesScreen)
 
 
 async def test_branches_that_no_recording_holds_are_not_lost_to_one_key(race: str) -> None:
@@ -245,7 +245,7 @@ async def test_branches_that_no_recording_holds_are_not_lost_to_one_key(race: st
             screen.driver.step()
         screen.driver.back()
         await press(pilot, "c", "q")
-        assert not app._exit and "the 2 branches of these two runs cannot be kept" in toasts(app)[-1]
+        assert not app._exit and "the 2 branches of these runs cannot be kept" in toasts(app)[-1]
         await press(pilot, "q")
         assert app._exit
 
@@ -255,8 +255,8 @@ def test_the_pair_offers_the_commands_of_both() -> None:
 
 
 def test_with_room_for_them_two_stages_show_more_than_what_is_compared_first() -> None:
-    pair, left, right = launch_sides(find("finality"), {}, 7, "")
-    framer = PairFramer(pair, left, right)
+    pair, left, right, third = launch_sides(find("finality"), {}, 7, "")
+    framer = SidesFramer(pair, left, right, third)
     kinds = [[type(part).__name__ for part in view.parts] for view in framer.stages(("", ""))]
     assert kinds == [["Ledgers", "Chain"], ["Ledgers", "Chain"]]
     whole = framer.stages(("", ""), whole=True)

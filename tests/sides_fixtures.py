@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, ClassVar
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -12,7 +12,7 @@ from engine.simulation import Simulation
 from engine.views.stage import StageView, Words
 from scenarios.gossip.params import GossipParams
 from scenarios.gossip.scenario import Gossip
-from scenarios.pair import Pair, Side
+from scenarios.sides import Side, SideBySide
 from tests.chain_factory import chain, line, main
 
 SHOUT = CommandSpec("shout", (ArgSpec("agent", "agent"),), "let an agent shout", "shout a-01")
@@ -44,13 +44,13 @@ class Asker(Teller):
     commands = Gossip.commands
 
 
-class Race(Pair):
+class Race(SideBySide):
     """Push against pull."""
 
     name = "race"
     title = "Telling against asking"
     teaches = "Which is quicker."
-    labels: ClassVar[tuple[str, str]] = ("push", "pull")
+    labels = ("push", "pull")
     Params = GossipParams
     commands = Teller.commands
     horizon = 20.0

@@ -1,0 +1,78 @@
+"""What to show: the fork view with the line of finality, who has signed what, and who is guilty."""
+
+from collections.abc import Iterator
+
+from msgspec.structs import replace
+
+from engine.history.describe import plural, some
+from engine.simulation import Simulation
+from engine.views.headline import BROKEN
+from engine.views.panes import Headline
+from engine.views.stage import Chain, MatrixCell, Poll, Polls, StageView, Words
+from scenarios.hybrid.committee import CommitteeNode
+from scenarios.hybrid.gadget import GadgetNode
+from scenarios.hybrid.measures import conflicts, guilty, nodes, slashable, witness
+from scenarios.pow import views as mining
+from scenarios.pow.chain import short
+
+SHOWN = 16  # epochs, or batches
+LEGEND = (MatrixCell("·", "has not", "dim"), MatrixCell("●", "signed", "good"), MatrixCell("≠", "guilty", "bad"))
+
+
+def stage(sim: Simulation) -> StageView:
+    """The chain; below it the signatures, and the guilty or else the miners."""
+    node = witness(sim)
+    assert isinstance(node, (GadgetNode, CommitteeNode))
+    blame = Words("provably guilty", tuple([(f"{sim.names[one]} {what}", "bad") for one, what in guilty(sim).items()]))
+    signed = _votes(sim, node) if isinstance(node, GadgetNode) else _log(sim, node)
+    return StageView("The chain, and what is final", (chain(sim), signed, blame if blame.lines else mining.search(sim)))
+
+
+def chain(sim: Simulation) -> Chain:
+    """The fork view, with the checkpoints that some node holds for justified or final."""
+    return replace(
+        mining.fork_view(sim), final=witness(sim).final.height, checkpoint_every=sim.params.checkpoint_every,
+        justified=frozenset([one.justified.id.hex() for one in nodes(sim)]),
+        finalised=frozenset([one.final.id.hex() for one in nodes(sim)]),
+    )  # fmt: skip
+
+
+def _marks(sim: Simulation, voters: tuple[int, ...], signers: list[int]) -> bytes:
+    signed, caught = set(signers), guilty(sim)
+    return bytes([(2 if one in caught else 1) if one in signed else 0 for one in voters])
+
+
+def _votes(sim: Simulation, node: GadgetNode) -> Polls:
+    votes, voters, polls = node.statements.since(node.epoch_of(node.tree.tip) - SHOWN), tuple(node.weights), []
+    for link in dict.fromkeys([one.link for one in votes if one.target in node.tree.records]):
+        signers, target = [one.signer for one in votes if one.link == link], node.tree.records[link.target]
+        holds = 3 * len(signers) >= 2 * len(voters) and link not in node.tally.waiting
+        standing = "◆ final" if node.tree.descends(node.final, target) else "◈ justified"
+        span = f"{link.source_epoch * sim.params.checkpoint_every}→{target.height}"
+        words = f"{len(signers)} of {len(voters)} {standing if holds else ''}"
+        polls.append(Poll(short(target.id), span, _marks(sim, voters, signers), words, "good" if holds else "warn"))
+    return Polls("votes: two thirds justify", tuple([sim.names[one] for one in voters]), tuple(polls), LEGEND)
+
+
+def _log(sim: Simulation, node: CommitteeNode) -> Polls:
+    committee, polls = node.committee, []
+    for seq in range(max(1, committee.logged - SHOWN), committee.logged + 2):
+        for batch, signers in node.signers.get((committee.number, seq), {}).items():
+            paid = sum(one.transfer.amount > 0 for one in batch)
+            words = plural(paid, "payment") if paid or not batch else "asks to hand over"
+            marks, holds = _marks(sim, committee.holders, signers), committee.vouches(signers)
+            polls.append(Poll("", f"batch {seq}", marks, words, "good" if holds else "warn"))
+    seats = tuple([sim.name_of(one) for one in committee.holders])
+    return Polls(f"committee {committee.number}, a seat a block", seats, tuple(polls), LEGEND)
+
+
+def headlines(sim: Simulation) -> Iterator[Headline]:
+    """Who is guilty, and that finality stalls."""
+    node, names = witness(sim), some([sim.names[one] for one in guilty(sim)], 6)
+    if names:
+        blame = f"{names} provably guilty: {slashable(sim):.0%} of the {'stake' if sim.params.stakes else 'seats'}"
+        split = "two final checkpoints conflict; " if conflicts(sim) else ""
+        yield Headline((split + blame, blame), "bad", BROKEN + 1 if split else 50)
+    if (behind := node.tree.tip.height - node.final.height) > sim.params.lag + sim.params.checkpoint_every:
+        brief = f"finality stalls at height {node.final.height}"
+        yield Headline((f"{brief}, and the chain grows: {behind} blocks are not final", brief), "warn", 55)
