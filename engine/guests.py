@@ -74,7 +74,8 @@ class GuestContext:
     @property
     def timers(self) -> list[Hashable]:
         """The names of those that run."""
-        return [one.name for one in self._host.timers if isinstance(one, GuestTimer) and one == self._timer(one.name)]
+        own = self._instance.number, self.id
+        return [one.name for one in self._host.timers if type(one) is GuestTimer and (one.instance, one.guest) == own]
 
     def set_timer(self, name: Hashable, delay: int) -> None:
         """By the clock of its host."""

@@ -305,6 +305,7 @@ SMALL: dict[str, dict[str, Any]] = {
     "pow": {"miners": 8, "interval": 3.0},
     "pbft": {},
     "paxos": {},
+    "hybrid": {"mode": "committee", "mining": "sampled", "interval": 1.0},
     "auction": {},
     "scaling": {},
 }

@@ -314,7 +314,26 @@ STORIES = (
         script("at 0s duplicate 100%", "at 0s reorder 50%", crashes("p-1 p-2 p-3", 0.5, 0.46, 0.01, 60)), 60,
         {"Learner": "places=decided"}, seed=3,
     ),
-    # The payments that both sides of finality have
+    # Hybrid consensus
+    Story(
+        "hybrid", {**CHAIN, "transactions": 0.0},
+        script("at 0s byzantine v4 votes-twice", "at 50s byzantine v4 honest", crashes("*", 60, 20, 1, 3)), 102,
+        {"Node": "statements=shown justified=shown final=shown guilty=slashable", "GadgetNode": "tally=told"},
+    ),
+    Story(
+        "hybrid", {**CHAIN, "transactions": 0.0},
+        script("at 0s byzantine v4 surrounds", crashes("*", 1, 2, 0.01, 50)), 102, {"GadgetNode": "slasher=slashable"},
+    ),
+    Story(
+        "hybrid", {**CHAIN, "transactions": 0.0, "latency": 3.0, "relay": "direct"},
+        script("at 0s crash v3,v4", crashes("v1,v2", 1, 1, 0.01, 150)), 152,
+        {"GadgetNode": "voted=honest-never-slashed"},
+    ),
+    Story(
+        "hybrid", {**CHAIN, "mode": "committee", "loss": 0.2}, crashes("miner-1 miner-2 miner-3", 5, 2, 0.5, 30), 90,
+        {"CommitteeNode": "committee=told signers=told ledger=tx_confirmed unpaid=tx_confirmed"},
+    ),
+    # The payments that all sides of finality have
     Story(
         "payments", CHAIN, crashes("node-1 node-2 node-3 node-4", 5, 4, 1, 12), 90,
         {"PayingMiner": "signed_as=shown"}, plays=NodesThatMine,

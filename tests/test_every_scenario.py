@@ -36,6 +36,7 @@ EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
 COMMON = {"topology", "latency", "latency_model", "loss"}
 PARAMETERS = {
     "auction": "mode contractors managers tasks rule bids lease",
+    "hybrid": "mode validators checkpoint_every window",
     "pow": "miners interval mining bits retarget blocks relay transactions attacker attacker_share gamma confirmations",
     "pbft": "f clients requests rate checkpoint_interval batch authentication timeout",
     "paxos": "acceptors proposers learners variant q1 q2 qf unsafe backoff requests rate",
@@ -45,6 +46,7 @@ PARAMETERS = {
 METRICS = {
     "auction": "tasks_announced tasks_done tasks_reawarded tasks_expired messages_per_task revenue_mean efficiency "
     "utilisation wait_mean",
+    "hybrid": "finalised_height justified_height finality_delay slashable conflicting height stale_rate",
     "pow": "blocks_mined height stale_rate heights_forked reorgs max_reorg_depth mean_block_interval difficulty "
     "propagation_p50 propagation_p90 tx_confirmed tx_pending hashes revenue_share double_spends_tried "
     "double_spends_won attacker_revenue",
@@ -59,6 +61,7 @@ CHOICES = {
     ("auction", "mode"): "contract-net single-item neighbours",
     ("auction", "rule"): "first-price second-price english",
     ("auction", "bids"): "truthful equilibrium shaded adaptive",
+    ("hybrid", "mode"): "gadget committee",
     ("pow", "mining"): "real sampled",
     ("pow", "relay"): "inventory direct",
     ("pow", "attacker"): "none selfish double-spend",
@@ -72,6 +75,7 @@ CHOICES = {
 SMALLEST: dict[str, dict[str, Any]] = {
     "gossip": {"agents": 2},
     "auction": {"contractors": 1, "managers": 1, "tasks": 1},
+    "hybrid": {"miners": 2, "validators": 1, "checkpoint_every": 1, "interval": 1.0},
     "pow": {"miners": 2},
     "pbft": {"f": 1, "clients": 1},
     "paxos": {"acceptors": 1, "proposers": 1, "learners": 1},

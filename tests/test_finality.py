@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from app.commandline.cli import main as command_line
+from app.keys import BY_ID
 from app.live.driver import Driver
 from app.live.sides import RunsInStep
 from app.live.sides_frames import SidesFramer
@@ -21,9 +22,10 @@ from engine.simulation import Simulation
 from engine.views.stage import Chain, Ledgers, StageView
 from scenarios.finality import Finality
 from scenarios.launch import launch_sides
-from scenarios.ledgers import AFTER_ALL, AGAIN, NEVER_ASKED, TAKEN_BACK, WAITS
+from scenarios.ledgers import AFTER_ALL, AGAIN, NEVER_ASKED, SETTLED, TAKEN_BACK, WAITS
 from scenarios.sides import SideBySide
 from tests.app_fixtures import Clock, playing, press, shown
+from widgets.inspector import Inspector
 from widgets.stage.layout import compose
 
 EXPERIMENTS = {one.name: one for one in Finality.experiments}
@@ -317,6 +319,42 @@ def test_a_node_that_is_down_does_not_pay_and_the_client_asks_all_the_same() -> 
     assert len(never) > len(left.times) // 2
     assert NEVER_ASKED not in {state for row in right.cells for state in row}
     assert shares(ledgers(voting, 100))["waiting"] == 0
+
+
+def test_the_hybrid_mines_on_through_a_cut_and_takes_back_nothing_that_it_has_settled() -> None:
+    _, mining, _, hybrid = launch_sides(Finality, {}, 7, EXPERIMENTS["cut"].script)
+    assert ledgers(hybrid, 30).times == ledgers(mining, 30).times
+    before, at_heal = figures(hybrid, 62, 149)
+    assert at_heal["finalised_height"] == before["finalised_height"] > 0
+    assert at_heal["height"] > before["height"]
+    cut, healed = ledgers(hybrid, 149), ledgers(hybrid, 260)
+    assert shares(healed)["taken back"] > 0
+    assert shares(healed)["settled"] > shares(cut)["settled"] > 0
+    for then, now in zip(cut.cells, healed.cells, strict=True):
+        assert {later for state, later in zip(then, now, strict=False) if state == SETTLED} == {SETTLED}
+
+
+def test_the_third_lane_is_struck_alike_and_goes_back_with_the_others() -> None:
+    driver = driven()
+    mining, voting, hybrid = (history.sim for history in driver.runs.histories)
+    driver.go_to_time(5 * SECOND)
+    for text in ("byzantine node-2 votes-twice", "crash 2"):
+        given(driver, text)
+    driver.go_to_time(2 * SECOND)
+    assert (hybrid.now, down(hybrid), hybrid.agent(1).mode) == (2 * SECOND, [], "honest")
+    driver.go_to_time(7 * SECOND)
+    assert down(mining) == down(voting) == down(hybrid) != []
+    assert [sim.agent(1).mode for sim in (mining, voting, hybrid)] == ["honest", "honest", "votes-twice"]
+
+
+async def test_each_lane_can_be_gone_to_and_looked_into() -> None:
+    async with playing(scenario="finality", params={}) as (screen, pilot):
+        await press(pilot, "1", "3", "3", "3")
+        assert screen._stages[2].has_focus_within
+        await press(pilot, "1", "enter")
+        assert "slasher" not in screen.app.screen.query_one(Inspector).whole_text
+        await press(pilot, BY_ID["inspect.beside"].key)
+        assert "slasher" in screen.app.screen.query_one(Inspector).whole_text
 
 
 # --- what becomes of it ---------------------------------------------------------------------------

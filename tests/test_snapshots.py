@@ -106,7 +106,7 @@ def test_menu_with_a_mistake(take: Take) -> None:
 # --- each scenario in the middle of an experiment -------------------------------------------------
 
 MOMENTS = (("auction", "winners-crash", 9.0), ("pow", "partition", 285.0), ("pbft", "crash", 5.07),
-           ("scaling", "startup", 38.0), ("finality", "cut", 158.0))  # fmt: skip
+           ("scaling", "startup", 38.0), ("finality", "cut", 158.0), ("hybrid", "silent", 110.0))  # fmt: skip
 
 
 def experiment(scenario: str, name: str) -> SwarmscopeApp:

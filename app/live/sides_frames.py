@@ -7,7 +7,6 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
-from engine.declarations import MetricSpec
 from engine.history.causes import Find, last_of
 from engine.simulation import Simulation
 from engine.views.framing import PARTS, Framer
@@ -166,14 +165,13 @@ class SidesFramer(RunsFramer):
         return max([*self._whole.compare(self.sims), super().headline()], key=lambda headline: headline.rank)
 
     def figures(self) -> tuple[MetricView, ...]:
-        """What is shown of each side."""
-        specs: dict[str, MetricSpec] = {spec.name: spec for spec in self._whole.figures}
-        shown = []
-        for side, sim in zip(self._sides, self.sims, strict=True):
-            for view in sim.scenario.metric_views(sim):
-                if f"{side.label} {view.name}" in specs:
-                    shown.append(replace(view, name=f"{side.label} {view.name}", label=f"{side.label}: {view.label}"))
-        return tuple(shown)
+        """What is shown of each side; they take turns, so that each has a place among the first."""
+        shown = [
+            (at, replace(view, name=f"{side.label} {view.name}", label=f"{side.label}: {view.label}"))
+            for side, sim in zip(self._sides, self.sims, strict=True)
+            for at, view in enumerate([one for one in sim.scenario.metric_views(sim) if one.name in side.figures])
+        ]
+        return tuple([view for _, view in sorted(shown, key=lambda entry: entry[0])])
 
 
 def _labelled(label: str, text: str) -> str:

@@ -195,6 +195,16 @@ class Panes(Container):
         self._held = None
 
 
+class Stages(Container):
+    """Holds a stage for each run. One above the other they are equally high, so that they draw alike, and can be
+    compared column by column."""
+
+    def on_resize(self, event: events.Resize) -> None:
+        """Lines that are left over stay empty."""
+        for stage in self.children if len(self.children) > 1 else ():
+            stage.styles.max_height = None if self.has_class("-beside") else event.size.height // len(self.children)
+
+
 class _Arrangement(Layout):
     name = "arrangement"
 

@@ -10,12 +10,13 @@ from textual.timer import Timer
 from app.live.driver import Driver
 from app.live.session import Session
 from app.looks import Look, Looks
-from app.screens.arrangement import Panes, lay_out
+from app.screens.arrangement import Panes, Sizes, lay_out
 from app.screens.layouts import OVERVIEW, PRESETS, STAGE, Division, SizeClass, panes, plan, size_class
 from app.screens.run import RunScreen
 from engine.views.framing import Framer
 
 FRAME = 4  # lines around the panes: status, headline, timeline and selection
+WITH_LANES: Sizes = {"": (67, 33)}  # the stages of three runs need more of the height than one
 READING = 4.0  # seconds for which the name of a preset stands in the rule of its first pane
 
 
@@ -56,7 +57,8 @@ class Arranging(RunScreen):
         if self._current not in panes(division):
             self._guest = self._current
             division = self._plan(width, wide=wide)
-        sizes = self._look.sizes.get(self._preset, {})
+        has_lanes = len(self.runs) > 2 and self._preset == OVERVIEW
+        sizes = self._look.sizes.get(self._preset, WITH_LANES if has_lanes else {})
         if self._zoomed:
             division, sizes = ((1, self._current),), {}
         self._places.follow(division, sizes)

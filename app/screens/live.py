@@ -11,7 +11,6 @@ from typing import Any
 from msgspec.structs import replace
 from textual import on
 from textual.app import ComposeResult
-from textual.containers import Container
 from textual.content import Content
 
 from app.faults import Fault, Faults
@@ -23,7 +22,7 @@ from app.live.recording import LiveRecording
 from app.live.session import Session
 from app.live.shelf import Leaving
 from app.screens.applying import idle_keys
-from app.screens.arrangement import Panes
+from app.screens.arrangement import Panes, Stages
 from app.screens.arranging import Arranging
 from app.screens.closer import Closer
 from app.screens.commanding import Commanding
@@ -52,7 +51,7 @@ from widgets.kit.pane import Pane
 from widgets.kit.text import count
 from widgets.messages import FACES, MessagesPane
 
-SIDE_BY_SIDE = 180  # columns from which several stages stand beside one another
+SIDE_BY_SIDE = 90  # columns for each, from which several stages stand beside one another
 LEAST_WHOLE = 24  # rows from which on each has room for more than its first picture
 NAMES = ("Agents", "Messages", "Stage", "Metrics", "Story")
 TURNS = {
@@ -92,7 +91,7 @@ class LiveScreen(
         self._lesson = lesson_for(
             driver, session, named, lambda action: key_of(self.app, action), self._select, self._bring
         )
-        self._places = Panes({**places, STAGE: Container(*self._stages, id="stages")})
+        self._places = Panes({**places, STAGE: Stages(*self._stages, id="stages")})
 
     def look_like(self, other: LiveScreen) -> None:
         """Begin with the panes, the filters and the agent of another screen."""
@@ -303,8 +302,9 @@ class LiveScreen(
             wide=self._wide or two,
             name=f"{name} twice" if two else name,
         )
-        self._whole_stages = width >= SIDE_BY_SIDE and height >= LEAST_WHOLE
-        self.query_one("#stages").set_class(width >= SIDE_BY_SIDE, "-beside")
+        beside = width >= SIDE_BY_SIDE * len(self._stages)
+        self._whole_stages = beside and height >= LEAST_WHOLE
+        self.query_one("#stages").set_class(beside, "-beside")
         for stage in self._stages:
             stage.display = self.is_shown(STAGE)
         for number in range(1, 6):

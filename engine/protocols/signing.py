@@ -10,6 +10,12 @@ from __future__ import annotations
 from functools import lru_cache
 from hashlib import blake2b
 from hmac import compare_digest
+from typing import TYPE_CHECKING
+
+from engine.protocols.bounded import Recent
+
+if TYPE_CHECKING:
+    from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 KEY_SIZE, SIGNATURE_SIZE = 32, 64  # bytes of a public key, and of what is made with the secret one
 MAC_SIZE = 10  # bytes; as many as Castro & Liskov 1999, section 5.1, send of an MD5 authenticator
@@ -23,17 +29,25 @@ def secret_key(seed: int, name: str) -> bytes:
 @lru_cache(maxsize=16_384)
 def public_key(secret: bytes) -> bytes:
     """The 32 public bytes that go with a secret key."""
-    from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
-
-    return Ed25519PrivateKey.from_private_bytes(secret).public_key().public_bytes_raw()
+    return _private_key(secret).public_key().public_bytes_raw()
 
 
 @lru_cache(maxsize=16_384)
 def sign(secret: bytes, message: bytes) -> bytes:
     """The 64 bytes that only the holder of `secret` can make for `message`."""
+    signature = _private_key(secret).sign(message)
+    _made.put((public_key(secret), message, signature), None)
+    return signature
+
+
+_made: Recent[tuple[bytes, bytes, bytes], None] = Recent(1_024)  # valid for sure: checking costs more than signing
+
+
+@lru_cache(maxsize=4_096)
+def _private_key(secret: bytes) -> Ed25519PrivateKey:
     from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
-    return Ed25519PrivateKey.from_private_bytes(secret).sign(message)
+    return Ed25519PrivateKey.from_private_bytes(secret)
 
 
 def is_signed(public: bytes, message: bytes, signature: bytes) -> bool:
@@ -47,6 +61,8 @@ def _is_valid(public: bytes, message: bytes, signature: bytes) -> bool:
     from cryptography.exceptions import InvalidSignature
     from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
+    if (public, message, signature) in _made:
+        return True
     try:
         Ed25519PublicKey.from_public_bytes(public).verify(signature, message)
     except (InvalidSignature, ValueError):

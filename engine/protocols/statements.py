@@ -33,15 +33,15 @@ S = TypeVar("S", bound=Statement)
 
 
 class Statements(dict[int, dict[bytes, S]]):
-    """Those that somebody holds, by epoch and signature."""
+    """Those that somebody holds, by epoch and by what they say: under another signature one is the same."""
 
     def add(self, one: S) -> None:
         """Keep one whose signature has been checked."""
-        self.setdefault(one.epoch, {})[one.auth] = one
+        self.setdefault(one.epoch, {})[one.content()] = one
 
     def holds(self, one: S) -> bool:
         """Whether one is no news."""
-        return one.auth in self.get(one.epoch, ())
+        return one.content() in self.get(one.epoch, ())
 
     def since(self, epoch: int) -> list[S]:
         """Those of an epoch and of later ones, by epoch."""

@@ -72,10 +72,10 @@ class CommitteeNode(Node[Entry]):
             self.ledger = self.tree.ledger.copy()
             self.elect()
             return
-        self.weights, seats = Counter(self.committee.holders), self.committee.seats
-        for number in seats:
-            seats[number] = restarted(seats[number], Seat(self.group))
-            self.sit(self.committee.number, number, Seat.on_restart)
+        self.weights, committee = Counter(self.committee.holders), self.committee
+        for number, seat in committee.seats.items():
+            committee.seats[number] = restarted(seat, Seat(self.group))
+            self.sit(committee.number, number, Seat.on_restart)
 
     def elect(self) -> None:
         """A seat for each block of the window that ends at the final one. The founders fill in while blocks are few."""
@@ -95,16 +95,18 @@ class CommitteeNode(Node[Entry]):
                 handler(seat, *args)
             for done in seat.chain[before:]:
                 self.declare(Entry(self.id, committee, done.block.seq, done.block.batch))
+            if seat.executed > before:
+                self.review()
 
     def on_hosted(self, sender: int, message: Hosted) -> None:
         """A message of PBFT."""
         self.sit(message.instance, message.to, Seat.on_message, message.sender, message.content)
-        self.review()
 
     def on_timer(self, name: Any) -> None:
         if isinstance(name, GuestTimer):
             self.sit(name.instance, name.guest, Seat.on_timer, name.name)
-        elif name == "ask again":
+            return
+        if name == "ask again":
             self.asked_for = {}
         super().on_timer(name)
 
@@ -167,8 +169,9 @@ class CommitteeNode(Node[Entry]):
         if self.committee.holders and self.asked_for.get(client) != order.nonce:
             self.asked_for[client] = order.nonce
             with hosting(self, self.committee, self.params.window + 2 * self.id + client, Party(self.group)) as party:
+                request = party.sealed(Request(order, order.nonce, party.id))
                 for seat in range(self.params.window):
-                    party.ctx.send(seat, party.sealed(Request(order, order.nonce, party.id)))
+                    party.ctx.send(seat, request)
             self.ctx.set_timer("ask again", 2 * self.group.patience)
 
     def pay(self, to: str, amount: int, fee: int) -> Transfer:

@@ -49,21 +49,21 @@ def _votes(sim: Simulation, node: GadgetNode) -> Polls:
         holds = 3 * len(signers) >= 2 * len(voters) and link not in node.tally.waiting
         standing = "◆ final" if node.tree.descends(node.final, target) else "◈ justified"
         span = f"{link.source_epoch * sim.params.checkpoint_every}→{target.height}"
-        words = f"{len(signers)} of {len(voters)} {standing if holds else ''}"
+        words = f"{len(signers)}/{len(voters)} {standing if holds else 'not enough'}"
         polls.append(Poll(short(target.id), span, _marks(sim, voters, signers), words, "good" if holds else "warn"))
-    return Polls("votes: two thirds justify", tuple([sim.names[one] for one in voters]), tuple(polls), LEGEND)
+    return Polls("votes", tuple([sim.names[one] for one in voters]), tuple(polls), LEGEND)
 
 
 def _log(sim: Simulation, node: CommitteeNode) -> Polls:
     committee, polls = node.committee, []
     for seq in range(max(1, committee.logged - SHOWN), committee.logged + 2):
-        for batch, signers in node.signers.get((committee.number, seq), {}).items():
+        for batch, signers in node.signers.get((committee.number, seq), {(): []}).items():
             paid = sum(one.transfer.amount > 0 for one in batch)
-            words = plural(paid, "payment") if paid or not batch else "asks to hand over"
+            words = plural(paid, "payment") if paid else "asks to hand over" if batch else ""
             marks, holds = _marks(sim, committee.holders, signers), committee.vouches(signers)
             polls.append(Poll("", f"batch {seq}", marks, words, "good" if holds else "warn"))
     seats = tuple([sim.name_of(one) for one in committee.holders])
-    return Polls(f"committee {committee.number}, a seat a block", seats, tuple(polls), LEGEND)
+    return Polls(f"the seats of committee {committee.number}", seats, tuple(polls), LEGEND)
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

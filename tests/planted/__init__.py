@@ -15,7 +15,7 @@ from engine.agent import Agent
 from engine.scenario import Scenario
 from scenarios.registry import find
 
-SCENARIOS = ("pbft", "gossip", "auction", "scaling", "pow", "paxos", "raft")
+SCENARIOS = ("pbft", "gossip", "auction", "scaling", "pow", "paxos", "raft", "hybrid")
 
 
 class Planted(Struct, frozen=True):

@@ -1,0 +1,62 @@
+"""The rules of Casper FFG, on votes alone."""
+
+from __future__ import annotations
+
+from itertools import combinations, permutations
+
+import pytest
+
+from engine.protocols.casper import Tally, Vote, offence, offenders
+
+
+def vote(source: str, target: str, signer: int = 0) -> Vote:
+    """A checkpoint is named by the way to it from the root: `ab` is a child of `a`."""
+    return Vote(signer, len(target), target.encode(), len(source), source.encode())
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "words"),
+    [
+        (("", "a"), ("", "b"), "voted twice in epoch 1"),
+        (("", "aa"), ("a", "aa"), "voted twice in epoch 2"),
+        (("", "bbb"), ("a", "aa"), "voted for epochs 0→3 around 1→2"),
+        (("", "a"), ("", "a"), ""),
+        (("", "a"), ("", "bb"), ""),
+        (("", "aa"), ("b", "bbb"), ""),
+    ],
+)
+def test_the_two_slashing_conditions(one: tuple[str, str], other: tuple[str, str], words: str) -> None:
+    for votes in permutations([vote(*one), vote(*other)]):
+        assert offenders(votes) == ({0: words} if words else {})
+    assert not offenders([vote(*one), vote(*other, signer=1)])
+
+
+@pytest.mark.parametrize(("voters", "holds"), [((0, 1), True), ((1, 2, 3), False), ((0,), False)])
+def test_two_thirds_of_the_stake_justify_and_not_of_the_heads(voters: tuple[int, ...], holds: bool) -> None:
+    tally = Tally()
+    for one in voters:
+        tally.add(vote("", "a", one), {0: 3, 1: 1, 2: 1, 3: 1})
+    assert bool(list(tally.justify(lambda link: True))) == holds
+
+
+def test_a_link_waits_for_its_source_and_for_its_blocks() -> None:
+    tally = Tally()
+    tally.add(vote("a", "aaa"), {0: 1})
+    assert not list(tally.justify(lambda link: True))
+    tally.add(vote("", "a"), {0: 1})
+    assert not list(tally.justify(lambda link: False))
+    assert [(one.target, one.finalises) for one in tally.justify(lambda link: True)] == [(b"a", True), (b"aaa", False)]
+
+
+def test_no_links_finalise_two_branches_unless_two_of_them_are_an_offence() -> None:
+    """Theorem 1, for all sets of four links on two branches of four epochs."""
+    votes = [vote(way * low, way * high) for way in "ab" for low, high in combinations(range(5), 2)]
+    conflicts = 0
+    for cast in combinations(votes, 4):
+        tally = Tally()
+        for one in cast:
+            tally.add(one, {0: 1})
+        if {b"a", b"b"} <= {link.source[:1] for link in tally.justify(lambda link: True) if link.finalises}:
+            conflicts += 1
+            assert any(offence(one.link, other.link) for one, other in combinations(cast, 2))
+    assert conflicts == 9
