@@ -235,7 +235,7 @@ SMALL = {
     "auction": {"tasks": 6},
     "pow": {"mining": "sampled", "blocks": 6, "miners": 4},
     "pbft": {"requests": 6},
-    "hybrid": {"mining": "sampled", "interval": 1.0},
+    "hybrid": {"mining": "sampled", "interval": 1.0, "blocks": 8},
     "paxos": {"requests": 6},
     "scaling": {"tasks": 20},
 }

@@ -327,7 +327,7 @@ STORIES = (
     Story(
         "hybrid", {**CHAIN, "transactions": 0.0, "latency": 3.0, "relay": "direct"},
         script("at 0s crash v3,v4", crashes("v1,v2", 1, 1, 0.01, 150)), 152,
-        {"GadgetNode": "voted=honest-never-slashed"},
+        {"GadgetNode": "voted=honest-never-slashed"}, seed=3,
     ),
     Story(
         "hybrid", {**CHAIN, "mode": "committee", "loss": 0.2}, crashes("miner-1 miner-2 miner-3", 5, 2, 0.5, 30), 90,

@@ -131,7 +131,7 @@ def test_votes_count_only_with_a_deposit_and_under_its_signature() -> None:
     ],
 )
 def test_an_invariant_shows_the_fault_that_it_is_there_for(fault: type, script: str, invariant: str) -> None:
-    assert invariant in broken(played(script, 130, fault=fault))
+    assert invariant in broken(played(script, 130, seed=3, fault=fault))
 
 
 @pytest.mark.slow

@@ -54,11 +54,11 @@ def test_play_takes_commands_and_says_what_cannot_be_done(capsys: pytest.Capture
     assert any("The run ends here: " in line for line in lines)
 
 
-def test_play_tells_of_two_runs_at_once(capsys: pytest.CaptureFixture[str], typing: int) -> None:
+def test_play_tells_of_several_runs_at_once(capsys: pytest.CaptureFixture[str], typing: int) -> None:
     os.close(typing)
     assert main(["play", "finality", "--narrate", "--speed", "max", "--seed", "7"]) == 0
     told = [line.split("  ", 1)[1].split(": ")[0] for line in capsys.readouterr().out.splitlines()]
-    assert {"PoW", "PBFT"} == set(told)
+    assert {"PoW", "PBFT", "Hybrid"} == set(told)
 
 
 def test_a_closed_pipe_ends_it_without_a_word() -> None:

@@ -254,11 +254,11 @@ def test_the_pair_offers_the_commands_of_both() -> None:
     assert SHOUT in Race.commands
 
 
-def test_with_room_for_them_two_stages_show_more_than_what_is_compared_first() -> None:
+def test_with_room_for_them_stages_show_more_than_what_is_compared_first() -> None:
     pair, left, right, third = launch_sides(find("finality"), {}, 7, "")
     framer = SidesFramer(pair, left, right, third)
-    kinds = [[type(part).__name__ for part in view.parts] for view in framer.stages(("", ""))]
-    assert kinds == [["Ledgers", "Chain"], ["Ledgers", "Chain"]]
-    whole = framer.stages(("", ""), whole=True)
-    assert [view.title.partition(":")[0] for view in whole] == ["PoW", "PBFT"]
+    kinds = [[type(part).__name__ for part in view.parts] for view in framer.stages(("", "", ""))]
+    assert kinds == [["Ledgers", "Chain"]] * 3
+    whole = framer.stages(("", "", ""), whole=True)
+    assert [view.title.partition(":")[0] for view in whole] == ["PoW", "PBFT", "Hybrid"]
     assert [type(part).__name__ for part in whole[1].parts] == ["Ledgers", "Chain", "PhaseGrid", "Bars"]

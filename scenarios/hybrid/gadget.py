@@ -23,6 +23,8 @@ class GadgetNode(Node[Vote]):
         """§2: only those count who have a deposit."""
         if vote.signer in self.weights and self.take(vote):
             self.review()
+            if sender == vote.signer and vote.source_epoch > self.epoch_of(self.justified):  # it has seen more votes
+                self.ctx.send(sender, self.statements.request(self.epoch_of(self.final)))
 
     def count(self, statement: Vote) -> str:
         self.tally.add(statement, self.weights)

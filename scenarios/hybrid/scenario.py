@@ -40,6 +40,7 @@ class Hybrid(ProofOfWork):
         "miners": 2, "mining": "sampled", "relay": "direct", "transactions": 0.005, "interval": 20.0,
         "checkpoint_every": 2, "confirmations": 2,
     }  # fmt: skip
+    varied = ("mode", "relay", "checkpoint_every=1,2,4", "window=4,6", "latency=50ms,2s")
     foremost = ("finalised_height", "justified_height", "finality_delay", "slashable", "conflicting")
     message_kinds = (MessageKind("vote", "●", "good"), MessageKind("entry", "●", "good"), *ProofOfWork.message_kinds)
     stage, headlines = staticmethod(views.stage), staticmethod(views.headlines)

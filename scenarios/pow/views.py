@@ -32,7 +32,7 @@ from engine.views.stage import (
 from engine.views.tone import Tone
 from scenarios.pow import chain as wire
 from scenarios.pow import measures, premises
-from scenarios.pow.attacks import DoubleSpender
+from scenarios.pow.attacks import DoubleSpender, Selfish
 from scenarios.pow.chain import ID_SIZE, REWARD, address_in, short, work_of
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
@@ -236,6 +236,8 @@ def _plan(one: Miner) -> str:
     if isinstance(attack, DoubleSpender) and attack.payment:
         stands = f"{height - attack.fork} against {public - attack.fork}"
         return f"{one.name}: {stands}, publishes when ahead after {plural(attack.confirmations, 'confirmation')}"
+    if not isinstance(attack, (Selfish, DoubleSpender)):
+        return f"{one.name} hides {plural(len(one.hidden), 'block')}"
     plans = {1: "publishes it when another is found, for a tie", 2: "publishes all on the next find of others"}
     lead = height - public
     return f"{one.name}: {lead} ahead, {plans.get(lead, 'publishes one for each that others find')}"

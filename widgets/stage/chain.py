@@ -458,6 +458,10 @@ def _scale(chain: Chain, room: int, height: int, lens: Viewport) -> Scale:
             return LARGE
     first = FIRST_SCALE[lens.zoom]
     wanted = _young(chain) if not lens.back and not lens.selected else 0
+    if chain.checkpoint_every and not lens.back and not lens.selected:  # however far, to have the line in sight
+        apart = {block.height for block in chain.blocks if block.status != "canonical" and block.height > chain.final}
+        needed = max(heights) - chain.final + 1 if apart else 0
+        first = next((at for at in range(first, len(SCALES)) if room >= needed * SCALES[at].cell), first)
     for scale in SCALES[first : first + 3 if first == 0 else first + 1] if wanted else ():
         if room >= wanted * scale.cell:
             return scale

@@ -13,7 +13,7 @@ from widgets.stage import parts as kinds
 GAP = 3  # columns between parts that stand side by side
 LEAST_HEIGHT = 5  # lines that a part needs above another one
 BESIDE_HERO = 44  # columns for what is said of what is selected, where there is no room below
-BESIDE_LEDGERS = 46  # and at most for the newest blocks, from which ledgers have what they say …
+BESIDE_LEDGERS = 46  # and, or a third, for the newest blocks, from which ledgers have what they say …
 WIDE_LEDGERS, TALL_LEDGERS = 76, 20  # … where there are so many for both, and fewer lines than these
 LEAST_HERO = 8  # lines that a picture that runs through time keeps for itself
 LEAST_CHAIN, LEAST_PLOT = 6, 7  # and those that a fork view or a plot needs
@@ -67,7 +67,7 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
         and inner >= WIDE_LEDGERS
         and LEAST_CHAIN <= height < TALL_LEDGERS
     ):
-        blocks = min(BESIDE_LEDGERS, 2 * inner // 5)
+        blocks = max(min(BESIDE_LEDGERS, 2 * inner // 5), inner // 3)
         return _beside((hero, others[0]), [inner - blocks - GAP, blocks], height, lens, drawn)
     while others and (
         room < (LEAST_PLOT if isinstance(others[-1], Plot) else LEAST_HEIGHT)
