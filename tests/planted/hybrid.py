@@ -6,12 +6,13 @@ from engine.protocols.casper import Link, Vote
 from engine.protocols.statements import GetStatements
 from scenarios.hybrid.gadget import GadgetNode
 from scenarios.pow.chain import Record
+from tests.planted import without
 
 
 class ForgetsItsVote(GadgetNode):
     """the epoch of the last vote is not written to disk"""
 
-    durable = tuple([name for name in GadgetNode.durable if name != "voted"])
+    durable = without(GadgetNode, "voted")
 
 
 class VotesAgain(GadgetNode):

@@ -61,10 +61,12 @@ def race(chain: Chain, blocks: Mapping[str, Block], fork: Fork | None, width: in
     """How many blocks each history has since the fork, by who made them; else what was undone after earlier forks."""
     if fork is None:
         return _undone(chain, blocks, width, max(0, height))
-    return _bars(fork, width, height) if height > 1 else []
+    is_voted = any(block.id in chain.justified for block in fork.histories[0].blocks)
+    return _bars(fork, width, height, is_voted=is_voted) if height > 1 else []
 
 
-def _bars(fork: Fork, width: int, height: int) -> list[Line]:
+def _bars(fork: Fork, width: int, height: int, *, is_voted: bool) -> list[Line]:
+    """The longest history leads, unless the canonical one has been voted for."""
     lengths = [len(one.blocks) for one in fork.histories]
     longest = max(lengths)
     names = [marks_text(one.marks) for one in fork.histories]
@@ -74,7 +76,7 @@ def _bars(fork: Fork, width: int, height: int) -> list[Line]:
         return []
     lines: list[Line] = []
     for at in sorted(range(len(names)), key=lambda at: -lengths[at])[:height]:
-        leads = lengths[at] == longest and lengths.count(longest) == 1
+        leads = at == 0 if is_voted else lengths[at] == longest and lengths.count(longest) == 1
         ink = "title!" if leads else "plain"
         bar = _bar(fork.histories[at].blocks, room / longest)
         lines.append(
