@@ -37,10 +37,10 @@ class Hybrid(ProofOfWork):
     misbehaviours, experiments = MISBEHAVIOURS, EXPERIMENTS
     liars: ClassVar[Mapping[str, int | str]] = {"validator": "lying_validators", "miner": "lying_miners"}
     hunted: ClassVar[Mapping[str, Any]] = {
-        "miners": 2, "mining": "sampled", "relay": "direct", "transactions": 0.005, "interval": 20.0,
-        "checkpoint_every": 2, "confirmations": 2,
+        "miners": 2, "mining": "sampled", "transactions": 0.005, "interval": 30.0, "checkpoint_every": 2,
+        "confirmations": 2,
     }  # fmt: skip
-    varied = ("mode", "relay", "checkpoint_every=1,2,4", "window=4,6", "latency=50ms,2s")
+    varied = ("mode", "miners=2,4", "checkpoint_every=1,2", "window=4,6", "latency=50ms,5s")
     foremost = ("finalised_height", "justified_height", "finality_delay", "slashable", "conflicting")
     message_kinds = (MessageKind("vote", "●", "good"), MessageKind("entry", "●", "good"), *ProofOfWork.message_kinds)
     stage, headlines = staticmethod(views.stage), staticmethod(views.headlines)
