@@ -20,6 +20,7 @@ from engine.events import IN_FLIGHT, NOBODY, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import CAPACITY, MASK
 from engine.lies import misbehaviour_of
+from engine.misbehaviour import Dictated
 from engine.reseeding import reseed
 from engine.streams import Stream
 from engine.topology.connectivity import Cut
@@ -212,7 +213,10 @@ class Control:
     def _misbehave(self, who: c.Selector, mode: str) -> None:
         scenario, twins = self._sim.scenario, self._sim.twins
         modes = [HONEST, *(m.name for m in scenario.misbehaviours)]
-        if mode not in modes and misbehaviour_of(mode, ()) is None:
+        chosen = misbehaviour_of(mode, scenario.misbehaviours)
+        if isinstance(chosen, Dictated):
+            chosen.check(self._sim.ids)
+        if mode != HONEST and chosen is None:
             nobody, whose = f"{scenario.name} has no", "its"
             if twins:
                 names = " nor ".join([one.name for one in (scenario, *twins.scenarios)])

@@ -21,6 +21,11 @@ if TYPE_CHECKING:
 RAISED = "the check itself raised"  # so begins what is said of an invariant whose method is at fault
 
 
+class Unpromised(str):
+    """What a safety check gives where something went wrong that the protocol does not promise to prevent, such as with
+    more faults than it tolerates. The invariant is not broken then, and is not said to hold either."""
+
+
 class Broken(Struct, frozen=True):
     """When a safety invariant broke first, and by which event."""
 
@@ -36,6 +41,7 @@ class Invariants:
         self._sim = sim
         self.broken: dict[str, Broken] = {}
         self.memory: dict[str, dict[Any, Any]] = {spec.name: {} for spec in sim.scenario.invariants}
+        self.unpromised: dict[str, str] = {}
         self.reached: dict[str, int] = {}  # what has come about that must at some time → by which event
         safety = [spec for spec in sim.scenario.invariants if spec.kind != "liveness" and spec.guarantee is None]
         self._on_note: dict[str, list[InvariantSpec]] = {}
@@ -69,7 +75,9 @@ class Invariants:
         except AUTHORS_FAULTS as error:  # no fault of the agent whose event this is
             detail = _raised(error)
             more = {"traceback": "".join(traceback.format_exception(error))}
-        if detail:
+        if isinstance(detail, Unpromised):
+            self.unpromised[spec.name] = str(detail)
+        elif detail:
             self.breaks(spec.name, detail, more)
 
     def breaks(self, name: str, detail: str, more: Mapping[str, str] = {}) -> None:
@@ -101,15 +109,18 @@ class Invariants:
             detail = "it has not come about yet"
         elif broken := self.broken.get(spec.name):
             detail = f"broken at {format_duration(broken.time)} by event {broken.index}: {broken.detail}"
+        elif spec.name in self.unpromised:
+            return {"name": spec.name, "kind": spec.kind, "holds": None, "detail": self.unpromised[spec.name]}
         return {"name": spec.name, "kind": spec.kind, "holds": not detail, "detail": detail}
 
     def state(self) -> dict[str, Any]:
         """Plain data for a checkpoint."""
-        return {"broken": self.broken, "memory": self.memory, "reached": self.reached}
+        return {"broken": self.broken, "memory": self.memory, "reached": self.reached, "unpromised": self.unpromised}
 
     def load(self, state: dict[str, Any]) -> None:
         """Become what `state` says."""
         self.broken, self.memory, self.reached = state["broken"], state["memory"], state["reached"]
+        self.unpromised = state["unpromised"]
 
 
 def _text(found: object) -> str:

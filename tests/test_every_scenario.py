@@ -35,6 +35,8 @@ EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
 
 COMMON = {"topology", "latency", "latency_model", "loss"}
 PARAMETERS = {
+    "voting": "voters candidates rule culture profile quorum weights deadline delegation strategic",
+    "generals": "generals m traitors algorithm strategy order",
     "auction": "mode contractors managers tasks rule bids lease",
     "hybrid": "mode validators checkpoint_every window",
     "pow": "miners interval mining bits retarget blocks relay transactions attacker attacker_share gamma confirmations",
@@ -44,6 +46,8 @@ PARAMETERS = {
     "startup horizon",
 }
 METRICS = {
+    "voting": "winner condorcet_winner turnout quorum_reached messages rules_agree manipulable",
+    "generals": "messages rounds agreed valid",
     "auction": "tasks_announced tasks_done tasks_reawarded tasks_expired messages_per_task revenue_mean efficiency "
     "utilisation wait_mean",
     "hybrid": "finalised_height justified_height finality_delay slashable conflicting height stale_rate",
@@ -58,6 +62,10 @@ METRICS = {
     "time_in_system_mean latency_p50 latency_p95 latency_p99 cost scalings",
 }
 CHOICES = {
+    ("voting", "rule"): "simple absolute two-thirds unanimous weighted plurality borda copeland irv schulze kemeny "
+    "approval",
+    ("voting", "culture"): "impartial spatial single-peaked mallows file",
+    ("generals", "algorithm"): "om sm",
     ("auction", "mode"): "contract-net single-item neighbours",
     ("auction", "rule"): "first-price second-price english",
     ("auction", "bids"): "truthful equilibrium shaded adaptive",
@@ -73,7 +81,9 @@ CHOICES = {
     ("scaling", "routing"): "central random round-robin least-loaded two-choices weighted",
 }
 SMALLEST: dict[str, dict[str, Any]] = {
+    "generals": {"generals": 2, "m": 0},
     "gossip": {"agents": 2},
+    "voting": {"voters": 1, "candidates": 2, "delegation": 1, "strategic": 1},
     "auction": {"contractors": 1, "managers": 1, "tasks": 1},
     "hybrid": {"miners": 2, "validators": 1, "checkpoint_every": 1, "interval": 1.0},
     "pow": {"miners": 2},

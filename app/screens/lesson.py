@@ -153,7 +153,8 @@ class Lesson:
         if self.go_on() or step is None:
             return
         if self._can_do(step):
-            command(step.command)
+            for line in step.command.splitlines():
+                command(line)
             self._done_for = step
             self._driver.paused = self.guide.is_done
         elif self._can_hurry(step):
@@ -199,5 +200,5 @@ def lesson_for(
     lesson = Lesson(driver, tour, panes, key_of, select, bring)
     if session.bookmark is not None:
         lesson.guide.resume(session.bookmark)
-        driver.paused = driver.paused or bool(lesson.guide.step and lesson.guide.step.command)
+    driver.paused = driver.paused or bool(lesson.guide.step and lesson.guide.step.command)
     return lesson
