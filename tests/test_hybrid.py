@@ -126,7 +126,7 @@ def test_votes_count_only_with_a_deposit_and_under_its_signature() -> None:
     ("fault", "script", "invariant"),
     [
         (HalfIsEnough, HALVES, "accountable-safety"),
-        (FollowsWork, REWRITES, "final-stays"),
+        (FollowsWork, "at 0s hashpower miner-4 0.7\nat 0s partition miner-4 | *\nat 100s heal", "final-stays"),
         (VotesAgain, "at 0s crash v3,v4\nat 0s latency 5s", "honest-never-slashed"),
     ],
 )
