@@ -15,6 +15,18 @@ class ForgetsItsVote(GadgetNode):
     durable = without(GadgetNode, "voted")
 
 
+class ForgetsTheTally(GadgetNode):
+    """votes are written to disk, but what they have justified is not"""
+
+    durable = without(GadgetNode, "tally")
+
+
+class IgnoresLighterBranches(GadgetNode):
+    """blocks of a branch with less work are never fetched, though it may be the justified one"""
+
+    fetches_lighter = False
+
+
 class VotesAgain(GadgetNode):
     """after a reorganisation a validator votes for the checkpoint of its new branch"""
 
@@ -53,4 +65,14 @@ class SkipsNoEpoch(GadgetNode):
         return link.finalises and super().is_in_tree(link)
 
 
-FAULTY = (ForgetsItsVote, VotesAgain, HalfIsEnough, FollowsWork, SendsVotesOnce, SkipsNoEpoch)
+FAULTY = (
+    ForgetsItsVote,
+    VotesAgain,
+    HalfIsEnough,
+    FollowsWork,
+    SendsVotesOnce,
+    SkipsNoEpoch,
+    ForgetsTheTally,
+    IgnoresLighterBranches,
+)
+HARD = (ForgetsItsVote, HalfIsEnough)  # they need more epochs than the hunted runs have, as a rule
