@@ -46,7 +46,7 @@ class BudgetType(click.ParamType["Budget"]):
 @click.option("--budget", type=BudgetType(), metavar="60s|10000", default="60s", show_default=True,
               help="How long to look: a time, or a number of runs.")  # fmt: skip
 @click.option("--faults", metavar="KIND,…", default="",
-              help="Kinds of faults, such as crash,partition; else all that the scenario has to bear.")  # fmt: skip
+              help="Kinds of faults, such as crash,partition, or misbehaviours; else all that it has to bear.")  # fmt: skip
 @settings_option
 @click.option("--liars", type=click.IntRange(min=0), metavar="N",
               help="How many agents may lie; else as many as the scenario tolerates.")  # fmt: skip
@@ -133,7 +133,8 @@ def _so_far(hunt: Hunt) -> str:
     words = (
         f"{plural(hunter.runs, 'run')}, {plural(hunter.events, 'event')}, {plural(len(hunter.pairs), 'pair')} of notes"
     )
-    return f"{words}; made short in {plural(hunt.shrinker.tries, 'more run')}" if hunt.shrinker else words
+    tries = hunt.shrinker.tries if hunt.shrinker else 0
+    return f"{words}; made short in {plural(tries, 'more run')}" if tries else words
 
 
 def _replay(file: str, scenario: str) -> str:
@@ -147,11 +148,18 @@ def _replay(file: str, scenario: str) -> str:
 def _told(hunt: Hunt, found: Outcome | None, replay: str) -> str:
     """The same for people; `replay` is how to look at it."""
     if found is None or found.broken is None:
-        kinds, varied = ", ".join(hunt.ground.home.kinds), ", ".join(hunt.ground.variants.choices)
+        kinds, varied = (
+            ", ".join([*(one.name for one in hunt.ground.modes), *hunt.ground.home.kinds]),
+            ", ".join(hunt.ground.variants.choices),
+        )
         drawn = f"parameters that were drawn: {varied}\n" if varied else ""
         return f"nothing was found in {_so_far(hunt)}\n{drawn}faults that were tried: {kinds}"
     broken, schedule = found.broken, found.schedule
     settings = "".join(f" -p {name}={in_shell(str(value))}" for name, value in schedule.params.items())
+    is_liveness = any(
+        one.name == broken.invariant and one.kind == "liveness" for one in hunt.ground.scenario.invariants
+    )
+    hint = "[ goes back to what happened before" if is_liveness else "W says why"
     lines = [
         f"✗ {broken}",
         "",
@@ -159,6 +167,6 @@ def _told(hunt: Hunt, found: Outcome | None, replay: str) -> str:
         "",
         f"with --seed {schedule.seed}{settings}",
         f"found after {_so_far(hunt)}",
-        *([f"{replay} opens it there; W says why"] if replay else []),
+        *([f"{replay} opens it there; {hint}"] if replay else []),
     ]
     return "\n".join(lines)

@@ -66,7 +66,7 @@ class ClingsToPower(Misbehaviour):
         return None if leads and message.term > agent.term else message  # type: ignore[attr-defined]
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
-        return question == "has lease" or (usual and question != "step down")
+        return question == "has lease" or (question != "step down" and usual)
 
 
 class ChangesAtOnce(Misbehaviour):
@@ -78,11 +78,16 @@ class ChangesAtOnce(Misbehaviour):
 
 
 MISBEHAVIOURS: tuple[Misbehaviour, ...] = (
-    ForgetsVote(breaks=("election-safety", "log-matching", *LOGS)),
-    ForgetsLog(breaks=LOGS),
-    LosesWrites(breaks=LOGS),
-    CountsOldTerms(breaks=LOGS),
-    AnswersAlone(breaks=("linearizable",)),
-    ClingsToPower(breaks=("linearizable",)),
-    ChangesAtOnce(breaks=LOGS),
+    ForgetsVote(role="server", breaks=("election-safety", "log-matching", *LOGS)),
+    ForgetsLog(role="server", breaks=LOGS),
+    LosesWrites(role="server", breaks=LOGS),
+    # Figure 8 takes four leaders in a row, none of which gets far.
+    CountsOldTerms(role="server", breaks=LOGS, shows_with="election_timeout=30ms-60ms pipeline=1 loss=0.3"),
+    AnswersAlone(role="server", breaks=("linearizable",)),
+    ClingsToPower(role="server", breaks=("linearizable",), shows_with="reads=lease partition"),
+    ChangesAtOnce(
+        role="server",
+        breaks=("election-safety", "log-matching", *LOGS),
+        shows_with="membership=single partition reconfigure",
+    ),
 )

@@ -67,7 +67,7 @@ _KINDS: dict[type[Any], _Kind] = {
     Election: _Kind(election.draw, election.LEAST_WIDTH, runs=True),
     Logs: _Kind(logs.draw, logs.LEAST_WIDTH, runs=True),
     Tree: _Kind(tree.draw, tree.LEAST_WIDTH),
-    Polls: _Kind(polls.draw, polls.LEAST_WIDTH),
+    Polls: _Kind(polls.draw, polls.LEAST_WIDTH, polls.natural_width),
     Board: _Kind(lambda part, width, height, _: board.picture(part, width, height), board.LEAST_WIDTH,
                        board.natural_width),
     PhaseGrid: _Kind(lambda part, width, height, _: phases.picture(part, width, height), phases.LEAST_WIDTH,
