@@ -191,7 +191,7 @@ def test_a_changed_scenario_is_said_and_can_be_run_anyway(
 
 def test_a_pair_cannot_be_recorded_as_one(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert cli.main(["run", "finality", "--record", str(tmp_path / "x")]) == 2
-    assert "two runs" in capsys.readouterr().err
+    assert "several runs" in capsys.readouterr().err
     assert not (tmp_path / "x").exists()
 
 
