@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from msgspec.structs import replace
 from textual.geometry import Size
 
 from app.keys import BY_ID, LIVE, Action
 from app.live.bookmark import keep_bookmark
 from app.live.driver import Driver
-from app.live.guide import Guide
+from app.live.guide import PRESS, Guide
 from app.live.progress import finish_lesson
 from app.live.session import Session
+from engine.commands.vocabulary import Command
 from engine.declarations import Experiment
 from engine.errors import CommandError
 from engine.tours import Step
@@ -46,8 +48,9 @@ class Lesson:
         sides = by_label(type(driver.runs.scenario), sims)
         self.guide = Guide(sims[0], tour, lambda id: (key_of(BY_ID[id]), BY_ID[id].label.lower()), sides)
         self.pane = TourPane(id="tour")
-        self._done_for: Step | None = None  # the step whose command the tour has given
+        self._done_for: Step | None = None  # the step whose command has been given
         self._hurried: Step | None = None  # the step up to whose end the run goes as fast as it can
+        self._selected = ""  # whom this step has selected
         self._deeds = 0  # commands that the person has given for this step
 
     def room(self, size: Size) -> Size:
@@ -67,17 +70,32 @@ class Lesson:
             self._driver.paused = True
         step = self.guide.step
         if step is not None and self.guide.number != self._begun:
-            self._begun, self._deeds = self.guide.number, 0
-            self._driver.paused = self._driver.paused or bool(step.command)  # nothing is missed before the deed is done
-            if step.look:
-                self._bring(self._panes[step.look])
-            if (agent := self.guide.selects()) is not None:
-                self._select(agent)
+            self._begun, self._deeds, self._done_for = self.guide.number, 0, None
+            if step.command or step.when.startswith(PRESS):  # nothing is missed before the deed is done
+                self._driver.paused = True
+            self.bring_pane()
+            self._point_at(self.guide.selects())
         view = self.guide.view()
+        if step is self._done_for and not self.guide.is_read:  # its key has been pressed
+            view = replace(view, keys=())
         self.pane.show(view, tuple([(self._key_of(BY_ID[id]), label) for id, label in self._own_keys()]))
         self._spotlight(view.look)
         if self.guide.has_come_to_the_end:
             finish_lesson(self._driver.sim.scenario.name, self.guide.tour.name)
+
+    def bring_pane(self) -> None:
+        """Have the pane in sight that the step speaks of."""
+        if (step := self.guide.step) and step.look:
+            self._bring(self._panes[step.look])
+
+    @property
+    def asks_for(self) -> str:
+        """The command that the person is to give now; empty where there is none."""
+        step = self.guide.step
+        if step is None or not step.command or self.guide.is_asking or self.guide.is_done:
+            return ""
+        lines = step.command.splitlines()
+        return lines[min(self._deeds, len(lines) - 1)]
 
     def _spotlight(self, name: str) -> None:
         is_lit = bool(name) and self._panes[name].display  # a small screen may not have room for it
@@ -125,7 +143,7 @@ class Lesson:
         self._driver.paused = bool(self.guide.step and self.guide.step.command)
         return True
 
-    def acted(self) -> None:
+    def acted(self, command: Command) -> None:
         """The person has given a command: what a step waits for may begin, unless another agent needs one as well."""
         step = self.guide.step
         if step is not None and step.command and not self.guide.is_asking:
@@ -133,7 +151,20 @@ class Lesson:
             following = None if self.guide.is_done else self.guide.selects(self._deeds)
             self._driver.paused = self.guide.is_done or following is not None
             if following is not None:
-                self._select(following)
+                self._point_at(following)
+            elif self._completes(step, command):
+                self._done_for = step
+
+    def _completes(self, step: Step, command: Command) -> bool:
+        """Whether a command is the last that a step asks for; one that hit another agent is not."""
+        lines, (verb, *words) = step.command.splitlines(), str(command).replace(",", " ").split()
+        is_aimed = not self._selected or self._selected in words
+        return is_aimed and self._deeds >= len(lines) and verb == lines[-1].split()[0]
+
+    def _point_at(self, agent: int | None) -> None:
+        self._selected = "" if agent is None else self.guide.sim.names[agent]
+        if agent is not None:
+            self._select(agent)
 
     def go_on(self) -> bool:
         """Leave a step that has been read; False where there is none."""
@@ -200,5 +231,5 @@ def lesson_for(
     lesson = Lesson(driver, tour, panes, key_of, select, bring)
     if session.bookmark is not None:
         lesson.guide.resume(session.bookmark)
-    driver.paused = driver.paused or bool(lesson.guide.step and lesson.guide.step.command)
+    driver.paused = driver.paused or lesson.guide.is_asking or bool(lesson.guide.step and lesson.guide.step.command)
     return lesson

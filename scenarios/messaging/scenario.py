@@ -149,7 +149,7 @@ class Messaging(Scenario):
 
     @metric(unit="s", of="latency")
     def latency_p95(self, sim: Simulation) -> float | None:
-        """the same for 19 of 20"""
+        """time that 19 of 20 letters, questions or tasks take at most"""
         return self._latency(sim, 0.95)
 
     @metric(is_share=True)
