@@ -19,6 +19,7 @@ WAY = 0.015  # seconds of running between two checkpoints, at which nobody waits
 MEMORY = 180_000_000  # bytes of checkpoints up to which more are taken
 MARGIN = 1.04  # by which they may turn out larger than is thought
 UNSEEN = 0.008  # seconds that nobody sees between two frames
+CLOSEST = 256  # events between two checkpoints at least, however slow they are
 SHORT = 5_000  # events of a run that needs none
 
 
@@ -81,7 +82,7 @@ class CheckpointPrefetcher:
         saved = [one.checkpoint for one in history.tree.usable(history.branch)]
         gaps = list(pairwise([*[one.index for one in saved], end]))
         room = max(0, MEMORY - history.tree.memory) / (MARGIN * _mean_size(saved, end))  # for so many more
-        spacing = max(CHUNK, round(WAY * history.rate))
+        spacing = max(CLOSEST, round(WAY * history.rate))
         wanted = [_split(first, last, spacing) for first, last in gaps]
         while sum(map(len, wanted)) > room:
             spacing += spacing // 16 + 1
