@@ -26,5 +26,6 @@ COURSE = (
     Chapter("Byzantine faults", "generals", ("four", "three", "by-hand", "seven", "signed")),
     Chapter("Byzantine faults", "pbft", ("crash", "one-liar", "one-too-many")),
     Chapter("Proof of work", "pow", ("fork", "confirmations", "majority")),
+    Chapter("Hybrid consensus", "hybrid", ("silent", "majority", "accountable", "committee")),
     Chapter("Finality", "finality", ("cut", "minority")),
 )

@@ -306,6 +306,7 @@ SMALL: dict[str, dict[str, Any]] = {
     "pow": {"miners": 8, "interval": 3.0},
     "pbft": {},
     "paxos": {},
+    "hybrid": {"mode": "committee", "mining": "sampled", "interval": 1.0},
     "auction": {},
     "voting": {"voters": 200, "strategic": 0.3, "delegation": 0.3},
     "scaling": {},

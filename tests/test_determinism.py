@@ -237,6 +237,7 @@ SMALL = {
     "voting": {},
     "pow": {"mining": "sampled", "blocks": 6, "miners": 4},
     "pbft": {"requests": 6},
+    "hybrid": {"mining": "sampled", "interval": 1.0, "blocks": 8},
     "paxos": {"requests": 6},
     "scaling": {"tasks": 20},
 }

@@ -22,13 +22,13 @@ from engine.views.framing import Framer
 from engine.views.panes import Landmark
 from engine.views.stage import Chain, Matrix, Plot, Words
 from scenarios.launch import launch, launch_sides, read_script
-from scenarios.pair import Pair
 from scenarios.registry import find, names
+from scenarios.sides import SideBySide
 from widgets.kit.text import cells, line_cells
 from widgets.stage.layout import compose
 
 NAMES = names()
-SINGLE = tuple(name for name in NAMES if not issubclass(find(name), Pair))
+SINGLE = tuple(name for name in NAMES if not issubclass(find(name), SideBySide))
 each = pytest.mark.parametrize("name", NAMES)
 each_single = pytest.mark.parametrize("name", SINGLE)
 EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
@@ -38,6 +38,7 @@ PARAMETERS = {
     "voting": "voters candidates rule culture profile quorum weights deadline delegation strategic",
     "generals": "generals m traitors algorithm strategy order",
     "auction": "mode contractors managers tasks rule bids lease",
+    "hybrid": "mode validators checkpoint_every window",
     "pow": "miners interval mining bits retarget blocks relay transactions attacker attacker_share gamma confirmations",
     "pbft": "f clients requests rate checkpoint_interval batch authentication timeout",
     "paxos": "acceptors proposers learners variant q1 q2 qf unsafe backoff requests rate",
@@ -49,6 +50,7 @@ METRICS = {
     "generals": "messages rounds agreed valid",
     "auction": "tasks_announced tasks_done tasks_reawarded tasks_expired messages_per_task revenue_mean efficiency "
     "utilisation wait_mean",
+    "hybrid": "finalised_height justified_height finality_delay slashable conflicting height stale_rate",
     "pow": "blocks_mined height stale_rate heights_forked reorgs max_reorg_depth mean_block_interval difficulty "
     "propagation_p50 propagation_p90 tx_confirmed tx_pending hashes revenue_share double_spends_tried "
     "double_spends_won attacker_revenue",
@@ -67,6 +69,7 @@ CHOICES = {
     ("auction", "mode"): "contract-net single-item neighbours",
     ("auction", "rule"): "first-price second-price english",
     ("auction", "bids"): "truthful equilibrium shaded adaptive",
+    ("hybrid", "mode"): "gadget committee",
     ("pow", "mining"): "real sampled",
     ("pow", "relay"): "inventory direct",
     ("pow", "attacker"): "none selfish double-spend",
@@ -82,6 +85,7 @@ SMALLEST: dict[str, dict[str, Any]] = {
     "gossip": {"agents": 2},
     "voting": {"voters": 1, "candidates": 2, "delegation": 1, "strategic": 1},
     "auction": {"contractors": 1, "managers": 1, "tasks": 1},
+    "hybrid": {"miners": 2, "validators": 1, "checkpoint_every": 1, "interval": 1.0},
     "pow": {"miners": 2},
     "pbft": {"f": 1, "clients": 1},
     "paxos": {"acceptors": 1, "proposers": 1, "learners": 1},
@@ -163,7 +167,7 @@ def test_it_declares_what_makes_it_worth_playing_with(name: str) -> None:
 @each
 def test_there_are_experiments_to_try(name: str) -> None:
     kind = find(name)
-    assert len(kind.experiments) >= (1 if issubclass(kind, Pair) else 3)
+    assert len(kind.experiments) >= (1 if issubclass(kind, SideBySide) else 3)
     assert len({one.name for one in kind.experiments}) == len(kind.experiments)
 
 
@@ -249,7 +253,7 @@ def test_notes_of_the_engine_are_left_to_the_engine(name: str) -> None:
 def test_the_stage_fits_any_pane(name: str, size: tuple[int, int]) -> None:
     kind = find(name)
     sims: tuple[Simulation, ...]
-    if issubclass(kind, Pair):
+    if issubclass(kind, SideBySide):
         _, *sides = launch_sides(kind, {}, 2)
         sims = tuple(sides)
     else:

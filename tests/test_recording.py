@@ -191,7 +191,7 @@ def test_a_changed_scenario_is_said_and_can_be_run_anyway(
 
 def test_a_pair_cannot_be_recorded_as_one(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert cli.main(["run", "finality", "--record", str(tmp_path / "x")]) == 2
-    assert "two runs" in capsys.readouterr().err
+    assert "several runs" in capsys.readouterr().err
     assert not (tmp_path / "x").exists()
 
 
@@ -515,7 +515,7 @@ HEAD = f"{FIRST} 1\nprogram 0.1.0\nscenario gossip\nsource {'a' * 32}\nseed 7\n"
         (HEAD + "digest 5 soon abc\n", "line 6: a digest is written like"),
         (HEAD + f"digest 50 2s {'0' * 32}\ndigest 5 3s {'0' * 32}\n", "of an earlier moment"),
         (HEAD + f"end 5 2s {'0' * 32}\nat 3s heal\n", "line 7: it goes on after its end"),
-        (HEAD.replace("gossip", "finality"), "is two runs"),
+        (HEAD.replace("gossip", "finality"), "is several runs"),
         (HEAD + "branch two\n", "line 6: a branch is begun like"),
         (HEAD + "branch 2 of 1 at event 5 soon\n", "line 6: a branch is begun like"),
         (HEAD + "branch 2\n", "line 6: there is no branch 2 to go on with"),

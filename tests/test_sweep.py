@@ -211,7 +211,7 @@ def test_what_cannot_be_done_is_told_in_a_sentence(
 
 
 def test_two_runs_side_by_side_are_no_sweep(capsys: pytest.CaptureFixture[str]) -> None:
-    assert "finality is two runs" in refused(capsys, "finality")
+    assert "finality is several runs" in refused(capsys, "finality")
 
 
 def test_a_figure_without_numbers_is_not_passed_over_in_silence(capsys: pytest.CaptureFixture[str]) -> None:

@@ -293,7 +293,7 @@ async def test_what_cannot_be_compared_is_said_in_a_sentence() -> None:
             if isinstance(screen.app.screen, ChooseDialog):
                 await press(pilot, "enter")
             assert live(screen.app) is screen
-            assert toasts(screen.app)[-1].startswith("two runs stand side by side here already")
+            assert toasts(screen.app)[-1].startswith("several runs stand side by side here already")
         assert len(screen.driver.history.tree.branches) == 3
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from functools import partial
+from itertools import pairwise
 from typing import Any
 
 from msgspec.structs import replace
 from textual import on
 from textual.app import ComposeResult
-from textual.containers import Container
 from textual.content import Content
 
 from app.faults import Fault, Faults
@@ -22,7 +22,7 @@ from app.live.recording import LiveRecording
 from app.live.session import Session
 from app.live.shelf import Leaving
 from app.screens.applying import idle_keys
-from app.screens.arrangement import Panes
+from app.screens.arrangement import Panes, Stages
 from app.screens.arranging import Arranging
 from app.screens.closer import Closer
 from app.screens.commanding import Commanding
@@ -51,7 +51,7 @@ from widgets.kit.pane import Pane
 from widgets.kit.text import count
 from widgets.messages import FACES, MessagesPane
 
-SIDE_BY_SIDE = 180  # columns from which two stages stand beside one another
+SIDE_BY_SIDE = 90  # columns for each, from which several stages stand beside one another
 LEAST_WHOLE = 24  # rows from which on each has room for more than its first picture
 NAMES = ("Agents", "Messages", "Stage", "Metrics", "Story")
 TURNS = {
@@ -76,7 +76,7 @@ class LiveScreen(
         super().__init__(driver, session, framer)
         self._frames = 0
         self._wide = True  # whether the stage wants the whole width
-        self._whole_stages = False  # whether two of them have room for all that they show
+        self._whole_stages = False  # whether several of them have room for all that they show
         self.recording = LiveRecording(driver, session, lambda words: self.tell(words, title="Not done"))
         self.leaving = Leaving(driver, session, self.recording)
         self._face = FACES[0]
@@ -91,7 +91,7 @@ class LiveScreen(
         self._lesson = lesson_for(
             driver, session, named, lambda action: key_of(self.app, action), self._select, self._bring
         )
-        self._places = Panes({**places, STAGE: Container(*self._stages, id="stages")})
+        self._places = Panes({**places, STAGE: Stages(*self._stages, id="stages")})
 
     def look_like(self, other: LiveScreen) -> None:
         """Begin with the panes, the filters and the agent of another screen."""
@@ -305,8 +305,9 @@ class LiveScreen(
             wide=self._wide or two,
             name=f"{name} twice" if two else name,
         )
-        self._whole_stages = width >= SIDE_BY_SIDE and height >= LEAST_WHOLE
-        self.query_one("#stages").set_class(width >= SIDE_BY_SIDE, "-beside")
+        beside = width >= SIDE_BY_SIDE * len(self._stages)
+        self._whole_stages = beside and height >= LEAST_WHOLE
+        self.query_one("#stages").set_class(beside, "-beside")
         for stage in self._stages:
             stage.display = self.is_shown(STAGE)
         for number in range(1, 6):
@@ -359,17 +360,17 @@ class LiveScreen(
         return idle | CHANGING if self.driver.runs.refusal else idle
 
     def action_pane(self, number: int) -> None:
-        """To another pane; where there are two stages, 3 again goes over to the other one."""
+        """To another pane; where there are several stages, 3 again goes over to the next one."""
         if self._lesson and self._lesson.answer(number):
             self.draw(everything=True)
             return
-        other = number == 3 and self._stage.has_focus_within
+        after = [other for one, other in pairwise(self._stages) if number == STAGE and one.has_focus_within]
         before = self._in_sight
         self._current = number
         self._arrange()
         self.focus_home()
-        if other:
-            self._stages[-1].focus()
+        if after:
+            after[0].focus()
         if self._in_sight != before:
             self.draw(everything=True)
         else:  # all is there already, but for what is selected in this pane

@@ -32,7 +32,7 @@ from engine.views.stage import (
 from engine.views.tone import Tone
 from scenarios.pow import chain as wire
 from scenarios.pow import measures, premises
-from scenarios.pow.attacks import DoubleSpender
+from scenarios.pow.attacks import DoubleSpender, Selfish
 from scenarios.pow.chain import ID_SIZE, REWARD, address_in, short, work_of
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
@@ -93,7 +93,7 @@ def stage(sim: Simulation) -> StageView:
     """The fork view, and the race for the next block; once blocks were in vain, or may be, how many that are."""
     how = " · finds are sampled" if sim.params.mining == "sampled" else ""
     forked = measures.tally(sim).stale or measures.attackers(sim)
-    parts = _chain(sim), search(sim), course(sim) if forked else waits(sim)
+    parts = fork_view(sim), search(sim), course(sim) if forked else waits(sim)
     return StageView(f"The chain, and who believes which{how}", parts)
 
 
@@ -101,7 +101,7 @@ def search(sim: Simulation) -> Bars:
     """The race for the next block: the chances of each are its share of the hash power, however long it has tried."""
     shares, counted, rows = measures.shares(sim), measures.tally(sim), []
     for one in measures.miners(sim):
-        if one.id in sim.lifecycle.left:
+        if one.id in sim.lifecycle.left or not (one.power or one.hashes):
             continue
         share = shares.get(one.id, 0.0)
         tried = f"{round(one.hashes_done()):,} hashes"
@@ -144,7 +144,7 @@ def _seen(sim: Simulation) -> tuple[object, ...]:
 
 
 @kept_while(_seen)
-def _chain(sim: Simulation) -> Chain:
+def fork_view(sim: Simulation) -> Chain:
     """The newest blocks of all branches, and who stands where."""
     canon, found = measures.canon(sim), measures.finds(sim)
     lowest = sorted(find.height for find in found)[-MOST_BLOCKS] + 1 if len(found) > MOST_BLOCKS else 0
@@ -236,6 +236,8 @@ def _plan(one: Miner) -> str:
     if isinstance(attack, DoubleSpender) and attack.payment:
         stands = f"{height - attack.fork} against {public - attack.fork}"
         return f"{one.name}: {stands}, publishes when ahead after {plural(attack.confirmations, 'confirmation')}"
+    if not isinstance(attack, (Selfish, DoubleSpender)):
+        return f"{one.name} hides {plural(len(one.hidden), 'block')}"
     plans = {1: "publishes it when another is found, for a tie", 2: "publishes all on the next find of others"}
     lead = height - public
     return f"{one.name}: {lead} ahead, {plans.get(lead, 'publishes one for each that others find')}"
