@@ -25,8 +25,8 @@ DARK: Mapping[str, str] = {
     "text": "#d6dbe3",
     "accent": "#5cc8d7",
     "good": "#7fc97f",
-    "warn": "#e5b567",
-    "bad": "#e5646e",
+    "warn": "#f0a04b",
+    "bad": "#f2707a",
     "chosen": "#ffe08a",
     "blue": "#7aa2f7",
     "violet": "#b6a0e0",
@@ -37,7 +37,7 @@ LIGHT: Mapping[str, str] = {
     "text": "#1f2630",
     "accent": "#00707f",
     "good": "#2a7230",
-    "warn": "#945500",
+    "warn": "#a84a00",
     "bad": "#b3261e",
     "chosen": "#7d5a00",
     "blue": "#2f5fc4",
@@ -69,7 +69,6 @@ def theme(name: str, colours: Mapping[str, str], *, dark: bool, agents: tuple[st
     """The theme that gives these colours to what they mean."""
     ground, text = Color.parse(colours["ground"]), Color.parse(colours["text"])
     inks = {f"ink-{kind}": colours[kind] for kind in ("blue", "violet", "rose", "chosen")}
-    words = {"accent": "accent", "success": "good", "warning": "warn", "error": "bad"}
     return Theme(
         name=name,
         primary=colours["blue"],
@@ -85,10 +84,16 @@ def theme(name: str, colours: Mapping[str, str], *, dark: bool, agents: tuple[st
         dark=dark,
         variables={
             **inks,
-            **{f"text-{word}": colours[kind] for word, kind in words.items()},
+            **_tones(colours),
             **({"agents": " ".join(agents)} if agents else {}),
         },
     )
+
+
+def _tones(colours: Mapping[str, str]) -> dict[str, str]:
+    """Text in the very colours of its tones. Textual would make them paler, and a warning look like the selection."""
+    words = {"accent": "accent", "success": "good", "warning": "warn", "error": "bad"}
+    return {f"text-{word}": colours[kind] for word, kind in words.items()}
 
 
 def _sixteen() -> Theme:
@@ -130,6 +135,7 @@ USUAL = Theme(
     warning=DARK["warn"],
     error=DARK["bad"],
     dark=True,
+    variables=_tones(DARK),
 )
 
 
