@@ -21,8 +21,9 @@ from widgets.network import NetworkPane
 from widgets.sequence import SequencePane
 
 FACES = ("network", "calls", "sequence", "log")
-BESIDE = 140
-"""Columns from which who called whom stands beside the network."""
+BESIDE, BELOW = 140, 50
+"""Columns from which who called whom stands beside the network, and else lines from which it stands below it."""
+CALLS_HEIGHT = 23  # lines that it has there: enough for forty agents
 
 
 class MessagesPane(Pane):
@@ -121,8 +122,9 @@ class MessagesPane(Pane):
 
     @property
     def shown(self) -> tuple[str, ...]:
-        """The faces that are seen: the chosen one, and where there is room who called whom beside the network."""
-        return ("network", "calls") if self.face == "network" and self.size.width >= BESIDE else (self.face,)
+        """The faces that are seen: the chosen one, and where there is room who called whom with the network."""
+        places = self.places(self.size)
+        return tuple([face for face, body in self._bodies.items() if body in places])
 
     @property
     def layout(self) -> Layout:
@@ -131,8 +133,11 @@ class MessagesPane(Pane):
 
     def places(self, size: Size) -> dict[Widget, Region]:
         """Where each body stands in a rectangle of this size."""
-        if self.face != "network" or size.width < BESIDE:
+        if self.face != "network" or (size.width < BESIDE and size.height < BELOW):
             return {self._bodies[self.face]: Region(0, 0, *size)}
+        if size.width < BESIDE:
+            above, below = size.region.split_horizontal(-CALLS_HEIGHT)
+            return {self.network: above, self.calls: below.shrink((1, 0, 0, 1))}
         left = size.width * 11 // 20
         beside = Region(left, 0, size.width - left, size.height)
         return {self.network: Region(0, 0, left - 1, size.height), self.calls: beside}

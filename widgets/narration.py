@@ -14,7 +14,7 @@ from widgets.kit.linelist import LineList
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line, clean, fit, seconds, wrap
 
-_TIME = 8  # columns of the time
+_LEAST_TIME = 5  # columns of the time: the lines are not broken anew in the first hundred seconds
 
 
 class _Row(NamedTuple):
@@ -97,12 +97,13 @@ class NarrationList(LineList):
 
     def _lay_out(self) -> None:
         rows: list[_Row] = []
-        width = self.size.width - 1 - _TIME - 4
+        gutter = max(_LEAST_TIME, 1 + len(seconds(max([line.time for line in self._lines], default=0), 1)))
+        width = self.size.width - gutter - 5  # the mark between blanks; a blank and the scroll bar
         last = len(self._lines) - 1
         for number, line in enumerate(self._lines):
             time, mark = seconds(line.time, 1), TONE[line.tone]
             for words in wrap(clean(line.text), max(8, width)):
-                rows.append(_Row(time, mark, words, line.tone, number == last, number))
+                rows.append(_Row(time.rjust(gutter), mark, words, line.tone, number == last, number))
                 time = mark = ""
         self._rows = rows
         self.rows = len(rows)
@@ -127,7 +128,7 @@ class NarrationList(LineList):
         tone = row.tone if row.tone != "plain" or row.newest else "dim"
         strong = "!" if row.newest else ""
         return [
-            (fit(row.time, _TIME, "right") + " ", "accent" if row.newest else "faint"),
+            (row.time + " ", "accent" if row.newest else "faint"),
             (fit(row.mark, 1) + " ", row.tone),
             (row.text, tone + strong),
         ]

@@ -37,16 +37,17 @@ PRESETS = {
 OVERVIEW = next(iter(PRESETS))
 
 _AGENTS_AND_STORY: Division = ((50, AGENTS), (50, STORY))
+_ALL_BELOW: Division = ((22, AGENTS), (25, MESSAGES), (31, METRICS), (22, STORY))
 _HERO: Division = ((99, STAGE), (1, STORY))  # the story has as little as a pane can have
 _MESSAGES: Division = ((1, ((68, MESSAGES), (32, _AGENTS_AND_STORY))),)
 _FIGURES: Division = ((60, METRICS), (40, ((62, STAGE), (38, STORY))))
-_LECTURE: Division = ((68, STAGE), (32, ((46, MESSAGES), (54, STORY))))
+_LECTURE: Division = ((73, STAGE), (27, ((46, MESSAGES), (54, STORY))))
 _LECTURE_BESIDE: Division = ((82, ((44, MESSAGES), (56, STAGE))), (18, STORY))
 
 _ACROSS: dict[tuple[str, SizeClass], Division] = {
-    ("overview", "medium"): ((56, STAGE), (44, ((36, MESSAGES), (34, METRICS), (30, STORY)))),
-    ("overview", "broad"): ((56, STAGE), (44, ((17, AGENTS), (30, MESSAGES), (31, METRICS), (22, STORY)))),
-    ("overview", "large"): ((56, STAGE), (44, ((25, _AGENTS_AND_STORY), (29, MESSAGES), (46, METRICS)))),
+    ("overview", "medium"): ((70, STAGE), (30, ((34, MESSAGES), (32, METRICS), (34, STORY)))),
+    ("overview", "broad"): ((68, STAGE), (32, _ALL_BELOW)),
+    ("overview", "large"): ((65, STAGE), (35, _ALL_BELOW)),
     ("hero", "medium"): _HERO,
     ("messages", "medium"): _MESSAGES,
     ("messages", "large"): ((1, ((58, MESSAGES), (42, ((50, STAGE), (50, ((42, AGENTS), (58, STORY))))))),),
@@ -57,10 +58,10 @@ _ACROSS: dict[tuple[str, SizeClass], Division] = {
 
 _BESIDE: dict[tuple[str, SizeClass], Division] = {
     **_ACROSS,
-    ("overview", "medium"): ((60, ((44, MESSAGES), (56, STAGE))), (40, ((58, METRICS), (42, STORY)))),
-    ("overview", "broad"): ((60, ((17, AGENTS), (37, MESSAGES), (46, STAGE))), (40, ((64, METRICS), (36, STORY)))),
+    ("overview", "medium"): ((70, ((44, MESSAGES), (56, STAGE))), (30, ((58, METRICS), (42, STORY)))),
+    ("overview", "broad"): ((70, ((17, AGENTS), (37, MESSAGES), (46, STAGE))), (30, ((64, METRICS), (36, STORY)))),
     ("overview", "large"): (
-        (1, ((20, ((64, AGENTS), (36, STORY))), (80, ((62, ((45, MESSAGES), (55, STAGE))), (38, METRICS))))),
+        (1, ((20, ((64, AGENTS), (36, STORY))), (35, MESSAGES), (45, ((62, STAGE), (38, METRICS))))),
     ),
     ("lecture", "medium"): _LECTURE_BESIDE,
 }

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.views.stage import Bars, Chain, Ledgers, Lifelines, Logs, Matrix, Plot, StagePart, Words
+from engine.views.stage import Bars, Chain, Ledgers, Lifelines, Logs, Matrix, Plot, SpaceTime, StagePart, Words
 from widgets.kit.text import Line, cells, fit_line
 from widgets.kit.viewport import AT_EASE, Item, Picture, Viewport
 from widgets.stage import parts as kinds
@@ -17,6 +17,7 @@ BESIDE_LEDGERS = 46  # and at most for the newest blocks, from which ledgers hav
 WIDE_LEDGERS, TALL_LEDGERS = 76, 20  # … where there are so many for both, and fewer lines than these
 LEAST_HERO = 8  # lines that a picture that runs through time keeps for itself
 LEAST_CHAIN, LEAST_PLOT = 6, 7  # and those that a fork view or a plot needs
+BELOW_SPACETIME = 7  # lines that a space-time diagram leaves to the others, where a quarter is less
 WIDE_CHAIN = 100  # columns that a fork view wants before a plot may stand beside it
 
 BESIDE_CHAIN = 56  # columns that a plot gets at most beside a fork view
@@ -56,6 +57,8 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
         room = min(room, max(LEAST_HEIGHT, height - 3 - len(hero.lines)))
     elif isinstance(hero, Logs):  # and each server two
         room = min(room, max(LEAST_HEIGHT, height - 3 - 2 * len(hero.rows)))
+    elif isinstance(hero, SpaceTime):  # the steeper its messages, the better they are told apart
+        room = min(room, max(BELOW_SPACETIME, height // 4))
     if lens.selected and lens.asked and others:  # what is to be said of what is selected comes last, and is asked for
         others = (others[-1], *others[:-1])
         if room < LEAST_HEIGHT:

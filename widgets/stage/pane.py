@@ -133,8 +133,8 @@ class Stage(LinedDrawing, can_focus=True):
             self._select(step(chain, arrange(chain, 0, self.selected), self.selected, across, down))
         elif self._items:
             found = next_item(self._items, self.selected or self._marked, across, down)
-            if found is not None:
-                self._select(found.key)
+            if found is not None or not self.selected:  # the first arrow always selects something
+                self._select((found or self._items[0]).key)
         elif across:
             self.action_look_back(-across)
 
