@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from engine.duration import SECOND
+from engine.events import IN_FLIGHT
+from engine.history.describe import kind_of, plural
 from engine.history.landmarks import plain_landmark, teller
 from engine.simulation import Simulation
 from engine.views.panes import Headline, NarrationLine
@@ -21,7 +24,7 @@ def headline(sim: Simulation, story: NarrationLine | None = None, *, goes_on: bo
     never said to be over."""
     own = sim.scenario.headlines(sim) or ()
     found = [one for one in _headlines(sim) if not (goes_on and one.rank == ENDED)]
-    return max([*found, *own, *_news(sim), _quiet(story)], key=lambda headline: headline.rank)
+    return max([*found, *own, *_news(sim), _quiet(sim, story)], key=lambda headline: headline.rank)
 
 
 def _headlines(sim: Simulation) -> Iterator[Headline]:
@@ -63,7 +66,15 @@ def _news(sim: Simulation) -> Iterator[Headline]:
             return
 
 
-def _quiet(story: NarrationLine | None) -> Headline:
-    if story is None:
-        return Headline(("nothing has happened yet",), "dim", QUIET)
-    return Headline((story.text,), "dim", QUIET, index=story.index)
+def _quiet(sim: Simulation, story: NarrationLine | None) -> Headline:
+    """The newest sentence, with its time once it may no longer be true; before the first, what is on its way."""
+    if story is not None:
+        is_old = sim.now - story.time > READING * sim.scenario.default_speed * SECOND
+        text = f"at {story.time / SECOND:,.1f}s · {story.text}" if is_old else story.text
+        return Headline((text,), "dim", QUIET, index=story.index)
+    moving = Counter([kind_of(event[5]) for event in sim.calendar if event[4] in IN_FLIGHT])
+    if moving:
+        brief = f"{plural(moving.total(), 'message')} under way"
+        kinds = ", ".join([kind for kind, _ in moving.most_common(3)]) + (", …" if len(moving) > 3 else "")
+        return Headline((f"{brief}: {kinds}", brief), "dim", QUIET)
+    return Headline(("no message is under way" if sim.now else "nothing has happened yet",), "dim", QUIET)

@@ -4,18 +4,43 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from engine.duration import brief_duration
 from engine.simulation import Simulation
+from engine.views.headline import QUIET
 from engine.views.panes import Headline
-from scenarios.gossip import course
+from scenarios.gossip import course, measures
 
-APART = 45
+APART, HEALED = 45, 25
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """While the network is cut: how many know the newest news on each side."""
-    news, told = course.followed(sim), course.tellings(sim)
-    groups = sim.reachability().groups if sim.network.cuts and news is not None else []
-    if news is None or len(groups) < 2:
+    """How far the newest news has come."""
+    if news := course.followed(sim):
+        yield from (_apart if sim.network.cuts else _spreading)(sim, news, course.tellings(sim))
+
+
+def _spreading(sim: Simulation, news: course.News, told: course.Tellings) -> Iterator[Headline]:
+    """Until all have heard: who did last; after a partition, how many have since."""
+    knowing, live = sum(map(sim.lifecycle.is_alive, told)), measures.live_count(sim)
+    if not 1 < knowing < live:
+        return
+    brief = f"{knowing:,} of {live:,} know {news.key}"
+    last, (time, teller, _) = next(reversed(told.items()))
+    healed = max([cut.end for cut in course.cuts(sim)], default=time)
+    if healed < time:
+        since = sum([heard > healed for heard, _, _ in told.values()])
+        long = f"✓ healed: {since:,} more heard within {brief_duration(time - healed)}, and {brief}"
+        yield Headline((long, f"✓ healed: {brief}"), "good", HEALED)
+    elif teller >= 0:
+        yield Headline(
+            (f"{brief}; the last to hear was {sim.names[last]}, from {sim.names[teller]}", brief), "dim", QUIET
+        )
+
+
+def _apart(sim: Simulation, news: course.News, told: course.Tellings) -> Iterator[Headline]:
+    """While the network is cut: how many know it on each side."""
+    groups = sim.reachability().groups
+    if len(groups) < 2:
         return
     sides = [(sum([one in told for one in group]), len(group)) for group in groups]
     knowing, everybody = (sum(counts) for counts in zip(*sides, strict=True))

@@ -26,12 +26,13 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         lasting = f" · {since / SECOND:.1f} s without a block" if since > PATIENT else ""
         need = f"agreement needs {quorum} of {len(group)}"
         why = f"none hears from more than {most} replicas" if is_cut else f"only {most} are up"
-        yield Headline((f"PBFT waits: {why}, {need}{lasting}", f"PBFT waits: {need}", "PBFT waits"), "warn", WAITING,
+        yield Headline((f"PBFT waits: {why}, {need}{lasting}", f"PBFT waits: {need}", "PBFT waits"), "bad", WAITING,
                     "heal" if is_cut else "")  # fmt: skip
         return
     wanted = Counter([one.view for one in up if one.changing])
     if wanted:
-        view, asking = max(wanted.items(), key=lambda item: (item[1], item[0]))
+        view = max(wanted, key=lambda view: (wanted[view], view))
+        asking = sum([one.view == view for one in up])  # who has begun it already has not taken its vote back
         votes = "●" * min(asking, quorum) + "○" * max(0, quorum - asking)
         brief = f"view change to {view}: {votes}"
         who = sim.names[view % len(group)]
