@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from itertools import zip_longest
 
 from engine.views.panes import Headline
+from widgets.kit.numerals import numeral
 from widgets.kit.text import Line, cells, clean, clip, line_cells, wrap
 
 BAR = "▌"
@@ -23,23 +24,6 @@ NUMBER = re.compile(r"(?<![\w.,/-])\d{1,3}(?:,\d{3})*(?:\.\d+)?(?=(?:ms|s|%)?(?:
 SHARE = re.compile(rf"{NUMBER.pattern} of {NUMBER.pattern}")
 CUT = "|"  # in a headline, between the sides of a partition
 CUT_DRAWN = ("  ╱", " ╱ ", "╱  ")
-
-NUMERALS = {
-    "0": ("███", "█ █", "█ █", "█ █", "███"),
-    "1": (" █ ", "██ ", " █ ", " █ ", "███"),
-    "2": ("███", "  █", "███", "█  ", "███"),
-    "3": ("███", "  █", "███", "  █", "███"),
-    "4": ("█ █", "█ █", "███", "  █", "  █"),
-    "5": ("███", "█  ", "███", "  █", "███"),
-    "6": ("███", "█  ", "███", "█ █", "███"),
-    "7": ("███", "  █", "  █", "  █", "  █"),
-    "8": ("███", "█ █", "███", "█ █", "███"),
-    "9": ("███", "█ █", "███", "  █", "███"),
-    ".": (" ", " ", " ", " ", "█"),
-    ",": (" ", " ", " ", " ", "█"),
-}
-"""Three by five half cells each."""
-HALVES = {("█", "█"): "█", ("█", " "): "▀", (" ", "█"): "▄", (" ", " "): " "}
 
 Block = tuple[tuple[str, ...], str]
 """Lines that are equally wide, and their ink."""
@@ -95,7 +79,7 @@ def _blocks(text: str, most: int, tone: str) -> list[Block]:
         if words := words.lstrip(", ") or words:
             blocks.append((CUT_DRAWN, "bad!") if words == CUT else _words(words))
         if begin < end:
-            blocks.append((_numeral(text[begin:end]), f"{tone}!"))
+            blocks.append((numeral(text[begin:end]), f"{tone}!"))
         start = end
     return blocks
 
@@ -125,10 +109,3 @@ def _words(text: str) -> Block:
     widest = max(map(cells, lines))
     padded = [line + " " * (widest - cells(line)) for line, _ in zip_longest(lines, range(ROWS), fillvalue="")]
     return tuple(padded), WORDS
-
-
-def _numeral(text: str) -> tuple[str, ...]:
-    """A number in three lines."""
-    rows = [" ".join(NUMERALS[character][at] for character in text) for at in range(5)]
-    rows.append(" " * len(rows[0]))
-    return tuple(["".join(HALVES[pair] for pair in zip(*rows[at : at + 2], strict=True)) for at in (0, 2, 4)])

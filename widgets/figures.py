@@ -15,6 +15,7 @@ from engine.views.words import NO_VALUE
 from widgets.kit.area import BAND, Area
 from widgets.kit.glyphs import CURSOR, DIFFERS, GAUGE
 from widgets.kit.lined import LinedDrawing
+from widgets.kit.numerals import NUMERALS, numeral
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, wrap
 
@@ -78,7 +79,7 @@ def draw_figure(metric: MetricView, tone: Tone, width: int, height: int, head: i
     sheet = Sheet(width, height - head)
     words = [fit_line(line, width) for line in _head(metric, width, head, chosen)]
     if not metric.series:
-        sheet.put(1, sheet.height - 1, "·" * (width - 1), "faint")
+        _draw_number(sheet, metric.value)
         return words + sheet.lines()
     area = Area(sheet, 1, *_scale(metric))
     area.band(metric.theory_series)
@@ -88,6 +89,17 @@ def draw_figure(metric: MetricView, tone: Tone, width: int, height: int, head: i
     for moment, glyph, meaning in metric.marks:
         area.mark(moment / max(1, metric.span), glyph, meaning)
     return words + sheet.lines()
+
+
+def _draw_number(sheet: Sheet, value: str) -> None:
+    """A value that has no course stands large in the place of one, if it is a number that fits."""
+    digits = value.removesuffix("%")
+    rows = numeral(digits) if digits and set(digits) <= NUMERALS.keys() else ()
+    if not rows or len(rows) > sheet.height or len(rows[0]) >= sheet.width:
+        sheet.put(1, sheet.height - 1, "·" * (sheet.width - 1), "faint")
+        return
+    for y, row in enumerate(rows, (sheet.height - len(rows) + 1) // 2):
+        sheet.put((sheet.width - len(row) + 1) // 2, y, row, "dim")
 
 
 def _scale(metric: MetricView) -> tuple[float, float]:
