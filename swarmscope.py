@@ -56,6 +56,7 @@ if TYPE_CHECKING:
         TaskError,
     )
     from engine.history.trace import Noted, TraceEvent
+    from engine.invariants import Unpromised
     from engine.judge.guarantees import (
         linearizable,
         monotonic_reads,
@@ -66,7 +67,7 @@ if TYPE_CHECKING:
     )
     from engine.judge.models import Counter, Model, Queue, Register, Set
     from engine.messages import Message
-    from engine.misbehaviour import Acknowledgement, Misbehaviour
+    from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour
     from engine.notes import AgentId, Note
     from engine.params import NetworkParams, SwarmParams, param
     from engine.premises import Theory
@@ -92,6 +93,7 @@ if TYPE_CHECKING:
         BoardTask,
         Chain,
         Curve,
+        Election,
         Hearing,
         Journey,
         Journeys,
@@ -114,6 +116,7 @@ if TYPE_CHECKING:
         Pool,
         PoolWorker,
         Reorganisation,
+        RuleRow,
         Share,
         SpaceTime,
         Spread,
@@ -121,6 +124,8 @@ if TYPE_CHECKING:
         Stay,
         Stretch,
         Tip,
+        Tree,
+        TreeNode,
         Words,
     )
     from engine.views.traffic import spacetime
@@ -153,6 +158,8 @@ __all__ = [
     "Context",
     "Counter",
     "Curve",
+    "Dictated",
+    "Election",
     "Experiment",
     "Finds",
     "Headline",
@@ -204,6 +211,7 @@ __all__ = [
     "Register",
     "Reorganisation",
     "Role",
+    "RuleRow",
     "Scenario",
     "ScenarioError",
     "ServiceParams",
@@ -226,6 +234,9 @@ __all__ = [
     "Tip",
     "Title",
     "TraceEvent",
+    "Tree",
+    "TreeNode",
+    "Unpromised",
     "VectorClock",
     "Votes",
     "Words",
@@ -259,6 +270,7 @@ _OURS = ("app", "engine", "scenarios", "styles", "widgets")
 
 _PUBLIC = {
     "app.finds": "Finds",
+    "engine.invariants": "Unpromised",
     "app.sweeps.rows": "SweepRows",
     "engine.agent": "Agent",
     "engine.commands.vocabulary": "ArgSpec CommandSpec",
@@ -272,7 +284,7 @@ _PUBLIC = {
         "Experiment InvariantSpec MetricSpec Role Title arg command hears liveness metric safety sometimes"
     ),
     "engine.messages": "Message",
-    "engine.misbehaviour": "Acknowledgement Misbehaviour",
+    "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour",
     "engine.notes": "AgentId Note",
     "engine.premises": "Theory",
     "engine.protocols.bounded": "Recent",
@@ -296,7 +308,8 @@ _PUBLIC = {
     "engine.views.stage": (
         "BarRow Bars Bid Block Board BoardTask Chain Curve Hearing Journey Journeys Ledgers LifeState Lifeline "
         "Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow Plot Poll Polls Pool "
-        "PoolWorker Reorganisation Share SpaceTime Spread StageView Stay Stretch Tip Words"
+        "Election PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView Stay Stretch Tip "
+        "Tree TreeNode Words"
     ),
     "engine.views.traffic": "spacetime",
     "scenarios.traces": "read_trace",

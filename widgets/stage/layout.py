@@ -5,10 +5,25 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.views.stage import Bars, Chain, Ledgers, Lifelines, Logs, Matrix, Plot, SpaceTime, StagePart, Words
+from engine.views.stage import (
+    Bars,
+    Chain,
+    Election,
+    Ledgers,
+    Lifelines,
+    Logs,
+    Matrix,
+    Plot,
+    SpaceTime,
+    StagePart,
+    Tree,
+    Words,
+)
 from widgets.kit.text import Line, cells, fit_line
 from widgets.kit.viewport import AT_EASE, Item, Picture, Viewport
+from widgets.stage import election
 from widgets.stage import parts as kinds
+from widgets.stage.tree import GOOD_WIDTH
 
 GAP = 3  # columns between parts that stand side by side
 LEAST_HEIGHT = 5  # lines that a part needs above another one
@@ -41,6 +56,8 @@ def compose(
     if kinds.runs_through_time(parts[0]):
         led = _led(parts, inner, height, lens, drawn)
         return led._replace(lines=(led.lines + [[] for _ in range(height)])[:height])
+    if isinstance(parts[0], Tree):
+        return _with_tree(parts, inner, height, lens, drawn)
     widths = _side_by_side(parts, inner, height)
     if widths is not None:
         return _beside(parts, widths, height, lens, drawn)
@@ -59,6 +76,8 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
         room = min(room, max(LEAST_HEIGHT, height - 3 - 2 * len(hero.rows)))
     elif isinstance(hero, SpaceTime):  # the steeper its messages, the better they are told apart
         room = min(room, max(BELOW_SPACETIME, height // 4))
+    elif isinstance(hero, Election):  # and each rule one
+        room = min(room, height - 1 - election.least_height(hero))
     if lens.selected and lens.asked and others:  # what is to be said of what is selected comes last, and is asked for
         others = (others[-1], *others[:-1])
         if room < LEAST_HEIGHT:
@@ -86,12 +105,29 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
     kept = max(_used(above), LEAST_CHAIN if isinstance(hero, Chain) else 0)  # so that the others do not jump
     above = above._replace(lines=above.lines[:kept])
     free = height - 1 - used - len(above.lines)
-    if free > 0 and any(isinstance(part, (Plot, Words, Bars)) for part in others):  # they can use what the first leaves
+    if free > 0 and (isinstance(hero, Election) or any(isinstance(part, (Plot, Words, Bars)) for part in others)):
+        # They can use what the first leaves.
         used += free
         below = _beside(others, widths, used, lens, drawn, 1)
     rule: Line = [(" " + "─" * inner, "faint")]
     items = [*above.items, *[item._replace(y=item.y + len(above.lines) + 1) for item in below.items if item.y < used]]
     return Picture([*above.lines, rule, *below.lines[:used]], items, above.has_older or below.has_older)
+
+
+def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
+    """A tree has all lines that it needs. One more part stands beside it, or else in the lines that it leaves: what is
+    said of what is selected, else the next."""
+    own = max(GOOD_WIDTH, inner // 2)
+    others = parts[1:][-1:] if lens.selected and lens.asked else parts[1:2]
+    if others and inner - own - GAP >= kinds.least_width(others[0]):
+        return _beside((parts[0], *others), [own, inner - own - GAP], height, lens, drawn)
+    above = _beside(parts[:1], [inner], height, lens, drawn)
+    top = _used(above) + 1
+    if not others or height - top < (LEAST_HERO if kinds.runs_through_time(others[0]) else LEAST_HEIGHT):
+        return above
+    below = _beside(others, [inner], height - top, lens, drawn, 1)
+    items = [*above.items, *[item._replace(y=item.y + top) for item in below.items]]
+    return Picture([*above.lines[:top], *below.lines], items)
 
 
 def _used(picture: Picture) -> int:
