@@ -302,7 +302,9 @@ def test_a_command_that_breaks_a_premise_withdraws_the_theory(command: str, para
     beside = set(expected(sim))
     for line in command.splitlines():
         sim.apply(line)
-    assert theory_of(sim) is None and expected(sim) == {}
+    curve = theory_of(sim)
+    starts_again = command.startswith(("crash", "loss")) and params.get("timing") in ("poisson", "periodic")
+    assert (curve and curve.xs[0]) == (1.5 if starts_again else None) and expected(sim) == {}
     for name in beside:
         assert figures(sim)[name].help.endswith(f"; no theory: {command.split()[0]} since 1.5s")
         assert not figures(sim)[name].theory_series
@@ -564,3 +566,16 @@ def test_a_new_version_distrust_and_cold_rumours_are_landmarks() -> None:
     sim, _ = watch(60, agents=200, protocol="rumour", mode="push", timing="rounds", k=1)
     kind, glyph, text = landmarks(sim)[-1]
     assert (kind, glyph) == ("cold", "∅") and text.startswith("nobody tells f1, ")
+
+
+@pytest.mark.parametrize("command", ["crash 50%", "loss 50%"])
+def test_the_curve_starts_again_where_its_premises_change_and_runs_follow_it(command: str) -> None:
+    misses = []
+    for seed in range(6):
+        sim = launch("gossip", {"agents": 200}, seed, f"at 2.5s {command}", record=True)
+        sim.run(until=4.5)
+        part = views.spread(sim)
+        assert part.theory is not None and part.theory.xs[0] == pytest.approx(2.5)
+        said = next(y for x, y in zip(part.theory.xs, part.theory.ys, strict=True) if x >= 4.5)
+        misses.append(len(part.hearings) / part.agents - said)
+    assert abs(sum(misses) / len(misses)) < 0.05

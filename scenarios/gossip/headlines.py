@@ -21,10 +21,11 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _spreading(sim: Simulation, news: course.News, told: course.Tellings) -> Iterator[Headline]:
     """Until all have heard: who did last; after a partition, how many have since."""
-    knowing, live = sum(map(sim.lifecycle.is_alive, told)), measures.live_count(sim)
-    if not 1 < knowing < live:
+    knowing = len(told)  # as in the pictures, who has heard counts even when it is down
+    everybody = measures.live_count(sim) + knowing - sum(map(sim.lifecycle.is_alive, told))
+    if not 1 < knowing < everybody:
         return
-    brief = f"{knowing:,} of {live:,} know {news.key}"
+    brief = f"{knowing:,} of {everybody:,} know {news.key}"
     last, (time, teller, _) = next(reversed(told.items()))
     healed = max([cut.end for cut in course.cuts(sim)], default=time)
     if healed < time:

@@ -19,7 +19,7 @@ from engine.simulation import Simulation
 from engine.views.panes import AgentRow, Column, Headline
 from engine.views.stage import StageView, Words
 from engine.views.tone import Tone
-from scenarios.gossip import course, headlines, measures, notes, theory, views
+from scenarios.gossip import course, curve, headlines, measures, notes, theory, views
 from scenarios.gossip.experiments import EXPERIMENTS
 from scenarios.gossip.faults import Fabricator, Liar, Silent
 from scenarios.gossip.gossiper import MOST_FACTS, Gossiper, Synchronous
@@ -316,7 +316,7 @@ class Gossip(Scenario):
         return headlines.headlines(sim)
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
-        return theory.theories(sim)
+        return theory.theories(sim) | curve.of_coverage(sim)
 
 
 def _gossiper(sim: Simulation, agent: int) -> Gossiper:

@@ -8,15 +8,13 @@ from engine.simulation import Simulation
 from engine.views.kept import kept_while
 from engine.views.panes import AgentRow, News
 from engine.views.rows import row_of
-from engine.views.stage import Curve, Hearing, Matrix, MatrixCell, MessageKind, Spread, StageView, Words
+from engine.views.stage import Hearing, Matrix, MatrixCell, MessageKind, Spread, StageView, Words
 from engine.views.tone import Tone
-from scenarios.gossip import course, measures, theory
+from scenarios.gossip import course, curve, measures
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Entry
-from scenarios.gossip.params import GossipParams
 
 SHOWN_FACTS = 8
-AHEAD, MOST_ROUNDS = 12, 400  # rounds to come, and in all, of which theory is told
 LEGEND = (
     MatrixCell("□", "not heard", "dim"),
     MatrixCell("■", "knows", "accent"),
@@ -94,7 +92,7 @@ def spread(sim: Simulation) -> Spread:
         hearings=hearings,
         agents=measures.live_count(sim) + sum([one.down for one in hearings]),
         now=sim.now,
-        theory=_theory(sim, hearings[0].time / SECOND) if hearings else None,
+        theory=curve.expected(sim),
         cuts=tuple([(cut.start, cut.end) for cut in cuts]),
     )
 
@@ -145,39 +143,6 @@ def knowledge(sim: Simulation) -> Matrix:
         column_notes=tuple([f"{100 * sim.meters.value(f'heard {key}') // max(1, len(live))}%" for key in keys]),
         row_ids=tuple(present),
     )
-
-
-def _theory(sim: Simulation, start: float) -> Curve | None:
-    """What theory expects of news that began at `start`, where its premises hold."""
-    given: GossipParams = sim.params
-    if theory.why_no_curve(sim):
-        return None
-    if given.protocol == "rumour":
-        times, traffic = tuple([time / SECOND for time in sim.series.times]), sim.series["received_per_agent"]
-        told = tuple([1.0 - theory.rumour_residue(many) for many in traffic])
-        return Curve("theory, 1 − e^−traffic", times, told, theory=True)
-    n, interval = len(sim.agents), given.interval
-    if given.timing == "rounds":
-        start = -(-round(start * SECOND) // round(interval * SECOND)) * interval
-        rounds = min(MOST_ROUNDS, AHEAD + max(0, int((sim.seconds - start) / interval)))
-        split = theory.split_of(sim, start, interval)
-        ys = theory.rounds_curve(n, given.mode, given.fanout, given.loss, rounds, given.partner, split)
-        return Curve("theory", tuple([start + at * interval for at in range(rounds)]), ys, theory=True)
-    spans, ys = theory.spreading(
-        n,
-        given.mode,
-        given.fanout / interval,
-        given.loss,
-        given.latency,
-        fanout=given.fanout,
-        partner=given.partner,
-        regular=given.timing == "periodic",
-        split=theory.split_of(sim, start, 1.0),
-    )
-    xs = tuple([start + span for span in spans])
-    if xs[-1] < sim.seconds:
-        xs, ys = (*xs, sim.seconds), (*ys, ys[-1])
-    return Curve("theory", xs, ys, theory=True)
 
 
 # --- how one agent heard --------------------------------------------------------------------------

@@ -1,0 +1,103 @@
+"""The curve that theory expects of the newest news: the share of the agents that have heard, over time."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left, bisect_right
+
+from engine.commands.vocabulary import MILLION
+from engine.duration import SECOND
+from engine.premises import Theory
+from engine.simulation import Simulation
+from engine.views.stage import Curve
+from scenarios.gossip import course, measures, theory
+from scenarios.gossip.params import GossipParams
+
+AHEAD, MOST_ROUNDS = 12, 400  # rounds to come, and in all, of which theory is told
+ANEW = ("crash", "restart", "loss")  # commands after which it starts again
+FEW = 0.25  # of the calls to those who are down: while fewer are saved by distrust, all count as made in vain
+
+
+def expected(sim: Simulation) -> Curve | None:
+    """What theory expects since the news began, or since its premises changed; None where it says nothing."""
+    given: GossipParams = sim.params
+    first = next(iter(course.tellings(sim).values()), None)
+    if first is None:
+        return None
+    start = first[0] / SECOND
+    if theory.why_no_curve(sim):
+        return _anew(sim, first[0]) if _can_start_again(sim) else None
+    if given.protocol == "rumour":
+        times, traffic = tuple([time / SECOND for time in sim.series.times]), sim.series["received_per_agent"]
+        told = tuple([1.0 - theory.rumour_residue(many) for many in traffic])
+        return Curve("theory, 1 − e^−traffic", times, told, theory=True)
+    n, interval = len(sim.agents), given.interval
+    if given.timing == "rounds":
+        start = -(-round(start * SECOND) // round(interval * SECOND)) * interval
+        rounds = min(MOST_ROUNDS, AHEAD + max(0, int((sim.seconds - start) / interval)))
+        split = theory.split_of(sim, start, interval)
+        ys = theory.rounds_curve(n, given.mode, given.fanout, given.loss, rounds, given.partner, split)
+        return Curve("theory", tuple([start + at * interval for at in range(rounds)]), ys, theory=True)
+    spans, ys = _spreading(sim, given.loss, theory.split_of(sim, start, 1.0))
+    return _until_now(sim, [start + span for span in spans], list(ys))
+
+
+def of_coverage(sim: Simulation) -> dict[str, Theory]:
+    """The same beside the samples of the coverage, as long as that is the share who know this news."""
+    is_same = not sim.disturbed.keys() & {"rumour", "update", "crash"} and sim.meters.value("facts") == 1
+    found = expected(sim) if is_same and sim.series.times else None
+    if found is None:
+        return {}
+    places = [bisect_right(found.xs, time / SECOND) for time in sim.series.times]
+    return {"coverage": Theory(course=tuple([found.ys[at - 1] if at else math.nan for at in places]))}
+
+
+def _can_start_again(sim: Simulation) -> bool:
+    """Whether all that has changed is who is down, and how much is lost on every link alike."""
+    given: GossipParams = sim.params
+    if (given.protocol, given.topology) != ("anti-entropy", "mesh") or given.timing == "rounds" or sim.network.links:
+        return False
+    if not sim.disturbed.keys() & ANEW or sim.disturbed.keys() - {*ANEW, "rumour", "update"}:
+        return False
+    down = [one.id for one in sim.agents if not sim.lifecycle.is_alive(one.id)]
+    return sum([measures.distrusted_by(sim, one) for one in down]) <= FEW * len(down) * measures.live_count(sim)
+
+
+def _anew(sim: Simulation, start: int) -> Curve | None:
+    """The curve for the premises as they are now, from the point at which as many know as did when they last changed.
+    Those who are down are a side that nobody reaches; who of them had heard stays in the picture."""
+    since = max([start, *[turn.time for turn in sim.series.turns if turn.verb in ANEW]])
+    told, n, live = course.tellings(sim), len(sim.agents), measures.live_count(sim)
+    heard = [time for agent, (time, _, _) in told.items() if sim.lifecycle.is_alive(agent)]
+    knew, gone = bisect_right(heard, since), len(told) - len(heard)
+    if not 0 < knew < live:
+        return None
+    apart = theory.Split(0.0, math.inf, (live, n - live)) if live < n else None
+    spans, shares = _spreading(sim, (sim.network.default_link.loss or 0) / MILLION, apart)
+    at = bisect_left(shares, knew / n)
+    if at == len(shares):
+        return None
+    xs = [since / SECOND + (span - spans[at]) for span in spans[at:]]
+    return _until_now(sim, xs, [(gone + n * share) / (gone + live) for share in shares[at:]])
+
+
+def _spreading(sim: Simulation, loss: float, split: theory.Split | None) -> theory.Curve:
+    given: GossipParams = sim.params
+    return theory.spreading(
+        len(sim.agents),
+        given.mode,
+        given.fanout / given.interval,
+        loss,
+        given.latency,
+        fanout=given.fanout,
+        partner=given.partner,
+        regular=given.timing == "periodic",
+        split=split,
+    )
+
+
+def _until_now(sim: Simulation, xs: list[float], ys: list[float]) -> Curve:
+    """A curve that stays at its last value, where it ends before now."""
+    if xs[-1] < sim.seconds:
+        xs, ys = [*xs, sim.seconds], [*ys, ys[-1]]
+    return Curve("theory", tuple(xs), tuple(ys), theory=True)
