@@ -6,6 +6,7 @@ from typing import Literal, NamedTuple
 
 AGENTS, MESSAGES, STAGE, METRICS, STORY = range(1, 6)
 ROOMY, TALL = 160, 45  # columns from which all panes stand side by side, and rows from which some share a column
+LEAST_COLUMN = 116  # columns from which a tall stage has a column of panes beside it
 LEAST_BESIDE = 76  # columns in which a small terminal shows network and stage beside one another
 
 SizeClass = Literal["small", "medium", "broad", "large"]
@@ -67,6 +68,12 @@ _BESIDE: dict[tuple[str, SizeClass], Division] = {
 }
 """For one that does not."""
 
+_TALL: dict[tuple[str, SizeClass], Division] = {
+    **_ACROSS,
+    ("overview", "medium"): ((1, ((67, STAGE), (33, ((36, MESSAGES), (36, METRICS), (28, STORY))))),),
+}
+"""For one that has a line for each of many agents."""
+
 
 def size_class(width: int, height: int, *, small: bool) -> SizeClass:
     """The class of a terminal of this size; `small` is whether panes stand one at a time."""
@@ -75,16 +82,19 @@ def size_class(width: int, height: int, *, small: bool) -> SizeClass:
     return "medium" if width < ROOMY else "broad" if height < TALL else "large"
 
 
-def plan(preset: str, size: SizeClass, width: int, *, wide: bool, current: int, guest: int) -> Division:
+def plan(
+    preset: str, size: SizeClass, width: int, *, wide: bool, current: int, guest: int, tall: bool = False
+) -> Division:
     """Which panes are shown, and where. `current` is the pane that has the focus, `wide` whether the stage wants the
-    whole width, and `guest` the pane that was gone to last of those for which there is no place."""
+    whole width, `tall` whether it would rather have the whole height, and `guest` the pane that was gone to last of
+    those for which there is no place."""
     if size == "small":
         if preset == "hero" and current != STORY:
             return ((99, current), (1, STORY))
         if preset == OVERVIEW and not wide and width >= LEAST_BESIDE and current in (MESSAGES, STAGE):
             return ((1, ((44, MESSAGES), (56, STAGE))),)
         return ((1, current),)
-    table = _ACROSS if wide else _BESIDE
+    table = _TALL if tall and width >= LEAST_COLUMN else _ACROSS if wide else _BESIDE
     found = table.get((preset, size)) or table.get((preset, "broad")) or table[preset, "medium"]
     return found if guest in panes(found) else _instead(found, PRESETS[preset].gives_way, guest)
 

@@ -574,3 +574,4 @@ class StageView(Struct, frozen=True):
     parts: tuple[StagePart, ...]
     wide: bool = True  # whether it takes the whole width, or has the network beside it
     causes: tuple[Cause, ...] = ()  # what led to what is selected, where that was asked for; the framer sees to it
+    tall: bool = False  # whether it needs lines more than columns, so that other panes had better stand beside it

@@ -137,7 +137,7 @@ def stage(sim: Simulation) -> StageView:
         parts.append(pool(sim))
     if measures.managers(sim)[0].forecasts:
         parts.append(course(sim))
-    return StageView("Work that waits, and who is there to do it", tuple(parts))
+    return StageView("Work that waits, and who is there to do it", tuple(parts), tall=True)
 
 
 def lives(sim: Simulation) -> Lifelines:
