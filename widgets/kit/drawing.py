@@ -152,12 +152,18 @@ class Drawing(Widget):
         tint, _, depth = ground.partition("~")
         if depth:
             over = self._plain_style_of(tint).color
-            style += Style() if theme.ansi else Style(bgcolor=self._mixed(over, _depth(depth, TINTED)))
+            share = _depth(depth, TINTED)
+            if not theme.ansi:
+                style += Style(bgcolor=self._mixed(over, share))
+            elif share <= FADED[-1]:  # a faint tint is lost, but what stands on a filled area makes no hole in it
+                style += Style(bgcolor=over if share < FADED[HALF_FADED] else Color.parse("bright_black"))
         elif ground == "turned":
             below = Color.from_rgb(*self.background_colors[1].rgb)
             style = style + Style(reverse=True) if theme.ansi else Style(color=below, bgcolor=style.color)
+        elif ground == "cursor" and self._has_few_colours:
+            style = self._plain_style_of("chosen") + Style(reverse=True, bold=True)
         elif ground and theme.ansi:
-            style = Style(reverse=True, bold=ground == "cursor")
+            style = Style(reverse=True)
         elif ground:
             lies_on = self.get_component_rich_style(f"ground--{ground}")
             style += Style(bgcolor=lies_on.bgcolor, bold=lies_on.bold, reverse=lies_on.reverse)
@@ -173,6 +179,12 @@ class Drawing(Widget):
             style = segment.style or Style.null()
         return style
 
+    @property
+    def _has_few_colours(self) -> bool:
+        """Whether there are only sixteen, by the theme or by the terminal."""
+        is_poor = self.inks.depth == ColorSystem.STANDARD and not self.app.is_headless
+        return is_poor or self.app.current_theme.ansi
+
     def _plain_style_of(self, front: str) -> Style:
         """The style of a foreground: unfaded, and on no ground."""
         theme = self.app.current_theme
@@ -184,7 +196,7 @@ class Drawing(Widget):
         if own_colours:
             colour = own_colours[agent % len(own_colours)]
         else:
-            colour = ansi_colour(agent) if theme.ansi else agent_colour(agent, theme.dark)
+            colour = ansi_colour(agent) if self._has_few_colours else agent_colour(agent, theme.dark)
         return self.get_component_rich_style("ink--plain") + Style(color=Color.parse(colour))
 
     def _mixed(self, colour: Color | None, ground: float) -> Color:

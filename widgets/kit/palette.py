@@ -13,17 +13,16 @@ GOLDEN_ANGLE = 137.50776405003785
 
 ANSI = (
     "bright_cyan",
-    "bright_yellow",
     "bright_magenta",
     "bright_green",
     "bright_blue",
     "cyan",
-    "yellow",
     "magenta",
     "green",
     "blue",
 )
-"""For themes that keep to the terminal's own colours; red stays free for what is wrong."""
+"""Where there are only the terminal's own colours. Red stays free for what is wrong, the yellows for warnings and for
+the selection."""
 
 
 HUES = ((12, "red"), (70, "yellow"), (165, "green"), (205, "cyan"), (255, "blue"), (345, "magenta"), (361, "red"))
