@@ -42,7 +42,8 @@ class Picture(NamedTuple):
 
 PICTURES = (
     Picture("messaging", "Each letter's life: sent, lost, sent again, acknowledged", "messaging", "at-least-once", 6.0),
-    Picture("gossip-curve", "The curve is made of the agents that have heard", "gossip", "", 2.05, ("1", *["down"] * 22, *"23")),
+    Picture("gossip-curve", "The curve is made of the agents that have heard", "gossip", "", 2.05,
+            ("1", *["down"] * 22, *"23")),
     Picture("gossip", "A rumour in a network that was just cut", "gossip", "partition", 6.9),
     Picture("gossip-cut", "The torn ring, and who called whom", "gossip", "partition", 13.2, size=LARGE),
     Picture("gossip-why", "Healed: `w` numbers the way that the news took", "gossip", "partition", 16.35,
@@ -51,7 +52,7 @@ PICTURES = (
     Picture("auction", "Winners have crashed, and their tasks are announced again", "auction", "winners-crash", 9.0),
     Picture("scaling", "A spike, and workers that take time to start", "scaling", "startup", 58.0),
     Picture("pbft", "The primary has crashed, and the others choose the next", "pbft", "crash", 5.07),
-    Picture("pbft-why", "A message, and those that led to it", "pbft", "crash", 5.22, ("3", "left", "w")),
+    Picture("pbft-why", "A message, and those that led to it", "pbft", "crash", 5.22, ("3", "left", *["down"] * 4, "w")),
     Picture("pbft-view-change", "A view change, with the silence before it folded", "pbft", "crash", 5.14, size=LARGE),
     Picture("pbft-lecture", "Two against two, in the layout for lectures", "pbft", "halves", 11.6, ("f2",) * 4),
     Picture("wave", "A broadcast is a wave", "pbft", "", 0.256, ("2", "z"), params={"f": 5}),

@@ -86,7 +86,7 @@ class Closeup(LinedDrawing, can_focus=True):
         """The cursor by a column; it begins at now."""
         if self._plan is not None:
             self.moment = self._plan.beside(self.moment, by)
-            self.draw_again()
+            self._choose(self._at())
 
     def action_leave_cursor(self) -> None:
         """Back to now, or where there is no cursor, whatever else the key does."""

@@ -94,7 +94,7 @@ class MetricTable(LineList):
                 theory, self._before_theory = 0, ""  # two courses say more than the words of a theory, and names, too
             rest -= theory + len(self._before_theory)
         missing = names - label
-        if rival and missing > rest:  # two figures beside one another say little without their name
+        if missing > rest:  # a figure says less without its name than without its unit
             rest, unit = rest + (unit + 1 if unit else 0), 0
         label += max(0, min(missing, rest))
         rest -= missing

@@ -350,9 +350,11 @@ class NetworkPane(Drawing, can_focus=True):
         width, height = self.size
         if news is None or height < 6:
             return
+        out = {node.id for node in self._view.nodes if node.health in (Health.CRASHED, Health.FAILED)}
+        out -= news.tellers.keys()  # nobody waits for who is down
         if layout.sides:
             counts = [len(side.members & news.tellers.keys()) for side in layout.sides]
-            sizes = [str(len(side.members)) for side in layout.sides]  # each count takes as much room as any other
+            sizes = [str(len(side.members - out)) for side in layout.sides]  # all counts take the same room
             texts = [f"{have:>{len(size)}} of {size}" for have, size in zip(counts, sizes, strict=True)]
             longer = [f"{text} {clean(news.words)}" for text in texts]
             is_roomy = sum(map(cells, longer)) + 6 * len(longer) <= width
@@ -360,7 +362,8 @@ class NetworkPane(Drawing, can_focus=True):
                 self._say(round(side.centre[0] * (width - 1)), height - 1, text, bool(have))
         elif layout.is_round and len(layout.positions) > _COUNTED and width >= 36:
             have, size = len(layout.positions.keys() & news.tellers.keys()), len(str(len(layout.positions)))
-            self._say(width // 2, height // 2 - 1, f" {have:>{size}} of {len(layout.positions)} ", bool(have))
+            everybody = len(layout.positions) - len(out)
+            self._say(width // 2, height // 2 - 1, f" {have:>{size}} of {everybody:<{size}} ", bool(have))
             self._say(width // 2, height // 2, f" {clean(news.words)} ", False)
 
     def _say(self, middle: int, y: int, text: str, is_lit: bool) -> None:

@@ -52,7 +52,7 @@ Went = tuple[int, Event]
 
 class Traffic(NamedTuple):
     """All that went over the links of late, by hop, oldest first; and of tasks who was given them, and said they are
-    done. `rough` are the hops on which something did not arrive."""
+    done. `rough` are the hops on which something did not arrive, or was sent again."""
 
     hops: defaultdict[Hop, list[Went]]
     letters: dict[mail.Id, mail.Letter]
@@ -156,7 +156,8 @@ def _traffic(sim: Simulation, since: int) -> Traffic:
                 found.tasks[one.id].append(went)
                 continue
             found.hops[hop].append(went)
-            if went[0] and event[4] != Kind.DELIVER:
+            is_again = kind in TRIES and len(found.hops[hop]) > 1
+            if is_again or (went[0] and event[4] != Kind.DELIVER):
                 found.rough.add(hop)
     return found
 
@@ -241,7 +242,8 @@ def _outcome(
         case _, mail.Expired():
             return "too old", f"{sender} sends it no more", "bad"
     if came > 1:
-        why = "receipt lost" if missing else "receipt late" if len(tries) > 1 else "doubled"
+        why = "receipt late" if receipts else "no receipt"
+        why = "receipt lost" if missing else why if len(tries) > 1 else "doubled"
         times = "twice" if came == 2 else f"{came} times"
         acted = (target, id) in ends.again
         return f"came {times}", f"{why}: done {times if acted else 'once'}", "warn" if acted else "good"
@@ -255,7 +257,7 @@ def _outcome(
     if not lost:
         return "on its way", f"try {len(tries)}" if len(tries) > 1 else "", "plain"
     where = f"{receiver} was down" if tries[-1].fate == "dropped" else "cut off" if tries[-1].fate == "cut" else "lost"
-    return (where, "nobody will know", "bad") if unsure else (where, "no receipt: sent again", "warn")
+    return (where, "nobody will know", "bad") if unsure else (where, f"no receipt: try {len(tries)}", "warn")
 
 
 # --- tasks ----------------------------------------------------------------------------------------

@@ -53,7 +53,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     assert isinstance(agent, Server)
     if agent.standing == "follower" or not sim.lifecycle.is_alive(agent.id):
         return "plain", ""
-    return ("accent", "♛") if agent.standing == "leader" else ("warn", "?")
+    return ("accent", "♛" if agent is leader(sim) else "") if agent.standing == "leader" else ("warn", "?")
 
 
 def stage(sim: Simulation) -> StageView:

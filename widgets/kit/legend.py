@@ -10,10 +10,10 @@ _KINDS = 4  # the most frequent ones
 
 
 def legend(view: NetworkView) -> tuple[str, str]:
-    """What is on its way, for the rule above the drawing; and the same without the names of the kinds."""
+    """What is on its way, for the rule above the drawing; and in short, only how many they are."""
     moving = sorted((one for one in view.kinds if one[2]), key=lambda one: -one[2])[:_KINDS]
     lost = sum(message.lost for message in view.moving)
     if lost:
         moving.append((LOST, "lost", lost))
     long = "  ".join(f"{glyph[:1]} {clean(kind)} {count(number)}" for glyph, kind, number in moving)
-    return long, "  ".join(f"{glyph[:1]} {count(number)}" for glyph, _, number in moving)
+    return long, f"{count(view.moving_total)} under way" if moving else ""

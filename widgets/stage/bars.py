@@ -58,8 +58,8 @@ def draw(part: Bars, width: int, height: int, lens: Viewport) -> Picture:
         x += names + 1
         if longest >= LEAST_BAR:
             size = round(min(1.0, row.value / top) * longest) or int(row.value > 0)
-            own = row.agent >= 0 and row.tone == "plain"
-            sheet.put(x, y, (GROWS if row.grows else FULL) * size, f"@{row.agent}~1" if own else row.tone)
+            plain = f"@{row.agent}~1" if row.agent >= 0 else "blue~2"
+            sheet.put(x, y, (GROWS if row.grows else FULL) * size, plain if row.tone == "plain" else row.tone)
             x += size + bool(size)
         sheet.put(x, y, clip(clean(row.text), each - names - 1), row.tone if row.tone != "plain" else "title!")
         if tells_all:

@@ -6,7 +6,6 @@ from __future__ import annotations
 from typing import Any
 
 from engine.views.stage import (
-    Bars,
     Chain,
     Election,
     Ledgers,
@@ -105,8 +104,7 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
     kept = max(_used(above), LEAST_CHAIN if isinstance(hero, Chain) else 0)  # so that the others do not jump
     above = above._replace(lines=above.lines[:kept])
     free = height - 1 - used - len(above.lines)
-    if free > 0 and (isinstance(hero, Election) or any(isinstance(part, (Plot, Words, Bars)) for part in others)):
-        # They can use what the first leaves.
+    if free > 0:  # the others can use what the first leaves
         used += free
         below = _beside(others, widths, used, lens, drawn, 1)
     rule: Line = [(" " + "─" * inner, "faint")]

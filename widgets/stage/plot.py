@@ -193,7 +193,8 @@ def _pattern(bits: bytes, across: int, pattern: int) -> bytes:
         return bits
     mask = _LEFT_DOTS if pattern in (1, 3) else 0xFF
     skip = pattern in (2, 3)
-    return bytes([0 if skip and (at % across) % 2 else value & mask for at, value in enumerate(bits)])
+    # An upright line may have no dots on the left.
+    return bytes([0 if skip and (at % across) % 2 else value & mask or value for at, value in enumerate(bits)])
 
 
 @lru_cache(maxsize=32)
