@@ -21,7 +21,9 @@ def said(scenario: str, until: float, script: str = "", seed: int = 7, **params:
 
 
 def test_where_nothing_is_decisive_it_tells_what_has_just_happened() -> None:
-    assert said("gossip", 1.5) == ("Half of the agents, 20 of 40, know f1.", "")
+    assert said("gossip", 1.5) == ("21 of 40 know f1; the last to hear was a-13, from a-11", "")
+    assert said("pbft", 0.24) == ("3 messages under way: pre-prepare", "")
+    assert said("messaging", 7.0)[0].startswith("at 2.7s · a-08 hears")
 
 
 def test_a_group_without_a_quorum_waits_and_a_heal_is_the_answer() -> None:

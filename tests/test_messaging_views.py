@@ -111,7 +111,7 @@ def test_a_letter_grows_from_its_first_try_to_its_receipt() -> None:
     ("params", "outcome", "why"),
     [
         ({"delivery": "at-most-once", "loss": 1.0}, "lost", "nobody will know"),
-        ({"loss": 1.0}, "lost", "no receipt: sent again"),
+        ({"loss": 1.0}, "lost", "no receipt: try 2"),
         ({"loss": 1.0, "retries": 0}, "given up", "1 tries in vain"),
         ({"loss": 1.0, "ttl": 0.2}, "too old", "a-01 sends it no more"),
     ],

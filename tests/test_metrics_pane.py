@@ -52,7 +52,8 @@ def test_its_crest_is_bright_and_fades_into_the_ground() -> None:
 def test_what_is_nothing_is_a_line_and_what_is_unknown_is_none() -> None:
     assert drawn(replace(RISES, series=(0.0, 0.0)))[-1] == " ▁▁▁▁▁▁▁▁"
     assert drawn(replace(RISES, series=(1.0, math.nan)))[-1] == " ████    "
-    assert drawn(replace(RISES, series=()))[-1] == " ········"
+    assert drawn(replace(RISES, series=(), value="–"))[-1] == " ········"
+    assert drawn(replace(RISES, series=(), value="0"))[-3:] == ["   █▀█   ", "   █ █   ", "   ▀▀▀   "]
 
 
 def test_commands_are_marked_at_their_time_with_a_line_down_to_the_course() -> None:

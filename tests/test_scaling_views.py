@@ -212,7 +212,7 @@ def test_new_workers_come_when_the_burst_is_over() -> None:
     assert rush.start < starting.start < rush.end < starting.end
     waiting, ready, wanted = part.curves
     assert max(waiting.ys) > 30 and wanted.ys[-1] >= ready.ys[-1] > 5
-    assert part.title == "Tasks come at 3 a second; 8 workers can do up to 8"
+    assert part.title == "Tasks: 3 a second; 8 workers can do up to 8"
 
 
 def test_a_death_its_lease_and_its_successor_are_seen() -> None:

@@ -83,7 +83,7 @@ class MetricTable(LineList):
         width = self.size.width - 2
         names, label = label, min(label, max(8, width // 3))
         most = _BRIEF if rival and width < _ROOMY else _VALUE
-        value, rival, unit = min(value, most), min(rival, most), min(unit, 10)
+        value, rival, unit = min(value, most), min(rival, most), min(unit, 14)
         theory = min(theory, max(_VALUE, width // 4))
         rest = width - label - value - unit - 4 - (rival + _BETWEEN if rival else 0)
         self._before_theory = _THEORY

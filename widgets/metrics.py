@@ -106,6 +106,11 @@ class MetricsPane(Pane):
         if focused:
             self.focus()
 
+    def on_descendant_focus(self) -> None:
+        """The focus may come to a face that was turned away while it was on its way."""
+        if self.has_focus_within and self.screen.focused is not self._in_sight:
+            self.focus()
+
     def watch_zoomed(self) -> None:
         """The chosen figure is large, or is so no longer."""
         if self.is_mounted:

@@ -14,6 +14,7 @@ from app.screens.arrangement import Panes, lay_out
 from app.screens.layouts import OVERVIEW, PRESETS, STAGE, Division, SizeClass, panes, plan, size_class
 from app.screens.run import RunScreen
 from engine.views.framing import Framer
+from engine.views.stage import StageHeight
 
 FRAME = 4  # lines around the panes: status, headline, timeline and selection
 READING = 4.0  # seconds for which the name of a preset stands in the rule of its first pane
@@ -42,20 +43,20 @@ class Arranging(RunScreen):
         self._looks, self._preset, self._remembered_as = other._looks, other._preset, other._remembered_as
         self._current, self._guest, self._zoomed = other._current, other._guest, other._zoomed
 
-    def _lay_out(self, size: Size, *, small: bool, wide: bool, tall: bool, name: str) -> Size:
+    def _lay_out(self, size: Size, *, small: bool, wide: bool, lines: StageHeight, name: str) -> Size:
         """Have the panes stand where the preset wants them on a screen of this size; how large the stage is then.
-        `small` is whether there is room for one pane at a time, `wide` whether the stage wants the whole width, `tall`
-        the whole height. `name` is what the layout is remembered by."""
+        `small` is whether there is room for one pane at a time, `wide` whether the stage wants the whole width,
+        `lines` how much of the height. `name` is what the layout is remembered by."""
         width, height = size
         found = size_class(width, height, small=small)
         if (name, found) != self._remembered_as:
             self._remembered_as = name, found
             self._recall()
         self.set_class(PRESETS[self._preset].has_banner, "-banner")
-        division = self._plan(width, wide=wide, tall=tall)
+        division = self._plan(width, wide=wide, lines=lines)
         if self._current not in panes(division):
             self._guest = self._current
-            division = self._plan(width, wide=wide, tall=tall)
+            division = self._plan(width, wide=wide, lines=lines)
         sizes = self._look.sizes.get(self._preset, {})
         if self._zoomed:
             division, sizes = ((1, self._current),), {}
@@ -63,9 +64,9 @@ class Arranging(RunScreen):
         stage = lay_out(division, Region(0, 0, width, height - FRAME), sizes).places.get(STAGE)
         return stage.size if stage else Size()
 
-    def _plan(self, width: int, *, wide: bool, tall: bool) -> Division:
+    def _plan(self, width: int, *, wide: bool, lines: StageHeight) -> Division:
         size = self._remembered_as[1]
-        return plan(self._preset, size, width, wide=wide, tall=tall, current=self._current, guest=self._guest)
+        return plan(self._preset, size, width, wide=wide, lines=lines, current=self._current, guest=self._guest)
 
     # What is remembered
 

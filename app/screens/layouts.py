@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
+from engine.views.stage import StageHeight
+
 AGENTS, MESSAGES, STAGE, METRICS, STORY = range(1, 6)
 ROOMY, TALL = 160, 45  # columns from which all panes stand side by side, and rows from which some share a column
 LEAST_COLUMN = 116  # columns from which a tall stage has a column of panes beside it
@@ -38,6 +40,7 @@ PRESETS = {
 OVERVIEW = next(iter(PRESETS))
 
 _AGENTS_AND_STORY: Division = ((50, AGENTS), (50, STORY))
+_THREE_BELOW: Division = ((34, MESSAGES), (32, METRICS), (34, STORY))
 _ALL_BELOW: Division = ((22, AGENTS), (25, MESSAGES), (31, METRICS), (22, STORY))
 _HERO: Division = ((99, STAGE), (1, STORY))  # the story has as little as a pane can have
 _MESSAGES: Division = ((1, ((68, MESSAGES), (32, _AGENTS_AND_STORY))),)
@@ -46,7 +49,7 @@ _LECTURE: Division = ((73, STAGE), (27, ((46, MESSAGES), (54, STORY))))
 _LECTURE_BESIDE: Division = ((82, ((44, MESSAGES), (56, STAGE))), (18, STORY))
 
 _ACROSS: dict[tuple[str, SizeClass], Division] = {
-    ("overview", "medium"): ((70, STAGE), (30, ((34, MESSAGES), (32, METRICS), (34, STORY)))),
+    ("overview", "medium"): ((70, STAGE), (30, _THREE_BELOW)),
     ("overview", "broad"): ((68, STAGE), (32, _ALL_BELOW)),
     ("overview", "large"): ((65, STAGE), (35, _ALL_BELOW)),
     ("hero", "medium"): _HERO,
@@ -68,6 +71,13 @@ _BESIDE: dict[tuple[str, SizeClass], Division] = {
 }
 """For one that does not."""
 
+_LOW: dict[tuple[str, SizeClass], Division] = {
+    **_ACROSS,
+    ("overview", "medium"): ((59, STAGE), (41, _THREE_BELOW)),
+    ("overview", "large"): ((50, STAGE), (50, ((26, _AGENTS_AND_STORY), (32, MESSAGES), (42, METRICS)))),
+}
+"""For one that has no use for many lines."""
+
 _TALL: dict[tuple[str, SizeClass], Division] = {
     **_ACROSS,
     ("overview", "medium"): ((1, ((67, STAGE), (33, ((36, MESSAGES), (36, METRICS), (28, STORY))))),),
@@ -83,10 +93,10 @@ def size_class(width: int, height: int, *, small: bool) -> SizeClass:
 
 
 def plan(
-    preset: str, size: SizeClass, width: int, *, wide: bool, current: int, guest: int, tall: bool = False
+    preset: str, size: SizeClass, width: int, *, wide: bool, current: int, guest: int, lines: StageHeight = "usual"
 ) -> Division:
     """Which panes are shown, and where. `current` is the pane that has the focus, `wide` whether the stage wants the
-    whole width, `tall` whether it would rather have the whole height, and `guest` the pane that was gone to last of
+    whole width, `lines` how much of the height it can use, and `guest` the pane that was gone to last of
     those for which there is no place."""
     if size == "small":
         if preset == "hero" and current != STORY:
@@ -94,7 +104,8 @@ def plan(
         if preset == OVERVIEW and not wide and width >= LEAST_BESIDE and current in (MESSAGES, STAGE):
             return ((1, ((44, MESSAGES), (56, STAGE))),)
         return ((1, current),)
-    table = _TALL if tall and width >= LEAST_COLUMN else _ACROSS if wide else _BESIDE
+    across = {"low": _LOW, "usual": _ACROSS, "tall": _TALL if width >= LEAST_COLUMN else _ACROSS}[lines]
+    table = across if wide else _BESIDE
     found = table.get((preset, size)) or table.get((preset, "broad")) or table[preset, "medium"]
     return found if guest in panes(found) else _instead(found, PRESETS[preset].gives_way, guest)
 

@@ -43,7 +43,7 @@ from app.screens.travelling import Travelling
 from app.travel.history import History
 from engine.views.framing import Framer
 from engine.views.panes import Headline, NarrationLine, StatusView
-from engine.views.stage import StageView
+from engine.views.stage import StageHeight, StageView
 from widgets.closeup import Closeup
 from widgets.headline import HeadlineBar
 from widgets.kit.drawing import Drawing
@@ -75,7 +75,8 @@ class LiveScreen(
     def __init__(self, driver: Driver, session: Session, framer: Framer | None = None) -> None:
         super().__init__(driver, session, framer)
         self._frames = 0
-        self._wide, self._tall = True, False  # whether the stage wants the whole width, or the whole height
+        self._wide = True  # whether the stage wants the whole width
+        self._stage_height: StageHeight = "usual"
         self._whole_stages = False  # whether two of them have room for all that they show
         self.recording = LiveRecording(driver, session, lambda words: self.tell(words, title="Not done"))
         self.leaving = Leaving(driver, session, self.recording)
@@ -273,8 +274,8 @@ class LiveScreen(
             self.tell("the second line says nothing that one event explains; w explains what is selected")
 
     def _show_stages(self, view: StageView) -> None:
-        if (view.wide, view.tall) != (self._wide, self._tall):
-            self._wide, self._tall = view.wide, view.tall
+        if (view.wide, view.height) != (self._wide, self._stage_height):
+            self._wide, self._stage_height = view.wide, view.height
             self._arrange()
         chosen = [stage.selected for stage in self._stages]
         views = (view,) if len(chosen) == 1 else self._framer.stages(chosen, whole=self._whole_stages)
@@ -300,7 +301,7 @@ class LiveScreen(
             self._lesson.room(self.app.size) if self._lesson else self.app.size,
             small=self.has_class("-narrow"),
             wide=self._wide or two,
-            tall=self._tall and not two,
+            lines="usual" if two else self._stage_height,
             name=f"{name} twice" if two else name,
         )
         self._whole_stages = width >= SIDE_BY_SIDE and height >= LEAST_WHOLE

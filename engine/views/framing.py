@@ -171,6 +171,8 @@ class Framer:
             self._layout = make_layout(sim.topology, self._layout_version)
             self._layout_of = present, cuts
             groups = reachability(present, sim.topology, cuts).groups if cuts else []
+            if len(groups) > MOST_SIDES and (alone := [group[0] for group in groups if len(group) == 1]):
+                groups = [*[group for group in groups if len(group) > 1], alone]  # such as the rays of a star
             if 1 < len(groups) <= MOST_SIDES:
                 self._layout = torn(self._layout, groups, self._layout_version)
         return self._layout

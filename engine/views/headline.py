@@ -39,12 +39,15 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         who = first_failure.agent or "the scenario"
         yield Headline((f"{who} has failed: {first_failure.error}", f"{who} has failed"), "bad", FAILED)
     if over := sim.over:
-        yield Headline((f"done: {over}", "done"), "good", ENDED, "over")
+        yield Headline((f"done: {over}", f"done: {over.partition('; ')[0]}", "done"), "good", ENDED, "over")
     if sim.network.cuts:
         groups = sorted([len(group) for group in sim.reachability().groups], reverse=True)
-        sides = " | ".join([f"{size:,}" for size in groups[:4]]) + (" | …" if len(groups) > 4 else "")
+        sides = " | ".join([f"{size:,}" for size in groups])
         long = f"the network is cut: {sides} agents cannot reach one another"
-        if len(groups) == 1:
+        if len(groups) > 4:
+            sides = f"{len(groups):,} parts"
+            long = f"the network is cut into {sides}; the largest has {groups[0]:,} of {sum(groups):,} agents"
+        elif len(groups) == 1:
             sides, long = "in part", "the network is cut in part: some agents reach one another only through others"
         yield Headline((long, f"the network is cut: {sides}", "the network is cut"), "warn", CUT, "heal")
 

@@ -566,6 +566,10 @@ StagePart = (
 )
 
 
+StageHeight = Literal["low", "usual", "tall"]
+"""How many lines a wide stage can use: a low one leaves more to the panes below, a tall one has them beside it."""
+
+
 class StageView(Struct, frozen=True):
     """The scenario's own stage. The first part is the picture that is its idea, and gets the room that others leave;
     they stand beside or below it, in the order in which they can be done without."""
@@ -574,4 +578,4 @@ class StageView(Struct, frozen=True):
     parts: tuple[StagePart, ...]
     wide: bool = True  # whether it takes the whole width, or has the network beside it
     causes: tuple[Cause, ...] = ()  # what led to what is selected, where that was asked for; the framer sees to it
-    tall: bool = False  # whether it needs lines more than columns, so that other panes had better stand beside it
+    height: StageHeight = "usual"

@@ -36,7 +36,7 @@ def stage(sim: Simulation) -> StageView:
     """The tree, and who told whom what."""
     given = sim.params
     title = f"{given.algorithm.upper()}({given.m}) among {given.generals} generals"
-    return StageView(title, (tree(sim), spacetime(sim, sim.present()[:LANES], notes={})))
+    return StageView(title, (tree(sim), spacetime(sim, sim.present()[:LANES], notes={})), height="low")
 
 
 def _progress(sim: Simulation) -> object:

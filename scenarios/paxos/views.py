@@ -42,7 +42,7 @@ Try = tuple[int, int, int]  # slot, ballot, owner
 def stage(sim: Simulation) -> StageView:
     """The latest ballots, and who told whom what."""
     lanes = sim.present()
-    return StageView("Ballots", (ballots(sim), spacetime(sim, lanes[:LANES])))
+    return StageView("Ballots", (ballots(sim), spacetime(sim, lanes[:LANES])), height="low")
 
 
 def ballots(sim: Simulation) -> Polls:

@@ -94,7 +94,7 @@ def stage(sim: Simulation) -> StageView:
     how = " · finds are sampled" if sim.params.mining == "sampled" else ""
     forked = measures.tally(sim).stale or measures.attackers(sim)
     parts = _chain(sim), search(sim), course(sim) if forked else waits(sim)
-    return StageView(f"The chain, and who believes which{how}", parts)
+    return StageView(f"The chain, and who believes which{how}", parts, height="low")
 
 
 def search(sim: Simulation) -> Bars:

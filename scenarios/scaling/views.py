@@ -137,7 +137,7 @@ def stage(sim: Simulation) -> StageView:
         parts.append(pool(sim))
     if measures.managers(sim)[0].forecasts:
         parts.append(course(sim))
-    return StageView("Work that waits, and who is there to do it", tuple(parts), tall=True)
+    return StageView("Work that waits, and who is there to do it", tuple(parts), height="tall")
 
 
 def lives(sim: Simulation) -> Lifelines:
@@ -175,7 +175,7 @@ def _headline(sim: Simulation) -> str:
         return f"No more tasks come; {able} a second"
     if given.loop == "closed":
         return f"{plural(given.users, 'user')} with a task each; {able} a second"
-    return f"Tasks come at {_rate(them.load.rate(sim.now))} a second; {able}"
+    return f"Tasks: {_rate(them.load.rate(sim.now))} a second; {able}"
 
 
 def _rate(tasks: float) -> str:

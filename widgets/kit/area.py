@@ -80,7 +80,10 @@ class Area:
             crest = self.sheet.cells[y][x]
             if at % every or (every == 1 and crest in EIGHTHS[1:8]):
                 continue
-            self.sheet.put(x, y, crest if crest in EIGHTHS[1:8] else _DOTS[level % 4], ink)
+            if crest in EIGHTHS[1:8]:
+                self.sheet.put(x, y, crest, f"{ink}~2")  # a block would glare in the ink of a dot
+            else:
+                self.sheet.put(x, y, _DOTS[level % 4], ink)
 
     def mark(self, share: float, glyph: str, tone: Tone) -> None:
         """Mark a moment, as a share of the width, with a thin line from there down to the course."""

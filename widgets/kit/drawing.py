@@ -25,7 +25,7 @@ from textual.theme import Theme
 from textual.widget import Widget
 
 from widgets.kit.glyphs import NO
-from widgets.kit.palette import agent_colour, ansi_colour
+from widgets.kit.palette import AS_ANSI, agent_colour, ansi_colour
 from widgets.kit.strips import Inks, LeanStrip, Piece
 from widgets.kit.text import Line, cells, clean, fit_line, wrap
 
@@ -195,8 +195,10 @@ class Drawing(Widget):
         agent, own_colours = int(front[1:]), theme.variables.get("agents", "").split()
         if own_colours:
             colour = own_colours[agent % len(own_colours)]
+        elif self._has_few_colours:
+            colour = ansi_colour(agent) if theme.ansi else AS_ANSI[agent % len(AS_ANSI)]
         else:
-            colour = ansi_colour(agent) if self._has_few_colours else agent_colour(agent, theme.dark)
+            colour = agent_colour(agent, theme.dark)
         return self.get_component_rich_style("ink--plain") + Style(color=Color.parse(colour))
 
     def _mixed(self, colour: Color | None, ground: float) -> Color:

@@ -24,11 +24,15 @@ ANSI = (
 """Where there are only the terminal's own colours. Red stays free for what is wrong, the yellows for warnings and for
 the selection."""
 
+AS_ANSI = ("#55ffff", "#ff55ff", "#55ff55", "#5588ff", "#00cccc", "#cc00cc", "#00cc00", "#3366cc")
+"""Colours that become those by their hue, and can be mixed with a ground before."""
 
 HUES = ((12, "red"), (70, "yellow"), (165, "green"), (205, "cyan"), (255, "blue"), (345, "magenta"), (361, "red"))
 """The hue, in degrees, at which each of the terminal's own colours ends."""
 GREYS = ((0.16, "black"), (0.62, "bright_black"), (0.93, "white"), (1.1, "bright_white"))
 """Likewise its lightness, for what has next to no hue."""
+TINT = 0.3
+"""Lightness below which a ground is black: on grey, coloured text cannot be read."""
 PALE, DARK, GLARING = 0.14, 0.5, 0.98
 """Chroma and lightness below which a colour is a grey, and the lightness from which it is a bright one."""
 
@@ -47,12 +51,14 @@ def ansi_colour(agent: int) -> str:
 
 
 @lru_cache(maxsize=4_096)
-def nearest_by_hue(colour: Color) -> Color:
+def nearest_by_hue(colour: Color, *, is_ground: bool = False) -> Color:
     """A colour among the terminal's sixteen, by hue. By distance all that is pale would be white, and a warning red."""
     if colour.type != ColorType.TRUECOLOR:
         return colour
     parts = colour.get_truecolor().normalized
     hue, _, value = rgb_to_hsv(*parts)
+    if is_ground and value < TINT:
+        return Color.parse("black")
     if value - min(parts) < PALE or value < DARK:
         return Color.parse(next(name for end, name in GREYS if value < end))
     return Color.parse(("bright_" if value >= GLARING else "") + next(name for end, name in HUES if 360 * hue < end))

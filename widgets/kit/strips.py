@@ -47,7 +47,7 @@ class Inks:
             number = self._numbers[style] = len(self.styles)
             bits = style._attributes & style._set_attributes
             attributes = frozenset(code for bit, code in enumerate(_ATTRIBUTES) if bits & (1 << bit))
-            colour, ground = self._shown(style.color), self._shown(style.bgcolor)
+            colour, ground = self._shown(style.color), self._shown(style.bgcolor, is_ground=True)
             if (
                 self.depth == ColorSystem.STANDARD and colour and colour == ground and style.color != style.bgcolor
             ):  # with few colours, a dim text would vanish
@@ -60,11 +60,13 @@ class Inks:
             self._codes.append((attributes, fore, back))
         return number
 
-    def _shown(self, colour: Color | None) -> Color | None:
+    def _shown(self, colour: Color | None, *, is_ground: bool = False) -> Color | None:
         """A colour as the terminal can show it."""
         if colour is None:
             return None
-        return nearest_by_hue(colour) if self.depth == ColorSystem.STANDARD else colour.downgrade(self.depth)
+        if self.depth == ColorSystem.STANDARD:
+            return nearest_by_hue(colour, is_ground=is_ground)
+        return colour.downgrade(self.depth)
 
     def change(self, before: int, after: int) -> str:
         """The escape sequence that leads from one ink to another; empty when nothing differs."""

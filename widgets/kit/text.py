@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
 
 from rich.cells import cell_len, chop_cells, set_cell_size
@@ -13,6 +14,8 @@ from widgets.kit.glyphs import ELLIPSIS
 Line = list[tuple[str, str]]
 """Pieces from left to right. For the names of inks see `widgets.kit.drawing`."""
 
+_MORE_DIGITS = re.compile(r"[,.]?\d")
+
 
 def cells(text: str) -> int:
     """How many cells a text takes."""
@@ -20,14 +23,17 @@ def cells(text: str) -> int:
 
 
 def clip(text: str, width: int) -> str:
-    """The text if it fits, else its beginning and an ellipsis."""
+    """The text if it fits, else its beginning and an ellipsis. A number is left out rather than cut into another."""
     if len(text) <= width and text.isascii():
         return text
     if cell_len(text) <= width:
         return text
     if width <= 0:
         return ""
-    return set_cell_size(text, width - 1).rstrip() + ELLIPSIS
+    kept = set_cell_size(text, width - 1)
+    if _MORE_DIGITS.match(text, len(kept)):
+        kept = kept.rstrip("0123456789,.")
+    return kept.rstrip() + ELLIPSIS
 
 
 def clip_clauses(text: str, width: int) -> str:

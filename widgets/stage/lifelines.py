@@ -22,7 +22,7 @@ from widgets.stage.plot import labels, ticks
 LEAST_WIDTH = 40
 NAME, NOTE = 12, 26  # most columns of a name, and of a note
 ROOMY = 44  # columns of time that notes leave
-SHARE, MOST = 0.42, 0.65  # of the height is for the curves, at least and at most
+SHARE, MOST = 0.36, 0.65  # of the height is for the curves, at least and at most
 LEAST_CURVES = 4  # lines; where there are fewer, there are no curves
 SPANS = (1, 2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100, 120, 160, 200, 250, 300, 400, 500)  # s
 STEPS = 8  # by so many parts of itself the window moves on
@@ -218,7 +218,8 @@ def _fill(sheet: Sheet, values: list[float], highest: float, axis: Axis, dots: D
             sheet.ground(x, rows - crest, 1, 1, ink)  # dots take the place of the crest, which would look like a gap
     peak = values.index(max(values))
     row, words = rows - ceil(eighths[peak] / 8), count(round(values[peak]))
-    if row > 0 and eighths[peak] and sheet.is_free(axis.left + peak, row, len(words)):
+    is_apart = not sheet.cells[row][axis.left + peak - 1].isalnum()
+    if row > 0 and eighths[peak] and is_apart and sheet.is_free(axis.left + peak, row, len(words)):
         sheet.put(axis.left + peak, row, words, "rose!")
 
 
