@@ -105,6 +105,7 @@ def test_clipping_counts_cells_and_not_characters() -> None:
     assert clip("日本語", 6) == "日本語"
     assert cells(clip("日本語", 5)) <= 5
     assert clip("abcdef", 4) == "abc…"
+    assert {clip("waited 2,616,700", width) for width in range(8, 16)} == {"waited…"}
     assert clip("abc", 0) == ""
 
 

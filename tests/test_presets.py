@@ -214,3 +214,10 @@ async def test_every_layout_of_every_scenario_is_drawn_without_overlap(scenario:
             assert sum(place.area for place in places.values()) == whole.area
             assert all(whole.contains_region(place) for place in places.values())
         assert not pilot.app.faults  # type: ignore[attr-defined]
+
+
+async def test_the_table_takes_the_keys_where_a_smaller_terminal_has_turned_the_figures_into_one() -> None:
+    async with playing({}, size=(120, 40)) as (screen, pilot):
+        await pilot.resize_terminal(80, 24)
+        await press(pilot, "4")
+        assert screen.focused is screen.query_one("MetricTable")

@@ -36,7 +36,7 @@ from widgets.kit import glyphs
 from widgets.kit.drawing import Drawing
 from widgets.kit.linelist import LineList
 from widgets.kit.motion import nearest_towards, progress
-from widgets.kit.palette import agent_colour, ansi_colour, nearest_by_hue
+from widgets.kit.palette import AS_ANSI, agent_colour, ansi_colour, nearest_by_hue
 from widgets.kit.placing import place
 from widgets.kit.strips import Inks, LeanStrip
 from widgets.kit.text import Line, cells
@@ -542,11 +542,17 @@ async def test_a_partition_tears_the_ring_and_counts_who_knows_on_each_side() ->
         assert len(stopped) == 1
 
 
+def test_among_sixteen_colours_no_agent_is_yellow_or_red() -> None:
+    names = [nearest_by_hue(Color.parse(colour)).name for colour in AS_ANSI]
+    assert names == [ansi_colour(agent) for agent in range(len(names))]
+    assert not any("yellow" in name or "red" in name for name in names)
+
+
 async def test_other_news_that_fewer_know_leaves_no_digit_of_the_last() -> None:
     pane = NetworkPane()
     async with bench(pane, size=(80, 24)) as (_, pilot):
         layout = torn(make_layout(make_topology("mesh", 24, 1), 1), [range(12), range(12, 24)], 2)
-        for known, told_of in ((range(24), "12 of 12"), (range(3), "3 of 12")):
+        for known, told_of in ((range(24), "12 of 12"), (range(3), "3 of 11")):  # one is down
             pane.show(replace(network_at(24), layout=layout, news=News("know it", dict.fromkeys(known, -1))))
             await pilot.pause()
             assert f" {told_of} know it" in screen(pane)[-1]

@@ -354,7 +354,8 @@ class NetworkPane(Drawing, can_focus=True):
         out -= news.tellers.keys()  # nobody waits for who is down
         if layout.sides:
             counts = [len(side.members & news.tellers.keys()) for side in layout.sides]
-            sizes = [str(len(side.members - out)) for side in layout.sides]  # all counts take the same room
+            # Each count takes as much room as any other.
+            sizes = [str(len(side.members - out)).ljust(len(str(len(side.members)))) for side in layout.sides]
             texts = [f"{have:>{len(size)}} of {size}" for have, size in zip(counts, sizes, strict=True)]
             longer = [f"{text} {clean(news.words)}" for text in texts]
             is_roomy = sum(map(cells, longer)) + 6 * len(longer) <= width

@@ -73,7 +73,7 @@ _BESIDE: dict[tuple[str, SizeClass], Division] = {
 
 _LOW: dict[tuple[str, SizeClass], Division] = {
     **_ACROSS,
-    ("overview", "medium"): ((59, STAGE), (41, _THREE_BELOW)),
+    ("overview", "medium"): ((62, STAGE), (38, _THREE_BELOW)),
     ("overview", "large"): ((50, STAGE), (50, ((26, _AGENTS_AND_STORY), (32, MESSAGES), (42, METRICS)))),
 }
 """For one that has no use for many lines."""
