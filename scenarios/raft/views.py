@@ -19,6 +19,7 @@ from scenarios.raft.server import Server
 from scenarios.stores import NOBODY, Client
 
 SHOWN_SERVERS, SHOWN_ENTRIES = 24, 96
+CROWD = 6  # candidates of whom hardly any wins
 POWERLESS, ELECTING = 52, 50  # ranks of headlines
 
 KINDS = (
@@ -71,11 +72,11 @@ def logs(sim: Simulation) -> Logs:
     """The logs of the servers, their newest entries."""
     shown, leads = _shown(sim), leader(sim)
     since = max(0, max([one.log.last for one in shown], default=0) - SHOWN_ENTRIES)
-    rows, signs = list[LogRow](), dict[int, str]()
+    rows = list[LogRow]()
     for one in shown:
         first, (note, tone) = max(since, one.log.start) + 1, _standing(sim, one)
         entries = one.log.since(first, SHOWN_ENTRIES)
-        signs |= {at: "⇄" for at, entry in enumerate(entries, first) if isinstance(entry.what, Membership)}
+        signs = [(at, "⇄") for at, entry in enumerate(entries, first) if isinstance(entry.what, Membership)]
         rows.append(
             LogRow(
                 id=one.id,
@@ -89,12 +90,13 @@ def logs(sim: Simulation) -> Logs:
                 note=note,
                 tone=tone,
                 votes=_votes(sim, one),
+                signs=tuple(signs),
             )
         )
     led = sim.meters.tables.get("terms", {})
     terms = sorted({term for row in rows for term in row.terms if term in led})
     leaders = tuple([(term, led[term][0]) for term in terms])
-    return Logs("logs", tuple(rows), leaders, tuple(signs.items()), _change(leads), len(servers(sim)) - len(shown))
+    return Logs("logs", tuple(rows), leaders, _change(leads), len(servers(sim)) - len(shown))
 
 
 def _standing(sim: Simulation, server: Server) -> tuple[str, Tone]:
@@ -105,7 +107,9 @@ def _standing(sim: Simulation, server: Server) -> tuple[str, Tone]:
         return f"leads term {server.term}", "accent"
     if not server.members.has_vote(server.id):
         return "learns" if server.id in server.members.learners else "no member", "warn"
-    return (f"term {server.term}", "dim") if server.standing == "follower" else (f"wants term {server.term}", "warn")
+    if server.standing == "follower":
+        return f"term {server.term}", "dim"
+    return f"wants term {server.term + (server.standing == 'pre-candidate')}", "warn"
 
 
 def _votes(sim: Simulation, server: Server) -> tuple[int, int, int]:
@@ -155,13 +159,16 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     standing = [one for one in sim.alive(Server) if one.standing == "candidate"]
     if leads is not None:
         brief = f"{leads.name} leads and can commit nothing"
-        need, voters = majority(len(leads.members.voters)), len(leads.members.voters)
-        heard = f"{len(hearers(sim, leads))} of {voters} are there, and {need} are needed"
+        there = {one.id for one in hearers(sim, leads) if one.term <= leads.term}
+        voters = leads.members.old if Membership(leads.members.voters).is_enough(there) else leads.members.voters
+        heard = f"it has {len(there.intersection(voters))} of {len(voters)}, and needs {majority(len(voters))}"
         yield Headline((f"{brief}: {heard} · for {waits}", brief), "warn", POWERLESS)
     elif standing:
         best = max(standing, key=lambda one: (one.term, len(one.votes)))
         have, _, need = _votes(sim, best)
         brief = f"{best.name} wants to lead term {best.term}: {have} of {need} votes"
-        yield Headline((f"{brief} · {waits} without a leader", brief), "warn", ELECTING)
+        crowd = f" · {len(standing)} stand at once: a wider election_timeout helps" if len(standing) >= CROWD else ""
+        told = f"{brief} · {waits} without a leader"
+        yield Headline((told + crowd, brief + crowd, brief), "warn", ELECTING)
     else:
         yield Headline((f"nobody leads · for {waits}", "nobody leads"), "warn", ELECTING)
