@@ -36,7 +36,8 @@ PLAIN_END = 100  # mean intervals after which a run without an end is stopped
 SETTLING = 4  # delays of the network after the last find, before a run is over
 MOST_PAID = 1 << 60
 SAMPLED = ("blocks_mined", "height", "stale_rate", "heights_forked", "reorgs", "mean_block_interval", "difficulty",
-           "tx_confirmed", "attacker_revenue", "propagation_p50", "propagation_p90")  # fmt: skip
+           "tx_confirmed", "attacker_revenue", "propagation_p50", "propagation_p90",
+           "double_spends_tried", "double_spends_won")  # fmt: skip
 MOST_REAL_BITS = 26  # of difficulty, where nonces are searched: half a minute a block
 
 
@@ -60,7 +61,8 @@ class ProofOfWork(Scenario):
     horizon, default_speed, preview_at = 1000.0, 5.0, 150.0
     preview_params: ClassVar[dict[str, Any]] = {"latency": 2.5}  # so that it shows a fork
     misbehaviours = tuple([Misbehaviour(kind_of_type(one), help_of(one)) for one in attacks.ATTACKS])
-    unsafe = ("leave", "eclipse")  # it lasts until the victim is released
+    # An eclipse lasts until the victim is released; round a slow ring a block takes longer than finding the next.
+    unsafe = ("leave", "eclipse", "topology=ring latency=2s")
     liars: ClassVar[Mapping[str, int | str]] = {"miner": 1}
     varied = ("relay", "hashpower", "retarget=0,4", "latency=50ms,2s", "topology=mesh,ring")
     hunted: ClassVar[Mapping[str, Any]] = {"miners": 4, "mining": "sampled", "transactions": 0.1}

@@ -281,12 +281,12 @@ class Scaling(Scenario):
 
     @metric(unit="s", of="latency")
     def latency_p95(self, sim: Simulation) -> float | None:
-        """the same for 95 in 100 tasks"""
+        """time to result that 95 in 100 tasks stay below"""
         return sim.meters.percentile("latency", 0.95)
 
     @metric(unit="s", of="latency")
     def latency_p99(self, sim: Simulation) -> float | None:
-        """the same for 99 in 100 tasks"""
+        """time to result that 99 in 100 tasks stay below"""
         return sim.meters.percentile("latency", 0.99)
 
     @metric(unit="worker-seconds")
@@ -312,7 +312,7 @@ class Scaling(Scenario):
 
     @metric(unit="tasks")
     def in_system_mean(self, sim: Simulation) -> float | None:
-        """the same, on average over the run so far, each from the moment it should have come"""
+        """tasks in the system, on average over the run so far, each from the moment it should have come"""
         spent = sim.meters.value("response")
         spent += sum(sim.now - task.since for task in measures.coordinator(sim).open.values())
         elapsed, _ = self._span(sim)
