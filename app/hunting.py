@@ -28,8 +28,8 @@ from engine.numbers import read_whole
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.launch import launch, read_script
-from scenarios.pair import Pair
 from scenarios.registry import find
+from scenarios.sides import SideBySide
 
 
 class Quarry(Struct, frozen=True):
@@ -46,8 +46,8 @@ class Quarry(Struct, frozen=True):
     def ground(self) -> Ground:
         """Where it is hunted. Raises ScenarioError or ParameterError for what is not right."""
         kind = self.kind or find(self.scenario)
-        if issubclass(kind, Pair):
-            raise ScenarioError(f"{kind.name} is two runs; hunt in each of its two scenarios by itself")
+        if issubclass(kind, SideBySide):
+            raise ScenarioError(f"{kind.name} is several runs; hunt in each of its scenarios by itself")
         check_name(self.invariant, [RAISED, *(one.name for one in kind.invariants)], f"{kind.name} has no invariant")
         for one in self.faults:
             check_name(
