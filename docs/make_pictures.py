@@ -64,6 +64,7 @@ PICTURES = (
     Picture("pow-fork", "Two histories, and the race between them", "pow", "partition", 240.0, size=LARGE),
     Picture("pow", "Healed: one of two histories is taken back", "pow", "partition", 263.0),
     Picture("branches", "Two futures of one run, side by side", "pow", "partition", 320.0, BRANCH),
+    Picture("hybrid", "Blocks are mined, and votes make them final", "hybrid", "", 190.0),
     Picture("finality", "The same payments and the same cut, under each protocol", "finality", "cut", 158.0),
 )  # fmt: skip
 SEED = 7

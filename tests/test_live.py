@@ -983,11 +983,11 @@ async def test_a_click_on_a_face_turns_to_it() -> None:
         assert messages.face == face == "log"
 
 
-async def test_a_wide_network_has_who_called_whom_beside_it() -> None:
+async def test_a_wide_network_has_who_called_whom_beside_it_and_a_tall_one_below() -> None:
     async with playing(size=(200, 60)) as (screen, pilot):
         messages = screen.query_one(MessagesPane)
         forward(screen, 10)
-        assert messages.shown == ("network",)
+        assert messages.network.region.bottom < messages.calls.region.y
         await press(pilot, "2", "z")
         assert messages.shown == ("network", "calls")
         assert messages.network.region.right < messages.calls.region.x

@@ -127,6 +127,16 @@ def test_experiment(take: Take, scenario: str, name: str, seconds: float, size: 
     assert take(experiment(scenario, name), at(seconds, "3"), size)
 
 
+@pytest.mark.slow
+def test_letters_that_are_sent_again(take: Take) -> None:
+    assert take(experiment("messaging", "at-least-once"), at(6.0, "3"))
+
+
+@pytest.mark.slow
+def test_sixteen_colours(take: Take) -> None:
+    assert take(gossip(FAULTS, theme="swarmscope-16"), at(3.4, "1"))
+
+
 def test_a_hidden_branch(take: Take) -> None:
     assert take(experiment("pow", "selfish"), at(241.0, "3"))
 

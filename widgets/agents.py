@@ -140,7 +140,7 @@ class AgentsTable(LineList):
                 self._telling.add(at)
         for row in seen:
             if row.state and len(row.state) > widths["state"]:
-                widths["state"] = min(16, cells(clean(row.state)))
+                widths["state"] = min(28, cells(clean(row.state)))
             if row.load is not None:
                 widths["load"] = _LOAD
         key = (self.size.width, widths["name"], widths["role"], widths["load"], widths["state"], view.columns,

@@ -25,7 +25,8 @@ def stage(sim: Simulation) -> StageView:
     assert isinstance(node, (GadgetNode, CommitteeNode))
     blame = Words("provably guilty", tuple([(f"{sim.names[one]} {what}", "bad") for one, what in guilty(sim).items()]))
     signed = _votes(sim, node) if isinstance(node, GadgetNode) else _log(sim, node)
-    return StageView("The chain, and what is final", (chain(sim), signed, blame if blame.lines else mining.search(sim)))
+    parts = chain(sim), signed, blame if blame.lines else mining.search(sim)
+    return StageView("The chain, and what is final", parts, height="low")
 
 
 def chain(sim: Simulation) -> Chain:
