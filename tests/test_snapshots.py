@@ -183,11 +183,11 @@ def test_a_thousand_agents(take: Take) -> None:
 
 
 def test_the_log_beside_the_agents(take: Take) -> None:
-    assert take(gossip(FAULTS), at(3.4, "2", "v", "v"))
+    assert take(gossip(FAULTS), at(3.4, "2", "v", "v", "v"))
 
 
 def test_the_log_zoomed(take: Take) -> None:
-    assert take(gossip(FAULTS), at(3.4, "2", "v", "v", "z"))
+    assert take(gossip(FAULTS), at(3.4, "2", "v", "v", "v", "z"))
 
 
 def test_a_zoomed_stage(take: Take) -> None:
@@ -196,7 +196,7 @@ def test_a_zoomed_stage(take: Take) -> None:
 
 def test_the_filter(take: Take) -> None:
     async def before(pilot: Pilot[Any]) -> None:
-        await at(3.4, "v", "v")(pilot)
+        await at(3.4, "v", "v", "v")(pilot)
         await write(pilot, "/a-11")
 
     assert take(gossip(FAULTS), before)
@@ -264,12 +264,12 @@ def test_where_to_go(take: Take) -> None:
 
 @SIZES
 def test_the_sequence_diagram(take: Take, size: tuple[int, int]) -> None:
-    assert take(experiment("pbft", "crash"), at(5.07, "2", "v"), size)
+    assert take(experiment("pbft", "crash"), at(5.07, "2", "v", "v"), size)
 
 
 @SIZES
 def test_why(take: Take, size: tuple[int, int]) -> None:
-    assert take(experiment("pbft", "crash"), at(5.07, "2", "v", "w"), size)
+    assert take(experiment("pbft", "crash"), at(5.07, "2", "v", "v", "w"), size)
 
 
 def test_what_to_export(take: Take) -> None:
