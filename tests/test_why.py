@@ -200,10 +200,12 @@ async def test_w_explains_what_is_selected_on_the_stage(scenario: str, seconds: 
     async with playing({}, scenario=scenario, seed=6) as (screen, pilot):
         screen.sim.run(until=seconds)
         screen.draw(everything=True)
-        await press(pilot, "3", "left")
+        await press(pilot, "3")
         stage = screen.query_one(Stage)
         if key:  # not the nearest thing, but one that a note tells of
             stage._select(next(item.key for item in stage._items if item.key.startswith(key)))
+        else:
+            await press(pilot, "left")
         await press(pilot, "w", "w")
         last = explained(pilot).events[-1]
         notes = [note for note in screen.sim.trace.notes if note.index == last.index]

@@ -83,7 +83,7 @@ class MetricTable(LineList):
         width = self.size.width - 2
         names, label = label, min(label, max(8, width // 3))
         most = _BRIEF if rival and width < _ROOMY else _VALUE
-        value, rival, unit = min(value, most), min(rival, most), min(unit, 10)
+        value, rival, unit = min(value, most), min(rival, most), min(unit, 14)
         theory = min(theory, max(_VALUE, width // 4))
         rest = width - label - value - unit - 4 - (rival + _BETWEEN if rival else 0)
         self._before_theory = _THEORY
@@ -94,7 +94,7 @@ class MetricTable(LineList):
                 theory, self._before_theory = 0, ""  # two courses say more than the words of a theory, and names, too
             rest -= theory + len(self._before_theory)
         missing = names - label
-        if rival and missing > rest:  # two figures beside one another say little without their name
+        if missing > rest:  # a figure says less without its name than without its unit
             rest, unit = rest + (unit + 1 if unit else 0), 0
         label += max(0, min(missing, rest))
         rest -= missing

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from engine.duration import SECOND
+from engine.events import IN_FLIGHT
+from engine.history.describe import kind_of, plural
 from engine.history.landmarks import plain_landmark, teller
 from engine.simulation import Simulation
 from engine.views.panes import Headline, NarrationLine
@@ -43,12 +46,15 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         who = first_failure.agent or "the scenario"
         yield Headline((f"{who} has failed: {first_failure.error}", f"{who} has failed"), "bad", FAILED)
     if over := sim.over:
-        yield Headline((f"done: {over}", "done"), "good", ENDED, "over")
+        yield Headline((f"done: {over}", f"done: {over.partition('; ')[0]}", "done"), "good", ENDED, "over")
     if sim.network.cuts:
         groups = sorted([len(group) for group in sim.reachability().groups], reverse=True)
-        sides = " | ".join([f"{size:,}" for size in groups[:4]]) + (" | …" if len(groups) > 4 else "")
+        sides = " | ".join([f"{size:,}" for size in groups])
         long = f"the network is cut: {sides} agents cannot reach one another"
-        if len(groups) == 1:
+        if len(groups) > 4:
+            sides = f"{len(groups):,} parts"
+            long = f"the network is cut into {sides}; the largest has {groups[0]:,} of {sum(groups):,} agents"
+        elif len(groups) == 1:
             sides, long = "in part", "the network is cut in part: some agents reach one another only through others"
         yield Headline((long, f"the network is cut: {sides}", "the network is cut"), "warn", CUT, "heal")
 
@@ -71,6 +77,14 @@ def _news(sim: Simulation) -> Iterator[Headline]:
 
 
 def _quiet(sim: Simulation, story: NarrationLine | None) -> Headline:
-    if story is None:
-        return Headline(("nothing to tell yet" if sim.events else "nothing has happened yet",), "dim", QUIET)
-    return Headline((story.text,), "dim", QUIET, index=story.index)
+    """The newest sentence, with its time once it may no longer be true; before the first, what is on its way."""
+    if story is not None:
+        is_old = sim.now - story.time > READING * sim.scenario.default_speed * SECOND
+        text = f"at {story.time / SECOND:,.1f}s · {story.text}" if is_old else story.text
+        return Headline((text,), "dim", QUIET, index=story.index)
+    moving = Counter([kind_of(event[5]) for event in sim.calendar if event[4] in IN_FLIGHT])
+    if moving:
+        brief = f"{plural(moving.total(), 'message')} under way"
+        kinds = ", ".join([kind for kind, _ in moving.most_common(3)]) + (", …" if len(moving) > 3 else "")
+        return Headline((f"{brief}: {kinds}", brief), "dim", QUIET)
+    return Headline(("no message is under way" if sim.now else "nothing has happened yet",), "dim", QUIET)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from engine.views.panes import NetworkView
 from widgets.kit.glyphs import LOST
 from widgets.kit.text import clean, count
@@ -16,4 +18,7 @@ def legend(view: NetworkView) -> tuple[str, str]:
     if lost:
         moving.append((LOST, "lost", lost))
     long = "  ".join(f"{glyph[:1]} {clean(kind)} {count(number)}" for glyph, kind, number in moving)
-    return long, "  ".join(f"{glyph[:1]} {count(number)}" for glyph, _, number in moving)
+    by_mark = Counter[str]()  # several kinds may have the same
+    for glyph, _, number in moving:
+        by_mark[glyph[:1]] += number
+    return long, "  ".join(f"{glyph} {count(number)}" for glyph, number in by_mark.items())

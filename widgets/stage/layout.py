@@ -5,7 +5,19 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.views.stage import Bars, Chain, Election, Ledgers, Lifelines, Logs, Matrix, Plot, StagePart, Tree, Words
+from engine.views.stage import (
+    Chain,
+    Election,
+    Ledgers,
+    Lifelines,
+    Logs,
+    Matrix,
+    Plot,
+    SpaceTime,
+    StagePart,
+    Tree,
+    Words,
+)
 from widgets.kit.text import Line, cells, fit_line
 from widgets.kit.viewport import AT_EASE, Item, Picture, Viewport
 from widgets.stage import election
@@ -19,6 +31,7 @@ BESIDE_LEDGERS = 46  # and, or a third, for the newest blocks, from which ledger
 WIDE_LEDGERS, TALL_LEDGERS = 76, 20  # … where there are so many for both, and fewer lines than these
 LEAST_HERO = 8  # lines that a picture that runs through time keeps for itself
 LEAST_CHAIN, LEAST_PLOT = 6, 7  # and those that a fork view or a plot needs
+BELOW_SPACETIME = 7  # lines that a space-time diagram leaves to the others, where a quarter is less
 WIDE_CHAIN = 100  # columns that a fork view wants before a plot may stand beside it
 
 BESIDE_CHAIN = 56  # columns that a plot gets at most beside a fork view
@@ -60,6 +73,8 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
         room = min(room, max(LEAST_HEIGHT, height - 3 - len(hero.lines)))
     elif isinstance(hero, Logs):  # and each server two
         room = min(room, max(LEAST_HEIGHT, height - 3 - 2 * len(hero.rows)))
+    elif isinstance(hero, SpaceTime):  # the steeper its messages, the better they are told apart
+        room = min(room, max(BELOW_SPACETIME, height // 4))
     elif isinstance(hero, Election):  # and each rule one
         room = min(room, height - 1 - election.least_height(hero))
     if lens.selected and lens.asked and others:  # what is to be said of what is selected comes last, and is asked for
@@ -89,10 +104,7 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
     kept = max(_used(above), LEAST_CHAIN if isinstance(hero, Chain) else 0)  # so that the others do not jump
     above = above._replace(lines=above.lines[:kept])
     free = height - 1 - used - len(above.lines)
-    if free > 0 and (
-        isinstance(hero, (Election, Logs)) or any(isinstance(part, (Plot, Words, Bars)) for part in others)
-    ):
-        # They can use what the first leaves.
+    if free > 0:  # the others can use what the first leaves
         used += free
         below = _beside(others, widths, used, lens, drawn, 1)
     rule: Line = [(" " + "─" * inner, "faint")]

@@ -23,6 +23,7 @@ LEAST_WIDTH = 40
 NAME, NOTE = 12, 26  # most columns of a name, and of a note
 ROOMY = 44  # columns of time that notes leave
 SHARE, MOST = 0.42, 0.65  # of the height is for the curves, at least and at most
+ENOUGH = 12  # lines of curves, for more than which no lifeline is left out
 LEAST_CURVES = 3  # lines; where there are fewer, there are no curves
 SPANS = (1, 2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100, 120, 160, 200, 250, 300, 400, 500)  # s
 STEPS = 8  # by so many parts of itself the window moves on
@@ -87,7 +88,7 @@ def draw(part: Lifelines, width: int, height: int, lens: Viewport) -> Picture:
 def _height_of_curves(part: Lifelines, room: int) -> int:
     """What the lifelines leave, in steps, so that not every newcomer moves the picture."""
     left = room - ceil((len(part.lines) + 1) / 4) * 4
-    rows = round(min(MOST * room, max(SHARE * room, left)))
+    rows = round(min(MOST * room, max(min(SHARE * room, ENOUGH), left)))
     return rows if part.curves and rows >= LEAST_CURVES else 0
 
 
@@ -219,7 +220,8 @@ def _fill(sheet: Sheet, values: list[float], highest: float, axis: Axis, dots: D
             sheet.ground(x, rows - crest, 1, 1, ink)  # dots take the place of the crest, which would look like a gap
     peak = values.index(max(values))
     row, words = rows - ceil(eighths[peak] / 8), count(round(values[peak]))
-    if row > 0 and eighths[peak] and sheet.is_free(axis.left + peak, row, len(words)):
+    is_apart = not sheet.cells[row][axis.left + peak - 1].isalnum()
+    if row > 0 and eighths[peak] and is_apart and sheet.is_free(axis.left + peak, row, len(words)):
         sheet.put(axis.left + peak, row, words, "rose!")
 
 
