@@ -77,7 +77,7 @@ def test_every_pattern_keeps_every_promise_whatever_is_lost_or_doubled(pattern: 
         assert figures["delivered"] >= 0.95 * figures["sent"] - figures["dead_lettered"]
 
 
-@pytest.mark.slow
+@pytest.mark.fidelity
 @pytest.mark.parametrize("loss", [0.1, 0.2, 0.4])
 def test_copies_and_transmissions_follow_the_geometric_law(request: pytest.FixtureRequest, loss: float) -> None:
     sims = [play(60, seed, loss=loss, retries=1000, backoff=1.0, agents=30, rate=2.0) for seed in range(6)]
@@ -87,7 +87,7 @@ def test_copies_and_transmissions_follow_the_geometric_law(request: pytest.Fixtu
         mean("copies that come", [(one["delivered"] + one["duplicates"]) / one["sent"] for one in figures],
              1 / (1 - loss)),
     ]  # fmt: skip
-    agree(request, f"loss {loss}", rows)
+    agree(request, f"at least once, loss {loss}", rows, source="Geometric retransmission")
 
 
 def test_a_broken_promise_is_seen() -> None:

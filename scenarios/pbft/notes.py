@@ -58,7 +58,7 @@ class Accepts(Note):
     """A replica has taken a pre-prepare into its log."""
 
     view: int
-    seq: int
+    number: int  # not `seq`, by which `w` finds the event that carried a batch out
     digest: str
 
 

@@ -297,11 +297,11 @@ class Pbft(Scenario):
         memory[name] = said.view
         if not isinstance(said, notes.Accepts):
             return ""
-        view, digest = memory.get((name, said.seq), (None, ""))
-        memory[name, said.seq] = said.view, said.digest
-        memory.pop((name, said.seq - self.params.window), None)
+        view, digest = memory.get((name, said.number), (None, ""))
+        memory[name, said.number] = said.view, said.digest
+        memory.pop((name, said.number - self.params.window), None)
         if view == said.view and digest != said.digest:
-            return f"{name} accepts {said.digest} as number {said.seq} of view {view}, after {digest}"
+            return f"{name} accepts {said.digest} as number {said.number} of view {view}, after {digest}"
         return ""
 
     @safety(notes.Asked, notes.TwoFaced, notes.Executed)
