@@ -17,6 +17,7 @@ from msgspec.structs import asdict, replace
 from engine.declarations import Experiment, Role
 from engine.misbehaviour import Misbehaviour
 from engine.params import NetworkParams, param
+from engine.protocols.casper import equal_stakes
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Headline
@@ -25,7 +26,7 @@ from engine.views.stage import Chain, StageView
 from scenarios import finality_tours as tours
 from scenarios import ledgers
 from scenarios.hybrid.gadget import GadgetNode
-from scenarios.hybrid.params import HybridParams, equal_stakes
+from scenarios.hybrid.params import HybridParams
 from scenarios.hybrid.scenario import Hybrid
 from scenarios.payments import Client, PayingMiner
 from scenarios.pbft import measures

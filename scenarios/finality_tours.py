@@ -16,7 +16,7 @@ CUT = (
     SETTLED,
     Step(
         "cut the network",
-        "Cut it: tick node-1 to node-4. The other three are on the other side.",
+        "Cut it: node-1 to node-4 on one side, the other three on the other.",
         "partition",
         "Four nodes here, three there. Nothing gets across.",
         keys="partition",
@@ -58,7 +58,7 @@ CUT = (
         "the hybrid catches up",
         "The hybrid has mined on like PoW, and has waited to settle like PBFT.",
         "Hybrid: finalised",
-        "Its votes get through again: all up to height {height} is final. It took back nothing that it had settled.",
+        "Its votes get through again: {finalised_height} are final. It took back nothing that it had settled.",
         look="stage",
     ),
 )
@@ -67,7 +67,7 @@ MINORITY = (
     SETTLED,
     Step(
         "cut two off",
-        "Cut it: tick node-1 to node-5. Only two nodes are on the other side.",
+        "Cut it: node-1 to node-5 on one side, only two nodes on the other.",
         "partition",
         "Five nodes here, two there.",
         keys="partition",

@@ -17,9 +17,9 @@ def vote(source: str, target: str, signer: int = 0) -> Vote:
 @pytest.mark.parametrize(
     ("one", "other", "words"),
     [
-        (("", "a"), ("", "b"), "voted twice in epoch 1"),
-        (("", "aa"), ("a", "aa"), "voted twice in epoch 2"),
-        (("", "bbb"), ("a", "aa"), "voted for epochs 0→3 around 1→2"),
+        (("", "a"), ("", "b"), "voted twice at height 1"),
+        (("", "aa"), ("a", "aa"), "voted twice at height 2"),
+        (("", "bbb"), ("a", "aa"), "voted for 0→3 around 1→2"),
         (("", "a"), ("", "a"), ""),
         (("", "a"), ("", "bb"), ""),
         (("", "aa"), ("b", "bbb"), ""),

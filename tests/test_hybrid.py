@@ -8,9 +8,11 @@ import pytest
 
 from app.commandline.checking import CHECKS, Check, Subject
 from engine.protocols.casper import Vote
+from engine.protocols.replicated import Request
 from engine.simulation import Simulation
 from engine.views.headline import headline
 from scenarios.hybrid import views
+from scenarios.hybrid.committee import STOPS, CommitteeNode, Entry
 from scenarios.hybrid.measures import guilty, nodes, witness
 from scenarios.hybrid.scenario import Hybrid
 from scenarios.hybrid.tours import SPLIT
@@ -66,11 +68,18 @@ def test_finality_stalls_with_more_than_a_third_silent_and_leaps_when_they_are_b
     assert not broken(sim)
 
 
-@pytest.mark.parametrize(("mode", "words"), [("votes-twice", "voted twice"), ("surrounds", "around")])
+@pytest.mark.parametrize(("mode", "words"), [("votes-twice", "twice at height 3"), ("surrounds", "0→12 around 6→9")])
 def test_one_liar_of_four_is_caught_and_breaks_nothing(mode: str, words: str) -> None:
     sim = played(f"at 0s byzantine v2 {mode}")
     assert words in guilty(sim)[sim.ids["v2"]]
     assert sim.metrics()["slashable"] == 0.25
+    assert not nodes(sim)[sim.ids["v2"]].guilty, "it takes another to hold the proof"
+    assert not broken(sim)
+
+
+def test_who_hides_blocks_still_votes_for_those_that_all_know() -> None:
+    sim = played("at 0s hashpower v1 0.7\nat 0s byzantine v1 rewriter\nat 0s crash v2", 120)
+    assert "spurned" in kinds(sim)
     assert not broken(sim)
 
 
@@ -164,7 +173,7 @@ def test_any_two_quorums_of_seats_share_an_honest_one_and_the_honest_are_a_quoru
 
 
 def test_a_payment_is_final_before_any_block_also_if_the_primary_is_down() -> None:
-    sim = played("at 1s pay miner-2 miner-3 5", 2, mode="committee", interval=600.0)
+    sim = played("at 0s pay miner-2 miner-3 5", 2, mode="committee", interval=600.0)
     assert (sim.metrics()["tx_confirmed"], sim.metrics()["height"]) == (1, 0)
     sim = played("at 0.5s crash miner-1\nat 1s pay miner-2 miner-3 5", 6, mode="committee")
     assert sim.metrics()["tx_confirmed"] == 1
@@ -176,6 +185,21 @@ def test_a_newcomer_reads_the_logs_of_all_committees_and_mines_its_way_in() -> N
     first, *_, last = sim.agents
     assert last.ledger == first.ledger and last.ledger.nonces
     assert last.committee.seats
+
+
+@pytest.mark.parametrize("height", [None, 1, 0])
+def test_a_stop_that_names_no_later_checkpoint_elects_nobody(height: int | None) -> None:
+    sim = played(until=30, mode="committee", checkpoint_every=50)
+    node, *liars = sim.alive(CommitteeNode)[:3]
+    name = "no block" if height is None else node.tree.at(height).id.hex()
+    stops = tuple([Request(one.sign(name, 0, 0, 1), 1, sim.params.window + 2 * one.id + STOPS) for one in liars])
+    for one in liars:
+        node.on_message(one.id, one.sealed(Entry(one.id, 0, 1, stops)))
+    assert (node.committee.logged, node.final.height) == (1, 0)
+
+
+def test_what_a_committee_has_no_place_for_is_not_offered() -> None:
+    assert [one.name for one in Hybrid.misbehaviours if not one.is_for(CommitteeNode)] == ["surrounds"]
 
 
 def test_half_of_the_seats_can_stop_the_payments_or_sign_two_logs() -> None:
@@ -201,3 +225,9 @@ def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justifie
     left, right = next(line for line in lines if f"◆{final}" in line).split("║")
     assert left.split()[-1] == f"◆{final}" and right.split()[0] == f"◈{final + 3}"
     assert any("final ║ may still change" in line for line in lines)
+
+
+def test_the_next_batch_says_how_many_payments_wait_for_it() -> None:
+    sim = played("at 0s byzantine miner-1,miner-2 silent\nat 1s pay miner-3 miner-4 5", 3, mode="committee")
+    lines = compose(views.stage(sim).parts, 78, 18).lines
+    assert any("1 waiting" in "".join(text for text, _ in line) for line in lines)

@@ -7,6 +7,7 @@ The validators are fixed: there are neither the dynasties of section 3 nor the i
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import lru_cache
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -28,6 +29,10 @@ class Link(NamedTuple):
         """Whether a supermajority for it makes its source final: the target is its direct child."""
         return self.epoch == self.source_epoch + 1
 
+    def span(self, spacing: int) -> str:
+        """The heights of its two blocks, with so many blocks to an epoch."""
+        return f"{self.source_epoch * spacing}→{self.epoch * spacing}"
+
 
 class Vote(Statement):
     """Table 1: a validator votes for the link from a justified checkpoint to the `target` of its epoch."""
@@ -42,19 +47,21 @@ class Vote(Statement):
         return Link(self.source_epoch, self.source, self.epoch, self.target)
 
 
-def offence(one: Link, other: Link) -> str:
-    """Figure 2: which slashing condition a validator breaks that votes for both, in words; empty if neither."""
+def offence(one: Link, other: Link, spacing: int = 1) -> str:
+    """Figure 2: which slashing condition a validator breaks that votes for both, in words; empty if neither.
+    They name the heights of blocks, of which there are `spacing` to an epoch."""
     if one.epoch == other.epoch:
-        return "" if one == other else f"voted twice in epoch {one.epoch}"
+        return "" if one == other else f"voted twice at height {one.epoch * spacing}"
     outer, inner = sorted((one, other))
     if outer.source_epoch < inner.source_epoch < inner.epoch < outer.epoch:
-        return f"voted for epochs {outer.source_epoch}→{outer.epoch} around {inner.source_epoch}→{inner.epoch}"
+        return f"voted for {outer.span(spacing)} around {inner.span(spacing)}"
     return ""
 
 
 class Slasher(Struct):
     """Holds each vote against the earlier ones of its validator."""
 
+    spacing: int = 1  # blocks to an epoch
     cast: dict[int, list[Link]] = {}
     highest: dict[int, tuple[int, int]] = {}  # the latest epochs that each has named as source, and as target
 
@@ -66,12 +73,12 @@ class Slasher(Struct):
         earlier.append(link)
         if link.source_epoch >= source and link.epoch > target:  # as nearly all are
             return ""
-        return next(filter(None, (offence(link, other) for other in reversed(earlier))), "")
+        return next(filter(None, (offence(link, other, self.spacing) for other in reversed(earlier))), "")
 
 
-def offenders(votes: Iterable[Vote]) -> dict[int, str]:
+def offenders(votes: Iterable[Vote], spacing: int = 1) -> dict[int, str]:
     """Whom these votes prove guilty, and of what."""
-    slasher = Slasher()
+    slasher = Slasher(spacing)
     return {vote.signer: wrong for vote in votes if (wrong := slasher.check(vote))}
 
 
@@ -98,3 +105,9 @@ class Tally(Struct):
                 self.waiting.remove(link)
                 self.justified[link.target] = link.epoch
                 yield link
+
+
+@lru_cache(maxsize=16)
+def equal_stakes(first: int, many: int) -> dict[int, int]:
+    """The same deposit for so many agents."""
+    return dict.fromkeys(range(first, first + many), 1)

@@ -66,11 +66,16 @@ class CommitteeNode(Node[Entry]):
         self.unpaid: list[Transfer] = []
         self.asked_for: dict[int, int] = {}  # the timestamp of each client's last request
 
+    def begin_chain(self) -> None:
+        super().begin_chain()
+        if not self.ledger.balances:
+            self.ledger = self.tree.ledger.copy()
+
     def on_start(self) -> None:
         super().on_start()
         if not self.committee.holders:
-            self.ledger = self.tree.ledger.copy()
             self.elect()
+            self.review()
             return
         self.weights, committee = Counter(self.committee.holders), self.committee
         for number, seat in committee.seats.items():
@@ -119,7 +124,7 @@ class CommitteeNode(Node[Entry]):
         said = self.signers.setdefault((statement.epoch, statement.seq), {})
         twice = any(statement.signer in members for members in said.values())
         said.setdefault(statement.batch, []).append(statement.signer)
-        return f"signed two batches {statement.seq} in committee {statement.epoch}" if twice else ""
+        return f"signed two versions of batch {statement.seq} in committee {statement.epoch}" if twice else ""
 
     def review(self) -> None:
         while self.read_on():
@@ -127,19 +132,18 @@ class CommitteeNode(Node[Entry]):
         super().review()
         if self.unpaid:
             self.ask(PAYS, self.unpaid[0])
-        height = self.shown().height - self.params.lag
-        height -= height % self.params.checkpoint_every
-        if self.id in self.weights and height > self.final.height and self.tree.descends(self.shown(), self.final):
-            block = next(one for one in self.tree.back_from(self.shown()) if one.height == height)
-            self.ask(STOPS, self.sign(block.id.hex(), 0, 0, height))  # a stop pays nothing, to the block that elects
+        epoch = (self.shown().height - self.params.lag) // self.params.checkpoint_every
+        if self.id in self.weights and epoch > self.committee.number and self.tree.descends(self.shown(), self.final):
+            block = self.checkpoint(epoch)
+            self.ask(STOPS, self.sign(block.id.hex(), 0, 0, block.height))  # it pays nothing, to the block that elects
 
     def read_on(self) -> bool:
         """DailyBFT, everybody: the log has what a third of the seats have signed, and ends once it holds the stops of
         as many. False where the node has to wait, for signatures or for the block that elects."""
         committee = self.committee
         if name := next((name for name, members in committee.stops.items() if committee.vouches(members)), ""):
-            block = self.tree.records.get(bytes.fromhex(name))
-            if block is None or not self.tree.descends(block, self.final):
+            block = next((one for one in reversed(self.tree.records.values()) if one.id.hex() == name), None)
+            if block is None or self.epoch_of(block) <= committee.number or not self.tree.descends(block, self.final):
                 return False
             self.justified = block
             self.finalise(block, f"committee {committee.number} hands over to the miners of the blocks up to it")

@@ -75,7 +75,7 @@ class Rewriting(Secretive):
 
 
 class Rewriter(Misbehaviour):
-    """a miner, with 51% by `hashpower`, hides a branch until it has more work and would undo what is final"""
+    """a 51% miner (`hashpower AGENT 0.51`) hides a branch until it has more work and would undo what is final"""
 
     def begins(self, agent: Any) -> None:
         agent.behave()
@@ -85,6 +85,7 @@ class Rewriter(Misbehaviour):
 
 SPLITS = ("agreement", "one-chain", "finality-follows")
 MISBEHAVIOURS = (
-    VotesTwice(breaks=(*SPLITS, "paid")), Surrounds(breaks=SPLITS), Silent(breaks=("finality-follows", "paid")),
-    Rewriter(breaks=()), *[replace(one, breaks=()) for one in ProofOfWork.misbehaviours],
+    VotesTwice(breaks=(*SPLITS, "paid")), Surrounds(breaks=SPLITS, role="gadget-node"),
+    Silent(breaks=("finality-follows", "paid")), Rewriter(breaks=()),
+    *[replace(one, breaks=()) for one in ProofOfWork.misbehaviours],
 )  # fmt: skip

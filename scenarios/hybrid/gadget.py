@@ -16,7 +16,7 @@ class GadgetNode(Node[Vote]):
 
     def __init__(self, params: HybridParams, accounts: tuple[str, ...], power: float) -> None:
         super().__init__(params, accounts, power)
-        self.weights, self.tally, self.slasher = params.stakes, Tally(), Slasher()
+        self.weights, self.tally, self.slasher = params.stakes, Tally(), Slasher(params.checkpoint_every)
         self.voted = 0  # the epoch of its last vote
 
     def on_vote(self, sender: int, vote: Vote) -> None:
@@ -61,10 +61,10 @@ class GadgetNode(Node[Vote]):
     def due(self) -> list[Vote]:
         """§2.1: a vote for each new checkpoint of its chain. Targets rise and sources never fall, so it breaks neither
         slashing condition."""
-        epoch, source = self.epoch_of(self.tree.tip), self.epoch_of(self.justified)
+        epoch, source = self.epoch_of(self.shown()), self.epoch_of(self.justified)
         if epoch <= max(self.voted, source) or source < self.slasher.highest.get(self.id, (0, 0))[0]:
             return []
-        return [self.vote(self.justified, self.tree.at(epoch * self.params.checkpoint_every))]
+        return [self.vote(self.justified, self.checkpoint(epoch))]
 
     def vote(self, source: Record, target: Record) -> Vote:
         """Its vote for the link between two checkpoints, not signed yet."""

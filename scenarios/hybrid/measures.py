@@ -31,7 +31,7 @@ def conflicts(sim: Simulation) -> list[tuple[Node[Any], Node[Any]]]:
 def guilty(sim: Simulation) -> dict[int, str]:
     """What can be proven of whom: by one node, or by two in conflict that lay their votes side by side."""
     pooled = [one for pair in conflicts(sim) for one in pair] if sim.params.mode == "gadget" else []
-    found = offenders([vote for one in pooled for vote in one.statements.since(0)])
+    found = offenders([vote for one in pooled for vote in one.statements.since(0)], sim.params.checkpoint_every)
     return dict(sorted([*found.items(), *[proof for one in nodes(sim) for proof in one.guilty.items()]]))
 
 

@@ -43,6 +43,11 @@ class Node(Miner, Generic[S]):
         """The number of the last checkpoint up to a block."""
         return record.height // self.params.checkpoint_every
 
+    def checkpoint(self, epoch: int) -> Record:
+        """That of an epoch, on the branch that the node shows to others."""
+        height = epoch * self.params.checkpoint_every
+        return next(one for one in self.tree.back_from(self.shown()) if one.height == height)
+
     def rank(self, record: Record) -> tuple[int, int]:
         """Casper §2.2: follow the chain with the justified checkpoint of the greatest height; then work decides."""
         return self.justified.height if self.tree.descends(record, self.justified) else -1, record.work
@@ -78,7 +83,7 @@ class Node(Miner, Generic[S]):
         if self.statements.holds(statement) or not is_proven("signature", statement, self.ctx.seed, signer, self.name):
             return False
         self.statements.add(statement)
-        if (offence := self.count(statement)) and statement.signer not in self.guilty:
+        if (offence := self.count(statement)) and statement.signer not in self.guilty and statement.signer != self.id:
             self.guilty[statement.signer] = offence
             self.ctx.note_once(notes.Caught(statement.signer, offence), "culprit")
         return True

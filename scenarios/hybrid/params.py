@@ -1,9 +1,9 @@
 """What a run of hybrid consensus can be given, besides all that proof of work can."""
 
-from functools import lru_cache
 from typing import Annotated, Literal
 
 from engine.params import param
+from engine.protocols.casper import equal_stakes
 from scenarios.pow.params import PowParams
 
 
@@ -37,9 +37,3 @@ class HybridParams(PowParams, frozen=True, kw_only=True):
     def lag(self) -> int:
         """How many blocks follow a checkpoint before it can be final."""
         return self.checkpoint_every if self.mode == "gadget" else self.confirmations - 1
-
-
-@lru_cache(maxsize=16)
-def equal_stakes(first: int, many: int) -> dict[int, int]:
-    """The same deposit for so many agents."""
-    return dict.fromkeys(range(first, first + many), 1)

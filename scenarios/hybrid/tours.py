@@ -19,12 +19,14 @@ EXPERIMENTS = (
         "Two of four validators stop voting: the line of finality stands still while the chain grows, and leaps ahead "
         "once they vote again.", QUICK, "at 50s byzantine v1,v2 silent\nat 130s byzantine v1,v2 honest", steps=(
             FINAL,
-            step("two go silent", "Let v1 and v2 be silent.", "finality-follows broken",
+            step("one goes silent", "Let v1 be silent.", "finalised", "The line moves on: 3 votes of 4 are enough.",
+                 command="byzantine v1 silent", keys="misbehave", select="v1"),
+            step("two are silent", "Let v2 be silent as well.", "finality-follows broken",
                  "The chain is at {height}, finality at {finalised_height}: miners need nobody's vote.",
-                 command="byzantine v1,v2 silent", keys="misbehave", select="v1,v2", ask=Question(
+                 command="byzantine v2 silent", keys="misbehave", select="v2", ask=Question(
                      "What stops?", (Answer("the chain", "not found"), Answer("only finality", "found")))),
-            step("they vote again", "Let both be honest.", "finalised", "The line leaps to height {height}.",
-                 command="byzantine v1,v2 honest", keys="misbehave", select="v1,v2"),
+            step("one votes again", "Let v2 be honest.", "finalised", "The line leaps ahead: {finalised_height} are final.",
+                 command="byzantine v2 honest", keys="misbehave", select="v2"),
         ), then="What if a miner attacks instead? See “Most of the hash power”.",
     ),
     Experiment(

@@ -16,7 +16,7 @@ from scenarios.pow import views as mining
 from scenarios.pow.chain import short
 
 SHOWN = 16  # epochs, or batches
-LEGEND = (MatrixCell("·", "has not", "dim"), MatrixCell("●", "signed", "good"), MatrixCell("≠", "guilty", "bad"))
+LEGEND = (MatrixCell("·", "unsigned", "dim"), MatrixCell("●", "signed", "good"), MatrixCell("≠", "guilty", "bad"))
 
 
 def stage(sim: Simulation) -> StageView:
@@ -48,7 +48,7 @@ def _votes(sim: Simulation, node: GadgetNode) -> Polls:
         signers, target = [one.signer for one in votes if one.link == link], node.tree.records[link.target]
         holds = 3 * len(signers) >= 2 * len(voters) and link not in node.tally.waiting
         standing = "◆ final" if node.tree.descends(node.final, target) else "◈ justified"
-        span = f"{link.source_epoch * sim.params.checkpoint_every}→{target.height}"
+        span = link.span(sim.params.checkpoint_every)
         words = f"{len(signers)}/{len(voters)} {standing if holds else 'not enough'}"
         polls.append(Poll(short(target.id), span, _marks(sim, voters, signers), words, "good" if holds else "warn"))
     return Polls("votes", tuple([sim.names[one] for one in voters]), tuple(polls), LEGEND)
@@ -56,10 +56,11 @@ def _votes(sim: Simulation, node: GadgetNode) -> Polls:
 
 def _log(sim: Simulation, node: CommitteeNode) -> Polls:
     committee, polls = node.committee, []
+    unpaid = sum(len(one.unpaid) for one in sim.alive(CommitteeNode))
     for seq in range(max(1, committee.logged - SHOWN), committee.logged + 2):
         for batch, signers in node.signers.get((committee.number, seq), {(): []}).items():
             paid = sum(one.transfer.amount > 0 for one in batch)
-            words = plural(paid, "payment") if paid else "asks to hand over" if batch else ""
+            words = plural(paid, "payment") if paid else "asks to hand over" if batch else f"{unpaid} waiting"
             marks, holds = _marks(sim, committee.holders, signers), committee.vouches(signers)
             polls.append(Poll("", f"batch {seq}", marks, words, "good" if holds else "warn"))
     seats = tuple([sim.name_of(one) for one in committee.holders])

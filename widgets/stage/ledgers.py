@@ -31,7 +31,7 @@ def draw(part: Ledgers, width: int, height: int, lens: Viewport) -> Picture:
     """The ledgers in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     needed = len(part.rows) if len(part.rows) < height else len(set(part.cells))
-    room = height - 1 - (needed != height - 1)  # rather no axis than too few lines by one
+    room = height - 1 - (needed < height - 1)  # rather no axis than too few lines
     if room < 1:
         return Picture(sheet.lines(), [])
     rows = _rows(part, room)
