@@ -20,10 +20,9 @@ from engine.duration import NEVER, SECOND
 from engine.errors import CommandError
 from engine.simulation import Simulation
 from engine.views.stage import Chain, Ledgers, StageView
-from scenarios import ledgers
 from scenarios.finality import Finality
 from scenarios.launch import launch_sides
-from scenarios.ledgers import AFTER_ALL, AGAIN, NEVER_ASKED, SETTLED, TAKEN_BACK, WAITS
+from scenarios.ledgers import AFTER_ALL, AGAIN, LEGEND, NEVER_ASKED, SETTLED, TAKEN_BACK, WAITS
 from scenarios.sides import SideBySide
 from tests.app_fixtures import Clock, playing, press, shown
 from widgets.inspector import Inspector
@@ -415,7 +414,7 @@ def test_one_crash_too_many_stops_the_voting_and_not_the_mining(seed: int) -> No
 
 def test_a_lane_of_two_lines_is_not_empty_where_the_ledgers_differ() -> None:
     view = Ledgers(
-        title="payments", rows=("a", "b"), row_ids=(0, 1), times=(0,), legend=ledgers.LEGEND, shares=(), outages=(),
-        cells=(bytes([ledgers.SETTLED]), bytes([ledgers.WAITS])), now=1,
+        title="payments", rows=("a", "b"), row_ids=(0, 1), times=(0,), legend=LEGEND, shares=(), outages=(),
+        cells=(bytes([SETTLED]), bytes([WAITS])), now=1,
     )  # fmt: skip
     assert "█" in "".join(text for text, _ in compose((view,), 78, 2).lines[1])

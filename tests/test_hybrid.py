@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from app.commandline.checking import CHECKS, Check, Subject
+from app.live.rehearsal import rehearse
 from engine.protocols.casper import Vote
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
@@ -231,3 +232,7 @@ def test_the_next_batch_says_how_many_payments_wait_for_it() -> None:
     sim = played("at 0s byzantine miner-1,miner-2 silent\nat 1s pay miner-3 miner-4 5", 3, mode="committee")
     lines = compose(views.stage(sim).parts, 78, 18).lines
     assert any("1 waiting" in "".join(text for text, _ in line) for line in lines)
+
+
+def test_the_tour_of_silence_takes_it_for_right_that_only_finality_stops() -> None:
+    assert list(rehearse(Hybrid, Hybrid.experiments[0], 7).right.values()) == [1]

@@ -24,8 +24,9 @@ EXPERIMENTS = (
             step("two are silent", "Let v2 be silent as well.", "finality-follows broken",
                  "The chain is at {height}, finality at {finalised_height}: miners need nobody's vote.",
                  command="byzantine v2 silent", keys="misbehave", select="v2", ask=Question(
-                     "What stops?", (Answer("the chain", "not found"), Answer("only finality", "found")))),
-            step("one votes again", "Let v2 be honest.", "finalised", "The line leaps ahead: {finalised_height} are final.",
+                     "What stops?", (Answer("the chain", "finality-follows holds"),
+                                     Answer("only finality", "finality-follows broken")))),
+            step("one votes again", "Let v2 be honest.", "finalised", "The line leaps: {finalised_height} are final.",
                  command="byzantine v2 honest", keys="misbehave", select="v2"),
         ), then="What if a miner attacks instead? See “Most of the hash power”.",
     ),
