@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
+from engine.views.stage import StageHeight
+
 AGENTS, MESSAGES, STAGE, METRICS, STORY = range(1, 6)
 ROOMY, TALL = 160, 45  # columns from which all panes stand side by side, and rows from which some share a column
+LEAST_COLUMN = 116  # columns from which a tall stage has a column of panes beside it
 LEAST_BESIDE = 76  # columns in which a small terminal shows network and stage beside one another
 LEAST_THREE = 100  # columns in which three panes can be read beside one another; a tour may leave fewer
 
@@ -38,17 +41,19 @@ PRESETS = {
 OVERVIEW = next(iter(PRESETS))
 
 _AGENTS_AND_STORY: Division = ((50, AGENTS), (50, STORY))
+_THREE_BELOW: Division = ((34, MESSAGES), (32, METRICS), (34, STORY))
+_ALL_BELOW: Division = ((22, AGENTS), (25, MESSAGES), (31, METRICS), (22, STORY))
 _HERO: Division = ((99, STAGE), (1, STORY))  # the story has as little as a pane can have
 _MESSAGES: Division = ((1, ((68, MESSAGES), (32, _AGENTS_AND_STORY))),)
 _FIGURES: Division = ((60, METRICS), (40, ((62, STAGE), (38, STORY))))
 _TWO_BELOW: Division = ((56, STAGE), (44, ((46, MESSAGES), (54, ((56, METRICS), (44, STORY))))))
-_LECTURE: Division = ((68, STAGE), (32, ((46, MESSAGES), (54, STORY))))
+_LECTURE: Division = ((73, STAGE), (27, ((46, MESSAGES), (54, STORY))))
 _LECTURE_BESIDE: Division = ((82, ((44, MESSAGES), (56, STAGE))), (18, STORY))
 
 _ACROSS: dict[tuple[str, SizeClass], Division] = {
-    ("overview", "medium"): ((56, STAGE), (44, ((36, MESSAGES), (34, METRICS), (30, STORY)))),
-    ("overview", "broad"): ((56, STAGE), (44, ((17, AGENTS), (30, MESSAGES), (31, METRICS), (22, STORY)))),
-    ("overview", "large"): ((56, STAGE), (44, ((25, _AGENTS_AND_STORY), (29, MESSAGES), (46, METRICS)))),
+    ("overview", "medium"): ((70, STAGE), (30, _THREE_BELOW)),
+    ("overview", "broad"): ((68, STAGE), (32, _ALL_BELOW)),
+    ("overview", "large"): ((65, STAGE), (35, _ALL_BELOW)),
     ("hero", "medium"): _HERO,
     ("messages", "medium"): _MESSAGES,
     ("messages", "large"): ((1, ((58, MESSAGES), (42, ((50, STAGE), (50, ((42, AGENTS), (58, STORY))))))),),
@@ -59,14 +64,27 @@ _ACROSS: dict[tuple[str, SizeClass], Division] = {
 
 _BESIDE: dict[tuple[str, SizeClass], Division] = {
     **_ACROSS,
-    ("overview", "medium"): ((60, ((44, MESSAGES), (56, STAGE))), (40, ((58, METRICS), (42, STORY)))),
-    ("overview", "broad"): ((60, ((17, AGENTS), (37, MESSAGES), (46, STAGE))), (40, ((64, METRICS), (36, STORY)))),
+    ("overview", "medium"): ((70, ((44, MESSAGES), (56, STAGE))), (30, ((58, METRICS), (42, STORY)))),
+    ("overview", "broad"): ((70, ((17, AGENTS), (37, MESSAGES), (46, STAGE))), (30, ((64, METRICS), (36, STORY)))),
     ("overview", "large"): (
-        (1, ((20, ((64, AGENTS), (36, STORY))), (80, ((62, ((45, MESSAGES), (55, STAGE))), (38, METRICS))))),
+        (1, ((20, ((64, AGENTS), (36, STORY))), (35, MESSAGES), (45, ((62, STAGE), (38, METRICS))))),
     ),
     ("lecture", "medium"): _LECTURE_BESIDE,
 }
 """For one that does not."""
+
+_LOW: dict[tuple[str, SizeClass], Division] = {
+    **_ACROSS,
+    ("overview", "medium"): ((62, STAGE), (38, _THREE_BELOW)),
+    ("overview", "large"): ((50, STAGE), (50, ((26, _AGENTS_AND_STORY), (32, MESSAGES), (42, METRICS)))),
+}
+"""For one that has no use for many lines."""
+
+_TALL: dict[tuple[str, SizeClass], Division] = {
+    **_ACROSS,
+    ("overview", "medium"): ((1, ((67, STAGE), (33, ((36, MESSAGES), (36, METRICS), (28, STORY))))),),
+}
+"""For one that has a line for each of many agents."""
 
 
 def size_class(width: int, height: int, *, small: bool) -> SizeClass:
@@ -76,16 +94,20 @@ def size_class(width: int, height: int, *, small: bool) -> SizeClass:
     return "medium" if width < ROOMY else "broad" if height < TALL else "large"
 
 
-def plan(preset: str, size: SizeClass, width: int, *, wide: bool, current: int, guest: int) -> Division:
+def plan(
+    preset: str, size: SizeClass, width: int, *, wide: bool, current: int, guest: int, lines: StageHeight = "usual"
+) -> Division:
     """Which panes are shown, and where. `current` is the pane that has the focus, `wide` whether the stage wants the
-    whole width, and `guest` the pane that was gone to last of those for which there is no place."""
+    whole width, `lines` how much of the height it can use, and `guest` the pane that was gone to last of
+    those for which there is no place."""
     if size == "small":
         if preset == "hero" and current != STORY:
             return ((99, current), (1, STORY))
         if preset == OVERVIEW and not wide and width >= LEAST_BESIDE and current in (MESSAGES, STAGE):
             return ((1, ((44, MESSAGES), (56, STAGE))),)
         return ((1, current),)
-    table = _ACROSS if wide else _BESIDE
+    across = {"low": _LOW, "usual": _ACROSS, "tall": _TALL if width >= LEAST_COLUMN else _ACROSS}[lines]
+    table = across if wide else _BESIDE
     found = table.get((preset, size)) or table.get((preset, "broad")) or table[preset, "medium"]
     if preset == OVERVIEW and wide and width < LEAST_THREE:
         found = _TWO_BELOW

@@ -142,8 +142,8 @@ class Stage(LinedDrawing, can_focus=True):
             self._look(lens)
         elif self._items:
             found = next_item(self._items, self.selected or self._marked, across, down)
-            if found is not None:
-                self._select(found.key)
+            if found is not None or not self.selected:  # the first arrow always selects something
+                self._select((found or self._items[0]).key)
         elif across:
             self.action_look_back(-across)
 
