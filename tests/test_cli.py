@@ -333,7 +333,9 @@ def test_describe_says_all_about_a_scenario(capsys: pytest.CaptureFixture[str], 
     assert parameters["latency"]["unit"] == "s"
     assert "mesh" in parameters["topology"]["choices"]
     assert found["commands"][0]["syntax"] == "cheer RUNNER"
-    assert found["misbehaviours"] == [{"name": "trip", "help": "trips the next runner", "breaks": None, "role": ""}]
+    assert found["misbehaviours"] == [
+        {"name": "trip", "help": "trips the next runner", "breaks": None, "role": "", "shows_with": ""}
+    ]
     assert found["invariants"][0] == {
         "name": "limit kept",
         "kind": "safety",

@@ -17,7 +17,7 @@ from scenarios.pbft.replica import Replica
 from scenarios.pbft.scenario import Pbft
 
 REPLICA_MODES = [one.name for one in Pbft.misbehaviours if one.name != "two-faced"]
-OF_PROOFS = ("validity", "true-answers")  # what a forger breaks where nothing has to be proven
+OF_PROOFS = ("validity", "true-answers", "linearizable")  # what a forger breaks where nothing has to be proven
 QUIET = ("heal", "thaw *", "restart *", "loss 0%", "reorder 0%", "duplicate 0%", "slow * 1x")
 
 

@@ -57,8 +57,8 @@ class Answered(Note):
 class Accepts(Note):
     """A replica has taken a pre-prepare into its log."""
 
-    view: int
     number: int  # not `seq`, by which `w` finds the event that carried a batch out
+    view: int
     digest: str
 
 

@@ -217,7 +217,7 @@ class Replica(Party):
         """Take a pre-prepare into the log; a backup says so to all."""
         slot = self.slot(message.seq)
         slot.accept(message)
-        self.ctx.note(notes.Accepts(message.view, message.seq, short(message.digest)))
+        self.ctx.note(notes.Accepts(message.seq, message.view, short(message.digest)))
         self.settled = min(self.settled, message.seq - 1)
         self.highest_seen = max(self.highest_seen, message.seq)
         for request in message.batch:
