@@ -59,7 +59,7 @@ def test_memory_is_kept_and_what_there_is_room_for_is_spread_evenly(monkeypatch:
     CheckpointPrefetcher(history, Clock()).work(1.0)
     assert history.tree.memory <= filling.MEMORY + size
     gaps = [after - before for before, after in pairwise(indices(history))]
-    assert 5 <= len(gaps) <= 12  # six of the largest, or more of the smaller early ones
+    assert 5 <= len(gaps) <= 8
     assert max(gaps) <= 2 * min(gaps)
 
 

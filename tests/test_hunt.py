@@ -21,6 +21,7 @@ from scenarios.registry import find, names
 from tests.planted import SCENARIOS, Planted, planted_in, with_fault
 from tests.planted.generals import WantsAll
 from tests.planted.gossip import CountsAnswers, ForgetsFacts
+from tests.planted.paxos import ForgetsPromises
 from tests.planted.pbft import ForgetsHowFarItWas
 
 
@@ -47,6 +48,7 @@ def shrunk(ground: Ground, runs: int) -> Outcome:
         ("gossip", ForgetsFacts, "everybody-hears", 2),
         ("gossip", CountsAnswers, RAISED, 1),
         ("pbft", ForgetsHowFarItWas, "total-order", 2),
+        ("paxos", ForgetsPromises, "promises-kept", 4),
     ],
 )  # fmt: skip
 def test_a_planted_fault_is_found_and_shrunk_to_what_brings_it_about(

@@ -110,6 +110,7 @@ class CheckpointPrefetcher:
 def _mean_size(saved: Sequence[Checkpoint], end: int) -> float:
     """How large a checkpoint is anywhere between the first of these and an event, in bytes: they mostly grow."""
     points = [(one.index, one.size) for one in saved] + [(end, saved[-1].size)]
+    points[0] = points[0][0], points[1][1]  # the first has an empty trace, which fills at once
     whole = points[-1][0] - points[0][0]
     if not whole:
         return float(saved[-1].size)

@@ -188,6 +188,14 @@ class Paxos(Scenario):
         is_known = had == m.Value(learnt.owner, learnt.number, learnt.value)
         return "" if is_known else f"nobody has proposed “{learnt.value}”"
 
+    @safety(m.Promised, m.Votes, of_correct=True)
+    def promises_kept(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
+        """in a slot, a correct acceptor never promises or accepts below a ballot in which it has done either (P1a)"""
+        slot, ballot = noted.data.slot, (noted.data.ballot, noted.data.owner)
+        highest = memory[noted.agent, slot] = max(ballot, memory.get((noted.agent, slot), ballot))
+        memory.pop((noted.agent, slot - REMEMBERED), None)
+        return "" if ballot == highest else f"slot {slot}: {sim.names[noted.agent]} goes back on ballot {highest[0]}"
+
     @liveness
     def all_chosen(self, sim: Simulation) -> str:
         """in the end every value is chosen, and all learners know"""
