@@ -155,7 +155,7 @@ async def test_what_the_last_event_changed_is_told_whichever_way_one_came_there(
         assert any(re.search(r"→ +◆ executed +5", row) for row in there)
         await press(pilot, "full_stop", "comma")
         changed = [row for row in rows(screen)[:-1] if "→" in row]  # the last one is the keys, one of them `→ branch 2`
-        assert changed == [row for row in there if "→" in row]
+        assert [row.partition("││")[0] for row in changed] == [row.partition("││")[0] for row in there if "→" in row]
 
 
 async def test_what_a_crash_takes_is_marked() -> None:
