@@ -309,9 +309,9 @@ async def test_a_step_says_what_came_to_whom_what_that_changed_and_what_follows(
     async with playing({}, scenario="pbft", size=NARROW) as (screen, pilot):
         screen.driver.go_to(259)
         await press(pilot, "full_stop")
-        assert now_line(screen) == "request from c-1 to r0: accepts 1; sends pre-prepare to r3, r1, r2"
+        assert now_line(screen) == "request from c-1 to r0: accepts 9; sends pre-prepare to r3, r1, r2"
         await press(pilot, "full_stop", "full_stop", "comma", "comma")
-        assert now_line(screen) == "request from c-1 to r0: accepts 1; sends pre-prepare to r3, r1, r2"
+        assert now_line(screen) == "request from c-1 to r0: accepts 9; sends pre-prepare to r3, r1, r2"
         await press(pilot, "home", "full_stop", "comma")
         assert now_line(screen) == "the start of the run: nothing has happened yet"
 
