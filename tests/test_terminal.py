@@ -86,7 +86,8 @@ class Terminal:
 
     def read(self, seconds: float = 0.05) -> None:
         """Take in what the program has written, waiting so long for it."""
-        while select.select([self._master], [], [], seconds)[0]:
+        enough = len(self.written) + (1 << 19)  # on a busy machine it may write faster than this reads, for ever
+        while len(self.written) < enough and select.select([self._master], [], [], seconds)[0]:
             try:
                 data = os.read(self._master, 1 << 16)
             except OSError as problem:
