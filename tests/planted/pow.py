@@ -52,9 +52,10 @@ class ForgetsWhatWasTakenBack(Wallet):
 class NeverGoesBack(Miner):
     """a miner takes back no more than two blocks"""
 
-    def adopt(self, record: Record) -> bool:
+    def consider(self, record: Record, sender: int, *, wins_tie: bool = False) -> None:
         fork = record.height - len(self.tree.branch(record))
-        return self.tree.tip.height - fork <= 2 and super().adopt(record)
+        if self.tree.tip.height - fork <= 2:
+            super().consider(record, sender)
 
 
 class KeepsStaleRewards(Miner):
