@@ -62,7 +62,8 @@ class ProofOfWork(Scenario):
     preview_params: ClassVar[dict[str, Any]] = {"latency": 2.5}  # so that it shows a fork
     misbehaviours = tuple([Misbehaviour(kind_of_type(one), help_of(one)) for one in attacks.ATTACKS])
     # An eclipse lasts until the victim is released; round a slow ring a block takes longer than finding the next.
-    unsafe = ("leave", "eclipse", "topology=ring latency=2s")
+    # A clock that has drifted twelve intervals behind refuses all new blocks, as one does with Bitcoin after two hours.
+    unsafe = ("leave", "eclipse", "skew", "topology=ring latency=2s")
     liars: ClassVar[Mapping[str, int | str]] = {"miner": 1}
     varied = ("relay", "hashpower", "retarget=0,4", "latency=50ms,2s", "topology=mesh,ring")
     hunted: ClassVar[Mapping[str, Any]] = {"miners": 4, "mining": "sampled", "transactions": 0.1}
