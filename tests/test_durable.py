@@ -271,11 +271,11 @@ STORIES = (
     # Replicated logs: servers crash one after another, then all at once; clients do; clients that are told what to ask
     Story(
         "raft", {"requests": 60, "rate": 4.0}, crashes("s1 s2 s3 s4 s5", 0.6, 0.5, 0.3, 24), 40,
-        {"Server": "log=leader-completeness snapshot=every-request-is-answered"},
+        {"Server": "snapshot=every-request-is-answered"},
     ),
     Story(
         "raft", {"requests": 60, "rate": 4.0, "snapshot_every": 10}, crashes("s1,s2,s3,s4,s5", 1, 1.1, 0.2, 12), 40,
-        {"Server": "term=election-safety"},
+        {"Server": "term=election-safety log=leader-completeness"},
     ),
     Story(
         "raft", {"requests": 60, "rate": 4.0, "loss": 0.3, "check_quorum": False},
@@ -311,7 +311,7 @@ STORIES = (
     ),
     Story(
         "paxos", {"variant": "fast"}, crashes("p-1 a-1,a-2 l-1 p-2 a-3,a-4", 0.3, 0.4, 0.1, 20), 60,
-        {"Learner": "top=all-chosen", "Proposer": "proposed=decided"},
+        {"Learner": "top=all-chosen", "Proposer": "proposed=collisions"},
     ),
     Story(
         "paxos", {"variant": "multi", "loss": 0.2}, crashes("a-1,a-2,a-3,a-4,a-5", 0.3, 0.31, 0.05, 40), 60,
@@ -320,7 +320,7 @@ STORIES = (
     Story(
         "paxos", {"variant": "multi", "proposers": 3, "loss": 0.3},
         script("at 0s duplicate 100%", "at 0s reorder 50%", crashes("p-1 p-2 p-3", 0.5, 0.46, 0.01, 60)), 60,
-        {"Learner": "places=decided"}, seed=3,
+        {"Learner": "places=validity"}, seed=3,
     ),
     # Hybrid consensus
     Story(

@@ -62,7 +62,7 @@ def broken(tmp_path: Path) -> Callable[[str, str], str]:
 async def go_through_it(screen: LiveScreen, pilot: Any) -> None:
     """Look at everything, and do this and that."""
     forward(screen, 60)
-    keys = "2", "v", "v", "v", "3", "right", "4", "5", "c", "[", "p", "enter", "w", "escape", "1", "space", "space"
+    keys = "2", *"vvvv", "3", "right", "4", "5", "c", "[", "p", "enter", "w", "escape", "1", "space", "space"
     for key in keys:
         send(pilot, key)
     await settle(pilot)
