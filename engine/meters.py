@@ -153,18 +153,19 @@ class Turn(NamedTuple):
 
     time: int  # µs
     verb: str  # its first word
-    expected: Mapping[str, float]  # what theory said until then, by the names of figures
 
 
 class Series:
     """Samples of several values at regular virtual times: at most 512; when full, every other one goes, and the
     interval doubles. The commands that came meanwhile are remembered as its turns, and `states` has for each sample a
-    byte for each agent that there was (`Scenario.states`)."""
+    byte for each agent that there was (`Scenario.states`). `expected` has what theory said at each sample, NaN where
+    it said nothing."""
 
     def __init__(self) -> None:
         self.interval = FIRST_INTERVAL
         self.times: list[int] = []
         self.values: dict[str, list[float]] = {}
+        self.expected: dict[str, list[float]] = {}
         self.turns: list[Turn] = []
         self.states: list[bytes] = []
 
@@ -173,11 +174,18 @@ class Series:
         """When the next sample is due."""
         return self.times[-1] + self.interval if self.times else 0
 
-    def add(self, now: int, sample: Mapping[str, float], states: bytes = b"") -> None:
+    def add(
+        self, now: int, sample: Mapping[str, float], states: bytes = b"", expected: Mapping[str, float] = {}
+    ) -> None:
         """Remember a sample; a name that was not there before starts with zeros."""
         for name in sample:
             if name not in self.values:
                 self.values[name] = [0.0] * len(self.times)
+        for name in expected:
+            if name not in self.expected:
+                self.expected[name] = [math.nan] * len(self.times)
+        for name, values in self.expected.items():
+            values.append(expected.get(name, math.nan))
         self.times.append(now)
         self.states.append(states)
         for name, values in self.values.items():
@@ -186,12 +194,13 @@ class Series:
             self.interval *= 2
             self.times, self.states = self.times[::2], self.states[::2]
             self.values = {name: values[::2] for name, values in self.values.items()}
+            self.expected = {name: values[::2] for name, values in self.expected.items()}
 
-    def turn(self, now: int, verb: str, expected: Mapping[str, float]) -> None:
+    def turn(self, now: int, verb: str) -> None:
         """Remember a command; of the same ones, those that no sample lies between are one."""
         last = self.turns[-1] if self.turns else None
         if last is None or last.verb != verb or now - last.time >= self.interval:
-            self.turns.append(Turn(now, verb, expected))
+            self.turns.append(Turn(now, verb))
 
     def __getitem__(self, name: str) -> tuple[float, ...]:
         """The samples of one value, oldest first; empty for an unknown name."""

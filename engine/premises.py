@@ -33,8 +33,14 @@ class Theory(Struct, frozen=True):
     value: float | None = None
     withheld: str = ""
     words: str = ""
-    course: tuple[float, ...] = ()
-    """What it says of each sample of the figure so far, where that is not one value all the time."""
+    trend: float | None = None
+    """What the figure tends to under the conditions as they are now. It is drawn, but is no claim about the figure
+    itself, which also counts what happened before a command changed them."""
+
+    @property
+    def drawn(self) -> float | None:
+        """Where the line of the theory is at this moment; None where it has a gap."""
+        return self.number if self.trend is None else self.trend
 
     @property
     def number(self) -> float | None:

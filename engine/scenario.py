@@ -188,7 +188,8 @@ class Scenario:
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory] | None:
         """What theory says of some of `metrics` in this run, by name, or why it says nothing; `measured` are its
-        figures. The base class has none, and the pane then shows what their declarations say."""
+        figures. The base class has none, and the pane then shows what their declarations say. It is asked at
+        every sample, so it has to be quick."""
         return None
 
     def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
@@ -214,6 +215,23 @@ class Scenario:
             return None
         words = said.sentence(event.agent, sim.name_of)
         return NarrationLine(event.time, words, said.mood()) if words else None
+
+
+class Measured(Mapping[str, Any]):
+    """The figures of a run as it stands, each worked out only when it is asked for: a theory needs few of them."""
+
+    def __init__(self, sim: Simulation) -> None:
+        self._sim = sim
+
+    def __getitem__(self, name: str) -> Any:
+        method = getattr(self._sim.scenario, name, None)
+        return method(self._sim) if is_declared(method) else self._sim.scenario.measure(self._sim)[name]
+
+    def __iter__(self) -> Iterator[str]:
+        return (spec.name for spec in self._sim.scenario.metrics)
+
+    def __len__(self) -> int:
+        return len(self._sim.scenario.metrics)
 
 
 def _with(before: tuple[S, ...], declared: Iterator[S]) -> tuple[S, ...]:

@@ -46,7 +46,7 @@ from engine.meters import Meters, Series
 from engine.network import Network
 from engine.notes import Note
 from engine.premises import disturbance, verb_of
-from engine.scenario import Scenario
+from engine.scenario import Measured, Scenario
 from engine.standstill import Standstill
 from engine.stops import Stops
 from engine.topology.connectivity import Reachability, reachability
@@ -309,7 +309,7 @@ class Simulation:
                 continue
             if sampling:
                 calendar.now = max(calendar.now, limit)
-                series.add(calendar.now, *self._sample())
+                series.add(calendar.now, *self._sample(), self._expected())
             elif agenda.next_time <= until and agenda.next_time < NEVER:
                 calendar.now = max(calendar.now, agenda.next_time)
                 self._perform(agenda.at_time())
@@ -341,11 +341,9 @@ class Simulation:
 
     def _expected(self) -> dict[str, float]:
         """What theory says of the figures at this moment, where that is a number; nothing where the scenario raises."""
-        if not self.series.times or type(self.scenario).theories is Scenario.theories:
-            return {}
         try:
-            says = self.scenario.theories(self, self.scenario.measure(self)) or {}
-            return {name: one.number for name, one in says.items() if one.number is not None and not one.course}
+            says = self.scenario.theories(self, Measured(self)) or {}
+            return {name: number for name, one in says.items() if (number := one.drawn) is not None}
         except AUTHORS_FAULTS as error:
             self.sample_error = self.sample_error or error
             return {}
@@ -567,7 +565,6 @@ class Simulation:
         index = before + 1
         event: Event = (now, 0, NOBODY, NOBODY, int(Kind.COMMAND), command, 0, now)
         overwritten = trace.ring[index & MASK]
-        expected = self._expected() if self.record else {}
         self._count(+1)
         trace.ring[index & MASK] = event
         self._is_acting = True
@@ -586,7 +583,7 @@ class Simulation:
         if condition := disturbance(command):
             self.disturbed.setdefault(condition, now)
         if self.record:
-            self.series.turn(now, verb_of(command), expected)
+            self.series.turn(now, verb_of(command))
         if self.invariant_checker.after_each:
             self.invariant_checker.after_each(event)
         if self.events >= self._standstill.next_look and self._standstill.look(self.events, now):

@@ -137,7 +137,7 @@ def test_of_the_same_commands_between_two_samples_one_is_remembered() -> None:
     series = Series()
     series.add(0, {"x": 1.0})
     for now, verb in ((5, "crash"), (6, "crash"), (7, "heal"), (7 + FIRST_INTERVAL, "heal")):
-        series.turn(now, verb, {})
+        series.turn(now, verb)
     assert [(turn.time, turn.verb) for turn in series.turns] == [
         (5, "crash"),
         (7, "heal"),

@@ -352,9 +352,8 @@ class NetworkPane(Drawing, can_focus=True):
         if news is None or height < 6:
             return
         out = {node.id for node in self._view.nodes if node.health in (Health.CRASHED, Health.FAILED)}
-        out -= news.tellers.keys()  # nobody waits for who is down
-        if layout.sides:
-            counts = [len(side.members & news.tellers.keys()) for side in layout.sides]
+        if layout.sides:  # who is down is on no side, as in the headline
+            counts = [len((side.members - out) & news.tellers.keys()) for side in layout.sides]
             # Each count takes as much room as any other.
             sizes = [str(len(side.members - out)).ljust(len(str(len(side.members)))) for side in layout.sides]
             texts = [f"{have:>{len(size)}} of {size}" for have, size in zip(counts, sizes, strict=True)]
@@ -364,7 +363,7 @@ class NetworkPane(Drawing, can_focus=True):
                 self._say(round(side.centre[0] * (width - 1)), height - 1, text, bool(have))
         elif layout.is_round and len(layout.positions) > _COUNTED and width >= 36:
             have, size = len(layout.positions.keys() & news.tellers.keys()), len(str(len(layout.positions)))
-            everybody = len(layout.positions) - len(out)
+            everybody = len(layout.positions) - len(out - news.tellers.keys())  # nobody waits for who is down
             self._say(width // 2, height // 2 - 1, f" {have:>{size}} of {everybody:<{size}} ", bool(have))
             self._say(width // 2, height // 2, f" {clean(news.words)} ", False)
 
@@ -495,7 +494,7 @@ class NetworkPane(Drawing, can_focus=True):
                 (at for at in self._places_on(ways[0] if ways else None, cause.way[0]) if at not in taken), None
             )
             if place is not None:
-                taken.add(place)
+                taken.update((place - 1, place, place + 1))  # 1 beside 2 would be read as 12
                 heads.append((place, str(number), lit))
 
     def _places_on(self, way: Way | None, agent: int) -> list[int]:

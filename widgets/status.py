@@ -105,8 +105,8 @@ def _right(view: StatusView, pace: str, paused: bool, failed: Sequence[str], lev
     line.append(gap)
     words = level < 3
     line.append((f"{YES} {view.holding}" + (" hold" if words else ""), "good"))
-    if view.waiting:
-        line.append((f"  {WAITING} {len(view.waiting)}" + (" wait" if words else ""), "dim"))
+    # Also where none waits: that comes and goes, and all before it would move.
+    line.append((f"  {WAITING} {len(view.waiting)}" + (" wait" if words else ""), "dim" if view.waiting else "faint"))
     if failed:
         who = f": {clip(clean(failed[0]), 20)}" if level < 4 else ""
         line.append((f"  {FAILED} {len(failed)}" + (" failed" if level < 6 else "") + who, "bad!"))

@@ -80,6 +80,14 @@ _LOW: dict[tuple[str, SizeClass], Division] = {
 }
 """For one that has no use for many lines."""
 
+_HIGH: dict[tuple[str, SizeClass], Division] = {
+    **_ACROSS,
+    ("overview", "medium"): ((75, STAGE), (25, ((28, MESSAGES), (34, METRICS), (38, STORY)))),
+    ("overview", "broad"): ((75, STAGE), (25, _ALL_BELOW)),
+    ("overview", "large"): ((70, STAGE), (30, _ALL_BELOW)),
+}
+"""For one that is the clearer the more lines it has, and needs the whole width as well."""
+
 _TALL: dict[tuple[str, SizeClass], Division] = {
     **_ACROSS,
     ("overview", "medium"): ((1, ((67, STAGE), (33, ((36, MESSAGES), (36, METRICS), (28, STORY))))),),
@@ -106,7 +114,7 @@ def plan(
         if preset == OVERVIEW and not wide and width >= LEAST_BESIDE and current in (MESSAGES, STAGE):
             return ((1, ((44, MESSAGES), (56, STAGE))),)
         return ((1, current),)
-    across = {"low": _LOW, "usual": _ACROSS, "tall": _TALL if width >= LEAST_COLUMN else _ACROSS}[lines]
+    across = {"low": _LOW, "usual": _ACROSS, "high": _HIGH, "tall": _TALL if width >= LEAST_COLUMN else _ACROSS}[lines]
     table = across if wide else _BESIDE
     found = table.get((preset, size)) or table.get((preset, "broad")) or table[preset, "medium"]
     if preset == OVERVIEW and wide and width < LEAST_THREE:

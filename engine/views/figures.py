@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
 from typing import Any
 
 from engine.declarations import MetricSpec
 from engine.history.landmarks import GLYPHS
-from engine.meters import Series, Turn
+from engine.meters import Series
 from engine.premises import Theory
 from engine.simulation import Simulation
 from engine.views.panes import Histogram, MetricView
@@ -37,11 +36,10 @@ def metric_views(sim: Simulation) -> tuple[MetricView, ...]:
     measured = scenario.measure(sim)
     theories = scenario.theories(sim, measured)
     marks = tuple([(turn.time, *MARKS.get(turn.verb, OWN_MARK)) for turn in sim.series.turns])
-    turns = sim.series.turns
     if theories is None:
-        theories, turns = {spec.name: Theory(words=spec.theory) for spec in scenario.metrics}, []
+        theories = {spec.name: Theory(words=spec.theory) for spec in scenario.metrics}
     return tuple([
-        metric_view(spec, measured.get(spec.name), sim.series, theories.get(spec.name), turns, marks)
+        metric_view(spec, measured.get(spec.name), sim.series, theories.get(spec.name), marks)
         for spec in scenario.metrics
     ])  # fmt: skip
 
@@ -51,17 +49,18 @@ def metric_view(
     value: Any,
     series: Series,
     says: Theory | None = None,
-    turns: Sequence[Turn] = (),
     marks: tuple[tuple[int, str, Tone], ...] = (),
 ) -> MetricView:
-    """A figure for the metrics pane, with its course over time where the scenario samples it. Of the time before each
-    of `turns` theory says what it said then."""
+    """A figure for the metrics pane, with its course over time where the scenario samples it. Beside each
+    sample stands what theory said then."""
     points = series[spec.name]
     step = max(1, len(points) // SERIES_POINTS)
     points = tuple(points[::step])
     says = says or Theory()
     expected = says.words or ("" if says.value is None else in_words(float(says.value), percent=spec.is_share))
-    course = says.course[::step] or _expected(spec.name, says.number, len(points), series.interval * step, turns)
+    course = tuple(series.expected.get(spec.name, ())[::step])
+    if not series.expected and says.number is not None:  # it is declared, and holds all the time
+        course = (says.number,) * len(points)
     return MetricView(
         name=spec.name,
         label=spec.name.replace("_", " "),
@@ -92,14 +91,3 @@ def _singular(unit: str) -> str:
     if unit.endswith("ies"):
         return f"{unit[:-3]}y"
     return unit if len(unit) < 3 else unit.removesuffix("es") if unit.endswith("shes") else unit.removesuffix("s")
-
-
-def _expected(name: str, now: float | None, points: int, interval: int, turns: Sequence[Turn]) -> tuple[float, ...]:
-    """What theory says of each sample, where it said another thing, or nothing, before a command; empty where it never
-    said anything."""
-    course: list[float] = []
-    for turn in turns:
-        before = min(points, -(-turn.time // interval))  # samples
-        course += [turn.expected.get(name, math.nan)] * (before - len(course))
-    course += [math.nan if now is None else float(now)] * (points - len(course))
-    return tuple(course) if any(value == value for value in course) else ()

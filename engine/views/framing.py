@@ -201,6 +201,8 @@ class Framer:
         glow = round(GLOW * sim.scenario.default_speed * SECOND)
         moving = [event for event in sim.calendar if event[4] in IN_FLIGHT and sim.network.is_agent(event[2])]
         kinds = Counter(kind_of(event[5]) for event in moving)
+        ended = tuple(recent(sim, sim.now - glow, LINGERING))
+        kinds.update({one.kind: 0 for one in ended})
         looks = self.looks()
         letters = {kind: one.glyph for kind, one in looks.items()} | letters_for(kinds.keys() - looks.keys())
         return NetworkView(
@@ -211,7 +213,7 @@ class Framer:
             kinds=tuple((letters[kind], kind, count) for kind, count in sorted(kinds.items())),
             cuts=cuts,
             now=sim.now,
-            ended=tuple(recent(sim, sim.now - glow, LINGERING)),
+            ended=ended,
             glow=glow,
             causes=self._causes_so_far(),
             tones={kind: one.tone for kind, one in looks.items()},

@@ -17,6 +17,7 @@ BROKEN, FAILED, NOW, ENDED, NEWS, CUT, QUIET = 100, 90, 70, 60, 30, 20, 0
 """Ranks of what is true of every scenario; those of a scenario's own headlines lie between."""
 
 READING = 3.0  # real seconds at the scenario's own speed for which news are told
+UNDOES = {"heal": "partition", "restart": "crash", "thaw": "freeze"}  # kinds of notes
 
 
 def headline(sim: Simulation, story: NarrationLine | None = None, *, goes_on: bool = False) -> Headline:
@@ -60,11 +61,16 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
 
 
 def _news(sim: Simulation) -> Iterator[Headline]:
-    """The last landmark, as long as people need to read it."""
+    """The last landmark, as long as people need to read it, and it has not been put right."""
     since = sim.now - round(READING * sim.scenario.default_speed * SECOND)
+    undone: set[tuple[str, int]] = set()
     for note in reversed(sim.trace.notes):
         if note.time < since or not note.time:
             return
+        if (note.kind, note.agent) in undone:
+            continue
+        if note.kind in UNDOES:
+            undone.add((UNDOES[note.kind], note.agent))
         mark = sim.scenario.landmark(sim, note) or plain_landmark(note, teller(sim, note), commanded=False)
         if mark is not None and (mark.tone in ("accent", "warn", "bad") or mark.index == sim.events):
             event = sim.trace.describe_note(note)

@@ -569,8 +569,9 @@ StagePart = (
 )
 
 
-StageHeight = Literal["low", "usual", "tall"]
-"""How many lines a wide stage can use: a low one leaves more to the panes below, a tall one has them beside it."""
+StageHeight = Literal["low", "usual", "high", "tall"]
+"""How many lines a wide stage can use: a low one leaves more to the panes below, a high one less, and a tall one has
+them beside it."""
 
 
 class StageView(Struct, frozen=True):

@@ -45,11 +45,11 @@ def expected(sim: Simulation) -> Curve | None:
 def of_coverage(sim: Simulation) -> dict[str, Theory]:
     """The same beside the samples of the coverage, as long as that is the share who know this news."""
     is_same = not sim.disturbed.keys() & {"rumour", "update", "crash"} and sim.meters.value("facts") == 1
-    found = expected(sim) if is_same and sim.series.times else None
+    found = expected(sim) if is_same else None
     if found is None:
         return {}
-    places = [bisect_right(found.xs, time / SECOND) for time in sim.series.times]
-    return {"coverage": Theory(course=tuple([found.ys[at - 1] if at else math.nan for at in places]))}
+    at = bisect_right(found.xs, sim.seconds)
+    return {"coverage": Theory(trend=found.ys[at - 1] if at else None)}
 
 
 def _can_start_again(sim: Simulation) -> bool:

@@ -334,12 +334,7 @@ def theories(sim: Simulation) -> dict[str, Theory]:
         "time_to_all": Theory(withheld=time)
         if time
         else Theory(words=f"{mean_time_to_all(n, mode, 1 / given.interval, loss, partner):.2f}"),
-        "residue": Theory(withheld=left_out)
-        if left_out
-        else Theory(
-            rumour_residue(sim.meters.value("received") / n),
-            course=tuple(map(rumour_residue, sim.series["received_per_agent"])),
-        ),
+        "residue": Theory(withheld=left_out) if left_out else Theory(rumour_residue(sim.meters.value("received") / n)),
     }
 
 

@@ -4,11 +4,12 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
+from engine.duration import SECOND
 from engine.history.describe import plural, some
 from engine.simulation import Simulation
 from engine.views.headline import BROKEN
 from engine.views.panes import Headline
-from engine.views.stage import Chain, MatrixCell, Poll, Polls, StageView, Words
+from engine.views.stage import Chain, Curve, MatrixCell, Plot, Poll, Polls, StageView, Words
 from scenarios.hybrid.committee import CommitteeNode
 from scenarios.hybrid.gadget import GadgetNode
 from scenarios.hybrid.measures import conflicts, guilty, nodes, slashable, witness
@@ -20,12 +21,12 @@ LEGEND = (MatrixCell("·", "unsigned", "dim"), MatrixCell("●", "signed", "good
 
 
 def stage(sim: Simulation) -> StageView:
-    """The chain; below it the signatures, and the guilty or else the miners."""
+    """The chain; below it the signatures, and the guilty or else how far finality lags behind."""
     node = witness(sim)
     assert isinstance(node, (GadgetNode, CommitteeNode))
     blame = Words("provably guilty", tuple([(f"{sim.names[one]} {what}", "bad") for one, what in guilty(sim).items()]))
     signed = _votes(sim, node) if isinstance(node, GadgetNode) else _log(sim, node)
-    parts = chain(sim), signed, blame if blame.lines else mining.search(sim)
+    parts = chain(sim), signed, blame if blame.lines else heights(sim)
     return StageView("The chain, and what is final", parts, height="low")
 
 
@@ -36,6 +37,13 @@ def chain(sim: Simulation) -> Chain:
         justified=frozenset([one.justified.id.hex() for one in nodes(sim)]),
         finalised=frozenset([one.final.id.hex() for one in nodes(sim)]),
     )  # fmt: skip
+
+
+def heights(sim: Simulation) -> Plot:
+    """The height of the chain, and those that follow it in steps."""
+    times = tuple([time / SECOND for time in sim.series.times])
+    names = {"mined": "height", "justified": "justified_height", "final": "finalised_height"}
+    return Plot("heights", "s", "", tuple([Curve(label, times, sim.series[name]) for label, name in names.items()]))
 
 
 def _marks(sim: Simulation, voters: tuple[int, ...], signers: list[int]) -> bytes:

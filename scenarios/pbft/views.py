@@ -97,7 +97,7 @@ def stage(sim: Simulation) -> StageView:
     else it says what the votes say."""
     chain = chain_view(sim, measures.group(sim))
     forked = (chain,) if any(block.status == "stale" for block in chain.blocks) else ()
-    return StageView("Who says what to whom, and when", (exchange(sim), *forked, grid(sim), waits(sim)))
+    return StageView("Who says what to whom, and when", (exchange(sim), *forked, grid(sim), waits(sim)), height="high")
 
 
 def exchange(sim: Simulation) -> SpaceTime:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from engine.agent import Agent
-from engine.duration import brief_duration
+from engine.duration import SECOND
 from engine.premises import Theory, broken_premise
 from engine.protocols.choice.profiles import format_ranking
 from engine.protocols.choice.tally import Tally
@@ -47,7 +47,7 @@ def sincere(sim: Simulation) -> Tally:
 def stage(sim: Simulation) -> StageView:
     """The count under each rule, the commonest rankings, and who told whom what."""
     chair, tally = chair_of(sim), so_far(sim)
-    poll, left = chair.poll, f"{brief_duration(max(0, chair.time_left))} left"
+    poll, left = chair.poll, f"{max(0, chair.time_left) / SECOND:,.1f}s left"
     title = f"poll {poll.proposal.poll}: {'decided' if poll.winner else 'nothing decided' if poll.counted else left}"
     marks = {one: elections.DOWN if sim.lifecycle.is_down(one) else elections.AWAITED for one in poll.roll}
     marks |= dict.fromkeys(poll.box, elections.STRANDED)

@@ -13,11 +13,12 @@ _KINDS = 4  # the most frequent ones
 
 def legend(view: NetworkView) -> tuple[str, str]:
     """What is on its way, for the rule above the drawing; and the same without the names of the kinds."""
-    moving = sorted((one for one in view.kinds if one[2]), key=lambda one: -one[2])[:_KINDS]
+    # A kind stays as long as its ways glow, and in its place: else the legend would change with every message.
+    moving = sorted(sorted(view.kinds, key=lambda one: -one[2])[:_KINDS], key=lambda one: one[1])
     lost = sum(message.lost for message in view.moving)
-    if lost:
-        moving.append((LOST, "lost", lost))
-    long = "  ".join(f"{glyph[:1]} {clean(kind)} {count(number)}" for glyph, kind, number in moving)
+    if lost or view.cuts or any(one.fate == "lost" for one in view.ended):
+        moving.insert(0, (LOST, "lost", lost))
+    long = "  ".join(f"{glyph[:1]} {clean(kind)} {count(number):<2}" for glyph, kind, number in moving)
     by_mark = Counter[str]()  # several kinds may have the same
     for glyph, _, number in moving:
         by_mark[glyph[:1]] += number

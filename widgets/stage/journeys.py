@@ -98,9 +98,9 @@ def _draw_shares(sheet: Sheet, part: Journeys, width: int, height: int) -> int:
     if height < 5 or not total:
         return 0
     row = int(height >= 12)
-    for share in part.shares:
+    for share in part.shares:  # what is still open is said even of none: it would blink
         words = f"{share.glyph} {share.count:,} {share.text}"
-        if share.count and x + len(words) <= width:
+        if (share.count or share.tone == "dim") and x + len(words) <= width:
             sheet.put(x, row, share.glyph, share.tone)
             sheet.put(x + 2, row, words[2:], "dim" if share.tone == "dim" else "title!")
             x += len(words) + 3
@@ -177,7 +177,7 @@ def _numbers(journey: Journey, clock: Clock, lens: Viewport, upper: int, lower: 
     """The numbers of the tries and receipts, where each was sent."""
     found: list[Mark] = []
     for number, cause in lens.numbered:
-        x = max([int(clock.x(cause.sent)) // 2, *[one.x + 1 for one in found]])
+        x = max([int(clock.x(cause.sent)) // 2, *[one.x + len(one.text) + 1 for one in found]])
         found.append(Mark(x, upper if cause.way[0] == journey.source else lower, str(number), LIT))
     return found
 

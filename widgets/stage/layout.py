@@ -29,9 +29,10 @@ LEAST_HEIGHT = 5  # lines that a part needs above another one
 BESIDE_HERO = 44  # columns for what is said of what is selected, where there is no room below
 BESIDE_LEDGERS = 46  # and, or a third, for the newest blocks, from which ledgers have what they say …
 WIDE_LEDGERS, TALL_LEDGERS = 76, 20  # … where there are so many for both, and fewer lines than these
+TIERS = 32  # lines from which ledgers, blocks and all the rest stand one below another
 LEAST_HERO = 8  # lines that a picture that runs through time keeps for itself
 LEAST_CHAIN, LEAST_PLOT = 6, 7  # and those that a fork view or a plot needs
-BELOW_SPACETIME = 7  # lines that a space-time diagram leaves to the others, where a quarter is less
+BELOW_SPACETIME = 7  # lines that a space-time diagram leaves to the others, where a fifth is less
 WIDE_CHAIN = 100  # columns that a fork view wants before a plot may stand beside it
 
 BESIDE_CHAIN = 56  # columns that a plot gets at most beside a fork view
@@ -63,18 +64,20 @@ def compose(
     return _above(parts, inner, height, lens, drawn)
 
 
-def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
+def _led(
+    parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn, first: int = 0
+) -> Picture:
     """The first part across, and below it as many of the others as fit side by side, as high as they need to be."""
     hero, others = parts[0], parts[1:]
     room = min(2 * height // 5, height - LEAST_HERO - 1)
     if isinstance(hero, Chain) and others:  # while it is short, it leaves more
-        room = max(room, height - 1 - max(LEAST_CHAIN, _used(_cached(hero, inner, height, lens, drawn, -1))))
+        room = max(room, height - 1 - max(LEAST_CHAIN, _used(_cached(hero, inner, height, lens, drawn, -1 - first))))
     elif isinstance(hero, Lifelines) and not hero.curves:  # each agent has its line first
         room = min(room, max(LEAST_HEIGHT, height - 3 - len(hero.lines)))
     elif isinstance(hero, Logs):  # and each server two
         room = min(room, max(LEAST_HEIGHT, height - 3 - 2 * len(hero.rows)))
     elif isinstance(hero, SpaceTime):  # the steeper its messages, the better they are told apart
-        room = min(room, max(BELOW_SPACETIME, height // 4))
+        room = min(room, max(BELOW_SPACETIME, height // 5))
     elif isinstance(hero, Election):  # and each rule one
         room = min(room, height - 1 - election.least_height(hero))
     if lens.selected and lens.asked and others:  # what is to be said of what is selected comes last, and is asked for
@@ -90,32 +93,41 @@ def _led(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, 
     ):
         blocks = max(min(BESIDE_LEDGERS, 2 * inner // 5), inner // 3)
         return _beside((hero, others[0]), [inner - blocks - GAP, blocks], height, lens, drawn)
+    elif isinstance(hero, Ledgers) and others and height >= TIERS:
+        above = _indented(_cached(hero, inner, 2 * height // 5, lens, drawn, first))
+        above = above._replace(lines=[*above.lines[: _used(above)], []])
+        return _joined(above, _led(others, inner, height - len(above.lines), lens, drawn, first + 1))
     while others and (
         room < (LEAST_PLOT if isinstance(others[-1], Plot) else LEAST_HEIGHT)
         or _side_by_side(others, inner, room) is None
     ):
         others = others[:-1]
     if not others:
-        return _indented(_cached(hero, inner, height, lens, drawn, 0))
+        return _indented(_cached(hero, inner, height, lens, drawn, first))
     widths = _side_by_side(others, inner, room) or []
-    below = _beside(others, widths, room, lens, drawn, 1)
-    used = _used(below)
-    above = _indented(_cached(hero, inner, height - used - 1, lens, drawn, 0))
+    below = _beside(others, widths, room, lens, drawn, first + 1)
+    # A space-time diagram would stretch with every line that the others gain or lose; and its axis is a rule already.
+    used = room if isinstance(hero, SpaceTime) else _used(below)
+    rule: list[Line] = [] if isinstance(hero, SpaceTime) else [[(" " + "─" * inner, "faint")]]
+    above = _indented(_cached(hero, inner, height - used - len(rule), lens, drawn, first))
     kept = max(_used(above), LEAST_CHAIN if isinstance(hero, Chain) else 0)  # so that the others do not jump
-    above = above._replace(lines=above.lines[:kept])
-    free = height - 1 - used - len(above.lines)
-    if free > 0:  # the others can use what the first leaves
-        used += free
-        below = _beside(others, widths, used, lens, drawn, 1)
-    rule: Line = [(" " + "─" * inner, "faint")]
-    items = [*above.items, *[item._replace(y=item.y + len(above.lines) + 1) for item in below.items if item.y < used]]
-    return Picture([*above.lines, rule, *below.lines[:used]], items, above.has_older or below.has_older)
+    above = above._replace(lines=above.lines[:kept] + rule)
+    if height - len(above.lines) > used:  # the others can use what the first leaves
+        used = height - len(above.lines)
+        below = _beside(others, widths, used, lens, drawn, first + 1)
+    return _joined(above, below._replace(lines=below.lines[:used]))
+
+
+def _joined(above: Picture, below: Picture) -> Picture:
+    """One picture below another."""
+    lowered = [item._replace(y=item.y + len(above.lines)) for item in below.items if item.y < len(below.lines)]
+    return Picture([*above.lines, *below.lines], [*above.items, *lowered], above.has_older or below.has_older)
 
 
 def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
     """A tree has all lines that it needs. One more part stands beside it, or else in the lines that it leaves: what is
     said of what is selected, else the next."""
-    own = max(GOOD_WIDTH, inner // 2)
+    own = max(GOOD_WIDTH, inner // 3)
     others = parts[1:][-1:] if lens.selected and lens.asked else parts[1:2]
     if others and inner - own - GAP >= kinds.least_width(others[0]):
         return _beside((parts[0], *others), [own, inner - own - GAP], height, lens, drawn)
@@ -124,8 +136,7 @@ def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, lens: View
     if not others or height - top < (LEAST_HERO if kinds.runs_through_time(others[0]) else LEAST_HEIGHT):
         return above
     below = _beside(others, [inner], height - top, lens, drawn, 1)
-    items = [*above.items, *[item._replace(y=item.y + top) for item in below.items]]
-    return Picture([*above.lines[:top], *below.lines], items)
+    return _joined(above._replace(lines=above.lines[:top]), below)
 
 
 def _used(picture: Picture) -> int:

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from itertools import groupby
+from itertools import groupby, pairwise
+from math import ceil
 from typing import NamedTuple
 
-from engine.duration import brief_duration
+from engine.duration import SECOND, brief_duration
 from engine.views.stage import Ledgers
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import Item, Picture, Viewport
+from widgets.stage.numbering import put_numbers
+from widgets.stage.plot import ticks
 
 LEAST_WIDTH = 40
 LONGEST_NAME = 12
 SIZES = (6, 4, 3, 2, 1)  # columns for a thing, with a gap after it
 TALLEST = 3  # lines for an agent
+TICK = 8  # columns between times on the axis, about
 
 
 class Row(NamedTuple):
@@ -35,29 +39,32 @@ def draw(part: Ledgers, width: int, height: int, lens: Viewport) -> Picture:
     if room < 1:
         return Picture(sheet.lines(), [])
     rows = _rows(part, room)
-    tall = max(1, min(TALLEST, room // max(1, len(rows))))
+    # However many of them agree just now, together they are as high, so that the axis stays put.
+    deep = min(room, len(part.rows) * max(1, min(TALLEST, room // max(1, len(part.rows)))))
+    tops = [1 + ceil(deep * place / len(rows)) for place in range(len(rows))] + [1 + deep]
     left = min(LONGEST_NAME, max([len(row.name) for row in rows], default=0)) + 1
     across = width - left
     size = next((size for size in SIZES if size * len(part.times) <= across), 1)
     first = max(0, len(part.times) - across // size)
     _draw_shares(sheet, part, width)
     items = []
-    for place, row in enumerate(rows):
-        top = 1 + tall * place
+    for row, (top, bottom) in zip(rows, pairwise(tops), strict=True):
         sheet.put(0, top, clip(row.name, left - 1), "chosen!" if row.key == lens.selected else f"@{row.agent}!")
         items.append(Item(top, 0, min(len(row.name), left - 1), row.key))
         for state, run in groupby(enumerate(row.cells[first:]), key=lambda entry: entry[1]):
             cell, things = part.legend[state], [thing for thing, _ in run]
             text = (cell.glyph * max(1, size - 1)).ljust(size) * len(things)
-            for y in range(top, top + tall):
+            for y in range(top, bottom):
                 sheet.put(left + size * things[0], y, text, cell.tone)
     shown = part.times[first:]
-    row_of = {row.agent: 1 + tall * place for place, row in enumerate(rows)}
+    row_of = {row.agent: top for row, top in zip(rows, tops, strict=False)}
+    numbers = []
     for number, cause in lens.numbered:  # at the last thing asked for before it
         x = left + size * max(0, bisect_left(shown, cause.sent) - 1)
         if cause.way[0] in row_of and shown and cause.sent >= shown[0]:
-            sheet.put(x, row_of[cause.way[0]], str(number), LIT)
-    _draw_times(sheet, part, left, size, first, 1 + tall * len(rows))
+            numbers.append((number, x, row_of[cause.way[0]]))
+    put_numbers(sheet, numbers)
+    _draw_times(sheet, part, left, size, first, 1 + deep)
     return Picture(sheet.lines(), items)
 
 
@@ -72,7 +79,7 @@ def _rows(part: Ledgers, room: int) -> list[Row]:
     alike: dict[bytes, list[Row]] = {}
     for row in rows:
         alike.setdefault(row.cells, []).append(row)
-    groups = sorted(alike.values(), key=len, reverse=True)[:room]
+    groups = sorted(sorted(alike.values(), key=len, reverse=True)[:room], key=lambda group: group[0].agent)
     return [
         group[0]._replace(name=f"{group[0].name} +{len(group) - 1}") if len(group) > 1 else group[0] for group in groups
     ]
@@ -81,7 +88,7 @@ def _rows(part: Ledgers, room: int) -> list[Row]:
 def _draw_shares(sheet: Sheet, part: Ledgers, width: int) -> None:
     """How many have come to what, each with the sign that stands for it; where there is little room, in fewer words."""
     shares, gap = part.shares, 3
-    said = [f"{share.count:,} {share.text}" if share.count else f"none {share.text}" for share in shares]
+    said = [f"{share.count:,} {share.text}" for share in shares]
     if sum(map(len, said)) + (2 + gap) * len(said) - gap > width:
         said = [words.partition(", ")[0] for words in said]
     if sum(map(len, said)) + (2 + gap) * len(said) - gap > width:  # rather what there is than what there is not
@@ -99,7 +106,6 @@ def _draw_times(sheet: Sheet, part: Ledgers, left: int, size: int, first: int, y
     """When the things were asked for, and what was asked for during a partition as a tint."""
     shown = part.times[first:]
     sheet.put(left, y, "─" * (sheet.width - left), "faint")
-    free = left
     for one in part.outages:
         start = left + size * bisect_left(shown, one.start)
         end = left + size * (len(shown) if one.end < 0 else bisect_left(shown, one.end))
@@ -109,8 +115,10 @@ def _draw_times(sheet: Sheet, part: Ledgers, left: int, size: int, first: int, y
             sheet.put(start, y, words, f"{one.tone}!")
         if one.end >= 0:
             sheet.put(end, y, "✓ heal", "good!")
-    for place, time in enumerate(shown):
-        x, label = left + size * place, f"┴{brief_duration(time // 1_000_000 * 1_000_000)}"
-        if x >= free and y < sheet.height and "─" * (len(label) + 1) == "".join(sheet.cells[y][x : x + len(label) + 1]):
+    if not shown or y >= sheet.height:
+        return
+    for second in ticks(shown[0] // SECOND, shown[-1] / SECOND, 2 + size * len(shown) // TICK):
+        moment = round(second * SECOND)  # it stands before the first thing asked for since
+        x, label = left + size * bisect_left(shown, moment), f"┴{brief_duration(moment)}"
+        if x + len(label) <= sheet.width and not "".join(sheet.cells[y][x - 1 : x + len(label) + 1]).strip("─ "):
             sheet.put(x, y, label, "dim")
-            free = x + 14

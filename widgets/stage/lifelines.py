@@ -16,7 +16,8 @@ from widgets.kit.area import filled_column
 from widgets.kit.glyphs import FOLD, TONE
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import Line, cells, clean, clip, clip_clauses, count, line_cells
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import Item, Picture, Viewport
+from widgets.stage.numbering import put_numbers
 from widgets.stage.plot import labels, ticks
 
 LEAST_WIDTH = 40
@@ -93,13 +94,13 @@ def _height_of_curves(part: Lifelines, room: int) -> int:
 
 
 def _columns(part: Lifelines, width: int, above: int) -> tuple[int, int]:
-    """The columns for names, and those for notes where there is room for them."""
+    """The columns for names, and those for notes where there is room for them. Neither follows what is said just now,
+    or the axis would move with every word."""
     names = [min(NAME, cells(clean(line.name))) for line in part.lines]
-    names += [cells(_value(curve)) + 2 for curve in part.curves if above]
+    names += [max(cells(_value(curve)), cells(f"999 {curve.label}")) + 2 for curve in part.curves if above]
     gutter = max(names, default=0) + 1
-    notes = [cells(clean(text)) for text in (part.head, *[line.note for line in part.lines]) if text]
-    beside = min(NOTE, ceil(max(notes, default=-2) / 4) * 4) + 2  # in steps, so that the axis does not move with a word
-    return gutter, beside if notes and width - gutter - beside >= ROOMY else 0
+    beside = min(NOTE, width // 5) + 2
+    return gutter, beside if width - gutter - beside >= ROOMY else 0
 
 
 def _axis(part: Lifelines, across: int, left: int) -> Axis:
@@ -303,13 +304,14 @@ def _draw_named(
 def _draw_causes(sheet: Sheet, lens: Viewport, row_of: dict[int, int], axis: Axis) -> None:
     """What led to what is selected: each step with its number where it began, and a line to the agent that it came to.
     Steps that follow one another quickly stand side by side."""
-    free = 0
+    free, numbers = 0, []
     for number, cause in lens.numbered:
         rows = [row_of[agent] for agent in (cause.way[0], cause.way[-1]) if agent in row_of]
         x = max(free, axis.column(cause.sent))
         if not rows or not 0 <= x < axis.across:
             continue
-        free = x + 1
+        free = min(x + 2, axis.across - 1)
         for y in range(min(rows), max(rows) + 1):
             sheet.put(axis.left + x, y, "┃", "chosen!")
-        sheet.put(axis.left + x, rows[0], str(number), LIT)
+        numbers.append((number, axis.left + x, rows[0]))
+    put_numbers(sheet, numbers)

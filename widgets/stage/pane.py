@@ -207,7 +207,7 @@ class Stage(LinedDrawing, can_focus=True):
     def _tree(self) -> Tree | None:
         """The tree, where it is what the stage is about."""
         first = self._view.parts[0] if self._view.parts else None
-        return first if isinstance(first, Tree) else None
+        return tree.filling(first, self.size.height) if isinstance(first, Tree) else None
 
     # Drawing
 
@@ -219,7 +219,8 @@ class Stage(LinedDrawing, can_focus=True):
         from widgets.stage.layout import compose  # with every kind of part: the menu opens sooner without them
 
         lens = self._lens if self.selected else self._lens._replace(selected=self._marked, asked=False)
-        lines, self._items, self._has_older = compose(self._view.parts, width, height, lens, self._drawn)
+        parts = (self._tree or self._view.parts[0], *self._view.parts[1:])
+        lines, self._items, self._has_older = compose(parts, width, height, lens, self._drawn)
         return lines
 
 

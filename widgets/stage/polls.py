@@ -34,9 +34,8 @@ def draw(part: Polls, width: int, height: int, lens: Viewport) -> Picture:
         return Picture(sheet.lines(), [])
     shown = part.polls[-max(1, height - 2) :]
     hidden = len(part.polls) - len(shown)
-    seen = sorted({vote for poll in shown for vote in poll.votes})
     more = f"{FOLD} {count(hidden)} before" if hidden else ""
-    _draw_legend(sheet, [part.legend[vote] for vote in seen], width, cells(title), more)
+    _draw_legend(sheet, part.legend, width, cells(title), more)
     groups = max([cells(clean(poll.group)) for poll in shown])
     names = max([cells(clean(poll.name)) for poll in shown])
     left = groups + GAP + names + GAP
@@ -79,9 +78,9 @@ def _draw_votes(sheet: Sheet, part: Polls, poll: Poll, x: int, y: int, each: int
     return x - start
 
 
-def _draw_legend(sheet: Sheet, seen: Sequence[MatrixCell], width: int, taken: int, more: str) -> None:
+def _draw_legend(sheet: Sheet, marks: Sequence[MatrixCell], width: int, taken: int, more: str) -> None:
     legend: Line = [(f"  {more}", "dim")] if more else []
-    for cell in seen:
+    for cell in marks:
         entry: Line = [("  ", "plain"), (cell.glyph, cell.tone), (f" {clean(cell.meaning)}", "dim")]
         if taken + 1 + line_cells(legend) + line_cells(entry) <= width:
             legend += entry

@@ -16,13 +16,14 @@ from engine.views.stage import MessageKind, SpaceTime
 from widgets.kit.glyphs import CROWN, FOLD, HEALTH, HEALTH_TONE
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import clean, clip, seconds
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import Item, Picture, Viewport
 from widgets.stage.folding import Axis
+from widgets.stage.numbering import put_numbers
 from widgets.stage.tracks import Track, Tracks, arrange
 
 LEAST_WIDTH = 40
 NAME, NOTE = 12, 14  # most columns for names at the left, and for what there is to say of an agent at the right
-LEAST_NOTE = 10  # columns that this may always take
+LEAST_NOTE = 10  # columns that this always has
 STOPS = 0.5  # the part of its way after which a lost message is lost
 AGES = (0.45, 0.75)  # of the way to the left edge, from which on messages are fainter
 AGAIN = 0.3  # of the width, after which a kind that goes on being sent is named again
@@ -80,8 +81,7 @@ def draw(part: SpaceTime, width: int, height: int, lens: Viewport) -> Picture:
         return Picture(sheet.lines(), [])
     tracks = arrange(part, rows, lens.selected)
     left = 4 + min(NAME, max(3, *[len(_name(track)) for track in tracks.shown]))
-    notes = max([len(clean(lane.note)) for lane in part.lanes])
-    across = width - left - max(6, min(NOTE, max(LEAST_NOTE, width // 8), notes + 2))
+    across = width - left - min(NOTE, max(LEAST_NOTE, width // 10))  # whatever is said, so that now stays put
     kinds, (passages, whose) = {one.kind: one for one in part.kinds}, _followed(part, lens.selected)
     plan = Plan(part, left, across, Axis(part, 2 * across), tracks, kinds, passages)
     flights = [flight for one in passages if (flight := _flight(plan, one)) is not None]
@@ -208,7 +208,7 @@ def _draw_lines(sheet: Sheet, plan: Plan, flights: Sequence[Flight], chain: Mapp
     thick = 2 if sum(one.x1 > (1 - AGES[0]) * now for one in flights) <= BROAD else 1
     for of, x0, y0, x1, y1, way, glyph, _ in flights:
         kind, age = plan.kinds[of.kind], 1 - x1 / now
-        level = 3 if chain else (age >= AGES[0]) + (age >= AGES[1])
+        level = 2 + (age >= AGES[0]) if chain else (age >= AGES[0]) + (age >= AGES[1])
         ink = f"{kind.tone}~{level}" if level else kind.tone
         if of.fate in GONE:
             dots.stroke(x0, y0, x1, y1, f"bad~{max(1, level)}", 3, part=way)
@@ -234,9 +234,8 @@ def _draw_ends(sheet: Sheet, plan: Plan, flights: Sequence[Flight], chain: Mappi
     for mark in plan.part.marks:
         if mark.agent in row_of and mark.time >= plan.axis.first:
             sheet.put(plan.column(mark.time), 1 + row_of[mark.agent], mark.glyph, f"{mark.tone}!")
-    for number, one in chain.items():
-        if one.x0 >= 0:
-            sheet.put(plan.left + int(one.x0) // 2, 1 + int(one.y0) // 4, str(number), LIT)
+    starts = [(number, int(one.x0) // 2, int(one.y0) // 4) for number, one in chain.items() if one.x0 >= 0]
+    put_numbers(sheet, [(number, plan.left + x, 1 + y) for number, x, y in starts])
 
 
 def _name_bursts(sheet: Sheet, plan: Plan) -> None:

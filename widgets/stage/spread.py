@@ -11,7 +11,8 @@ from engine.duration import brief_duration
 from engine.views.stage import Curve, Hearing, Spread
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import clean
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import Item, Picture, Viewport
+from widgets.stage.numbering import put_numbers
 from widgets.stage.plot import labels, ticks
 
 LEAST_WIDTH = 40
@@ -218,15 +219,8 @@ def _draw_tellers(
 
 def _number(sheet: Sheet, part: Spread, axes: Axes, place: dict[int, int], lens: Viewport) -> None:
     """The numbers of what led to the selection, at the agents that it came to, or as near as there is room."""
-    taken: set[tuple[int, int]] = set()
-    for number, cause in lens.numbered:
-        at = place.get(cause.way[-1])
-        if at is not None:
-            x, y = _cell(axes, part.hearings[at], at)
-            while (x, y) in taken:
-                x += 1
-            taken.add((x, y))
-            sheet.put(x, y, str(number), LIT)
+    heard = [(number, place[cause.way[-1]]) for number, cause in lens.numbered if cause.way[-1] in place]
+    put_numbers(sheet, [(number, *_cell(axes, part.hearings[at], at)) for number, at in heard])
 
 
 def _cell(axes: Axes, one: Hearing, number: int) -> tuple[int, int]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from itertools import zip_longest
+from math import ceil
 from typing import NamedTuple
 
 from engine.views.stage import SpaceTime, TimeLane
@@ -48,9 +49,13 @@ def arrange(part: SpaceTime, rows: int, selected: str) -> Tracks:
             place += 1
         place += GAP
     scale = rows / (place - GAP - 0.5)
+    top, span = scale / 2, entries[-1][0] - 0.5
+    if ceil(scale) * span < rows:  # rather no margins than lanes that are unevenly apart
+        scale = ceil(scale)
+        top = (rows - scale * span) // 2
     shown, row_of = [], {}
     for place, lanes, is_rest in entries:
-        row = min(rows - 1, int(place * scale))
+        row = min(rows - 1, int(top + (place - 0.5) * scale))
         shown.append(Track(row, None, len(lanes)) if is_rest else Track(row, lanes[0]))
         row_of.update({lane.id: row for lane in lanes})
     if len(sides) < 2:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
+
+from msgspec.structs import replace
 
 from engine.views.stage import Tree, TreeNode, walk
 from widgets.kit.glyphs import CLOSED, FOLD, OPEN
@@ -16,6 +18,7 @@ GOOD_WIDTH = 72  # that it keeps for itself before anything stands beside it
 GAP = 2  # columns between the parts of a row
 LEAST_LABEL = 20  # columns; rather than have fewer, it does without values in words, and then without marks
 STEADY = (26, 16, 0, 13)  # columns that each part has where there is room, so that they do not jump as the tree fills
+ROOMY = 26  # lines from which more is unfolded than the scenario asks for
 MOST_MARKS = 12  # of more it is said how many there are of each sort
 
 
@@ -47,6 +50,26 @@ def _rows(nodes: Sequence[TreeNode], more: int, unfolded: Mapping[str, bool], pa
 
 def _has_branches(node: TreeNode) -> bool:
     return bool(node.children or node.more)
+
+
+def filling(tree: Tree, height: int) -> Tree:
+    """The tree unfolded level by level, from the top, as far as all of it fits into so many lines."""
+    if height < ROOMY:
+        return tree
+    free = height - 1 - len(rows_of(tree, Viewport()))
+    waiting, opened = deque(tree.roots), set()
+    while waiting:
+        node = waiting.popleft()
+        free -= 0 if node.is_open else len(node.children) + bool(node.more)
+        if free < 0:
+            break
+        opened.add(node.key)
+        waiting += node.children
+
+    def unfolded(node: TreeNode) -> TreeNode:
+        return replace(node, is_open=True, children=tuple(map(unfolded, node.children))) if node.key in opened else node
+
+    return replace(tree, roots=tuple(map(unfolded, tree.roots)))
 
 
 # Keys

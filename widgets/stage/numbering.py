@@ -1,0 +1,21 @@
+"""The numbers of what led to the selection, written so that each can be read: 1 beside 2 would be 12."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from widgets.kit.sheet import Sheet
+from widgets.kit.viewport import LIT
+
+
+def put_numbers(sheet: Sheet, numbers: Iterable[tuple[int, int, int]]) -> None:
+    """Write each (number, x, y) at its cell, or as near to it in that row as leaves a cell between any two."""
+    taken: set[tuple[int, int]] = set()
+    for number, x, y in numbers:
+        size = len(str(number))
+        last = sheet.width - size
+        for start in (*range(x, last + 1), *range(min(x, last), -1, -1)):
+            if taken.isdisjoint((at, y) for at in range(start - 1, start + size + 1)):
+                taken.update((at, y) for at in range(start, start + size))
+                sheet.put(start, y, str(number), LIT)
+                break
