@@ -80,7 +80,7 @@ if TYPE_CHECKING:
     from engine.protocols.workload import Load, LoadParams, ServiceParams, service_time
     from engine.scenario import Scenario
     from engine.simulation import Simulation
-    from engine.tours import Answer, Question, Step
+    from engine.tours import Question, Step
     from engine.views.lifelines import lifelines
     from engine.views.panes import AgentRow, Column, Headline, Landmark, MetricView, NarrationLine, News
     from engine.views.passages import Passage
@@ -140,7 +140,6 @@ __all__ = [
     "Agent",
     "AgentId",
     "AgentRow",
-    "Answer",
     "ArgSpec",
     "Arrived",
     "BarRow",
@@ -301,7 +300,7 @@ _PUBLIC = {
     "engine.scenario": "Scenario",
     "engine.simulation": "Simulation",
     "engine.history.trace": "Noted TraceEvent",
-    "engine.tours": "Answer Question Step",
+    "engine.tours": "Question Step",
     "engine.views.lifelines": "lifelines",
     "engine.views.panes": "AgentRow Column Headline Landmark MetricView NarrationLine News",
     "engine.views.passages": "Passage",

@@ -26,7 +26,7 @@ from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.lies import misbehaviour_of
 from engine.params import NetworkParams, read_params
 from engine.streams import Stream
-from engine.tours import Answer, Question, Step
+from engine.tours import Question, Step
 
 if TYPE_CHECKING:
     from engine.scenario import Scenario
@@ -364,7 +364,7 @@ def _check_step(step: object, where: str) -> None:
     if ask is None:
         return
     answers = ask.answers if isinstance(ask, Question) else None
-    is_right = isinstance(answers, (tuple, list)) and all(isinstance(one, Answer) for one in answers)
+    is_right = isinstance(answers, dict) and all(isinstance(one, str) for one in (*answers, *answers.values()))
     if not is_right or len(answers or ()) < 2:
-        form = 'Question("Who?", (Answer("this one", "a condition"), Answer("that one", "another")))'
+        form = 'Question("Who?", {"this one": "a condition", "that one": "another"})'
         raise ScenarioError(f"{where}: it asks no question with two answers or more; write {form}")

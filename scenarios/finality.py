@@ -14,7 +14,7 @@ from typing import Annotated
 
 from msgspec.structs import asdict, replace
 
-from engine.declarations import Experiment, Role
+from engine.declarations import Role
 from engine.misbehaviour import Misbehaviour
 from engine.params import NetworkParams, param
 from engine.protocols.casper import equal_stakes
@@ -23,8 +23,8 @@ from engine.simulation import Simulation
 from engine.views.panes import Headline
 from engine.views.replicated import chain_view
 from engine.views.stage import Chain, StageView
-from scenarios import finality_tours as tours
 from scenarios import ledgers
+from scenarios.finality_tours import EXPERIMENTS
 from scenarios.hybrid.gadget import GadgetNode
 from scenarios.hybrid.params import HybridParams
 from scenarios.hybrid.scenario import Hybrid
@@ -168,44 +168,7 @@ class Finality(SideBySide):
     preview_at = 170.0
     commands = tuple([replace(spec, example=EXAMPLES[spec.name]) for spec in ProofOfWork.commands])
     misbehaviours = _offered(ProofOfWork, Pbft, Hybrid)
-    experiments = (
-        Experiment(
-            "cut",
-            "Four nodes here, three nodes there",
-            "From second 60 to second 150 neither side of the partition has the five votes that PBFT needs: its chain "
-            "stands still, and goes on after the heal as if nothing had happened. Proof of work does not wait: each "
-            "side finds blocks on its own, the chain forks, and at the heal the side with less work takes its blocks "
-            "back. The hybrid forks as well, but settles nothing meanwhile, so nothing settled is taken back.",
-            {},
-            "at 60s partition node-[1-4] | node-[5-7]\nat 150s heal",
-            "p cuts, h heals; select a block with the arrows and see who had it when",
-            steps=tours.CUT,
-            then="What if most of them stay together? See “Two nodes are cut off”.",
-        ),
-        Experiment(
-            "minority",
-            "Two nodes are cut off",
-            "Five nodes are a quorum, so PBFT goes on without the two that are cut off; after the heal these catch up, "
-            "and nothing that anybody decided is taken back. With proof of work the two go on by themselves, slowly, "
-            "and all that they found is stale after the heal.",
-            {},
-            "at 60s partition node-[1-5] | node-6,node-7\nat 180s heal",
-            "h heals earlier; watch the tips of 6 and 7",
-            steps=tours.MINORITY,
-            then="What if nodes crash instead? See “One crash too many”.",
-        ),
-        Experiment(
-            "crash",
-            "One crash too many",
-            "With two of seven nodes down all go on. When a third one crashes at second 120, PBFT is one vote short "
-            "and waits until it restarts; proof of work does not care who is there, and only gets slower.",
-            {},
-            "at 60s crash node-6,node-7\nat 120s crash node-5\nat 240s restart node-5",
-            "c crashes the selected node, r restarts it",
-            steps=tours.CRASH,
-            then="Compare “Four nodes here, three nodes there”: for those that vote a cut is like crashes.",
-        ),
-    )
+    experiments = EXPERIMENTS
 
     params: FinalityParams
 

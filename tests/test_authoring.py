@@ -19,7 +19,7 @@ from engine.misbehaviour import Misbehaviour
 from engine.params import NetworkParams
 from engine.scenario import Scenario
 from engine.simulation import Simulation
-from engine.tours import Answer, Question, Step
+from engine.tours import Question, Step
 from scenarios.launch import launch
 from scenarios.registry import load_file
 from swarmscope import simulate
@@ -448,8 +448,8 @@ def test_a_check_that_leaves_the_program_has_raised(kind: Any) -> None:
         (Step("it dies", None), "step 1: its says is None; it has to be a text"),
         (Step("it dies", "Crash it.", look="sky"), "its look is 'sky'; it can be agents, messages, stage"),
         (Step("it dies", "Crash it.", command="crush n-1"), "there is no command 'crush'"),
-        (Step("it dies", "Crash it.", ask=Question("Who?", (Answer("n-1", "n-1 crashed"),))), "it asks no question"),
-        (Step("it dies", "Crash it.", ask=Question("Who?", Answer("n-1", ""))), "asks no"),
+        (Step("it dies", "Crash it.", ask=Question("Who?", {"n-1": "n-1 crashed"})), "it asks no question"),
+        (Step("it dies", "Crash it.", ask=Question("Who?", ("n-1", "n-2"))), "asks no"),
     ],
 )
 def test_a_step_of_a_tour_that_cannot_be(step: Any, words: str) -> None:

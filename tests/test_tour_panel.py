@@ -71,7 +71,7 @@ def test_in_the_smallest_terminal_no_question_loses_an_answer(scenario: str) -> 
     for tour in find(scenario).experiments:
         for step in tour.steps:
             if step.ask is not None:
-                choices = tuple([Choice(answer.text) for answer in step.ask.answers])
+                choices = tuple([Choice(answer) for answer in step.ask.answers])
                 view = TourView(tour.title, 1, 3, says=step.says, question=step.ask.text, choices=choices)
                 lines = text(strip(view, CAPS, 60, TIGHT_HEIGHT))
                 shown = " ".join(lines)

@@ -13,6 +13,7 @@ from app.live.rehearsal import rehearse
 from app.screens.lesson import Lesson
 from engine.declarations import Experiment
 from engine.scenario import Scenario
+from engine.tours import Step
 from scenarios.launch import launch
 from scenarios.registry import find, names
 
@@ -67,3 +68,21 @@ def test_a_tour_does_what_a_step_asks_for_once_and_then_goes_on() -> None:
     assert (given, lesson.guide.number) == (["crash r0"], 1), "what follows is waited for, as fast as it can come"
     lesson.on(given.append)
     assert (given, lesson.guide.number) == (["crash r0"], 2)
+
+
+@pytest.mark.parametrize(
+    ("command", "keys", "select"),
+    [
+        ("crash a-1,a-2", "crash", "a-1,a-2"),
+        ("byzantine leader liar", "misbehave", "leader"),
+        ("loss 50%", "links", ""),
+        ("rumour a-1 hello", "own", ""),
+        ("crash a-*", "", ""),
+        ("crash 2 of miner", "", ""),
+        ("crash a-1\nheal", "", ""),
+        ("join 5", "", ""),
+    ],
+)
+def test_key_and_selection_follow_from_the_command(command: str, keys: str, select: str) -> None:
+    step = Step("it happens", "Do it.", command=command)
+    assert (step.keys, step.select) == (keys, select)

@@ -59,7 +59,7 @@ class ToldTour:
             return
         say(f"Step {self._guide.number + 1} of {self._steps}, {step.goal}: {step.says}")
         if step.ask:
-            answers = [f"{number}, {one.text}" for number, one in enumerate(step.ask.answers, 1)]
+            answers = [f"{number}, {one}" for number, one in enumerate(step.ask.answers, 1)]
             say(f"{step.ask.text} Type a number: {'; '.join(answers)}.")
         elif step.command:
             say(f"Type: {step.command}")
@@ -69,7 +69,7 @@ class ToldTour:
     def _tell_what_was_seen(self) -> None:
         guide, step = self._guide, self._guide.step
         if step is not None and step.ask and (right := guide.right.get(guide.number, -1)) >= 0:
-            say(f"Right is: {step.ask.answers[right].text}.")
+            say(f"Right is: {list(step.ask.answers)[right]}.")
         say(f"{guide.seen[guide.number]} {GO_ON}".lstrip())
 
     def takes(self, line: str) -> bool:

@@ -82,7 +82,7 @@ def _task(number: int, step: Step) -> Iterator[str]:
         yield from ("", f"Press {', then '.join(told)}.")
     if step.ask:
         yield from ("", f"**Before it happens: {step.ask.text}**", "")
-        yield from [f"- [ ] {answer.text}" for answer in step.ask.answers]
+        yield from [f"- [ ] {answer}" for answer in step.ask.answers]
         yield from ("", "Why do you think so?", *ROOM)
     if step.seen:
         yield from ("", "What did you see, and when?", *ROOM)
@@ -103,7 +103,7 @@ def _solutions(kind: type[Scenario], tour: Experiment) -> Iterator[str]:
 def _solution(guide: Guide, number: int, step: Step) -> Iterator[str]:
     yield from ("", f"## {number + 1}. {step.goal[0].upper()}{step.goal[1:]}")
     if step.ask:
-        yield from ("", f"{step.ask.text} **{step.ask.answers[guide.right[number]].text}**")
+        yield from ("", f"{step.ask.text} **{list(step.ask.answers)[guide.right[number]]}**")
     if seen := guide.seen.get(number):
         yield from ("", seen)
     if step.command:

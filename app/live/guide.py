@@ -159,7 +159,7 @@ class Guide:
         if step is None or not step.when or step.when.startswith(PRESS):
             return
         try:
-            for sim, condition in [self._meant(one.when) for one in (step.ask.answers if step.ask else ())]:
+            for sim, condition in map(self._meant, step.ask.answers.values() if step.ask else ()):
                 read_condition(condition, sim)
             self.watched, condition = self._meant(step.when)
             self._stop = self.watched.stops.wait_for(condition, self._reach)
@@ -194,7 +194,7 @@ class Guide:
 
     def _answer_of_the_run(self, step: Step) -> int:
         assert step.ask is not None
-        meant = [self._meant(one.when) for one in step.ask.answers]
+        meant = map(self._meant, step.ask.answers.values())
         held = [read_condition(condition, sim).holds(sim) for sim, condition in meant]
         return held.index(True) if True in held else -1
 
@@ -240,7 +240,7 @@ class Guide:
             return ()
         chosen, right = self._chosen.get(self.number, -1), self.right.get(self.number, -1)
         return tuple([
-            Choice(one.text, "right" if at == right else "wrong" if at == chosen and self.is_done else "", at == chosen)
+            Choice(one, "right" if at == right else "wrong" if at == chosen and self.is_done else "", at == chosen)
             for at, one in enumerate(step.ask.answers)
         ])  # fmt: skip
 

@@ -22,12 +22,12 @@ from engine.views.stage import MessageKind
 from scenarios.auction import headlines, measures, notes, theory, views
 from scenarios.auction import params as setting
 from scenarios.auction.contractor import RESENDS, Contractor
-from scenarios.auction.experiments import EXPERIMENTS
 from scenarios.auction.faults import MISBEHAVIOURS
 from scenarios.auction.manager import Manager
 from scenarios.auction.params import CAPABILITIES, LARGEST, AuctionParams, Policy
 from scenarios.auction.party import Market, Worker
 from scenarios.auction.succession import Witness
+from scenarios.auction.tours import EXPERIMENTS
 from scenarios.auction.trader import Trader
 from scenarios.landmarks import is_milestone, is_news
 

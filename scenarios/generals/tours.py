@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 from engine.declarations import Experiment
-from engine.tours import Answer, Question, Step
+from engine.tours import Question, Step
 
-OBEYS = Question("Does g1 attack?", (Answer("yes, it obeys", "valid = 1"), Answer("no, it retreats", "valid = 0")))
-AGREE = Question("Do the loyal act as one?", (Answer("yes", "agreed = 1"), Answer("no, they split", "agreed = 0")))
+OBEYS = Question("Does g1 attack?", {"yes, it obeys": "valid = 1", "no, it retreats": "valid = 0"})
+AGREE = Question("Do the loyal act as one?", {"yes": "agreed = 1", "no, they split": "agreed = 0"})
 
 
 def _betray(who: str, mode: str, says: str, seen: str) -> Step:
-    deed = f'byzantine {who} "{mode}"'
-    return Step(f"{who} betrays", says, f"{who} byzantine", seen, "misbehave", deed, "stage", who)
+    return Step(f"{who} betrays", says, f"{who} byzantine", seen, command=f'byzantine {who} "{mode}"')
 
 
 def _round(number: int, says: str, seen: str) -> Step:
-    return Step(f"round {number}", says, f"rounds >= {number}", seen, look="stage")
+    return Step(f"round {number}", says, f"rounds >= {number}", seen)
 
 
 def _decide(says: str, ask: Question, seen: str) -> Step:
@@ -34,7 +33,7 @@ THREE = (
             "One word against another: g1 retreats, against a loyal order. Should it rather trust g0 in a tie?"),
     Step("the other traitor", "Once more: now g2 is loyal, and g0 tells each something else.", "verdict",
          "g1 has heard just the same, ▲ ▽. If each trusted g0, they would split now. No rule is right both times.",
-         command="byzantine g2 honest\nbyzantine g0 split\norder attack", look="stage"),
+         command="byzantine g2 honest\nbyzantine g0 split\norder attack"),
 )  # fmt: skip
 BY_HAND = (
     _betray("g0", "says retreat to g1, attack", "Be the traitor: choose says, and type what g0 tells whom.",

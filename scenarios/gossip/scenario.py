@@ -20,12 +20,12 @@ from engine.views.panes import AgentRow, Column, Headline
 from engine.views.stage import StageView, Words
 from engine.views.tone import Tone
 from scenarios.gossip import course, curve, headlines, measures, notes, theory, views
-from scenarios.gossip.experiments import EXPERIMENTS
 from scenarios.gossip.faults import Fabricator, Liar, Silent
 from scenarios.gossip.gossiper import MOST_FACTS, Gossiper, Synchronous
 from scenarios.gossip.member import BAD_REPUTATION
 from scenarios.gossip.messages import LONGEST_TEXT, NEWEST_VERSION, Entry
 from scenarios.gossip.params import GossipParams
+from scenarios.gossip.tours import EXPERIMENTS
 
 FIRST_TEXT = "the ferry leaves at noon"
 MILESTONES = ((0.25, "A quarter", notes.Known), (0.5, "Half", notes.HalfKnow), (0.9, "Nine in ten", notes.Known))

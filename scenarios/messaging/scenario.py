@@ -20,8 +20,8 @@ from engine.views.tone import Tone
 from scenarios.messaging import headlines, mail, views
 from scenarios.messaging.broker import Aggregator, Broker, Router, Splitter, Translator
 from scenarios.messaging.endpoint import Endpoint
-from scenarios.messaging.experiments import EXPERIMENTS
 from scenarios.messaging.params import MessagingParams
+from scenarios.messaging.tours import EXPERIMENTS
 
 FLOOD, EVERY = 20, SECOND // 5
 

@@ -33,11 +33,11 @@ from engine.views.panes import Column
 from engine.views.replicated import news
 from scenarios.pbft import headlines, history, measures, notes, theory, views
 from scenarios.pbft.client import Client
-from scenarios.pbft.experiments import EXPERIMENTS
 from scenarios.pbft.faults import MISBEHAVIOURS
 from scenarios.pbft.messages import Status, ViewChange
 from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
+from scenarios.pbft.tours import EXPERIMENTS
 
 FUNDS = 1_000  # what each client has in its account at the beginning
 NEWS = 256  # numbers for which it is kept how many replicas have carried them out

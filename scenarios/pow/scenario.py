@@ -25,10 +25,10 @@ from engine.views.panes import Column
 from engine.views.stage import MessageKind
 from scenarios.pow import attacks, headlines, measures, notes, premises, views
 from scenarios.pow.chain import MOST_TRANSFERS, REWARD, WEALTH, address_in, judge, short, work_of
-from scenarios.pow.experiments import EXPERIMENTS
 from scenarios.pow.measures import miner, miners
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
+from scenarios.pow.tours import EXPERIMENTS
 from scenarios.pow.tree import BlockTree
 
 PATIENCE = 20  # blocks within which a payment has come into the chain, or waits for a reason

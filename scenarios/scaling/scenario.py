@@ -31,10 +31,10 @@ from engine.views.tone import Tone
 from scenarios.scaling import headlines, measures, notes, theory, views
 from scenarios.scaling.client import Client
 from scenarios.scaling.coordinator import Coordinator, Lead
-from scenarios.scaling.experiments import EXPERIMENTS
 from scenarios.scaling.faults import Duplicator, Hoarder, Liar, Slow
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.params import AT_WORKERS, DETECTORS, POLICIES, ScalingParams
+from scenarios.scaling.tours import EXPERIMENTS
 from scenarios.scaling.worker import Worker
 from scenarios.traces import read_trace
 

@@ -5,16 +5,16 @@ from __future__ import annotations
 from functools import partial
 
 from engine.declarations import Experiment
-from engine.tours import Answer, Question, Step
+from engine.tours import Question, Step
 
-step = partial(Step, look="stage")
+step = partial(Step, keys="")  # the tour gives the commands
 CLOSED = "decided or lapsed"
 
 
 def _who_wins(*candidates: str) -> Question:
     """Any of these may; `none` is that nothing is decided."""
-    answers = [Answer("nothing is decided" if one == "none" else one, f"winner = {one}") for one in candidates]
-    return Question("Who wins?", tuple(answers))
+    answers = {"nothing is decided" if one == "none" else one: f"winner = {one}" for one in candidates}
+    return Question("Who wins?", answers)
 
 
 # fmt: off
