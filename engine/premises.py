@@ -60,3 +60,8 @@ def broken_premise(disturbed: Mapping[str, int], allows: Collection[str] = ()) -
     nothing that the formula speaks of, such as a scenario's own command which only adds load."""
     first = min(((time, verb) for verb, time in disturbed.items() if verb not in allows), default=None)
     return "" if first is None else f"{first[1]} since {brief_duration(first[0])}"
+
+
+def first_broken(premises: Mapping[str, bool]) -> str:
+    """The words of the first premise that does not hold, of `{"it is for a mesh": is_mesh}`; empty if all hold."""
+    return next((words for words, holds in premises.items() if not holds), "")

@@ -18,6 +18,11 @@ SOURCE = "Poisson finds at a constant delay"
 PLAIN = {"topology": "mesh", "latency_model": "constant", "relay": "direct", "mining": "sampled", "transactions": 0}
 
 
+def fork_rate(interval: float, unaware: float) -> float:
+    """Decker & Wattenhofer 2013, equation 3; `unaware` is the mean time (s) until the hash power has a block."""
+    return 1.0 - math.pow(1.0 - 1.0 / interval, unaware)
+
+
 def runs(trials: int, *figures: str, script: str = "", **params: Any) -> list[list[float]]:
     """The named metrics of one run for each seed, as columns."""
     given = {**PLAIN, "retarget": 0, **params}
@@ -150,7 +155,7 @@ def test_forks_are_those_of_decker_and_wattenhofer(
 ) -> None:
     interval = 633.68
     unaware = median * math.exp(sigma**2 / 2) * (1 - 1 / miners)
-    expected = theory.heights_forked(interval, unaware)
+    expected = fork_rate(interval, unaware)
     [forks] = runs(
         24 if expected < 0.05 else 6, "heights_forked", miners=miners, interval=interval, blocks=2000,
         script=f"latency lognormal {median:g}s {sigma}",
@@ -172,8 +177,9 @@ def test_the_model_of_decker_and_wattenhofer_gives_their_figure_for_their_delays
 
     assert 6.5 * math.exp(1.1505**2 / 2) == pytest.approx(12.6, abs=0.01)
     assert 1 - reached(40) == pytest.approx(0.05, abs=0.01)
-    assert theory.forked_by_delay(reached, 633.68, 60.0) == pytest.approx(0.0178, abs=0.0003)
-    assert theory.heights_forked(633.68, 11.37) == pytest.approx(0.0178, abs=5e-5)
+    unaware = math.fsum(1 - reached((at + 0.5) / 100) for at in range(6_000)) / 100  # up to 60 s
+    assert fork_rate(633.68, unaware) == pytest.approx(0.0178, abs=0.0003)
+    assert fork_rate(633.68, 11.37) == pytest.approx(0.0178, abs=5e-5)
 
 
 # --- retargeting ----------------------------------------------------------------------------------
@@ -302,7 +308,7 @@ def test_selfish_revenue_is_that_of_eyal_and_sirer(
 
 def test_selfish_mining_pays_from_the_published_share() -> None:
     for gamma in (0.0, 0.25, 0.5, 0.9):
-        threshold = theory.selfish_threshold(gamma)
+        threshold = (1 - gamma) / (3 - 2 * gamma)  # Eyal & Sirer 2014, observation 1
         assert theory.selfish_revenue(threshold, gamma) == pytest.approx(threshold, abs=1e-9)
         assert theory.selfish_revenue(threshold + 0.01, gamma) > threshold + 0.01
         assert theory.selfish_revenue(threshold - 0.01, gamma) < threshold - 0.01

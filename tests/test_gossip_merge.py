@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from engine.simulation import Simulation
 from scenarios.gossip.gossiper import Gossiper
-from scenarios.gossip.member import VIEW_SIZE, View
+from scenarios.gossip.member import VIEW_SIZE, PartialView
 from scenarios.gossip.messages import Advert, Answer, Entry, Push
 from scenarios.launch import launch
 
@@ -116,7 +116,7 @@ def test_news_waits_for_the_next_round() -> None:
 
 def test_a_view_holds_so_many_advertisements_and_no_more() -> None:
     _, agent = listener()
-    view = View()
+    view = PartialView()
     for other in range(3 * VIEW_SIZE):
         view.take(Advert(other, "store", 0), agent.rng)
         assert len(view) == len(view.order) == min(other + 1, VIEW_SIZE)

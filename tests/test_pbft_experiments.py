@@ -80,14 +80,14 @@ def test_its_script_is_carried_out_to_the_last_command(one: Experiment) -> None:
 def test_crash(seed: int) -> None:
     sim = start("crash", seed)
     sim.run(until=3)
-    height = measures.final_height(sim)
+    height = measures.group(sim).final
     sim.run(until=4)
-    assert measures.final_height(sim) <= height + 2, "only what had prepared when the primary crashed"
+    assert measures.group(sim).final <= height + 2, "only what had prepared when the primary crashed"
     assert measures.begun(measures.replicas(sim)[1]) == 0
     sim.run(until=7)
     assert [measures.begun(one) for one in measures.replicas(sim)] == [0, 1, 1, 1]
     assert measures.replicas(sim)[1].is_primary
-    assert measures.final_height(sim) > height + 2
+    assert measures.group(sim).final > height + 2
     sim.finish()
     assert all_is_well(sim)
     r0 = measures.replicas(sim)[0]

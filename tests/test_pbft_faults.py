@@ -117,14 +117,14 @@ def _lines(sim: Simulation, key: str) -> tuple[tuple[str, str], ...]:
 def test_f_plus_one_replicas_that_ask_for_a_view_take_the_others_along() -> None:
     sim = play(requests=0, rate=0.001, until=1)
     for asking in group(sim)[2:]:
-        asking.ask_for_view(5)
+        asking.start_view_change(5)
     sim.run(until=3)
     assert [measures.begun(one) for one in group(sim)] == [5, 5, 5, 5]
 
 
 def test_one_replica_that_asks_for_a_view_takes_nobody_along() -> None:
     sim = play(requests=0, until=1)
-    group(sim)[3].ask_for_view(9)
+    group(sim)[3].start_view_change(9)
     sim.run(until=10)
     assert [measures.begun(one) for one in group(sim)] == [0, 0, 0, 0]
     assert sim.metrics()["committed"] > 10

@@ -199,7 +199,7 @@ def test_a_run_ends_although_one_replica_asks_for_a_view_for_ever() -> None:
     params = {"requests": 12, "rate": 5, "timeout": 0.4, "latency_model": "lognormal", "authentication": "none"}
     sim = launch("pbft", params, 1)
     sim.run(until=0.5)
-    group(sim)[3].ask_for_view(7)
+    group(sim)[3].start_view_change(7)
     sim.run(until=20)
     assert "carried out by every honest replica" in sim.over
     assert group(sim)[3].changing

@@ -336,4 +336,4 @@ def test_one_edited_reply_or_liar_changes_no_clients_view(authentication: str) -
                 sim.apply(EditMessage(event[1], {"view": 99, "auth": msgspec.to_builtins(lie.auth)}))
     assert [one.view for one in measures.clients(sim)] == [0, 0]
     assert sim.metrics()["committed"] == 20
-    assert sim.meters.value("asks-all") == 0
+    assert not any(note.kind == "asks-all" for note in sim.trace.notes)

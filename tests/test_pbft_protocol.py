@@ -58,8 +58,8 @@ def test_each_phase_has_as_many_messages_as_the_paper_says(f: int, authenticatio
     assert [sent(sim, kind) for kind in (Request, PrePrepare, Prepare, Commit, Reply)] == [
         1, n - 1, (n - 1) ** 2, n * (n - 1), n,
     ]  # fmt: skip
-    assert sim.messages["sent"] == theory.all_messages(f) == 18 * f * f + 9 * f + 2
-    assert theory.ordering_messages(f) == 18 * f * f + 6 * f
+    assert sim.messages["sent"] == 18 * f * f + 9 * f + 2
+    assert theory.expected(sim, sim.metrics())["messages_per_request"].number == 18 * f * f + 6 * f
 
 
 def test_a_request_takes_five_delays() -> None:
@@ -177,7 +177,7 @@ def test_the_primary_waits_at_the_high_watermark() -> None:
     # With no checkpoint messages nothing ever becomes stable, so the numbers end at H.
     sim = launch("pbft", {"requests": 0, "rate": 20, "checkpoint_interval": 4, "clients": 4, "timeout": 100}, 2)
     for each in measures.replicas(sim):
-        each.vouch_for = lambda snapshot: None  # type: ignore[method-assign]
+        each.take_checkpoint = lambda snapshot: None  # type: ignore[method-assign]
     sim.run(until=20)
     assert [each.executed for each in measures.replicas(sim)] == [16, 16, 16, 16]
     assert replica(sim, 0).sequence == replica(sim, 0).high == 16
@@ -272,7 +272,7 @@ def test_it_works_whatever_the_topology(topology: str) -> None:
 
 def test_a_hundred_and_twenty_one_replicas() -> None:
     sim = play(f=40, requests=1, clients=1, authentication="none", checkpoint_interval=0)
-    assert sim.metrics()["messages_per_request"] == theory.ordering_messages(40)
+    assert sim.metrics()["messages_per_request"] == 18 * 40**2 + 6 * 40
     assert not broken(sim)
 
 

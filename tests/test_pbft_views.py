@@ -180,7 +180,7 @@ def test_the_chain_is_consistent_at_any_time(script: str) -> None:
         sim.run(until=second)
         _, chain = parts(sim)
         assert is_consistent(chain)
-        assert chain.final == measures.final_height(sim)
+        assert chain.final == measures.group(sim).final
 
 
 def test_the_chain_grows_without_forks() -> None:

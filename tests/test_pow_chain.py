@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from engine.protocols.ledger import Ledger, Transfer, transfer
+from engine.protocols.ledger import Ledger, Transfer, account_of, transfer
 from engine.protocols.mempool import Mempool
 from engine.protocols.signing import secret_key
 from scenarios.pow.chain import (
@@ -20,18 +20,17 @@ from scenarios.pow.chain import (
     Header,
     Record,
     Rules,
-    address_in,
     compact,
     encode,
     expand,
     genesis,
     id_of,
-    judge,
     retargeted,
     root_of,
     seal_of,
     search,
     target_of,
+    validate,
     work_of,
 )
 from scenarios.pow.tree import BlockTree
@@ -39,7 +38,7 @@ from scenarios.pow.tree import BlockTree
 REAL = Rules(False, target_of(4.5), 10_000_000, 3)
 SAMPLED = Rules(True, target_of(4.5), 10_000_000, 3)
 NAMES = ("anna", "ben")
-ANNA, BEN = (address_in(5, name) for name in NAMES)
+ANNA, BEN = (account_of(5, name) for name in NAMES)
 
 
 def pays(amount: int, nonce: int, fee: int = 1, payer: str = "anna", to: str = BEN) -> Transfer:
@@ -64,7 +63,7 @@ def first(rules: Rules) -> Record:
 
 
 def accepted(rules: Rules, parent: Record, *more: Any, **changes: Any) -> Record:
-    record = judge(rules, parent, mined(rules, parent, *more, **changes))
+    record = validate(rules, parent, mined(rules, parent, *more, **changes))
     assert isinstance(record, Record), record
     return record
 
@@ -130,13 +129,13 @@ def test_about_as_many_hashes_are_needed_as_the_target_says() -> None:
 def test_a_header_that_breaks_a_rule_is_refused(rules: Rules, change: dict[str, Any], words: str) -> None:
     parent = first(rules)
     good = mined(rules, parent)
-    assert isinstance(judge(rules, parent, good), Record)
+    assert isinstance(validate(rules, parent, good), Record)
     said = replace(good.header, **change)
     if "malformed" not in words:
         nonce = seal_of(said) if rules.sampled else search(replace(said, nonce=0), 0, 1 << 16)
         assert nonce is not None
         said = replace(said, nonce=nonce)
-    assert words in str(judge(rules, parent, replace(good, header=said)))
+    assert words in str(validate(rules, parent, replace(good, header=said)))
 
 
 def test_without_a_proof_of_work_a_block_is_refused() -> None:
@@ -145,18 +144,18 @@ def test_without_a_proof_of_work_a_block_is_refused() -> None:
     bad = replace(good, header=replace(good.header, nonce=good.header.nonce + 1))
     while int.from_bytes(id_of(bad.header), "big") <= expand(REAL.target):
         bad = replace(bad, header=replace(bad.header, nonce=bad.header.nonce + 1))
-    assert judge(REAL, parent, bad) == "its hash does not meet the target"
+    assert validate(REAL, parent, bad) == "its hash does not meet the target"
 
 
 def test_a_stand_in_counts_only_where_mining_is_sampled() -> None:
     parent = first(SAMPLED)
     block = mined(SAMPLED, parent)
-    assert isinstance(judge(SAMPLED, parent, block), Record)
+    assert isinstance(validate(SAMPLED, parent, block), Record)
     wrong = replace(block, header=replace(block.header, nonce=block.header.nonce ^ 1))
-    assert "stand-in" in str(judge(SAMPLED, parent, wrong))
+    assert "stand-in" in str(validate(SAMPLED, parent, wrong))
     hard = Rules(False, target_of(30), 10_000_000, 0)
     sealed = mined(Rules(True, target_of(30), 10_000_000, 0), genesis(hard, 5, NAMES)[0])
-    assert judge(hard, genesis(hard, 5, NAMES)[0], sealed) == "its hash does not meet the target"
+    assert validate(hard, genesis(hard, 5, NAMES)[0], sealed) == "its hash does not meet the target"
 
 
 @pytest.mark.parametrize(
@@ -166,7 +165,7 @@ def test_a_stand_in_counts_only_where_mining_is_sampled() -> None:
 )
 def test_a_block_whose_contents_were_changed_is_refused(change: dict[str, Any]) -> None:
     parent = first(SAMPLED)
-    found = judge(SAMPLED, parent, replace(mined(SAMPLED, parent), **change))
+    found = validate(SAMPLED, parent, replace(mined(SAMPLED, parent), **change))
     assert isinstance(found, str)
 
 
@@ -177,8 +176,8 @@ def test_time_has_to_pass_the_median_of_eleven() -> None:
         record = accepted(rules, record)
     middle = sorted(record.times)[5]
     assert len(record.times) == 11
-    assert isinstance(judge(rules, record, mined(rules, record, time=middle + 1)), Record), "earlier than its parent"
-    assert "median" in str(judge(rules, record, mined(rules, record, time=middle)))
+    assert isinstance(validate(rules, record, mined(rules, record, time=middle + 1)), Record), "earlier than its parent"
+    assert "median" in str(validate(rules, record, mined(rules, record, time=middle)))
 
 
 def test_the_target_changes_every_third_block_and_work_adds_up() -> None:

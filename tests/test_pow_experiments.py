@@ -126,7 +126,7 @@ def test_selfish(seed: int) -> None:
     sim = start("selfish", seed)
     sim.finish()
     revenue = sim.metrics()["attacker_revenue"]
-    assert theory.selfish_threshold(0.5) == pytest.approx(0.25)
+    assert theory.selfish_revenue(0.25, 0.5) == pytest.approx(0.25), "the threshold"
     assert revenue == pytest.approx(theory.selfish_revenue(0.4, 0.5), abs=0.09)
     assert revenue > 0.42
 

@@ -21,7 +21,7 @@ from engine.protocols.signing import secret_key
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.launch import launch
-from scenarios.pow.chain import MOST_TRANSFERS, Block, Header, Record, id_of, judge, root_of, seal_of
+from scenarios.pow.chain import MOST_TRANSFERS, Block, Header, Record, id_of, root_of, seal_of, validate
 from scenarios.pow.headers import MOST_ORPHANS, REMEMBERED
 from scenarios.pow.measures import miners
 from scenarios.pow.merchant import MOST_SALES
@@ -214,7 +214,7 @@ def test_strangers_cannot_fill_the_memory() -> None:
     assert len(one.wanted) <= MOST_OF_A_PEER and len(one.sought) <= MOST_OF_A_PEER
     assert len(one.orphans) <= MOST_ORPHANS
     assert len(one.orders) <= MOST_SALES
-    assert len(one.refused) <= REMEMBERED and len(one.unfit) <= REMEMBERED
+    assert len(one.refused) <= REMEMBERED and len(one.mutated) <= REMEMBERED
     assert len(one._rejected) <= KNOWN_TRANSFERS and len(one.pool) <= MOST_WAITING
     assert len(sim.meters.counters) < 50, "and no counter is named by what they send"
 
@@ -235,13 +235,13 @@ def test_headers_that_lead_nowhere_are_given_up_and_stop_nobody() -> None:
     for _ in range(150):
         block = following(one, parent, reward_to="")
         headers.append(block.header)
-        record = judge(one.rules, parent, block)
+        record = validate(one.rules, parent, block)
         assert isinstance(record, Record)
         parent = record
     one.on_message(0, Headers(tuple(headers)))
-    assert len(one.headers_ahead) == 150
+    assert len(one.pending_headers) == 150
     good = following(one, one.tree.tip)
     one.on_message(2, good)
     assert one.tree.tip.id == id_of(good.header)
     sim.run(until=60)
-    assert not one.headers_ahead and not one.wanted and not failures(sim)
+    assert not one.pending_headers and not one.wanted and not failures(sim)

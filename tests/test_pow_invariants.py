@@ -13,7 +13,7 @@ from engine.protocols.ledger import Ledger, Transfer, transfer
 from engine.protocols.signing import secret_key
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.pow.chain import REWARD, WEALTH, Block, Header, Record, id_of, judge, root_of, seal_of
+from scenarios.pow.chain import REWARD, WEALTH, Block, Header, Record, id_of, root_of, seal_of, validate
 from scenarios.pow.measures import miners
 from scenarios.pow.miner import Miner
 from scenarios.pow.scenario import ProofOfWork
@@ -39,7 +39,7 @@ class Gullible(Miner):
         parent = self.tree.records.get(block.header.parent)
         if parent is None or id_of(block.header) in self.tree.records:
             return
-        found = judge(self.rules, parent, block)
+        found = validate(self.rules, parent, block)
         if isinstance(found, str):
             name = id_of(block.header)
             found = replace(

@@ -9,6 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine.errors import CommandError, ParameterError
+from engine.protocols.ledger import account_of
 from engine.simulation import Simulation
 from engine.topology.topology import TOPOLOGIES
 from scenarios.launch import launch
@@ -18,11 +19,10 @@ from scenarios.pow.chain import (
     Block,
     Header,
     Record,
-    address_in,
     id_of,
-    judge,
     root_of,
     seal_of,
+    validate,
     work_of,
 )
 from scenarios.pow.measures import canon, finds, miners
@@ -182,7 +182,7 @@ def test_no_mempool_keeps_what_the_chain_has_nor_what_can_come_into_it_no_more(r
 def test_a_payment_by_command_arrives() -> None:
     sim = play(script="at 5s pay miner-1 miner-2 1000 7", until=200, confirmations=3)
     ledger = agent(sim, "miner-3").tree.ledger
-    assert ledger.nonce(address_in(1, "miner-1")) == 1
+    assert ledger.nonce(account_of(1, "miner-1")) == 1
     assert sim.metrics()["tx_confirmed"] == 1 and sim.metrics()["tx_pending"] == 0
     fresh = play(script="at 5s pay miner-1 miner-2 1000", until=6)
     assert fresh.metrics()["tx_pending"] == 1
@@ -293,7 +293,7 @@ def test_a_restarted_agent_catches_up_by_headers_from_any_peer() -> None:
     sim.run(until=418)
     back = agent(sim, "miner-2")
     assert canon(sim).tip.height - back.tree.tip.height <= 2, "its other neighbour on the ring has helped"
-    assert not back.headers_ahead and sound(sim)
+    assert not back.pending_headers and sound(sim)
 
 
 def test_a_newcomer_learns_the_whole_chain_and_mines() -> None:
@@ -397,7 +397,7 @@ def branch(one: Miner, count: int, apart: int) -> list[Block]:
         held = (height, 1, one.address, ())
         header = Header(parent.id, root_of(*held), parent.times[-1] + apart, parent.next_target, 0)
         blocks.append(Block(replace(header, nonce=seal_of(header)), *held))
-        record = judge(one.rules, parent, blocks[-1])
+        record = validate(one.rules, parent, blocks[-1])
         assert isinstance(record, Record), record
         parent = record
     return blocks

@@ -11,8 +11,8 @@ from msgspec.structs import replace
 from engine.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.pow.chain import Block, Header, Record, id_of, judge, root_of, seal_of
-from scenarios.pow.headers import MOST_ORPHANS, HeadersAhead
+from scenarios.pow.chain import Block, Header, Record, id_of, root_of, seal_of, validate
+from scenarios.pow.headers import MOST_ORPHANS, PendingHeaders
 from scenarios.pow.measures import miners
 from scenarios.pow.messages import GetData, Headers, Inv, NotFound
 from scenarios.pow.miner import Miner
@@ -21,7 +21,7 @@ from scenarios.pow.miner import Miner
 
 
 def test_headers_that_follow_one_that_is_given_up_go_with_it() -> None:
-    ahead = HeadersAhead()
+    ahead = PendingHeaders()
     for number, parent in ((1, 0), (2, 1), (3, 1), (4, 3), (5, 0)):
         assert ahead.add(Record(bytes([number]), bytes([parent]), 1, number, 0, 0, (0,)), 7)
     assert ahead.is_followed(b"\x01") and not ahead.is_followed(b"\x02")
@@ -48,7 +48,7 @@ def branch(one: Miner, count: int) -> list[Block]:
         held = (parent.height + 1, 0, "", ())
         header = Header(parent.id, root_of(*held), parent.times[-1] + 1, parent.next_target, 0)
         blocks.append(Block(replace(header, nonce=seal_of(header)), *held))
-        record = judge(one.rules, parent, blocks[-1])
+        record = validate(one.rules, parent, blocks[-1])
         assert isinstance(record, Record)
         parent = record
     return blocks

@@ -18,7 +18,7 @@ Tellings = dict[int, tuple[int, int, int]]
 """Who heard → when, from whom (−1: it was the first to know), and when that one sent word (µs)."""
 
 
-class News(NamedTuple):
+class Version(NamedTuple):
     """A fact, or a newer version of one."""
 
     key: str
@@ -26,22 +26,13 @@ class News(NamedTuple):
     origin: int
 
 
-class Cut(NamedTuple):
-    """A partition, from one moment (µs) to another (−1 while it lasts). `sides` says how many agents each side has, the
-    one in which the news began before the others; it is empty where some agents are on no side."""
-
-    start: int
-    end: int
-    sides: tuple[int, ...]
-
-
-def followed(sim: Simulation) -> News | None:
+def followed(sim: Simulation) -> Version | None:
     """What is followed; None before there is any news."""
     name = next(iter(sim.meters.tables), "")
     if not name:
         return None
     version, origin, key = name.split(" ", 2)
-    return News(key, int(version), int(origin))
+    return Version(key, int(version), int(origin))
 
 
 def tellings(sim: Simulation) -> Tellings:
@@ -49,14 +40,14 @@ def tellings(sim: Simulation) -> Tellings:
     return cast("Tellings", next(iter(sim.meters.tables.values()), {}))
 
 
-def cuts(sim: Simulation) -> list[Cut]:
+def cuts(sim: Simulation) -> list[Outage]:
     """The partitions since the news began, the one in which it did included."""
     start = next(iter(tellings(sim).values()), (0,))[0]
-    return [Cut(one.start, one.end, _sides(sim, one)) for one in sim.network.outages if one.end < 0 or one.end > start]
+    return [one for one in sim.network.outages if one.end < 0 or one.end > start]
 
 
-def _sides(sim: Simulation, outage: Outage) -> tuple[int, ...]:
-    """How many agents each side has that is quite apart from the others."""
+def sides(sim: Simulation, outage: Outage) -> tuple[int, ...]:
+    """How many agents each side has, first that of the news; empty where some agents are on no side."""
     news, groups = followed(sim), outage.cuts[0].groups if len(outage.cuts) == 1 else ()
     if sum(map(len, groups)) < len(sim.agents):
         return ()
@@ -75,14 +66,14 @@ def way(sim: Simulation, agent: int) -> list[int]:
 # --- what the scenario writes down ----------------------------------------------------------------
 
 
-def begin(sim: Simulation, news: News) -> None:
+def begin(sim: Simulation, news: Version) -> None:
     """Follow something new from now on, unless another version of it is around that will replace it."""
     before = followed(sim)
     if before is None or before.key != news.key or before < news:
         sim.meters.tables = {f"{news.version} {news.origin} {news.key}": {}}
 
 
-def hear(sim: Simulation, noted: Noted, news: News) -> None:
+def hear(sim: Simulation, noted: Noted, news: Version) -> None:
     """An agent hears of something. Who told it stands in the event that brought the news."""
     table, agent = tellings(sim), noted.agent
     if agent not in table and news == followed(sim):

@@ -1,4 +1,4 @@
-"""The curve that theory expects of the newest news: the share of the agents that have heard, over time."""
+"""What theory expects of a run, while its premises hold: figures, and the share that has heard the newest news."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ from bisect import bisect_left, bisect_right
 
 from engine.commands.vocabulary import MILLION
 from engine.duration import SECOND
-from engine.premises import Theory
+from engine.premises import Theory, broken_premise, first_broken
 from engine.simulation import Simulation
+from engine.topology.latency import from_model, quantiles
 from engine.views.stage import Curve
 from scenarios.gossip import course, measures, theory
 from scenarios.gossip.params import GossipParams
@@ -18,6 +19,79 @@ ANEW = ("crash", "restart", "loss")  # commands after which it starts again
 FEW = 0.25  # of the calls to those who are down: while fewer are saved by distrust, all count as made in vain
 
 
+def theories(sim: Simulation) -> dict[str, Theory]:
+    """What theory says of the figures, or which of its premises does not hold."""
+    given: GossipParams = sim.params
+    n, mode, loss, partner = len(sim.agents), given.mode, given.loss, given.partner
+    told = {name: Theory(withheld=_broken(sim, premises)) for name, premises in _premises(given).items()}
+    if not told["rounds_to_all"].withheld:
+        told["rounds_to_all"] = Theory(words=f"{theory.mean_rounds_to_all(n, mode, given.fanout, loss, partner):.1f}")
+    if not told["time_to_all"].withheld:
+        told["time_to_all"] = Theory(words=f"{theory.mean_time_to_all(n, mode, 1 / given.interval, loss, partner):.2f}")
+    if not told["residue"].withheld:
+        so_far = tuple(map(theory.rumour_residue, sim.series["received_per_agent"]))
+        told["residue"] = Theory(theory.rumour_residue(sim.meters.value("received") / n), course=so_far)
+    return told
+
+
+def _premises(given: GossipParams) -> dict[str, dict[str, bool]]:
+    """What the theory of each figure takes for granted: what to say where it does not hold, and whether it does."""
+    slowest = quantiles(from_model(given.latency_model, round(given.latency * SECOND)))[-1]
+    return {
+        "rounds_to_all": {
+            "it is for anti-entropy": given.protocol == "anti-entropy",
+            "it is for synchronous rounds": given.timing == "rounds",
+            "an answer may take longer than a round": 2 * slowest < given.interval * SECOND,
+        },
+        "time_to_all": {
+            "it is for a fanout of 1": given.fanout == 1,
+            "it is for messages without delay": not given.latency,
+            "it is for anti-entropy": given.protocol == "anti-entropy",
+            "it is for calls at Poisson times": given.timing == "poisson",
+        },
+        "residue": {
+            "it is for rumours that are pushed": (given.protocol, given.mode) == ("rumour", "push"),
+            "it is for 50 agents or more": given.agents >= 50,  # (1 − 1/(n−1))^(n−1) is 1/e, nearly
+        },
+    }
+
+
+def _broken(sim: Simulation, premises: dict[str, bool], *, of_curve: bool = False) -> str:
+    """The first premise that does not hold. All theories are of one fact on a mesh with no fault but the loss that the
+    run was set up with. The curve of anti-entropy also allows for more facts, since all are compared, and for a
+    partition: agents then distrust many on the other side, whom they could not reach anyway."""
+    shared = {
+        "it is for a mesh": sim.params.topology == "mesh",
+        "every message is lost": sim.params.loss < 1.0,
+        "it is for one fact": of_curve or sim.meters.value("facts") == 1,
+    }
+    allowed = ("rumour", "update", "partition") if of_curve else ("rumour", "update")
+    distrust = sim.meters.value("distrusts") and "partition" not in sim.disturbed
+    return (
+        first_broken(premises | shared)
+        or broken_premise(sim.disturbed, allowed)
+        or ("some pass others over, whom they distrust" if distrust else "")
+    )
+
+
+def _curve_holds(sim: Simulation) -> bool:
+    """Whether the premises of the curve hold; it knows of one partition, whose sides are apart."""
+    premises, cuts = _premises(sim.params), course.cuts(sim)
+    if sim.params.protocol == "rumour":
+        return not _broken(sim, premises["residue"])
+    if len(cuts) > 1 or not all(course.sides(sim, cut) for cut in cuts):
+        return False
+    return not _broken(sim, premises["rounds_to_all"] if sim.params.timing == "rounds" else {}, of_curve=True)
+
+
+def _split(sim: Simulation, start: float, unit: float) -> theory.Split | None:
+    """The partition since the news began at `start` (s), in units of so many seconds; None if there was none."""
+    for cut in course.cuts(sim):
+        end = math.inf if cut.end < 0 else (cut.end / SECOND - start) / unit
+        return theory.Split(max(0.0, (cut.start / SECOND - start) / unit), end, course.sides(sim, cut))
+    return None
+
+
 def expected(sim: Simulation) -> Curve | None:
     """What theory expects since the news began, or since its premises changed; None where it says nothing."""
     given: GossipParams = sim.params
@@ -25,7 +99,7 @@ def expected(sim: Simulation) -> Curve | None:
     if first is None:
         return None
     start = first[0] / SECOND
-    if theory.why_no_curve(sim):
+    if not _curve_holds(sim):
         return _anew(sim, first[0]) if _can_start_again(sim) else None
     if given.protocol == "rumour":
         times, traffic = tuple([time / SECOND for time in sim.series.times]), sim.series["received_per_agent"]
@@ -35,10 +109,10 @@ def expected(sim: Simulation) -> Curve | None:
     if given.timing == "rounds":
         start = -(-round(start * SECOND) // round(interval * SECOND)) * interval
         rounds = min(MOST_ROUNDS, AHEAD + max(0, int((sim.seconds - start) / interval)))
-        split = theory.split_of(sim, start, interval)
+        split = _split(sim, start, interval)
         ys = theory.rounds_curve(n, given.mode, given.fanout, given.loss, rounds, given.partner, split)
         return Curve("theory", tuple([start + at * interval for at in range(rounds)]), ys, theory=True)
-    spans, ys = _spreading(sim, given.loss, theory.split_of(sim, start, 1.0))
+    spans, ys = _spreading(sim, given.loss, _split(sim, start, 1.0))
     return _until_now(sim, [start + span for span in spans], list(ys))
 
 
@@ -81,7 +155,7 @@ def _anew(sim: Simulation, start: int) -> Curve | None:
     return _until_now(sim, xs, [(gone + n * share) / (gone + live) for share in shares[at:]])
 
 
-def _spreading(sim: Simulation, loss: float, split: theory.Split | None) -> theory.Curve:
+def _spreading(sim: Simulation, loss: float, split: theory.Split | None) -> theory.Points:
     given: GossipParams = sim.params
     return theory.spreading(
         len(sim.agents),

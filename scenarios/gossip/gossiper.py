@@ -27,7 +27,7 @@ class Gossiper(Member):
     def __init__(self, params: GossipParams) -> None:
         self.facts: dict[str, Entry] = {}
         self.learned: dict[str, int] = {}  # when the agent first heard of a key, in µs of true time
-        self.hot: dict[str, int] = {}  # what the agent spreads → vain calls in a row
+        self.hot: dict[str, int] = {}  # what the agent spreads → unnecessary calls in a row
         self.telling: tuple[Entry, ...] = ()  # `facts`, or what is hot of it, as a message carries it
         self.arriving: dict[str, Entry] = {}  # what waits for the next synchronous round
         self._tells, self._asks = params.mode != "pull", params.mode != "push"  # when it calls
@@ -39,13 +39,13 @@ class Gossiper(Member):
     def on_start(self) -> None:
         super().on_start()
         self.retell()
-        if self.has_business():
+        if self.has_reason_to_call():
             self.wake()
 
     def on_timer(self, name: Any) -> None:
         """It is time to call."""
         super().on_timer(name)
-        if self.has_business():
+        if self.has_reason_to_call():
             for _ in range(self._given.fanout):
                 self.call()
             self.wake()
@@ -73,7 +73,7 @@ class Gossiper(Member):
         for counter in ("updates", "received", "redundant"):
             self.ctx.count(counter, len(told))
         for entry in told:
-            self.was_told(entry.key, vain=True)
+            self.count_call(entry.key, unnecessary=True)
 
     def on_push(self, sender: int, push: Push) -> None:
         """Hear what the caller knows; if it asks, answer by what was known here before."""
@@ -112,7 +112,7 @@ class Gossiper(Member):
             self.ctx.count("updates", len(message.entries))
             if self._is_rumour and not self._given.feedback:
                 for entry in message.entries:
-                    self.was_told(entry.key, vain=True)
+                    self.count_call(entry.key, unnecessary=True)
 
     def hear(self, sender: int, message: Push | Answer) -> list[str]:
         """Take in what was told; returns the keys that were no news."""
@@ -129,7 +129,7 @@ class Gossiper(Member):
             else:
                 self.take_in(entry)
             if mine is not None and entry is not mine and entry.contradicts(mine):
-                self.think_of(sender, max(-REPUTATION, self.reputation.get(sender, 0) + CONTRADICTION))
+                self.set_reputation(sender, max(-REPUTATION, self.reputation.get(sender, 0) + CONTRADICTION))
         self.ctx.count("received", len(message.entries))
         self.ctx.count("redundant", len(known))
         return known
@@ -180,22 +180,22 @@ class Gossiper(Member):
     def on_feedback(self, sender: int, feedback: Feedback) -> None:
         self.notice(sender)
         for key in feedback.new:
-            self.was_told(key, vain=False)
+            self.count_call(key, unnecessary=False)
         for key in feedback.known:
-            self.was_told(key, vain=True)
+            self.count_call(key, unnecessary=True)
 
-    def was_told(self, key: str, *, vain: bool) -> None:
-        """Lose interest after `k` vain calls in a row (counter), or after any with a chance of 1 in `k` (coin)."""
+    def count_call(self, key: str, *, unnecessary: bool) -> None:
+        """Lose interest after `k` unnecessary calls in a row (counter), or after each with probability 1/k (coin)."""
         if key not in self.hot:
             return
-        given = self._given
-        self.hot[key] = self.hot[key] + 1 if vain else 0
-        if vain and (self.hot[key] >= given.k if given.removal == "counter" else self.rng.below(given.k) == 0):
+        k, removal = self._given.k, self._given.removal
+        self.hot[key] = self.hot[key] + 1 if unnecessary else 0
+        if unnecessary and (self.hot[key] >= k if removal == "counter" else self.rng.below(k) == 0):
             del self.hot[key]
             self.retell()
             self.ctx.note(notes.LostInterest(key))
 
-    def has_business(self) -> bool:
+    def has_reason_to_call(self) -> bool:
         """Whether there is a reason to call anybody."""
         return self._asks or bool(self.telling) or self._is_new
 
@@ -219,7 +219,7 @@ class Synchronous(Gossiper):
     def __init__(self, params: GossipParams) -> None:
         super().__init__(params)
         self.round = 0  # from 1
-        self.vain: dict[str, bool] = {}  # whether all of this round's calls were in vain
+        self.unnecessary: dict[str, bool] = {}  # whether all of this round's calls were unnecessary
         self._next_round = 0  # the one that the timer will begin
 
     def on_start(self) -> None:
@@ -247,9 +247,9 @@ class Synchronous(Gossiper):
             if entry.newer_than(self.facts.get(entry.key)):
                 self.learn(entry)
         self.arriving.clear()
-        for key, vain in self.vain.items():
-            super().was_told(key, vain=vain)
-        self.vain.clear()
+        for key, unnecessary in self.unnecessary.items():
+            super().count_call(key, unnecessary=unnecessary)
+        self.unnecessary.clear()
 
     def take_in(self, entry: Entry) -> None:
         """News counts as heard."""
@@ -258,10 +258,10 @@ class Synchronous(Gossiper):
             self.arriving[entry.key] = entry
         self.wake()
 
-    def was_told(self, key: str, *, vain: bool) -> None:
+    def count_call(self, key: str, *, unnecessary: bool) -> None:
         """One useful call saves the round."""
         if key in self.hot:
-            self.vain[key] = vain and self.vain.get(key, True)
+            self.unnecessary[key] = unnecessary and self.unnecessary.get(key, True)
 
     def next_call(self) -> int:
         """At the next round."""

@@ -19,7 +19,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield from (_apart if sim.network.cuts else _spreading)(sim, news, course.tellings(sim))
 
 
-def _spreading(sim: Simulation, news: course.News, told: course.Tellings) -> Iterator[Headline]:
+def _spreading(sim: Simulation, news: course.Version, told: course.Tellings) -> Iterator[Headline]:
     """Until all have heard: who did last; after a partition, how many have since."""
     knowing = len(told)  # as in the pictures, who has heard counts even when it is down
     everybody = measures.live_count(sim) + knowing - sum(map(sim.lifecycle.is_alive, told))
@@ -38,7 +38,7 @@ def _spreading(sim: Simulation, news: course.News, told: course.Tellings) -> Ite
         )
 
 
-def _apart(sim: Simulation, news: course.News, told: course.Tellings) -> Iterator[Headline]:
+def _apart(sim: Simulation, news: course.Version, told: course.Tellings) -> Iterator[Headline]:
     """While the network is cut: how many know it on each side."""
     groups = sim.reachability().groups
     if len(groups) < 2:

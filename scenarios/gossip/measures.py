@@ -33,20 +33,9 @@ def facts(sim: Simulation) -> list[str]:
     return [f"f{number}" for number in range(1, sim.meters.value("facts") + 1)]
 
 
-def newest_fact(sim: Simulation) -> str:
-    """The key of the fact that was told last; of none, before there is one."""
-    return f"f{sim.meters.value('facts')}"
-
-
 def rumoured(sim: Simulation) -> list[str]:
     """The keys of all that anybody ever heard of, made-up things included, oldest first."""
     return [name[6:] for name in sim.meters.counters if name.startswith("heard ")]
-
-
-def coverage(sim: Simulation) -> float:
-    """Share of live agents that have heard, averaged over the facts; 0 without facts or agents."""
-    keys, live = facts(sim), live_count(sim)
-    return sum(sim.meters.value(f"heard {key}") for key in keys) / (len(keys) * live) if keys and live else 0.0
 
 
 def distrusted_by(sim: Simulation, agent: int) -> int:

@@ -45,7 +45,7 @@ class Member(Agent):
         self.turns = 0  # how often its timer ran out
         self.capability = ""
         self.advert = Advert(-1, "", 0)  # until it starts
-        self.view = View()
+        self.view = PartialView()
         self.fresh: dict[int, int] = {}  # newcomers → how often to pass on that they are there
         self.met: dict[int, None] = {}  # who started after it, and it has heard of
         self.discovered: list[int] = []  # those of them that it is linked with, and calls
@@ -66,7 +66,7 @@ class Member(Agent):
         """Nobody knows of those that were not there at the beginning: they have to say so."""
         self._started_among = self.ctx.agents_so_far
         self._is_new = self.id >= self._given.agents
-        self.look_around()
+        self.refresh_contacts()
         self.capability = CAPABILITIES[(self.id + 1) % len(CAPABILITIES)]
         self.advert = Advert(self.id, self.capability, self.ctx.now)
         if self._is_new:
@@ -81,13 +81,13 @@ class Member(Agent):
     def on_timer(self, name: Any) -> None:
         self.turns += 1
         if self.unanswered:
-            self.doubt_the_silent()
+            self.suspect_the_silent()
         if self._is_new:
             self.say_hello(1)
 
     # Who is there
 
-    def look_around(self) -> None:
+    def refresh_contacts(self) -> None:
         """Somebody joined or left: links that are gone are used no more, those that mend the network are used at once.
         Newcomers have to be heard of first."""
         self._changes = self.ctx.changes
@@ -102,7 +102,7 @@ class Member(Agent):
         """Show some elders that there is somebody new. An elder is greeted until it has shown that it knows: a hello
         may be lost, and who knew may leave. (Who started later knows its elders anyhow.)"""
         if self._changes != self.ctx.changes:
-            self.look_around()
+            self.refresh_contacts()
         waiting = [elder for elder in self.to_greet if elder not in self.acquainted]
         self.greet(waiting[:many])
         self.to_greet = waiting[many:] + waiting[:many]
@@ -130,7 +130,7 @@ class Member(Agent):
                 self.fresh[agent] = RETOLD
             if held is not None:
                 self.silences.pop(agent, None)
-                self.think_of(agent, max(0, self.reputation.get(agent, 0)))
+                self.set_reputation(agent, max(0, self.reputation.get(agent, 0)))
         if agent >= self._started_among:
             self.discover(agent)
         if self._is_new or sender >= self._started_among:
@@ -171,7 +171,7 @@ class Member(Agent):
         """Anybody the agent knows, each as likely, and with `partner=any` itself; those of bad repute are drawn again,
         a few times."""
         if self._changes != self.ctx.changes:
-            self.look_around()
+            self.refresh_contacts()
         given, known = self._given, self._known
         others = known + len(self.discovered)
         count = others + (given.partner == "any")
@@ -193,9 +193,9 @@ class Member(Agent):
         self.silences.pop(partner, None)
         if self._answered < CERTAIN:
             self._answered = after_a_call(self._answered, was_answered=True)
-        self.think_of(partner, min(REPUTATION, self.reputation.get(partner, 0) + 1))
+        self.set_reputation(partner, min(REPUTATION, self.reputation.get(partner, 0) + 1))
 
-    def doubt_the_silent(self) -> None:
+    def suspect_the_silent(self) -> None:
         """Silence is no lie: messages are lost, and links are cut. Who leaves call after call unanswered is passed over
         only where that can hardly be bad luck, considering how many of this agent's calls are answered; and after a
         while it is called again."""
@@ -206,9 +206,9 @@ class Member(Agent):
             self.silences[partner] = silences + 1
             if is_no_luck(self._answered, silences + 1) and self.reputation.get(partner, 0) > BAD_REPUTATION:
                 turns = 2 * PAROLE if is_no_luck(self._answered, silences) else PAROLE
-                self.think_of(partner, BAD_REPUTATION, turns, silent=True)
+                self.set_reputation(partner, BAD_REPUTATION, turns, silent=True)
 
-    def think_of(self, other: int, reputation: int, turns: int = PAROLE, *, silent: bool = False) -> None:
+    def set_reputation(self, other: int, reputation: int, turns: int = PAROLE, *, silent: bool = False) -> None:
         """Have this opinion of another agent from now on; if it is bad, pass the other over for so many turns."""
         before = self.reputation.get(other, 0)
         if reputation != before:
@@ -224,7 +224,7 @@ class Member(Agent):
         """Whether an agent has been passed over long enough, and gets another chance: the next offence is one again."""
         if self.turns < self.parole.get(other, 0):
             return False
-        self.think_of(other, BAD_REPUTATION + 1)
+        self.set_reputation(other, BAD_REPUTATION + 1)
         return True
 
 
@@ -241,7 +241,7 @@ def is_no_luck(answered: int, silences: int) -> bool:
 _AGENT = attrgetter("agent")
 
 
-class View(dict[int, Advert]):
+class PartialView(dict[int, Advert]):
     """The advertisements that an agent holds, by agent: at most 64, of which a random one makes room for a new one."""
 
     def __init__(self, adverts: Sequence[Advert] = ()) -> None:
@@ -262,4 +262,4 @@ class View(dict[int, Advert]):
         self[agent] = advert
 
     def __reduce__(self) -> tuple[Any, ...]:  # a checkpoint of 5,000 agents holds each advertisement thousands of times
-        return View, (self.order,)
+        return PartialView, (self.order,)

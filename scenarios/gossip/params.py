@@ -32,11 +32,11 @@ class GossipParams(NetworkParams, frozen=True, kw_only=True):
                                      low=0.001, high=3600.0)] = 1.0  # fmt: skip
     removal: Annotated[
         Literal["counter", "coin"],
-        param("rumour: interest is lost after k vain calls in a row, or after any vain call, by a chance of 1 in k"),
+        param("rumour: interest is lost after k unnecessary calls in a row, or after each by a chance of 1 in k"),
     ] = "counter"
     feedback: Annotated[
-        bool, param("rumour: a call is vain only if the partner says it knew already; without feedback every call is")
+        bool, param("rumour: a call is unnecessary only if the partner says it knew; without feedback all are")
     ] = True
-    k: Annotated[int, param("rumour: how many vain calls an agent puts up with", low=1, high=100)] = 3
+    k: Annotated[int, param("rumour: how many unnecessary calls an agent puts up with", low=1, high=100)] = 3
     rumours: Annotated[int, param("facts that are known at the start, each to one agent", low=0, high=20)] = 1
     trust: Annotated[bool, param("pass over for a while who keeps silent or contradicts what others say")] = True

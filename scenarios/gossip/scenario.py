@@ -4,11 +4,10 @@ Maintenance, PODC 1987 (tables: report CSL-89-1)."""
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
-from typing import Any, ClassVar, cast
+from collections.abc import Mapping
+from typing import Any, ClassVar
 
-from engine.agent import Agent
-from engine.declarations import Role, arg, command, hears, liveness, metric, safety
+from engine.declarations import Role, arg, command, hears, liveness, metric, one_of, safety
 from engine.duration import brief_duration, seconds
 from engine.errors import CommandError
 from engine.history.describe import some
@@ -16,10 +15,8 @@ from engine.history.trace import Noted
 from engine.premises import Theory
 from engine.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.panes import AgentRow, Column, Headline
-from engine.views.stage import StageView, Words
-from engine.views.tone import Tone
-from scenarios.gossip import course, curve, headlines, measures, notes, theory, views
+from engine.views.panes import Column
+from scenarios.gossip import course, curve, headlines, measures, notes, views
 from scenarios.gossip.faults import Fabricator, Liar, Silent
 from scenarios.gossip.gossiper import MOST_FACTS, Gossiper, Synchronous
 from scenarios.gossip.member import BAD_REPUTATION
@@ -99,12 +96,12 @@ class Gossip(Scenario):
 
     @hears(notes.Rumour)
     def follow_news(self, sim: Simulation, noted: Noted) -> None:
-        course.begin(sim, course.News(noted.data.key, noted.data.version, noted.agent))
+        course.begin(sim, course.Version(noted.data.key, noted.data.version, noted.agent))
 
     @hears(notes.Heard)
     def count_hearing(self, sim: Simulation, noted: Noted) -> None:
-        agent, key = _gossiper(sim, noted.agent), noted.data.key
-        course.hear(sim, noted, course.News(key, noted.data.version, noted.data.origin))
+        agent, key = one_of(Gossiper, sim, noted.agent), noted.data.key
+        course.hear(sim, noted, course.Version(key, noted.data.version, noted.data.origin))
         if self.params.protocol == "rumour" and key not in agent.hot and key not in agent.arriving:
             sim.meters.count(f"hot {key}")
         if key in agent.learned:
@@ -126,7 +123,7 @@ class Gossip(Scenario):
 
     @hears(notes.Replaced)
     def look_for_agreement(self, sim: Simulation, noted: Noted) -> None:
-        new = _gossiper(sim, noted.agent).facts[noted.data.key]
+        new = one_of(Gossiper, sim, noted.agent).facts[noted.data.key]
         if all(agent.facts.get(new.key) == new for agent in measures.live_agents(sim)):
             sim.note(noted.agent, notes.Agreed(new.key, new.version, new.text))
 
@@ -160,7 +157,7 @@ class Gossip(Scenario):
     @hears("crash", "failed", "leave", "restart")
     def come_or_go(self, sim: Simulation, noted: Noted) -> None:
         """Only live agents count."""
-        agent, is_back = _gossiper(sim, noted.agent), noted.kind == "restart"
+        agent, is_back = one_of(Gossiper, sim, noted.agent), noted.kind == "restart"
         if noted.kind == "leave":
             for other, reputation in agent.reputation.items():
                 sim.meters.count(f"distrusted {other}", -(reputation <= BAD_REPUTATION))
@@ -183,7 +180,8 @@ class Gossip(Scenario):
     @metric(is_share=True)
     def coverage(self, sim: Simulation) -> float:
         """share of the live agents that have heard, averaged over the facts"""
-        return measures.coverage(sim)
+        keys, live = measures.facts(sim), measures.live_count(sim)
+        return sum(sim.meters.value(f"heard {key}") for key in keys) / (len(keys) * live) if keys and live else 0.0
 
     @metric(unit="rounds", theory="exact to a tenth on a mesh: Pittel 1987, Karp et al. 2000")
     def rounds_to_all(self, sim: Simulation) -> int | None:
@@ -209,7 +207,7 @@ class Gossip(Scenario):
     @metric(theory="e^−updates per agent, for push", is_share=True)
     def residue(self, sim: Simulation) -> float:
         """share of the live agents that have not heard"""
-        return 1.0 - measures.coverage(sim)
+        return 1.0 - self.coverage(sim)
 
     @metric()
     def messages_per_agent(self, sim: Simulation) -> float:
@@ -297,35 +295,21 @@ class Gossip(Scenario):
 
     # What is shown
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
-        return views.agent_row(sim, cast("Gossiper", agent))
-
-    def node_style(self, sim: Simulation, agent: Agent) -> tuple[Tone, str]:
-        return views.node_style(sim, cast("Gossiper", agent))
-
+    agent_row = staticmethod(views.agent_row)
+    node_style = staticmethod(views.node_style)
     message_kinds = views.KINDS
     news = staticmethod(views.known)
-
-    def stage(self, sim: Simulation) -> StageView | None:
-        return views.stage(sim)
-
-    def detail(self, sim: Simulation, key: str) -> Words | None:
-        return views.detail(sim, key)
-
-    def headlines(self, sim: Simulation) -> Iterator[Headline]:
-        return headlines.headlines(sim)
+    stage = staticmethod(views.stage)
+    detail = staticmethod(views.detail)
+    headlines = staticmethod(headlines.headlines)
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
-        return theory.theories(sim) | curve.of_coverage(sim)
-
-
-def _gossiper(sim: Simulation, agent: int) -> Gossiper:
-    return cast("Gossiper", sim.agents[agent])
+        return curve.theories(sim) | curve.of_coverage(sim)
 
 
 def _listener(sim: Simulation, agent: int, text: str) -> Gossiper:
     """An agent that is to be told something. Raises CommandError where it cannot."""
-    found = _gossiper(sim, agent)
+    found = one_of(Gossiper, sim, agent)
     if len(text) > LONGEST_TEXT:
         raise CommandError(f"a fact says at most {LONGEST_TEXT:,} characters; this text has {len(text):,}")
     if not sim.lifecycle.is_alive(agent):

@@ -11,19 +11,12 @@ all n as before, and their calls to another side are in vain.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from functools import lru_cache
 from itertools import count, islice
 from typing import NamedTuple
 
-from engine.duration import SECOND
-from engine.premises import Theory, broken_premise
-from engine.simulation import Simulation
-from engine.topology.latency import from_model, quantiles
-from scenarios.gossip import course
-from scenarios.gossip.params import GossipParams
-
-Curve = tuple[tuple[float, ...], tuple[float, ...]]
+Points = tuple[tuple[float, ...], tuple[float, ...]]
 
 
 class Split(NamedTuple):
@@ -192,7 +185,7 @@ def spreading(
     partner: str = "other",
     regular: bool = False,
     split: Split | None = None,
-) -> Curve:
+) -> Points:
     """Times in seconds, and the expected share informed then (mean field), when each agent makes `rate` calls a second,
     `fanout` of them at a time, and each message takes `delay` seconds; from one informed agent of `n` ≥ 2. The times
     are those of a Poisson process, or `regular`: one interval apart, beginning anywhere in it.
@@ -295,88 +288,3 @@ class _Side:
 def rumour_residue(updates_per_agent: float) -> float:
     """Residue of rumour mongering by push: e to the power of minus the traffic."""
     return math.exp(-updates_per_agent)
-
-
-# --- beside a run ---------------------------------------------------------------------------------
-
-Premise = tuple[str, Callable[[GossipParams], object]]
-"""What a theory takes for granted: what to say where it does not hold, and whether it does."""
-
-COMPARED: Premise = ("it is for anti-entropy", lambda given: given.protocol == "anti-entropy")
-PUSHED: Premise = (
-    "it is for rumours that are pushed",
-    lambda given: (given.protocol, given.mode) == ("rumour", "push"),
-)
-MANY: Premise = ("it is for 50 agents or more", lambda given: given.agents >= 50)  # (1 − 1/(n−1))^(n−1) is 1/e, nearly
-IN_ROUNDS: Premise = ("it is for synchronous rounds", lambda given: given.timing == "rounds")
-AT_RANDOM: Premise = ("it is for calls at Poisson times", lambda given: given.timing == "poisson")
-ONE_BY_ONE: Premise = ("it is for a fanout of 1", lambda given: given.fanout == 1)
-AT_ONCE: Premise = ("it is for messages without delay", lambda given: not given.latency)
-IN_TIME: Premise = (
-    "an answer may take longer than a round",
-    lambda given: 2 * _slowest(given) < given.interval * SECOND,
-)
-ON_A_MESH: Premise = ("it is for a mesh", lambda given: given.topology == "mesh")
-HEARD: Premise = ("every message is lost", lambda given: given.loss < 1.0)
-
-
-def theories(sim: Simulation) -> dict[str, Theory]:
-    """What theory says of the figures, or which of its premises does not hold."""
-    given: GossipParams = sim.params
-    n, mode, loss, partner = len(sim.agents), given.mode, given.loss, given.partner
-    rounds = _broken(sim, COMPARED, IN_ROUNDS, IN_TIME, facts=1)
-    time = _broken(sim, ONE_BY_ONE, AT_ONCE, COMPARED, AT_RANDOM, facts=1)
-    left_out = _broken(sim, PUSHED, MANY, facts=1)
-    return {
-        "rounds_to_all": Theory(withheld=rounds)
-        if rounds
-        else Theory(words=f"{mean_rounds_to_all(n, mode, given.fanout, loss, partner):.1f}"),
-        "time_to_all": Theory(withheld=time)
-        if time
-        else Theory(words=f"{mean_time_to_all(n, mode, 1 / given.interval, loss, partner):.2f}"),
-        "residue": Theory(withheld=left_out)
-        if left_out
-        else Theory(
-            rumour_residue(sim.meters.value("received") / n),
-            course=tuple(map(rumour_residue, sim.series["received_per_agent"])),
-        ),
-    }
-
-
-def why_no_curve(sim: Simulation) -> str:
-    """Which premise of the curve beside the share informed does not hold. More facts, and new versions of them, change
-    nothing of how news spreads by anti-entropy, which compares them all; and it knows what a partition does."""
-    if sim.params.protocol == "rumour":
-        return _broken(sim, PUSHED, MANY, facts=1)
-    cuts = course.cuts(sim)
-    if len(cuts) > 1 or not all(cut.sides for cut in cuts):
-        return "it is for one partition whose sides are apart"
-    return _broken(sim, *[IN_TIME] * (sim.params.timing == "rounds"), cut=True)
-
-
-def split_of(sim: Simulation, start: float, unit: float) -> Split | None:
-    """The partition since the news began at `start` (s), in units of so many seconds; None if there was none."""
-    for cut in course.cuts(sim):
-        end = math.inf if cut.end < 0 else (cut.end / SECOND - start) / unit
-        return Split(max(0.0, (cut.start / SECOND - start) / unit), end, cut.sides)
-    return None
-
-
-def _broken(sim: Simulation, *premises: Premise, facts: int = 0, cut: bool = False) -> str:
-    """The first premise that does not hold. All theories are of a mesh on which nothing goes wrong but the loss that
-    the run was set up with, and where they allow for it, a `cut`; agents then distrust many on the other side, whom
-    they would call in vain anyhow."""
-    for words, holds in (*premises, ON_A_MESH, HEARD):
-        if not holds(sim.params):
-            return words
-    if facts and sim.meters.value("facts") != facts:
-        return "it is for one fact"
-    allowed = ("rumour", "update", "partition") if cut else ("rumour", "update")
-    is_cut = cut and "partition" in sim.disturbed
-    distrust = "some pass others over, whom they distrust" if sim.meters.value("distrusts") and not is_cut else ""
-    return broken_premise(sim.disturbed, allows=allowed) or distrust
-
-
-def _slowest(given: GossipParams) -> int:
-    """µs that a message may take."""
-    return quantiles(from_model(given.latency_model, round(given.latency * SECOND)))[-1]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.agent import Agent
 from engine.duration import SECOND, brief_duration
 from engine.history.describe import plural, some
 from engine.simulation import Simulation
@@ -35,8 +36,9 @@ KINDS = (
 )
 
 
-def agent_row(sim: Simulation, agent: Gossiper) -> AgentRow:
+def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """The agent's line in the agents pane."""
+    assert isinstance(agent, Gossiper)
     news, heard, rumour = course.followed(sim), course.tellings(sim).get(agent.id), sim.params.protocol == "rumour"
     if heard is None or news is None:
         state = "" if news is None else "not heard"
@@ -56,8 +58,9 @@ def agent_row(sim: Simulation, agent: Gossiper) -> AgentRow:
     )
 
 
-def node_style(sim: Simulation, agent: Gossiper) -> tuple[Tone, str]:
+def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """An agent in the network drawing: whether it has heard the newest news, and whether it spreads it."""
+    assert isinstance(agent, Gossiper)
     if agent.id not in course.tellings(sim):
         return "dim", ""
     news = course.followed(sim) if agent.hot else None
@@ -105,13 +108,8 @@ def _heard_so_far(sim: Simulation) -> tuple[object, ...]:
 
 @kept_while(_heard_so_far)
 def _hearings(sim: Simulation) -> tuple[Hearing, ...]:
-    is_alive, names = sim.lifecycle.is_alive, sim.names
-    return tuple(
-        [
-            Hearing(agent, names[agent], time, teller, told, not is_alive(agent))
-            for agent, (time, teller, told) in course.tellings(sim).items()
-        ]
-    )
+    is_alive, names, told = sim.lifecycle.is_alive, sim.names, course.tellings(sim)
+    return tuple([Hearing(agent, names[agent], *telling, not is_alive(agent)) for agent, telling in told.items()])
 
 
 def knowledge(sim: Simulation) -> Matrix:
@@ -161,11 +159,9 @@ def detail(sim: Simulation, key: str) -> Words | None:
     first = table[way[0]][0]
     lines: list[tuple[str, Tone]] = [(f"knew {news.key} first, at {brief_duration(time)}", "accent")]
     if teller >= 0:
+        when = f"at {brief_duration(time)}, sent at {brief_duration(told)}"
         lines = [
-            (
-                f"heard {news.key} from {sim.names[teller]} at {brief_duration(time)}, sent at {brief_duration(told)}",
-                "accent",
-            ),
+            (f"heard {news.key} from {sim.names[teller]} {when}", "accent"),
             (f"over {plural(len(way) - 1, 'hop')}, {brief_duration(time - first)} after it began", "plain"),
             (" → ".join(map(sim.names.__getitem__, way)), "plain"),
         ]

@@ -66,8 +66,8 @@ class CommitteeNode(Node[Entry]):
         self.unpaid: list[Transfer] = []
         self.asked_for: dict[int, int] = {}  # the timestamp of each client's last request
 
-    def begin_chain(self) -> None:
-        super().begin_chain()
+    def init_chain(self) -> None:
+        super().init_chain()
         if not self.ledger.balances:
             self.ledger = self.tree.ledger.copy()
 

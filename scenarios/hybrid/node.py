@@ -26,8 +26,8 @@ class Node(Miner, Generic[S]):
         self.justified = self.final = self.tree.tip
         self.guilty: dict[int, str] = {}  # what it can prove of whom
 
-    def begin_chain(self) -> None:
-        super().begin_chain()
+    def init_chain(self) -> None:
+        super().init_chain()
         if not self.final.id:
             self.justified = self.final = self.tree.tip
 

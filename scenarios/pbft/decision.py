@@ -104,14 +104,10 @@ def is_consistent(one: ViewChange, given: PbftParams) -> bool:
         and _rises(list(accepted))
         and len(accepted) == len(one.pre_prepared)
         and (len(accepted) <= LONGEST_LIST * given.window or not given.checkpoint_interval)  # else a log has no end
-        and all(one.stable < seq and view < one.view for seq, view in _places(one))
+        and all(one.stable < each.seq and each.view < one.view for each in one.pre_prepared)
         and all(accepted.get((each.seq, each.digest), -1) >= each.view for each in one.prepared)
         and all(_is_proposal(each, given) for each in one.prepared)
     )
-
-
-def _places(one: ViewChange) -> list[tuple[int, int]]:
-    return [(each.seq, each.view) for each in one.prepared] + [(each.seq, each.view) for each in one.pre_prepared]
 
 
 def _is_proposal(one: PrePrepare, given: PbftParams) -> bool:

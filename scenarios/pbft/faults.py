@@ -19,9 +19,9 @@ from scenarios.pbft import notes
 from scenarios.pbft.client import Client
 from scenarios.pbft.replica import Replica
 
-HOARD = 64  # messages that a replayer remembers
+REPLAY_BUFFER = 64  # messages that a replayer remembers
 REPLAYS = 3  # it sends one of them again for each so many that it hears
-DAWDLING = 0.8  # the part of the others' patience that a slow primary uses up
+DELAY_SHARE = 0.8  # the part of the others' patience that a slow primary uses up
 NOT_PAID = "not paid, says somebody"
 
 
@@ -69,7 +69,7 @@ class Slow(Misbehaviour):
             return False
         for one in usual if self.due < 0 else ():
             if ("propose", one.client) not in agent.ctx.timers:
-                agent.ctx.set_timer(("propose", one.client), int(agent.given.patience * DAWDLING))
+                agent.ctx.set_timer(("propose", one.client), int(agent.given.patience * DELAY_SHARE))
         return [one for one in usual if one.client == self.due]
 
     def on_timer(self, agent: Agent, name: Any) -> bool:
@@ -104,7 +104,7 @@ class Equivocator(Misbehaviour):
 
     def equivocate(self, agent: Replica, message: m.PrePrepare, fellows: tuple[int, ...] = ()) -> list[m.PrePrepare]:
         """Two requests under one number: one for each half of the others. Fellows hear of both."""
-        batch = other_face(agent, message.batch)
+        batch = conflicting_batch(agent, message.batch)
         if batch is None:
             self.tell(agent, message)
             return []
@@ -126,7 +126,7 @@ class Equivocator(Misbehaviour):
             self.say(agent, other, message)
 
 
-def other_face(replica: Replica, batch: Batch) -> Batch | None:
+def conflicting_batch(replica: Replica, batch: Batch) -> Batch | None:
     """A batch that clients asked for as well: of a request that waits, or of one that was carried out before."""
     waiting = [(request,) for request in replica.waiting.values() if request not in batch]
     done = [one.block.batch for one in reversed(replica.chain) if one.block.batch not in ((), batch)]
@@ -158,7 +158,7 @@ class Colluder(Equivocator):
                 self.support(agent, message)
             elif len(fellows) > agent.given.f and not agent.changing:
                 later = range(agent.view + 1, agent.view + 1 + agent.n)
-                agent.ask_for_view(next(view for view in later if agent.primary_of(view) in fellows))
+                agent.start_view_change(next(view for view in later if agent.primary_of(view) in fellows))
         return message
 
     def support(self, agent: Replica, message: m.PrePrepare) -> None:
@@ -200,16 +200,16 @@ def lie(replica: Replica, message: Any) -> Any:
 class Replayer(Misbehaviour):
     """a replica sends again, to anybody, what it heard from anybody long ago"""
 
-    hoard: list[Any] = field(default_factory=list)
+    replay_buffer: list[Any] = field(default_factory=list)
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Replica) and agent.is_authentic(message):
-            if len(self.hoard) < HOARD:
-                self.hoard.append(message)
+            if len(self.replay_buffer) < REPLAY_BUFFER:
+                self.replay_buffer.append(message)
             else:
-                self.hoard[agent.rng.below(HOARD)] = message
+                self.replay_buffer[agent.rng.below(REPLAY_BUFFER)] = message
             if agent.rng.below(REPLAYS) == 0:
-                self.say(agent, agent.rng.choice(agent.others), agent.rng.choice(self.hoard))
+                self.say(agent, agent.rng.choice(agent.others), agent.rng.choice(self.replay_buffer))
         return message
 
 

@@ -9,7 +9,6 @@ from engine.duration import SECOND
 from engine.simulation import Simulation
 from engine.views.panes import Headline
 from scenarios.pbft.measures import replicas
-from scenarios.pbft.replica import Replica
 
 WAITING, CHANGING = 55, 50
 PATIENT = SECOND // 2  # time without a block after which a group that cannot go on is said to wait
@@ -20,7 +19,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     group, quorum = replicas(sim), sim.params.quorum
     up = [one for one in group if sim.lifecycle.is_up(one.id)]
     is_cut = bool(sim.network.cuts)
-    most = max([len(_hears(sim, one, up)) for one in up], default=0) if is_cut else len(up)
+    heard = (sum([not sim.network.blocks(other.id, one.id) for other in up]) for one in up)
+    most = max(heard, default=0) if is_cut else len(up)
     if most < quorum:
         since = sim.now - max([one.chain[-1].time for one in group if one.chain], default=0)
         lasting = f" · {since / SECOND:.1f} s without a block" if since > PATIENT else ""
@@ -39,8 +39,3 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline(
             (f"{brief} {min(asking, quorum)} of {quorum} ask for it; {who} would be primary", brief), "warn", CHANGING
         )
-
-
-def _hears(sim: Simulation, replica: Replica, others: list[Replica]) -> list[Replica]:
-    """From whom a replica hears, itself included."""
-    return [one for one in others if not sim.network.blocks(one.id, replica.id)]

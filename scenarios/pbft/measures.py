@@ -46,8 +46,3 @@ def group(sim: Simulation) -> Group:
     """The replicas as their chain is shown."""
     trusting = [one.id for one in trusted(sim)]
     return Group(replicas(sim), lambda view: view % sim.params.replicas, trusting, sim.params.quorum)
-
-
-def final_height(sim: Simulation) -> int:
-    """The number up to which 2f+1 replicas have carried out everything: never to be undone."""
-    return group(sim).final

@@ -35,16 +35,11 @@ class Answered(Note):
     waited: int  # µs
     late: bool  # it took longer than its patience
 
-    @property
-    def time(self) -> str:
-        """How long that took."""
-        return brief_duration(self.waited)
-
     def says(self) -> str:
         """What is not as usual."""
         if self.result != "paid":
             return "{who} has an answer to its request {timestamp}: {result}."
-        return "{who} has its answer at last, after {time}." if self.late else ""
+        return f"{{who}} has its answer at last, after {brief_duration(self.waited)}." if self.late else ""
 
     def mood(self) -> Tone:
         """A refusal is no good news."""

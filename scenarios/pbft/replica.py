@@ -1,5 +1,5 @@
 """A replica of practical Byzantine fault tolerance (Castro & Liskov, OSDI 1999, section 4), in the paper's order:
-normal case, checkpoints, view change; then how a replica that lacks something comes by it.
+normal case, checkpoints, view change; then retransmission and state transfer.
 
 The view change is that of the later paper (TOCS 2002, section 3.2.4), which needs no certificates that others could
 check, so that MACs do: a replica says what prepared at it (P) and what it accepted (Q), and what enough of them say is
@@ -91,8 +91,8 @@ class Replica(Party):
             for slot in self.log.values():
                 self.assign(slot.batch if slot.view == self.view else ())
             self.consider_new_view()
-            self.ask_around()
-            self.keep_asking()
+            self.send_status()
+            self.schedule_retry()
 
     @property
     def others(self) -> list[int]:
@@ -137,7 +137,7 @@ class Replica(Party):
         if name == "retry":
             self.retry()
         elif (name, self.changing) in (("progress", False), ("new view", True)):
-            self.ask_for_view(self.view + 1)
+            self.start_view_change(self.view + 1)
 
     # The normal case (section 4.2)
 
@@ -162,7 +162,7 @@ class Replica(Party):
         if request.timestamp > max(self.bank.last(request.client), known.timestamp if known else -1):
             self.waiting.pop(request.client, None)
             self.waiting[request.client] = request
-        self.watch()
+        self.start_timers()
 
     def propose(self) -> None:
         """The primary gives requests their numbers, within the watermarks. With batching, what comes while a batch is
@@ -257,7 +257,7 @@ class Replica(Party):
         return 0 <= vote.view - self.view <= EARLY_VIEWS
 
     def advance(self, seq: int) -> None:
-        """Prepared: the pre-prepare and 2f prepares that match it. Committed-local: prepared, and 2f+1 commits."""
+        """§4.2. Prepared: the pre-prepare and 2f matching prepares. Committed-local: prepared, and 2f+1 commits."""
         slot = self.log[seq]
         if self.changing or slot.view != self.view or slot.pre_prepare is None:
             return
@@ -290,7 +290,7 @@ class Replica(Party):
         for request in carried_out:
             self.answer(request.client)
         if self.given.has_checkpoint(self.executed):
-            self.vouch_for(self.bank.snapshot(self.executed, self.head))
+            self.take_checkpoint(self.bank.snapshot(self.executed, self.head))
 
     def answer(self, client: int) -> None:
         """Tell a client what came of its last request."""
@@ -311,12 +311,12 @@ class Replica(Party):
         if not self.changing and (first is None or first.timestamp != timestamp):
             self.attempts = 0
             self.ctx.cancel_timer("progress")
-            self.watch()
+            self.start_timers()
 
     # Checkpoints (section 4.3)
 
-    def vouch_for(self, snapshot: Snapshot) -> None:
-        """Say to all that this is the state after its number."""
+    def take_checkpoint(self, snapshot: Snapshot) -> None:
+        """§4.3: say to all that this is the state after its number."""
         self.snapshots[snapshot.seq] = snapshot
         self.multicast(m.Checkpoint(snapshot.seq, snapshot.digest(), self.id))
         self.count_checkpoint(self.id, snapshot.seq, snapshot.digest())
@@ -337,17 +337,17 @@ class Replica(Party):
         vouching = len(self.checkpoints.who(seq, digest))
         if seq > self.executed:
             if vouching > self.given.f:
-                self.aim_at(seq, digest)
+                self.set_target(seq, digest)
             self.checkpoints.keep(CHECKPOINTS_EACH, replica)
         elif vouching >= self.given.quorum and seq in self.snapshots and self.snapshots[seq].digest() == digest:
             self.become_stable(seq)
 
-    def aim_at(self, seq: int, digest: bytes) -> None:
+    def set_target(self, seq: int, digest: bytes) -> None:
         """f+1 replicas have said that this is the state after a number: whatever else they say later, or said before,
         it is."""
         if seq > self.executed and (self.target is None or seq > self.target[0]):
             self.target = (seq, digest)
-            self.keep_asking()
+            self.schedule_retry()
             if self.asked == self.executed:  # it lacks that state, and has not merely heard of it early
                 self.fetch()
 
@@ -363,11 +363,11 @@ class Replica(Party):
 
     # View change (section 4.4)
 
-    def watch(self) -> None:
+    def start_timers(self) -> None:
         """Whoever waits for a request lets the view have so much time; the timer runs already, or starts. (In the paper
         only backups have one. But when too few of them can still vote in this view, none of them may be waiting.)"""
         if self.waiting or self.catching:
-            self.keep_asking()
+            self.schedule_retry()
         if self.waiting and not self.changing and "progress" not in self.ctx.timers:
             first = next(iter(self.waiting.values()))
             if self.ctx.choose("lose patience", True):
@@ -375,11 +375,11 @@ class Replica(Party):
                 self.ctx.set_timer("progress", self.patience())
 
     def patience(self) -> int:
-        """How long a view may take, in µs; it doubles with each view that fails."""
+        """§4.5.2: how long a view may take, in µs; it doubles with each view that fails."""
         return self.given.patience << min(max(0, self.attempts - 1), LONGEST_DOUBLING)
 
-    def ask_for_view(self, view: int, *, joins: bool = False) -> None:
-        """Leave the present view, and tell all what may have been promised in it; `joins` if others asked first."""
+    def start_view_change(self, view: int, *, joins: bool = False) -> None:
+        """§4.4: leave the present view, and tell all what it may have promised there; `joins` if others asked first."""
         before, self.view, self.changing = self.view, view, True
         self.attempts += 1
         for name in ("progress", "new view"):
@@ -394,7 +394,7 @@ class Replica(Party):
         self.own_change = self.changes[self.id] = change
         self.ctx.note(notes.WantsView(view, before, joins))
         self.multicast(change)
-        self.keep_asking()
+        self.schedule_retry()
         self.consider_new_view()
 
     def on_view_change(self, sender: int, message: m.ViewChange) -> None:
@@ -407,10 +407,10 @@ class Replica(Party):
             return
         self.changes[message.replica] = message
         if message.view > self.view:
-            # f+1 others want later views, so at least one correct replica does: go along with the smallest.
+            # §4.5.2: f+1 others want later views, so at least one correct replica does: go along with the smallest.
             views = sorted([one.view for one in self.changes.values() if one.view > self.view])
             if len(views) > self.given.f:
-                self.ask_for_view(views[0], joins=True)
+                self.start_view_change(views[0], joins=True)
         self.consider_new_view()
 
     def lacks(self, view: int) -> bool:
@@ -430,7 +430,7 @@ class Replica(Party):
         if len(changes) >= self.given.quorum and self.primary_of(self.view) == self.id:
             decision = decide(changes, self.given)
             if decision is not None:
-                message = m.NewView(self.view, changes, self.what_must_stay(self.view, decision), self.id)
+                message = m.NewView(self.view, changes, self.compute_o(self.view, decision), self.id)
                 self.ctx.note(notes.NewView(self.view, len(message.pre_prepares)))
                 self.enter_view(self.multicast(message), decision)
                 return
@@ -439,7 +439,7 @@ class Replica(Party):
         if asking >= self.given.quorum and "new view" not in self.ctx.timers:
             self.ctx.set_timer("new view", self.patience())
 
-    def what_must_stay(self, view: int, decision: Decision) -> tuple[m.PrePrepare, ...]:
+    def compute_o(self, view: int, decision: Decision) -> tuple[m.PrePrepare, ...]:
         """The pre-prepares that a new view begins with (O). The proof of the new-view covers them."""
         numbered = enumerate(decision.batches, decision.low + 1)
         primary = self.primary_of(view)
@@ -457,13 +457,13 @@ class Replica(Party):
             and all(self.is_authentic(one) and self.is_credible(one) for one in message.changes)
         ):
             decision = decide(message.changes, self.given)
-        if decision is None or message.pre_prepares != self.what_must_stay(message.view, decision):
+        if decision is None or message.pre_prepares != self.compute_o(message.view, decision):
             self.reject(message)
         else:
             self.enter_view(message, decision)
 
     def enter_view(self, message: m.NewView, decision: Decision) -> None:
-        """Go on from what must stay; what came too early is looked at now."""
+        """§4.4: accept the pre-prepares of O, and then those that overtook the new-view."""
         self.view, self.changing, self.new_view = message.view, False, message
         for name in ("progress", "new view", "retry"):
             self.ctx.cancel_timer(name)
@@ -476,7 +476,7 @@ class Replica(Party):
         for change in message.changes:
             for held in change.checkpoints:
                 self.count_checkpoint(change.replica, held.seq, held.digest)
-        self.aim_at(decision.low, decision.digest)
+        self.set_target(decision.low, decision.digest)
         for one in message.pre_prepares:
             if one.seq > self.stable:
                 self.assign(one.batch)
@@ -485,11 +485,11 @@ class Replica(Party):
         for pre_prepare in early:
             self.on_pre_prepare(pre_prepare.replica, pre_prepare)
         self.propose()
-        self.watch()
+        self.start_timers()
         if self.has_gaps():
-            self.keep_asking()
+            self.schedule_retry()
 
-    # Coming by what it lacks (end of section 4.4; the status messages are those of Castro & Liskov 2002)
+    # Retransmission and state transfer (end of section 4.4; the status messages are those of Castro & Liskov 2002)
 
     def has_gaps(self) -> bool:
         """Whether it lacks votes of its view."""
@@ -512,9 +512,9 @@ class Replica(Party):
         """Others speak of a view."""
         if view > self.view:
             self.catching = True
-            self.keep_asking()
+            self.schedule_retry()
 
-    def keep_asking(self) -> None:
+    def schedule_retry(self) -> None:
         """Look in a while whether it has got any further."""
         if "retry" not in self.ctx.timers:
             self.noticed = self.progress()
@@ -531,17 +531,17 @@ class Replica(Party):
             return
         if self.noticed == self.progress() or self.catching:
             self.catching = self.catching and self.noticed[1] != self.executed
-            self.ask_around()
+            self.send_status()
             if self.changing and self.own_change is not None:
                 for other in self.others:
                     if other not in self.changes or self.changes[other].view < self.view:
                         self.send_again(other, self.own_change)
         if is_behind:
             self.fetch()
-        self.keep_asking()
+        self.schedule_retry()
 
-    def ask_around(self) -> None:
-        """Say how far it is."""
+    def send_status(self) -> None:
+        """Tell all how far it is."""
         self.asked = self.executed
         settled = min(self.settled_up_to(), self.executed)
         self.multicast(m.Status(self.view, self.changing, self.stable, self.executed, settled, self.id))
@@ -593,7 +593,7 @@ class Replica(Party):
             before = self.executed
             self.execute_vouched()
             if self.executed > before and self.executed % CAUGHT_UP_AT_ONCE == 0:
-                self.ask_around()
+                self.send_status()
 
     def execute_vouched(self) -> None:
         """Carry out what comes next as far as it is known by votes, or by the word of f+1 others."""
@@ -607,7 +607,7 @@ class Replica(Party):
             self.execute_in_order()
 
     def on_fetch(self, sender: int, message: m.Fetch) -> None:
-        """Hand out the state that another one lacks, or a later one."""
+        """§4.4: hand out the state that another one lacks, or a later one."""
         snapshot = self.snapshots.get(max(message.seq, self.stable))
         if snapshot is not None and message.replica != self.id:
             self.send_again(message.replica, m.State(snapshot, self.id))
@@ -627,9 +627,9 @@ class Replica(Party):
         self.bank.take_over(snapshot)
         self.chain.clear()
         self.settle()
-        self.vouch_for(snapshot)
+        self.take_checkpoint(snapshot)
         self.execute_vouched()
-        self.ask_around()
+        self.send_status()
 
     # Sending
 
@@ -650,5 +650,5 @@ class Replica(Party):
         slot = self.log.get(seq)
         if slot is None:
             slot = self.log[seq] = Slot()
-            self.keep_asking()
+            self.schedule_retry()
         return slot

@@ -17,7 +17,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.declarations import Role, Title, arg, command, hears, liveness, metric, one_of, safety
+from engine.declarations import Role, Title, arg, command, counter, hears, liveness, metric, one_of, percentile, safety
 from engine.duration import seconds
 from engine.errors import CommandError
 from engine.events import IN_FLIGHT
@@ -31,7 +31,7 @@ from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Column
 from engine.views.replicated import news
-from scenarios.pbft import headlines, history, measures, notes, theory, views
+from scenarios.pbft import headlines, measures, notes, theory, views
 from scenarios.pbft.client import Client
 from scenarios.pbft.faults import MISBEHAVIOURS
 from scenarios.pbft.messages import Status, ViewChange
@@ -109,18 +109,34 @@ class Pbft(Scenario):
 
     # What follows for all from what each does
 
-    @hears(notes.Asked, notes.AsksAll, notes.CatchesUp)
-    def count(self, sim: Simulation, noted: Noted) -> None:
-        sim.meters.count(noted.kind)
-
     @hears(notes.Answered)
-    def count_answer(self, sim: Simulation, noted: Noted) -> None:
-        sim.meters.count("answered")
+    def time_answer(self, sim: Simulation, noted: Noted) -> None:
         sim.meters.observe("latency", seconds(noted.data.waited))
 
     @hears(notes.Asked, notes.TwoFaced, notes.Answered)
     def record(self, sim: Simulation, noted: Noted) -> None:
-        history.record(sim, noted)
+        """Tell the judge of histories. Clients that lie are promised nothing, but what they sign may arrive."""
+        client, under_way = one_of(Client, sim, noted.agent), sim.meters.tables.setdefault("operations", {})
+        ctx, lies = client.ctx, client.id in sim.lifecycle.misbehaved
+        if client.pending is not None:
+            order = client.pending.transfer
+            payee = next((name for name in reversed(sim.names) if account_of(sim.seed, name) == order.to), order.to)
+            if lies:
+                ctx.returned(ctx.invoked("may-receive", payee, order.amount + isinstance(noted.data, notes.TwoFaced)))
+            else:
+                pay = ctx.invoked("pay", client.name, order.amount)
+                under_way[client.id] = pay, ctx.invoked("receive", payee, order.amount)
+        elif client.id in under_way:
+            pay, receive = under_way.pop(client.id)
+            if lies:
+                ctx.gave_up(pay)
+                ctx.gave_up(receive)
+            elif noted.data.result == "paid":
+                ctx.returned(pay, True)
+                ctx.returned(receive)
+            else:
+                ctx.failed(receive)
+                ctx.returned(pay, False)
 
     @hears("crash")
     def count_crash(self, sim: Simulation, noted: Noted) -> None:
@@ -159,7 +175,6 @@ class Pbft(Scenario):
 
     @hears(notes.NewView)
     def count_view(self, sim: Simulation, noted: Noted) -> None:
-        sim.meters.count("views begun")
         sim.meters.count("left a live primary", sim.lifecycle.is_alive((noted.data.view - 1) % sim.params.replicas))
 
     @hears(notes.CutsLog)
@@ -170,15 +185,8 @@ class Pbft(Scenario):
 
     # Figures
 
-    @metric()
-    def requests(self, sim: Simulation) -> int:
-        """requests that clients have made"""
-        return sim.meters.value("asked")
-
-    @metric()
-    def committed(self, sim: Simulation) -> int:
-        """requests whose client got f+1 equal replies"""
-        return sim.meters.value("answered")
+    requests = counter(notes.Asked, "requests that clients have made")
+    committed = counter(notes.Answered, "requests whose client got f+1 equal replies")
 
     @metric(theory="2n(n−1) = 18f²+6f without batching: Castro & Liskov 1999")
     def messages_per_request(self, sim: Simulation) -> float | None:
@@ -190,20 +198,14 @@ class Pbft(Scenario):
         """the latest view that has begun; its primary is replica number view mod n"""
         return measures.group_view(sim)
 
-    @metric()
-    def view_changes(self, sim: Simulation) -> int:
-        """views that have begun since the start"""
-        return sim.meters.value("views begun")
+    view_changes = counter(notes.NewView, "views that have begun since the start")
 
     @metric(unit="s", theory="five message delays: request, pre-prepare, prepare, commit, reply", of="latency")
     def commit_latency_p50(self, sim: Simulation) -> float | None:
         """time from a client's request to its f+1st equal reply, which half of them took at most"""
-        return self._latency(sim, 0.5)
+        return sim.meters.percentile("latency", 0.5)
 
-    @metric(unit="s", of="latency")
-    def commit_latency_p95(self, sim: Simulation) -> float | None:
-        """time from request to answer, which 95 in 100 took at most"""
-        return self._latency(sim, 0.95)
+    commit_latency_p95 = percentile("latency", 0.95, "time from request to answer, which 95 in 100 took at most")
 
     @metric(unit="/s")
     def throughput(self, sim: Simulation) -> float:
@@ -215,44 +217,28 @@ class Pbft(Scenario):
         """number of the latest stable checkpoint"""
         return max([one.stable for one in measures.trusted(sim)])
 
-    @metric()
-    def rejected_messages(self, sim: Simulation) -> int:
-        """messages that were not from whom they said, or could not be right"""
-        return sim.meters.value("rejected")
+    rejected_messages = counter("rejected", "messages that were not from whom they said, or could not be right")
 
     @metric(theory="18f²+9f+2 without batching")
     def messages_per_request_total(self, sim: Simulation) -> float | None:
         """the same as messages_per_request, with the request to the primary and the replies"""
         return self._per_request(sim, self.requests(sim) + sim.meters.value("answers"))
 
-    @metric(theory="(n−1)² for each crashed primary")
-    def view_change_messages(self, sim: Simulation) -> int:
-        """view-change messages, first copies"""
-        return sim.meters.value("sent ViewChange")
-
-    @metric(theory="n−1 for each view that begins")
-    def new_view_messages(self, sim: Simulation) -> int:
-        """new-view messages, first copies"""
-        return sim.meters.value("sent NewView")
-
-    @metric()
-    def resent_messages(self, sim: Simulation) -> int:
-        """messages between replicas that were sent again because somebody lacked them"""
-        return sim.meters.value("sent again")
-
-    @metric()
-    def state_transfers(self, sim: Simulation) -> int:
-        """times that a replica took over the state at a checkpoint from another"""
-        return sim.meters.value("catches-up")
+    view_change_messages = counter(
+        "sent ViewChange", "view-change messages, first copies", theory="(n−1)² for each crashed primary"
+    )
+    new_view_messages = counter(
+        "sent NewView", "new-view messages, first copies", theory="n−1 for each view that begins"
+    )
+    resent_messages = counter(
+        "sent again", "messages between replicas that were sent again because somebody lacked them"
+    )
+    state_transfers = counter(notes.CatchesUp, "times that a replica took over the state at a checkpoint from another")
 
     @metric()
     def height(self, sim: Simulation) -> int:
         """blocks that 2f+1 replicas have carried out: they are final"""
-        return measures.final_height(sim)
-
-    def _latency(self, sim: Simulation, share: float) -> float | None:
-        found = sim.meters.distributions.get("latency")
-        return found.percentile(share) if found else None
+        return measures.group(sim).final
 
     def _per_request(self, sim: Simulation, others: int) -> float | None:
         value = sim.meters.value

@@ -35,11 +35,7 @@ KINDS = (
     MessageKind("reply", "◆", "plain"),
     MessageKind("view-change", "△", "warn"),
     MessageKind("new-view", "■", "accent"),
-    MessageKind("checkpoint", "·", "dim", quiet=True),
-    MessageKind("status", "·", "dim", quiet=True),
-    MessageKind("committed", "·", "dim", quiet=True),
-    MessageKind("fetch", "·", "dim", quiet=True),
-    MessageKind("state", "·", "dim", quiet=True),
+    *[MessageKind(kind, "·", "dim", quiet=True) for kind in ("checkpoint", "status", "committed", "fetch", "state")],
 )
 MARKS: dict[str, tuple[str, Tone]] = {
     "executed": ("✓", "good"),

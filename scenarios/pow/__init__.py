@@ -1,2 +1,2 @@
-"""Proof of work (Nakamoto 2008). Begin with `chain.py`: what makes a block valid; then `miner.py`: a node; `tree.py`
-is its view of the chain, `pool.py` its mempool, `attacks.py` what dishonest ones do; `scenario.py` sets it all up."""
+"""Proof of work (Nakamoto 2008). Begin with `chain.py`: what makes a block valid; then `mining.py` and `relay.py`: how
+blocks are found and spread; `attacks.py` is what dishonest miners do; `scenario.py` sets it all up."""

@@ -17,11 +17,11 @@ from msgspec.structs import replace
 
 from engine.history.describe import kind_of_type
 from engine.portable_math import ln
-from engine.protocols.ledger import Transfer
+from engine.protocols.ledger import Transfer, account_of
 from scenarios.pow import notes
-from scenarios.pow.chain import MOST_TRANSFERS, WEALTH, Block, Record, address_in, id_of, short
+from scenarios.pow.chain import MOST_TRANSFERS, WEALTH, Block, Record, id_of, short
 from scenarios.pow.messages import Order
-from scenarios.pow.mining import Mining
+from scenarios.pow.mining import HonestMiner
 from scenarios.pow.params import PowParams
 
 if TYPE_CHECKING:
@@ -43,19 +43,19 @@ class Strategy(Struct):
 
     def contents(self, miner: Miner) -> tuple[Transfer, ...]:
         """The transfers of its next block."""
-        return Mining.contents(miner)
+        return HonestMiner.contents(miner)
 
     def found(self, miner: Miner, block: Block) -> None:
         """It has found a block."""
-        Mining.found(miner, block)
+        HonestMiner.found(miner, block)
 
     def consider(self, miner: Miner, record: Record, sender: int) -> None:
         """A valid block has come from somebody."""
-        Mining.consider(miner, record, sender)
+        HonestMiner.consider(miner, record, sender)
 
     def spend(self, miner: Miner, payee: str, amount: int, fee: int) -> None:
         """It is time for a payment."""
-        Mining.spend(miner, payee, amount, fee)
+        HonestMiner.spend(miner, payee, amount, fee)
 
 
 class Reached(Strategy):
@@ -70,7 +70,7 @@ class Reached(Strategy):
         agents = miner.ctx.sim.agents
         is_selfish = 0 <= maker < len(agents) and agents[maker].mode == "selfish"
         is_tie = record.work == tip.work and is_selfish and tip.body.miner != maker
-        Mining.consider(miner, record, sender, wins_tie=is_tie and miner.rng.chance(self.gamma))
+        HonestMiner.consider(miner, record, sender, wins_tie=is_tie and miner.rng.chance(self.gamma))
 
 
 class Withholder(Strategy):
@@ -182,12 +182,7 @@ class DoubleSpender(Secretive):
         """Cheat this merchant from the next try on."""
         self.afterwards = merchant, confirmations
         if not self.payment:
-            self._choose()
-
-    def _choose(self) -> None:
-        if self.afterwards:
             self.merchant, self.confirmations = self.afterwards
-            self.afterwards = None
 
     def spend(self, miner: Miner, payee: str, amount: int, fee: int) -> None:
         """Its money is for the merchant."""
@@ -231,7 +226,7 @@ class DoubleSpender(Secretive):
             self._begin(miner, self._payment(miner), miner.tree.tip.height)
 
     def _payment(self, miner: Miner) -> Transfer:
-        return self._spends(miner, address_in(miner.ctx.seed, miner.ctx.name_of(self.merchant)))
+        return self._spends(miner, account_of(miner.ctx.seed, miner.ctx.name_of(self.merchant)))
 
     def _begin(self, miner: Miner, payment: Transfer, fork: int) -> None:
         self.payment, self.fork, self.tries = payment, fork, self.tries + 1
@@ -252,7 +247,8 @@ class DoubleSpender(Secretive):
         assert self.payment is not None
         name, public = self.payment.id[:4], miner.shown()
         secret, honest = miner.tree.tip.height - self.fork, public.height - self.fork
-        if secret > honest and self._confirmed(miner, public) >= self.confirmations:
+        paid_at = (one.height for one in miner.tree.back_from(public, honest) if self.payment in one.body.transfers)
+        if secret > honest and any(public.height - height + 1 >= self.confirmations for height in paid_at):
             miner.ctx.note(notes.DoubleSpendWins(name, secret, honest))
             self.reveal(miner)
             miner.public = miner.tree.tip
@@ -266,25 +262,17 @@ class DoubleSpender(Secretive):
 
     def _finish(self, miner: Miner) -> None:
         self.payment = None
-        self._choose()
+        if self.afterwards:
+            self.merchant, self.confirmations = self.afterwards
         if self.once:
             miner.mode = miner.acting = "honest"
             miner.strategy, miner.public = strategy_for("honest", miner.params), None
         self.begin_at_once(miner)
 
-    def _confirmed(self, miner: Miner, public: Record) -> int:
-        """How many blocks of the others' branch confirm the payment."""
-        at = public
-        while at.height > self.fork:
-            if self.payment in at.body.transfers:
-                return public.height - at.height + 1
-            at = miner.tree.records[at.parent]
-        return 0
-
 
 def _share(miner: Miner) -> float:
     """Its share of the hash power, of which the pace of the blocks tells everybody the whole."""
-    total = sum(one.power for one in miner.ctx.sim.alive(Mining))
+    total = sum(one.power for one in miner.ctx.sim.alive(HonestMiner))
     return miner.power / total if total else 0.0
 
 
@@ -330,10 +318,8 @@ class InvalidTransactions(Strategy):
 
     def spend(self, miner: Miner, payee: str, amount: int, fee: int) -> None:
         """Send a transfer that nobody must accept: changed after it was signed, without cover, or spent twice."""
-        to, nonce = (
-            address_in(miner.ctx.seed, miner.ctx.name_of(other_than(miner))),
-            miner.tree.ledger.nonce(miner.address),
-        )
+        to = account_of(miner.ctx.seed, miner.ctx.name_of(other_than(miner)))
+        nonce = miner.tree.ledger.nonce(miner.address)
         kind, amount = miner.rng.below(3), miner.rng.between(1, 99)
         one = miner.sign(to, amount, FEE, nonce)
         if kind == 0:

@@ -1,7 +1,7 @@
 """Blocks, and what makes one valid: proof of work, its target, its time, its place, its contents.
 
 Nakamoto 2008, sections 2 to 4; the target's compact form, the median of times and the retargeting rule are Bitcoin's.
-All is a pure function of a block and what it follows, so what was judged once is remembered.
+All is a pure function of a block and what it follows, so what was validated once is remembered.
 """
 
 from __future__ import annotations
@@ -16,9 +16,16 @@ from msgspec import Meta, Struct
 from msgspec.structs import replace
 
 from engine.portable_math import exp
-from engine.protocols.ledger import ADDRESS_DIGITS, Ledger, Transfer, address_of, is_address, leaf, malformed
+from engine.protocols.ledger import (
+    ADDRESS_DIGITS,
+    Ledger,
+    Transfer,
+    account_of,
+    is_address,
+    leaf,
+    malformed,
+)
 from engine.protocols.merkle import merkle_root
-from engine.protocols.signing import public_key, secret_key
 from engine.protocols.wellformed import Digest, Number, is_well_formed
 
 ID_SIZE = 32
@@ -172,16 +179,10 @@ def search(header: Header, first: int, count: int) -> int | None:
     return None
 
 
-@lru_cache(maxsize=64)
-def address_in(seed: int, name: str) -> str:
-    """The address of the account that an agent has in a run."""
-    return address_of(public_key(secret_key(seed, name)))
-
-
 @lru_cache(maxsize=16)
 def genesis(rules: Rules, seed: int, names: tuple[str, ...]) -> tuple[Record, tuple[tuple[str, int], ...]]:
     """The first block, which holds what each account starts with, and those balances."""
-    balances = tuple([(address_in(seed, name), WEALTH) for name in names])
+    balances = tuple([(account_of(seed, name), WEALTH) for name in names])
     header = Header(NOBODY, Ledger(dict(balances)).digest(), 0, rules.target, 0)
     block = Block(header, 0, -1, "")
     return Record(id_of(header), NOBODY, 0, 0, rules.target, 0, (0,), 0, block), balances
@@ -190,7 +191,7 @@ def genesis(rules: Rules, seed: int, names: tuple[str, ...]) -> tuple[Record, tu
 # --- whether a body belongs to its header ---------------------------------------------------------
 
 
-def unfit(block: Block) -> str:
+def mutated(block: Block) -> str:
     """Why what came with a header is not what its Merkle root stands for, in words; an empty text if it is. Whatever is
     wrong here says nothing about the block that the header names: anybody on the way can have changed the rest of it
     (CVE-2012-2459 was Bitcoin's), and another peer may have the true one."""
@@ -209,7 +210,7 @@ def _fits(block: Block) -> bool:
 
 
 @lru_cache(maxsize=16_384)
-def place(rules: Rules, parent: Record, header: Header) -> Record | str:
+def validate_header(rules: Rules, parent: Record, header: Header) -> Record | str:
     """A header's record, without its block; or, in words, why it may not follow `parent`."""
     name = id_of(header)
     if not name:
@@ -237,13 +238,13 @@ def place(rules: Rules, parent: Record, header: Header) -> Record | str:
 
 
 @lru_cache(maxsize=16_384)
-def judge(rules: Rules, parent: Record, block: Block) -> Record | str:
+def validate(rules: Rules, parent: Record, block: Block) -> Record | str:
     """A block's record; or, in words, why it is invalid whatever the accounts hold. Whether its transfers may be
-    applied is seen when they are. Of a block whose body belongs to its header (`unfit`) it is a verdict on its id."""
-    found = place(rules, parent, block.header)
+    applied is seen when they are. Of a block whose body belongs to its header (`mutated`) it is a verdict on its id."""
+    found = validate_header(rules, parent, block.header)
     if isinstance(found, str):
         return found
-    wrong = unfit(block)
+    wrong = mutated(block)
     if wrong:
         return wrong
     if block.height != found.height:

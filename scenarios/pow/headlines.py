@@ -30,13 +30,7 @@ def _histories(sim: Simulation) -> list[BlockTree]:
     """One tree for each tip that honest agents follow, unless another one's history goes on from there."""
     tips = {one.tree.tip.id: one.tree for one in miners(sim) if sim.lifecycle.is_up(one.id) and one.public is None}
     trees = list(tips.values())
-    return [one for one in trees if not any(_holds(other, one) for other in trees if other is not one)]
-
-
-def _holds(tree: BlockTree, other: BlockTree) -> bool:
-    """Whether a tree's active chain has the other one's tip."""
-    height = other.tip.height
-    return height < len(tree.active) and tree.active[height] == other.tip.id
+    return [one for one in trees if not any(other.is_active(one.tip) for other in trees if other is not one)]
 
 
 def _parting(trees: list[BlockTree]) -> int:

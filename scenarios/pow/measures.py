@@ -7,6 +7,7 @@ from collections import Counter
 
 from msgspec import Struct
 
+from engine.declarations import one_of
 from engine.duration import SECOND
 from engine.simulation import Simulation
 from engine.views.kept import kept_while
@@ -17,7 +18,7 @@ from scenarios.pow.miner import Miner
 NOT_HONEST = ("selfish", "double-spender", "withholder", "invalid-blocks")
 
 
-class Find(Struct, frozen=True):
+class FoundBlock(Struct, frozen=True):
     """A block that somebody found: when (µs), at which height, and whether its maker still hides it."""
 
     time: int
@@ -35,11 +36,10 @@ class Canon(Struct, frozen=True):
 
     def holds(self, name: bytes, height: int) -> bool:
         """Whether a block is on it."""
-        active = self.miner.tree.active
-        return height <= self.tip.height and active[height] == name
+        return height <= self.tip.height and self.miner.tree.active[height] == name
 
 
-class Tally(Struct, frozen=True):
+class BlockCounts(Struct, frozen=True):
     """What became of the blocks found: those of the canonical chain by maker, how many are left behind, and how many
     of the canonical heights have more than one block."""
 
@@ -62,9 +62,7 @@ class Tally(Struct, frozen=True):
 
 def miner(sim: Simulation, agent: int) -> Miner:
     """The agent with this id."""
-    found = sim.agents[agent]
-    assert isinstance(found, Miner)
-    return found
+    return one_of(Miner, sim, agent)
 
 
 def miners(sim: Simulation) -> list[Miner]:
@@ -86,17 +84,17 @@ def canon(sim: Simulation) -> Canon:
 
 
 @kept_while()
-def finds(sim: Simulation) -> list[Find]:
+def finds(sim: Simulation) -> list[FoundBlock]:
     """All valid blocks ever found, in the order of their times."""
     found = []
     for one in miners(sim):
         hidden = set(one.hidden)
-        found += [Find(time, name, height, one.id, name in hidden) for name, (time, height) in one.made.items()]
+        found += [FoundBlock(time, name, height, one.id, name in hidden) for name, (time, height) in one.made.items()]
     return sorted(found, key=lambda find: (find.time, find.maker))
 
 
 @kept_while()
-def tally(sim: Simulation) -> Tally:
+def tally(sim: Simulation) -> BlockCounts:
     """Count all blocks ever found."""
     chain, found = canon(sim), finds(sim)
     top = chain.tip.height
@@ -105,10 +103,10 @@ def tally(sim: Simulation) -> Tally:
     heights = Counter([one.height for one in settled if one.height <= top])
     forked = sum(many > 1 for many in heights.values())
     last = max([one.time for one in canonical], default=0)
-    return Tally(Counter([one.maker for one in canonical]), len(settled) - len(canonical), top, forked, last)
+    return BlockCounts(Counter([one.maker for one in canonical]), len(settled) - len(canonical), top, forked, last)
 
 
-def rival_share(found: list[Find], window: int) -> float | None:
+def rival_share(found: list[FoundBlock], window: int) -> float | None:
     """The share of finds after which somebody else found a block within `window` µs; those of the last such window are
     not counted, since it has not passed."""
     times = [find.time for find in found]
@@ -140,26 +138,6 @@ def revenue(sim: Simulation, agents: list[int]) -> float:
 def double_spenders(sim: Simulation) -> list[int]:
     """Who is in the middle of a double spend, also those that are down."""
     return [one.id for one in miners(sim) if isinstance(one.strategy, DoubleSpender) and one.strategy.payment]
-
-
-def confirmed(sim: Simulation) -> int:
-    """Transfers in the canonical chain that have all confirmations asked for."""
-    chain = canon(sim)
-    height, tree = chain.tip.height - sim.params.confirmations + 1, chain.miner.tree
-    return tree.records[tree.active[height]].transfers if height > 0 else 0
-
-
-def pending(sim: Simulation) -> int:
-    """Transfers that were sent and are not confirmed: they wait with somebody, or lie not deep enough."""
-    chain = canon(sim)
-    ledger = chain.miner.tree.ledger
-    waiting = {
-        one.id
-        for miner in sim.alive(Miner)
-        for one in (*miner.pool.waiting.values(), *miner.outbox.values())
-        if one.nonce >= ledger.nonce(one.sender)
-    }
-    return len(waiting) + chain.tip.transfers - confirmed(sim)
 
 
 def shares(sim: Simulation) -> dict[int, float]:

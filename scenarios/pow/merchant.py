@@ -66,7 +66,7 @@ class Merchant(Wallet):
             depth = self.tree.tip.height - sale.height + 1
             if self._is_gone(sale):
                 del self.sales[name]
-            elif self._holds(sale) and depth >= sale.confirmations:
+            elif self.tree.follows(sale.block, sale.height) and depth >= sale.confirmations:
                 self.shipped.put(name, self.sales.pop(name))
                 self.ctx.note(notes.Shipped(name[:4], depth))
 
@@ -77,11 +77,7 @@ class Merchant(Wallet):
                 self.losses += 1
                 self.ctx.note(notes.Defrauded(self.losses, name[:4]))
 
-    def _holds(self, sale: Sale) -> bool:
-        """Whether the payment is in the chain, where it was seen last."""
-        return sale.height < len(self.tree.active) and self.tree.active[sale.height] == sale.block
-
     def _is_gone(self, sale: Sale) -> bool:
         """Whether the money was spent otherwise, so that the payment can never come."""
-        payment = sale.payment
-        return not self._holds(sale) and self.tree.ledger.nonce(payment.sender) > payment.nonce
+        is_spent = self.tree.ledger.nonce(sale.payment.sender) > sale.payment.nonce
+        return is_spent and not self.tree.follows(sale.block, sale.height)

@@ -1,32 +1,19 @@
-"""Proof of work (Nakamoto 2008, section 4): a search for a nonce in virtual time, or a draw of how long it takes."""
+"""An honest miner (Nakamoto 2008, sections 4 and 5). It searches for a nonce in virtual time, or draws how long that
+takes. It also speaks to peers, learns headers first, relays, pays and sells: each a class, on the one before."""
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
-from engine.duration import SECOND
 from engine.portable_math import ln
 from engine.protocols.ledger import Transfer
-from scenarios.pow import notes
-from scenarios.pow.chain import (
-    MOST_TRANSFERS,
-    Block,
-    Header,
-    Record,
-    chance_of,
-    judge,
-    median,
-    root_of,
-    seal_of,
-    search,
-    short,
-    target_of,
-    work_of,
-)
+from scenarios.pow import chain, notes
+from scenarios.pow.chain import MOST_TRANSFERS, Block, Header, Record, short
 from scenarios.pow.merchant import Merchant
 from scenarios.pow.params import PowParams
+from scenarios.pow.tree import BlockTree
 
 TICKS = 16  # in a mean interval: how often a miner that searches looks up
 MOST_NONCES = 1 << 16  # that it tries in a tick
@@ -35,7 +22,7 @@ FEW_NONCES = 32  # in a tick: of fewer each takes so long that its moment matter
 LONGEST = 1 << 60  # µs that a search is planned for
 
 
-class Mining(Merchant):
+class HonestMiner(Merchant):
     """Searches for blocks on the tip of its chain. The timer "find" is a search that ends in a block, "tick" one that
     does not."""
 
@@ -51,7 +38,57 @@ class Mining(Merchant):
         self.next_nonce = 0  # to be tried, or the one that was found
         self.trying = 0  # nonces that it tries in this search
         self.lasts = 0  # µs of work that the search takes
-        self._per_us = params_rate(params)  # hashes a µs of the whole network at the start
+        self._per_us = 1.0 / (chain.chance_of(self.rules.target) * self.rules.interval)  # hashes of all, at the start
+
+    # What happens
+
+    def init_chain(self) -> None:
+        """Begin with the first block; nothing happens where there is a chain already."""
+        if not self.tree.tip.id:
+            first, balances = chain.genesis(self.rules, self.ctx.seed, self._accounts)
+            self.tree = BlockTree(first, dict(balances))
+
+    def on_start(self) -> None:
+        self.init_chain()
+        if self.ctx.calendar.now > 0:
+            self.ask_headers(self.some_peer())
+        self.ctx.set_timer("sync", int(self.rng.uniform() * self._quiet) + 1)
+        self.plan_payment()
+        self.mine()
+
+    def on_restart(self) -> None:
+        for nonce in sorted(self.outbox):
+            if not self.pool.problem(self.outbox[nonce], self.tree.ledger):
+                self.pool.add(self.outbox[nonce])
+        self.on_start()
+
+    def on_crash(self) -> None:
+        self.stop()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "find" | "tick":
+                self.on_searched(found=name == "find")
+            case "sync":
+                self.sync()
+            case "pay":
+                self.pay_somebody()
+                self.plan_payment()
+            case "retry":
+                self.retry()
+
+    def sync(self) -> None:
+        """Tell somebody the tip, and repeat what no block holds yet and what did not come: what was lost on the way is
+        made good."""
+        self.ctx.set_timer("sync", self._quiet)
+        self.ask_again()
+        peer = self.some_peer()
+        if peer is not None:
+            self.tell_tip(peer)
+            if self.outbox:
+                self.repeat(peer)
+
+    # The search (section 4)
 
     def mine(self) -> None:
         """Mine on the tip, from now on."""
@@ -101,7 +138,7 @@ class Mining(Merchant):
             self._search()
         elif not self.ctx.is_enough:
             block = self.candidate or self._template()
-            nonce = seal_of(block.header) if self.rules.sampled else self.next_nonce
+            nonce = chain.seal_of(block.header) if self.rules.sampled else self.next_nonce
             self.candidate = None
             self.found(replace(block, header=replace(block.header, nonce=nonce)))
             self.mine()
@@ -120,7 +157,7 @@ class Mining(Merchant):
     def _draw(self) -> None:
         """Finds are a Poisson process: its exact law, drawn. It has no memory, so a new tip needs no new draw."""
         target = self.tree.tip.next_target
-        rate = self._per_us * self.power * chance_of(target)
+        rate = self._per_us * self.power * chain.chance_of(target)
         if rate > 0.0 and not self.ctx.is_enough:
             self._work("find", target, self.rng.exponential(1.0 / rate))
 
@@ -132,7 +169,7 @@ class Mining(Merchant):
         count = max(1, min(MOST_NONCES, int(rate * self.rules.interval / TICKS)))  # however quick the machine
         self.candidate = block = self._template()
         first = self.next_nonce if self.next_nonce + count < NONCES else 0
-        nonce = search(block.header, first, count)
+        nonce = chain.search(block.header, first, count)
         self.next_nonce = first + count if nonce is None else nonce
         self.trying = count if nonce is None else nonce - first + 1
         # A miner is many machines, whose hashes end at odd moments. Were a few long ones to end in step, all would find
@@ -153,12 +190,12 @@ class Mining(Merchant):
         """A block on the tip, with what the mempool has; its nonce is 0."""
         tip = self.tree.tip
         held = tip.height + 1, self.id, self.address, self.contents()
-        time = max(self.ctx.now, median(tip.times) + 1)
-        return Block(Header(tip.id, root_of(*held), time, tip.next_target, 0), *held)
+        time = max(self.ctx.now, chain.median(tip.times) + 1)
+        return Block(Header(tip.id, chain.root_of(*held), time, tip.next_target, 0), *held)
 
     def keep(self, block: Block) -> Record:
         """Hold a block that it found."""
-        record = judge(self.rules, self.tree.tip, block)
+        record = chain.validate(self.rules, self.tree.tip, block)
         assert isinstance(record, Record), record
         self.made[record.id] = self.ctx.calendar.now, record.height
         self.hold(record)
@@ -169,9 +206,4 @@ class Mining(Merchant):
         self.ctx.note(notes.Mined(short(record.id), record.height, short(record.parent), hidden))
         target = record.body.header.target
         if record.next_target != target:
-            self.ctx.note(notes.Retarget(record.height, work_of(target), work_of(record.next_target)))
-
-
-def params_rate(params: PowParams) -> float:
-    """Hashes a µs of a whole network that finds a block every `interval` at the initial difficulty."""
-    return 1.0 / (chance_of(target_of(params.bits)) * round(params.interval * SECOND))
+            self.ctx.note(notes.Retarget(record.height, chain.work_of(target), chain.work_of(record.next_target)))

@@ -1,4 +1,4 @@
-"""Whom a node speaks to, and of whom it asks blocks that it lacks."""
+"""Whom a node speaks to."""
 
 from __future__ import annotations
 
@@ -6,17 +6,14 @@ from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from engine.agent import Agent
-from engine.duration import SECOND
-from engine.protocols.requests import Requests
 from engine.protocols.wellformed import is_well_formed
-from scenarios.pow.messages import GetData, NotFound
 from scenarios.pow.params import PowParams
 
 MOST_PEERS, FEW_PEERS = 48, 12  # neighbours that are too many to speak to all; how many are drawn then
 
 
 class Peer(Agent):
-    """A node among others. Of many that have a block it asks one at a time, and the next one if that has it not."""
+    """A node among others."""
 
     durable: ClassVar[tuple[str, ...]] = ("only", "shuns")
     shown_as: ClassVar[Mapping[str, str]] = {
@@ -33,8 +30,6 @@ class Peer(Agent):
         self.only: tuple[int, ...] = ()  # eclipsed: the only agents that it hears and speaks to
         self.shuns: tuple[int, ...] = ()  # whom it helps to eclipse
         self.chosen_peers: list[int] = []  # the peers that it keeps to, where the topology links it with very many
-        self.wanted: Requests[bytes] = Requests()  # blocks
-        self._timeout = round(max(1.0, 8.0 * params.latency) * SECOND)
 
     def on_message(self, sender: int, message: Any) -> None:
         """Nothing is looked at that cannot be what it says it is."""
@@ -70,38 +65,3 @@ class Peer(Agent):
         for peer in self.peers():
             if peer != besides:
                 self.ctx.send(peer, message)
-
-    # What it lacks
-
-    def want(self, name: bytes, peer: int) -> None:
-        """A peer has a block that this node lacks."""
-        if self.wanted.hear(name, peer):
-            self.ask_for(name)
-
-    def ask_for(self, name: bytes) -> None:
-        """Ask whose turn it is for a block, unless somebody has been asked already."""
-        peer = self.wanted.next_peer(name, self.ctx.steady, self.reaches, self.some_peer)
-        if peer is not None:
-            self.ctx.send(peer, GetData(blocks=(name,)))
-            self.wait()
-        elif name not in self.wanted:
-            self.give_up(name)
-
-    def on_not_found(self, sender: int, missing: NotFound) -> None:
-        """A peer has not got blocks that it was asked for."""
-        for name in missing.blocks:
-            if self.wanted.refused(name, sender):
-                self.ask_for(name)
-
-    def give_up(self, name: bytes) -> None:
-        """Nobody has a block."""
-
-    def wait(self) -> None:
-        """See to it that what does not come is asked of somebody else."""
-        if "retry" not in self.ctx.timers:
-            self.ctx.set_timer("retry", self._timeout)
-
-    def retry(self) -> None:
-        """Ask others for what has not come in time."""
-        for name in list(self.wanted.late(self.ctx.steady - self._timeout)):
-            self.ask_for(name)

@@ -7,9 +7,7 @@ nothing of how blocks are found, how they spread, or which of them stay.
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
-from engine.premises import Theory, broken_premise
+from engine.premises import Theory, broken_premise, first_broken
 from engine.simulation import Simulation
 from engine.views.words import in_words
 from scenarios.pow import measures, theory
@@ -27,47 +25,30 @@ SMALL = 0.02  # of the interval: a delay that the theories of attacks, which kno
 STEPS = 3  # such delays from an announcement to the block
 
 
-def of(sim: Simulation, figure: str) -> Theory:
-    """What theory says of a metric of this run, as it stands. Of most it says nothing, without a reason."""
-    says = OF_FIGURES.get(figure)
-    return Theory() if says is None else says(sim)
-
-
-def stale_rate(sim: Simulation) -> Theory:
-    """The share of stale blocks: after retargeting their interval is that between finds, not between blocks."""
-    return _of_forks(sim, lambda shares, finds, delay: theory.stale_rate(shares, delay / finds))
-
-
-def heights_forked(sim: Simulation) -> Theory:
-    """The share of heights that are forked."""
-    return _of_forks(sim, lambda shares, finds, delay: theory.forked_heights(shares, delay / finds))
-
-
-def mean_block_interval(sim: Simulation) -> Theory:
-    """The mean interval between the blocks of the chain."""
-    return _of_forks(sim, theory.block_interval)
+def theories(sim: Simulation) -> dict[str, Theory]:
+    """What theory says of the metrics of this run, as it stands."""
+    constant = Theory(1.0 / chance_of(target_of(sim.params.bits)))
+    return {
+        **dict(zip(("stale_rate", "heights_forked", "mean_block_interval"), _of_forks(sim), strict=True)),
+        "rival_share": rival_share(sim),
+        "difficulty": Theory(withheld="it follows the hash power") if sim.params.retarget else constant,
+        "attacker_revenue": attacker_revenue(sim),
+        "double_spends_won": double_spends_won(sim),
+    }
 
 
 def rival_share(sim: Simulation) -> Theory:
     """The share of finds with another miner's within one delay: they are Poisson, whatever becomes of the blocks."""
     params: PowParams = sim.params
-    withheld = (
-        "it is for a constant delay" if params.latency_model != "constant"
-        else "it is for a constant difficulty" if params.retarget
-        else broken_premise(sim.disturbed, ON_THE_WAY)
-    )  # fmt: skip
+    constant = {
+        "it is for a constant delay": params.latency_model == "constant",
+        "it is for a constant difficulty": not params.retarget,
+    }
+    withheld = first_broken(constant) or broken_premise(sim.disturbed, ON_THE_WAY)
     shares = [*measures.shares(sim).values()]
     if withheld or not shares:
         return Theory(withheld=withheld or "nobody mines")
     return Theory(theory.rival_share(shares, params.latency / params.interval))
-
-
-def difficulty(sim: Simulation) -> Theory:
-    """The difficulty, where it is constant: nothing can change it."""
-    params: PowParams = sim.params
-    if params.retarget:
-        return Theory(withheld="it follows the hash power")
-    return Theory(1.0 / chance_of(target_of(params.bits)))
 
 
 def attacker_revenue(sim: Simulation) -> Theory:
@@ -96,28 +77,27 @@ def double_spends_won(sim: Simulation) -> Theory:
     return Theory(value, words=in_words(value) + his)
 
 
-def _of_forks(sim: Simulation, formula: Callable[[list[float], float, float], float]) -> Theory:
-    """A theory of how often honest miners find blocks in vain, by their shares, the mean interval between finds, and
-    the mean time that blocks took to come to them."""
+def _of_forks(sim: Simulation) -> list[Theory]:
+    """The shares of stale blocks and of forked heights, and the interval between the blocks of the chain: by the shares
+    of honest miners, the mean interval between finds, and the mean time that blocks took to reach them."""
     params: PowParams = sim.params
-    withheld = (
-        "it is for honest miners" if measures.attackers(sim)
-        else broken_premise(sim.disturbed, LOAD)
-        or _of_periods(params)
-        or ("it is for a network that loses nothing" if params.loss else "")
-        or ("it is for blocks that take about as long to each"
-            if params.relay == "inventory" and params.topology != "mesh" else "")
-    )  # fmt: skip
+    network = {
+        "it is for a network that loses nothing": not params.loss,
+        "it is for blocks that take about as long to each": params.relay == "direct" or params.topology == "mesh",
+    }
+    dishonest = "it is for honest miners" if measures.attackers(sim) else ""
+    withheld = dishonest or broken_premise(sim.disturbed, LOAD) or _of_periods(params) or first_broken(network)
     spread = sim.meters.distributions.get("propagation")
     shares = [*measures.shares(sim).values()]
     delay = None if spread is None else spread.mean
     if withheld or delay is None or not shares:
-        return Theory(withheld=withheld)
+        return [Theory(withheld=withheld)] * 3
     finds = params.interval
     if params.retarget:
         minus_one = params.retarget_intervals == "minus-one"
         _, finds = theory.retargeted_intervals(shares, finds, delay, params.retarget, minus_one)
-    return Theory(formula(shares, finds, delay))
+    stale, forked = theory.stale_rate(shares, delay / finds), theory.forked_heights(shares, delay / finds)
+    return [Theory(stale), Theory(forked), Theory(theory.block_interval(shares, finds, delay))]
 
 
 def _of_periods(params: PowParams) -> str:
@@ -131,21 +111,9 @@ def _of_periods(params: PowParams) -> str:
 def _of_an_attack(sim: Simulation) -> str:
     """What the theories of attacks take for granted: that honest miners hear of each block before the next is found."""
     params: PowParams = sim.params
-    spread = sim.meters.distributions.get("propagation")
-    usual = None if spread is None else spread.percentile(0.5)
+    usual = sim.meters.percentile("propagation", 0.5)
     if max(params.latency, (usual or 0.0) / STEPS) > SMALL * params.interval:
         return "it is for blocks that take no time to get around"
     if params.loss:
         return "it is for a network that loses nothing"
     return _of_periods(params) or broken_premise(sim.disturbed, LOAD)
-
-
-OF_FIGURES: dict[str, Callable[[Simulation], Theory]] = {
-    "stale_rate": stale_rate,
-    "heights_forked": heights_forked,
-    "mean_block_interval": mean_block_interval,
-    "rival_share": rival_share,
-    "difficulty": difficulty,
-    "attacker_revenue": attacker_revenue,
-    "double_spends_won": double_spends_won,
-}

@@ -10,7 +10,7 @@ from msgspec import Struct
 from engine.duration import SECOND
 from engine.protocols.bounded import Recent
 from scenarios.pow import notes
-from scenarios.pow.chain import Block, Record, id_of, judge, short, unfit
+from scenarios.pow.chain import Block, Record, id_of, mutated, short, validate
 from scenarios.pow.headers import REMEMBERED, HeadersFirst
 from scenarios.pow.messages import GetData, Inv, NotFound
 from scenarios.pow.params import PowParams
@@ -20,7 +20,7 @@ REORGS = 8  # reorganisations that a node remembers
 QUIET = 2  # mean intervals between two times that a node tells somebody its tip
 
 
-class Past(Struct, frozen=True):
+class PastReorg(Struct, frozen=True):
     """A reorganisation that a node went through."""
 
     time: int
@@ -37,8 +37,8 @@ class Relay(HeadersFirst):
     def __init__(self, params: PowParams) -> None:
         super().__init__(params)
         self.arrivals: Recent[bytes, int] = Recent(REMEMBERED)  # when the newest blocks came, µs
-        self.unfit: Recent[bytes, tuple[Block, str]] = Recent(REMEMBERED)  # the newest bodies of others' headers
-        self.reorgs: list[Past] = []
+        self.mutated: Recent[bytes, tuple[Block, str]] = Recent(REMEMBERED)  # the newest bodies of others' headers
+        self.reorgs: list[PastReorg] = []
         self.told: dict[int, int] = {}  # when a peer that is behind may be told the tip again, µs
         self._quiet = max(QUIET * self.rules.interval, round(16 * params.latency * SECOND))
 
@@ -50,7 +50,7 @@ class Relay(HeadersFirst):
 
     def pass_on(self, record: Record, sender: int) -> None:
         """Announce a new tip that came from somebody else; not while catching up with what others have long had."""
-        if self.params.relay != "direct" and not self.headers_ahead.is_followed(record.id):
+        if self.params.relay != "direct" and not self.pending_headers.is_followed(record.id):
             self.send_all(Inv(blocks=(record.id,)), sender)
 
     def tell_tip(self, peer: int) -> None:
@@ -92,7 +92,7 @@ class Relay(HeadersFirst):
         name = id_of(block.header)
         if name in self.tree.records or name in self.refused:
             return
-        wrong = unfit(block)
+        wrong = mutated(block)
         if wrong:
             self._refuse_body(sender, name, block, wrong)
             return
@@ -104,7 +104,7 @@ class Relay(HeadersFirst):
             return
         if self.is_early(block.header):
             return
-        record = judge(self.rules, parent, block)
+        record = validate(self.rules, parent, block)
         if isinstance(record, str):
             self._refuse(name, block, record)
             return
@@ -112,8 +112,8 @@ class Relay(HeadersFirst):
         self.consider(record, sender)
         if name in self.tree.records and not self.tree.is_active(record):
             self.ctx.note(notes.Aside(short(name), record.height))
-        if self.headers_ahead:
-            self.headers_ahead.pop(name, None)
+        if self.pending_headers:
+            self.pending_headers.pop(name, None)
             self.fetch()
         for child in self._take_orphans(name):
             self.on_block(sender, child)
@@ -129,7 +129,7 @@ class Relay(HeadersFirst):
             self._refuse(name, block, "it follows an invalid block")
             return
         self.orphans.is_new(name, block)
-        if missing not in self.headers_ahead:
+        if missing not in self.pending_headers:
             self.ask_headers(sender)
 
     def _take_orphans(self, parent: bytes) -> list[Block]:
@@ -140,11 +140,13 @@ class Relay(HeadersFirst):
     def _refuse_body(self, sender: int, name: bytes, block: Block, why: str) -> None:
         """What came with a header does not belong to it. That says nothing of the block that the header names, so it is
         not among the refused ones: another peer is asked for it."""
-        self.unfit.put(name, (block, why))
+        self.mutated.put(name, (block, why))
         self.ctx.note(notes.RefusedBlock(short(name), why, block.miner))
         if self.wanted.refused(name, sender):
             self.ask_for(name)
-        elif name not in self.wanted and self.placed(name, block.header) is not None:  # it was sent without asking
+        elif (
+            name not in self.wanted and self.check_header(name, block.header) is not None
+        ):  # it was sent without asking
             peer = self.some_peer()
             if peer is not None:
                 self.want(name, peer)
@@ -192,11 +194,11 @@ class Relay(HeadersFirst):
         left = self.tree.tip
         changed = self.tree.switch(record)
         if changed.invalid is not None:
-            self._cast_out(changed.invalid, changed.why)
+            self._invalidate(changed.invalid, changed.why)
             return False
         if changed.undone:
             depth = len(changed.undone)
-            self.reorgs = [*self.reorgs, Past(self.ctx.calendar.now, left.id, record.id, depth)][-REORGS:]
+            self.reorgs = [*self.reorgs, PastReorg(self.ctx.calendar.now, left.id, record.id, depth)][-REORGS:]
             self.ctx.note(notes.LeftBranch(short(left.id), short(record.id), depth, record.height))
         self.settle(changed)
         self.ctx.note(notes.Adopted(short(record.id), record.height))
@@ -205,7 +207,7 @@ class Relay(HeadersFirst):
     def settle(self, changed: Switch) -> None:
         """The chain has changed, and with it what is paid."""
 
-    def _cast_out(self, bad: Record, why: str) -> None:
+    def _invalidate(self, bad: Record, why: str) -> None:
         """A block whose transfers cannot be applied goes, and so do all that follow it."""
         held = dict(self.tree.records)
         for name in self.tree.forget(bad):

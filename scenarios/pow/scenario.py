@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.declarations import arg, command, hears, liveness, metric, safety
+from engine.declarations import arg, command, counter, hears, liveness, metric, percentile, safety
 from engine.duration import MILLISECOND, SECOND, seconds
 from engine.errors import CommandError, ParameterError
 from engine.history.describe import help_of, kind_of_type, some
@@ -19,12 +19,13 @@ from engine.history.trace import Noted
 from engine.misbehaviour import Misbehaviour
 from engine.premises import Theory
 from engine.protocols.bounded import Recent
+from engine.protocols.ledger import account_of
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Column
 from engine.views.stage import MessageKind
 from scenarios.pow import attacks, headlines, measures, notes, premises, views
-from scenarios.pow.chain import MOST_TRANSFERS, REWARD, WEALTH, address_in, judge, short, work_of
+from scenarios.pow.chain import MOST_TRANSFERS, REWARD, WEALTH, short, validate, work_of
 from scenarios.pow.measures import miner, miners
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
@@ -52,7 +53,7 @@ class ProofOfWork(Scenario):
     sources: ClassVar[tuple[str, ...]] = (
         "S. Nakamoto, Bitcoin: A Peer-to-Peer Electronic Cash System, 2008",
         "C. Decker, R. Wattenhofer, Information Propagation in the Bitcoin Network, IEEE P2P 2013",
-        "I. Eyal, E. G. Sirer, Majority Is Not Enough: Bitcoin Mining Is Vulnerable, FC 2014 (selfish mining)",
+        "I. Eyal, E. G. Sirer, Majority Is Not Enough: Bitcoin HonestMiner Is Vulnerable, FC 2014 (selfish mining)",
         "M. Rosenfeld, Analysis of Hashrate-Based Double Spending, 2014",
         "C. Grunspan, R. Pérez-Marco, Double Spend Races, 2018",
         "E. Heilman et al., Eclipse Attacks on Bitcoin's Peer-to-Peer Network, USENIX Security 2015",
@@ -128,7 +129,7 @@ class ProofOfWork(Scenario):
 
     def begin(self, sim: Simulation) -> None:
         for one in miners(sim):
-            one.begin_chain()
+            one.init_chain()
         attacker = measures.attacker_of(sim)
         if attacker >= 0:
             sim.lifecycle.misbehave(attacker, "selfish" if self.params.attacker == "selfish" else "double-spender")
@@ -160,7 +161,7 @@ class ProofOfWork(Scenario):
         left = one.spendable()
         if amount + fee > left:
             raise CommandError(f"{one.name} has {left} to spend; {amount} and a fee of {fee} are more than that")
-        payment = one.pay(address_in(sim.seed, sim.names[to]), amount, fee)
+        payment = one.pay(account_of(sim.seed, sim.names[to]), amount, fee)
         sim.note(payer, notes.Pays(to, amount, fee, payment.id[:4]))
 
     @command("double-spend miner-8 miner-1 2", attacker=arg("agent", "who cheats"),
@@ -236,7 +237,7 @@ class ProofOfWork(Scenario):
             parent = tree.records.get(at.parent)
             if parent is None or at.block is None:
                 return f"{one.name} follows block {short(at.id)}, and lacks what comes before it"
-            found = judge(one.rules, parent, at.block)
+            found = validate(one.rules, parent, at.block)
             if isinstance(found, str):
                 return f"{one.name} follows block {short(at.id)}: {found}"
             if found.id != at.id or tree.active[at.height] != at.id:
@@ -276,7 +277,7 @@ class ProofOfWork(Scenario):
             seen.put(name, None)
             for one in record.body.transfers:
                 places = spent.get((one.sender, one.nonce), {})
-                if any(height < len(tree.active) and tree.active[height] == other for other, height in places.items()):
+                if any(tree.follows(other, height) for other, height in places.items()):
                     return f"{sim.names[noted.agent]} has payment {one.id[:4]} in two blocks of its chain"
                 spent.put((one.sender, one.nonce), {**places, name: record.height})
         return ""
@@ -299,9 +300,8 @@ class ProofOfWork(Scenario):
             # Once all has been found two tips with the same work may stay: it is the next find that would decide.
             if len(tips) > 1 and not (self.is_enough(sim) and len({work[name] for name in tips}) == 1):
                 name, few = min(tips.items(), key=lambda item: (len(item[1]), item[0]))
-                return (
-                    f"{len(tips)} tips: {some(few)} {'has' if len(few) == 1 else 'have'} {short(name)}, others another"
-                )
+                have = "has" if len(few) == 1 else "have"
+                return f"{len(tips)} tips: {some(few)} {have} {short(name)}, others another"
         return ""
 
     @liveness
@@ -321,11 +321,6 @@ class ProofOfWork(Scenario):
         return ""
 
     # What is counted, and what only shows from outside
-
-    @hears(notes.Mined, notes.DoubleSpend, notes.Defrauded, notes.RefusedBlock, notes.RefusedTransfer)
-    def count(self, sim: Simulation, noted: Noted) -> None:
-        """How often it happens."""
-        sim.meters.count(noted.kind)
 
     @hears(notes.Mined)
     def look_for_rivals(self, sim: Simulation, noted: Noted) -> None:
@@ -384,16 +379,12 @@ class ProofOfWork(Scenario):
         data: notes.RefusedTransfer = noted.data
         is_late = "already" in data.why and "double spend" not in data.why
         if not is_late and sim.trace.is_first(noted, "transfer"):
-            sim.note(
-                noted.agent, notes.Refusal(f"payment {data.transfer[:4]}" if data.transfer else "a payment", data.why)
-            )
+            what = f"payment {data.transfer[:4]}" if data.transfer else "a payment"
+            sim.note(noted.agent, notes.Refusal(what, data.why))
 
     # Figures
 
-    @metric(unit="blocks")
-    def blocks_mined(self, sim: Simulation) -> int:
-        """valid blocks found by anybody, stale and hidden ones included"""
-        return sim.meters.value("mined")
+    blocks_mined = counter(notes.Mined, "valid blocks found by anybody, stale and hidden ones included", unit="blocks")
 
     @metric(unit="blocks")
     def height(self, sim: Simulation) -> int:
@@ -413,10 +404,7 @@ class ProofOfWork(Scenario):
         counted = measures.tally(sim)
         return counted.forked / counted.height if counted.height else None
 
-    @metric(unit="times")
-    def reorgs(self, sim: Simulation) -> int:
-        """times that an honest agent left one branch for another"""
-        return sim.meters.value("reorgs")
+    reorgs = counter("reorgs", "times that an honest agent left one branch for another", unit="times")
 
     @metric(unit="blocks")
     def max_reorg_depth(self, sim: Simulation) -> int:
@@ -435,29 +423,28 @@ class ProofOfWork(Scenario):
         """hashes that the next block takes on average"""
         return float(work_of(measures.canon(sim).tip.next_target))
 
-    @metric(unit="s", of="propagation")
-    def propagation_p50(self, sim: Simulation) -> float | None:
-        """time from a find until half of the agents have the block"""
-        return self._propagation(sim, 0.5)
-
-    @metric(unit="s", of="propagation")
-    def propagation_p90(self, sim: Simulation) -> float | None:
-        """time from a find until nine in ten agents have the block"""
-        return self._propagation(sim, 0.9)
-
-    def _propagation(self, sim: Simulation, share: float) -> float | None:
-        spread = sim.meters.distributions.get("propagation")
-        return None if spread is None else spread.percentile(share)
+    propagation_p50 = percentile("propagation", 0.5, "time from a find until half of the agents have the block")
+    propagation_p90 = percentile("propagation", 0.9, "time from a find until nine in ten agents have the block")
 
     @metric(unit="payments")
     def tx_confirmed(self, sim: Simulation) -> int:
         """payments in the canonical chain with all confirmations asked for"""
-        return measures.confirmed(sim)
+        chain = measures.canon(sim)
+        height, tree = chain.tip.height - self.params.confirmations + 1, chain.miner.tree
+        return tree.records[tree.active[height]].transfers if height > 0 else 0
 
     @metric(unit="payments")
     def tx_pending(self, sim: Simulation) -> int:
         """payments that were sent and do not have them yet"""
-        return measures.pending(sim)
+        chain = measures.canon(sim)
+        ledger = chain.miner.tree.ledger
+        waiting = {
+            one.id
+            for miner in sim.alive(Miner)
+            for one in (*miner.pool.waiting.values(), *miner.outbox.values())
+            if one.nonce >= ledger.nonce(one.sender)
+        }
+        return len(waiting) + chain.tip.transfers - self.tx_confirmed(sim)
 
     @metric(unit="hashes")
     def hashes(self, sim: Simulation) -> int:
@@ -475,31 +462,21 @@ class ProofOfWork(Scenario):
         evil = measures.attackers(sim)
         return measures.revenue(sim, evil) if evil and measures.tally(sim).height else None
 
-    @metric(unit="times")
-    def double_spends_tried(self, sim: Simulation) -> int:
-        """double spends begun"""
-        return sim.meters.value("double-spend")
-
-    @metric(unit="times", theory="I_{4pq}(z, ½) of those ended, with one block mined in advance: Grunspan & "
-            "Pérez-Marco 2018")  # fmt: skip
-    def double_spends_won(self, sim: Simulation) -> int:
-        """double spends that a merchant fell for"""
-        return sim.meters.value("defrauded")
+    double_spends_tried = counter(notes.DoubleSpend, "double spends begun", unit="times")
+    double_spends_won = counter(
+        notes.Defrauded,
+        "double spends that a merchant fell for",
+        unit="times",
+        theory="I_{4pq}(z, ½) of those ended, with one block mined in advance: Grunspan & Pérez-Marco 2018",
+    )
 
     @metric(theory="1 − e^(−x(1−1/M)), exact, at a constant difficulty and delay", is_share=True)
     def rival_share(self, sim: Simulation) -> float | None:
         """share of finds after which another miner found a block within one delay"""
         return measures.rival_share(measures.finds(sim), round(self.params.latency * SECOND))
 
-    @metric(unit="times")
-    def refused_blocks(self, sim: Simulation) -> int:
-        """blocks that an agent refused as invalid"""
-        return sim.meters.value("refused-block")
-
-    @metric(unit="times")
-    def refused_transfers(self, sim: Simulation) -> int:
-        """payments that an agent refused"""
-        return sim.meters.value("refused-transfer")
+    refused_blocks = counter(notes.RefusedBlock, "blocks that an agent refused as invalid", unit="times")
+    refused_transfers = counter(notes.RefusedTransfer, "payments that an agent refused", unit="times")
 
     def sample(self, sim: Simulation) -> Mapping[str, float]:
         """Those whose course is worth its price."""
@@ -507,7 +484,7 @@ class ProofOfWork(Scenario):
         return {name: value for name in names if (value := getattr(self, name)(sim)) is not None}
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
-        return {name: says(sim) for name, says in premises.OF_FIGURES.items()}
+        return premises.theories(sim)
 
     # Views
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import lru_cache
 
 
@@ -49,19 +49,6 @@ def forked_heights(shares: Sequence[float], x: float) -> float:
 def rival_share(shares: Sequence[float], x: float) -> float:
     """The share of finds after which another miner finds a block within one delay: exact, since finds are Poisson."""
     return math.fsum(share * -math.expm1(-x * (1.0 - share)) for share in shares)
-
-
-def heights_forked(interval: float, unaware: float) -> float:
-    """Decker & Wattenhofer 2013, equation 3: the share of heights with more than one block, where that is small.
-    `unaware` is ∫(1−f(t))dt, the mean time (s) until the hash power has a block, `interval` the mean time between
-    blocks."""
-    return 1.0 - math.pow(1.0 - 1.0 / interval, unaware)
-
-
-def forked_by_delay(f: Callable[[float], float], interval: float, until: float, steps: int = 4_000) -> float:
-    """The same, with the share `f(t)` of the hash power that has a block after `t` seconds, measured up to `until`."""
-    width = until / steps
-    return heights_forked(interval, math.fsum((1.0 - f((at + 0.5) * width)) * width for at in range(steps)))
 
 
 def retarget_bias(blocks: int, minus_one: bool = False, variance: float = 1.0) -> float:
@@ -127,8 +114,3 @@ def selfish_revenue(share: float, gamma: float) -> float:
         return 1.0
     won = a * (1 - a) ** 2 * (4 * a + g * (1 - 2 * a)) - a**3
     return won / (1 - a * (1 + (2 - a) * a))
-
-
-def selfish_threshold(gamma: float) -> float:
-    """The share from which selfish mining pays: Eyal & Sirer 2014, observation 1."""
-    return (1 - gamma) / (3 - 2 * gamma)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
@@ -45,6 +45,10 @@ class BlockTree:
     def is_active(self, record: Record) -> bool:
         """Whether a block is on the branch that is followed."""
         return record.height < len(self.active) and self.active[record.height] == record.id
+
+    def follows(self, name: bytes, height: int) -> bool:
+        """The same for a block of which only id and height are known."""
+        return height < len(self.active) and self.active[height] == name
 
     def at(self, height: int) -> Record:
         """The block of the active branch at a height."""
@@ -95,13 +99,10 @@ class BlockTree:
 
     def forget(self, record: Record) -> list[bytes]:
         """Let go of a block off the active branch and of all that follow it; returns their ids."""
-        gone = {record.id: None}
-        for one in sorted(self.records.values(), key=lambda one: one.height):
-            if one.parent in gone:
-                gone[one.id] = None
+        gone = subtree(record.id, sorted(self.records.values(), key=lambda one: one.height))
         for name in gone:
             del self.records[name]
-        return list(gone)
+        return gone
 
     def locator(self) -> tuple[bytes, ...]:
         """Ids of the active branch, ever sparser towards the first block: where a peer finds the last common one."""
@@ -116,12 +117,8 @@ class BlockTree:
 
     def headers_after(self, locator: Sequence[bytes]) -> list[Header]:
         """Headers of the active branch from after the first known block of a locator; at most 200."""
-        start = 0
-        for name in locator:
-            record = self.records.get(name)
-            if record is not None and self.is_active(record):
-                start = record.height
-                break
+        held = (self.records[name] for name in locator if name in self.records)
+        start = next((one.height for one in held if self.is_active(one)), 0)
         return [self.records[name].body.header for name in self.active[start + 1 : start + 1 + MOST_HEADERS]]
 
     def _apply(self, record: Record) -> str:
@@ -139,3 +136,12 @@ class BlockTree:
         self.ledger.undo(block.transfers, block.reward_to, REWARD)
         self.active.pop()
         self.tip = self.records[record.parent]
+
+
+def subtree(root: bytes, records: Iterable[Record]) -> list[bytes]:
+    """The ids of a block and of all that build on it, among records that each come after their parent."""
+    found = {root: None}
+    for one in records:
+        if one.parent in found:
+            found[one.id] = None
+    return list(found)

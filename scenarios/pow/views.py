@@ -12,6 +12,7 @@ from engine.agent import Agent
 from engine.duration import SECOND
 from engine.history.describe import plural
 from engine.premises import broken_premise
+from engine.protocols.ledger import account_of
 from engine.simulation import Simulation
 from engine.views.kept import kept_while
 from engine.views.panes import AgentRow
@@ -33,7 +34,7 @@ from engine.views.tone import Tone
 from scenarios.pow import chain as wire
 from scenarios.pow import measures, premises
 from scenarios.pow.attacks import DoubleSpender, Selfish
-from scenarios.pow.chain import ID_SIZE, REWARD, address_in, short, work_of
+from scenarios.pow.chain import ID_SIZE, REWARD, short, work_of
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 
@@ -71,7 +72,7 @@ def _standing(sim: Simulation, agent: Miner) -> tuple[str, Tone]:
         return "eclipsed", "bad"
     if agent.public is not None and agent.hidden:
         return f"hides {len(agent.hidden)}", "bad"
-    if agent.headers_ahead:
+    if agent.pending_headers:
         return "catches up", "warn"
     if canon.tip.id == tip.id:
         return ("mines" if agent.power else "follows"), "accent"
@@ -138,7 +139,7 @@ def _seen(sim: Simulation) -> tuple[object, ...]:
     """All that the chain shows of the agents."""
     return len(sim.commands), *sim.network.cuts, *[
         (one.tree.tip.id, len(one.made), len(one.hidden), next(reversed(one.refused), b""),
-         next(reversed(one.unfit), b""), one.reorgs, one.mode, sim.lifecycle.is_alive(one.id), one.shown().id)
+         next(reversed(one.mutated), b""), one.reorgs, one.mode, sim.lifecycle.is_alive(one.id), one.shown().id)
         for one in measures.miners(sim)
     ]  # fmt: skip
 
@@ -169,7 +170,7 @@ def fork_view(sim: Simulation) -> Chain:
     )
 
 
-def _block(sim: Simulation, canon: measures.Canon, find: measures.Find) -> Block:
+def _block(sim: Simulation, canon: measures.Canon, find: measures.FoundBlock) -> Block:
     record = measures.miner(sim, find.maker).tree.records.get(find.id)
     status: BlockStatus = "canonical"
     if find.hidden:
@@ -182,7 +183,7 @@ def _block(sim: Simulation, canon: measures.Canon, find: measures.Find) -> Block
     return Block(find.id.hex(), parent, find.height, short(find.id), status, find.maker, mark, signs=signs)
 
 
-def _is_orphan(sim: Simulation, find: measures.Find) -> bool:
+def _is_orphan(sim: Simulation, find: measures.FoundBlock) -> bool:
     """Whether nobody who is up can follow a block, though somebody has it: what it builds on went down with its
     maker."""
     live = sim.alive(Miner)
@@ -192,7 +193,7 @@ def _is_orphan(sim: Simulation, find: measures.Find) -> bool:
 def _invalid(sim: Simulation, lowest: int, shown: set[bytes]) -> Iterator[tuple[bytes, int, int, Block]]:
     """The invalid blocks that follow a block which is shown."""
     for one in measures.miners(sim):
-        for name, (block, why) in (*one.refused.items(), *one.unfit.items()):
+        for name, (block, why) in (*one.refused.items(), *one.mutated.items()):
             parent = one.tree.records.get(block.header.parent)
             if parent is None or parent.height + 1 < lowest or parent.id not in shown:
                 continue
@@ -254,7 +255,7 @@ def course(sim: Simulation) -> Plot:
     )  # fmt: skip
     values = sim.series[name]
     curves = [Curve(of, times, values)] if values else []
-    expected = premises.of(sim, name).value
+    expected = premises.theories(sim)[name].value
     end = max(times[-1] if times else 0.0, params.interval)
     if expected is not None:
         curves.append(Curve("theory", (0.0, end), (expected, expected), theory=True))
@@ -277,7 +278,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
             record = one.tree.records[wanted]
             return _about_block(sim, wanted, record.body, record.height)
     for one in measures.miners(sim):
-        refused = one.refused.get(wanted) or one.unfit.get(wanted)
+        refused = one.refused.get(wanted) or one.mutated.get(wanted)
         if refused:
             return _about_block(sim, wanted, refused[0], refused[0].height, refused[1])
     return None
@@ -307,7 +308,7 @@ def _about_block(sim: Simulation, name: bytes, block: wire.Block, height: int, w
     stands_in = " (stands in: mining is sampled)" if sim.params.mining == "sampled" else ""
     found = f", found at {find.time / SECOND:.3f}s" if find else ""
     many, fees = len(block.transfers), sum(one.fee for one in block.transfers)
-    names = {address_in(sim.seed, one): one for one in sim.names}
+    names = {account_of(sim.seed, one): one for one in sim.names}
     payments = [
         f"  {one.id[:4]} {names.get(one.sender, one.sender[:6])} pays {names.get(one.to, one.to[:6])} {one.amount}, "
         f"fee {one.fee}"
@@ -328,7 +329,7 @@ def _about_block(sim: Simulation, name: bytes, block: wire.Block, height: int, w
     return Words(f"block {short(name)} at height {height}", tuple(lines))
 
 
-def _holders(sim: Simulation, name: bytes, find: measures.Find | None) -> Iterator[tuple[str, Tone]]:
+def _holders(sim: Simulation, name: bytes, find: measures.FoundBlock | None) -> Iterator[tuple[str, Tone]]:
     """Who has a block, and when each got it."""
     holders = [one for one in measures.miners(sim) if name in one.tree.records]
     yield f"held by {len(holders)} of {len(sim.agents)}", "accent"
@@ -350,6 +351,7 @@ def _account(one: Miner) -> Words:
         f"{ledger.nonce(address)} payments made, {len(one.outbox)} more wait for a block",
         f"tip {short(tip.id)} at height {tip.height}",
         f"{len(one.made)} blocks found by {round(one.hashes_done()):,} hashes",
-        f"{len(one.orphans)} orphans, {len(one.headers_ahead)} blocks to come, {len(one.pool)} payments in its mempool",
+        f"{len(one.orphans)} orphans, {len(one.pending_headers)} blocks to come, "
+        f"{len(one.pool)} payments in its mempool",
     )
     return Words(one.name, tuple([(line, "plain") for line in lines]))

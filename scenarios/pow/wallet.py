@@ -7,12 +7,11 @@ from typing import ClassVar
 
 from engine.duration import SECOND
 from engine.protocols.bounded import Recent
-from engine.protocols.ledger import Transfer, malformed, transfer
+from engine.protocols.ledger import Transfer, account_of, malformed, transfer
 from engine.protocols.mempool import FURTHEST, Mempool
 from engine.protocols.requests import Requests
 from engine.protocols.signing import secret_key
 from scenarios.pow import notes
-from scenarios.pow.chain import address_in
 from scenarios.pow.messages import GetData, Inv
 from scenarios.pow.params import PowParams
 from scenarios.pow.relay import Relay
@@ -44,7 +43,7 @@ class Wallet(Relay):
     @property
     def address(self) -> str:
         """The account that its rewards and payments go to and come from."""
-        return address_in(self.ctx.seed, self.name)
+        return account_of(self.ctx.seed, self.name)
 
     def sign(self, to: str, amount: int, fee: int, nonce: int) -> Transfer:
         """A transfer from its own account."""
@@ -78,7 +77,7 @@ class Wallet(Relay):
     def spend(self, payee: str, amount: int, fee: int) -> None:
         """Pay somebody else, if there is the money, and not too much that waits."""
         if payee != self.name and len(self.outbox) < MOST_UNPAID and self.spendable() >= amount + fee:
-            self.pay(address_in(self.ctx.seed, payee), amount, fee)
+            self.pay(account_of(self.ctx.seed, payee), amount, fee)
 
     def repeat(self, peer: int) -> None:
         """Send a peer again what no block holds yet, and have it wait with this node too, if there is room."""

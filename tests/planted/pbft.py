@@ -98,7 +98,7 @@ class MixesVotes(Replica):
 class BeginsAfresh(Replica):
     """a new view takes over nothing of what was promised in the one before"""
 
-    def what_must_stay(self, view: int, decision: Decision) -> tuple[m.PrePrepare, ...]:
+    def compute_o(self, view: int, decision: Decision) -> tuple[m.PrePrepare, ...]:
         return ()
 
 

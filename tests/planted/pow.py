@@ -6,23 +6,23 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from scenarios.pow.chain import REWARD, Block, Record, place
+from scenarios.pow.chain import REWARD, Block, Record, validate_header
+from scenarios.pow.headers import HeadersFirst
 from scenarios.pow.messages import NotFound
 from scenarios.pow.miner import Miner
-from scenarios.pow.peers import Peer
 from scenarios.pow.relay import Relay
 from scenarios.pow.wallet import Wallet
 from tests.planted import without
 
 
-class NeverAsksAgain(Peer):
+class NeverAsksAgain(HeadersFirst):
     """a miner asks once for what it lacks"""
 
     def retry(self) -> None:
         pass
 
 
-class ExpectsToFind(Peer):
+class ExpectsToFind(HeadersFirst):
     """a miner fails if a peer does not have what it was asked for"""
 
     def on_not_found(self, sender: int, missing: NotFound) -> None:
@@ -71,7 +71,7 @@ class ChecksHeadersOnly(Miner):
     """a block's contents are not held against its Merkle root"""
 
     def on_block(self, sender: int, block: Block) -> None:
-        record = place(self.rules, self.tree.tip, block.header)
+        record = validate_header(self.rules, self.tree.tip, block.header)
         if isinstance(record, Record) and record.id not in self.tree.records:
             self.hold(whole := replace(record, block=block))
             self.consider(whole, sender)
