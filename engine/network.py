@@ -67,6 +67,12 @@ class Network:
         self.duplicated = 0
 
     @property
+    def median_delay(self) -> int:
+        """µs that a message takes just now, on links that have no latency of their own."""
+        delays = quantiles(self.default_link.latency)
+        return delays[len(delays) // 2]
+
+    @property
     def sent(self) -> int:
         """Messages sent so far."""
         return self._sim.calendar.number - self.not_sent

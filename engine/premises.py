@@ -1,7 +1,8 @@
 """What a theory takes for granted: that nobody has changed the run in a way of which its formula knows nothing.
 
 A formula holds for a run as it was set up. Each command that changes the conditions is remembered with its time, and a
-theory is shown only while none but those that it allows for have come.
+theory is shown only while none but those that it allows for have come. Where the formula can follow a change,
+its line starts again from there, as a `trend`.
 """
 
 from __future__ import annotations

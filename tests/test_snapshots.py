@@ -20,7 +20,7 @@ from app.settings import Settings
 from engine.duration import NEVER, SECOND
 from scenarios.launch import read_script
 from scenarios.registry import find
-from tests.app_fixtures import Clock, live, press, settle, write
+from tests.app_fixtures import Clock, live, press, settle, shown, write
 
 SMALL, MIDDLE, LARGE = (80, 24), (120, 40), (200, 60)
 SIZES = pytest.mark.parametrize("size", [SMALL, MIDDLE, LARGE], ids=lambda size: f"{size[0]}x{size[1]}")
@@ -96,9 +96,10 @@ def test_menu(take: Take, size: tuple[int, int]) -> None:
 
 def test_menu_with_a_mistake(take: Take) -> None:
     async def before(pilot: Pilot[Any]) -> None:
-        await press(pilot, "p", "end", "ctrl+u")
+        await press(pilot, "p", "down", "down", "end", "ctrl+u")
         await write(pilot, "1")
         await pilot.wait_for_scheduled_animations()
+        assert "✗" in shown(pilot.app)
 
     assert take(menu(), before)
 

@@ -119,7 +119,7 @@ class RunsFramer(Framer):
     def headline(self) -> Headline:
         """What is decisive in any of them, and in which."""
         told = [
-            (label, headline(sim, story[-1] if story else None))
+            (label, headline(sim, story[-1] if story else None, is_playing=self.is_playing))
             for label, sim, story in zip(self.labels, self.sims, self.stories(), strict=True)
         ]
         label, found = max(told, key=lambda item: item[1].rank)

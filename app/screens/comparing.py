@@ -15,6 +15,7 @@ from app.live.driver import Driver
 from app.live.session import Session
 from app.screens.bar import PromptBar
 from app.screens.help import HelpScreen
+from app.screens.layouts import Division, widened
 from app.screens.live import LiveScreen
 from app.screens.why import WhyScreen
 from app.travel.history import History
@@ -23,6 +24,7 @@ from engine.errors import CommandError
 from engine.history.causes import chain
 from engine.history.trace import TraceEvent
 from engine.views.panes import Headline
+from engine.views.stage import StageHeight
 from widgets.kit.text import clean, count
 from widgets.metric_table import COURSE, RIVAL
 from widgets.status import StatusLine
@@ -63,6 +65,9 @@ class CompareScreen(LiveScreen):
         """Another size: more or less of the words fits."""
         self._say_where_they_part(width)
         super().resized(width, height)
+
+    def _plan(self, width: int, *, wide: bool, lines: StageHeight) -> Division:
+        return widened(super()._plan(width, wide=wide, lines=lines))
 
     def _say_where_they_part(self, width: int) -> None:
         self._parting.update(clean(self._comparing.shared_prefix.in_a_line(self._pair.names, width - 2)))

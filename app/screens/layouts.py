@@ -11,6 +11,7 @@ ROOMY, TALL = 160, 45  # columns from which all panes stand side by side, and ro
 LEAST_COLUMN = 116  # columns from which a tall stage has a column of panes beside it
 LEAST_BESIDE = 76  # columns in which a small terminal shows network and stage beside one another
 LEAST_THREE = 100  # columns in which three panes can be read beside one another; a tour may leave fewer
+COMPARED = 56  # the share of the metrics in their row, where they are those of two runs
 
 SizeClass = Literal["small", "medium", "broad", "large"]
 """One pane at a time; agents and messages in one place; all panes in rows; all panes, some above others."""
@@ -120,6 +121,17 @@ def plan(
     if preset == OVERVIEW and wide and width < LEAST_THREE:
         found = _TWO_BELOW
     return found if guest in panes(found) else _instead(found, PRESETS[preset].gives_way, guest)
+
+
+def widened(division: Division) -> Division:
+    """The same with room for a table of two runs' figures, where the metrics stand in a row below the stage."""
+    below = division[-1][1]
+    if division[0][1] != STAGE or isinstance(below, int):
+        return division
+    return (
+        *division[:-1],
+        (division[-1][0], tuple([(COMPARED if part == METRICS else share, part) for share, part in below])),
+    )
 
 
 def panes(division: Division) -> list[int]:

@@ -82,6 +82,7 @@ class LiveScreen(
         self.leaving = Leaving(driver, session, self.recording)
         self._face = FACES[0]
         self._last_status: StatusView | None = None
+        self._informed = 0  # how many had the news when the network was drawn last
         self._told_of_end = False
         self._stopped = self.sim.stops.last
         self._headline = Headline(("",), rank=0)
@@ -170,6 +171,7 @@ class LiveScreen(
         parts = {part for part in due - {"promises"} if self._is_wanted(part) and not stands}
         self._framer.watched = self._selected
         self._metrics.put_first(self._lesson.guide.figures if self._lesson else ())
+        self._framer.is_playing = not self.driver.paused
         self._framer.is_led = self._lesson is not None
         self._framer.is_guessed = self.closer.is_guessed = bool(self._lesson and self._lesson.guide.is_asking)
         self._show("", self._timeline, lambda: self._timeline.show(self._with_odds(self.branch_shown.view())))
@@ -201,6 +203,10 @@ class LiveScreen(
                 place.fail(self._reason(part, failed[part]))
             else:
                 self._show(part, place, partial(self._show_sifted, show, part, getattr(frame, part)))
+        if frame.network and frame.network.news:  # the headline counts them too, and cannot wait for its turn
+            before, self._informed = self._informed, len(frame.network.news.tellers)
+            if before != self._informed and "headline" not in parts:
+                self._show("headline", self._headline_bar, lambda: self._show_headline(self._framer.headline()))
 
         self.show_selection()
         if self._lesson:

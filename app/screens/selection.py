@@ -43,6 +43,7 @@ class SelectionLine(KeyLine):
         super().__init__(actions)
         self._next_branch, self._begins = next_branch, 0
         self._selection = Selection("")
+        self._widest_fact = 0  # since this was selected: the keys behind it must not move to and fro
         self._paused = False
         self._idle: frozenset[str] = frozenset()
         self._all = actions
@@ -51,6 +52,8 @@ class SelectionLine(KeyLine):
     def show(self, selection: Selection, *, paused: bool, idle: frozenset[str] = frozenset()) -> None:
         """Name this selection; `paused` is whether the run is, `idle` has the ids of keys that would do nothing."""
         begins = self._next_branch()
+        if selection.name != self._selection.name:
+            self._widest_fact = 0
         now = selection, paused, idle, begins
         if now != (self._selection, self._paused, self._idle, self._begins):
             self._selection, self._paused, self._idle, self._begins = now
@@ -66,6 +69,8 @@ class SelectionLine(KeyLine):
             width - cell_len(f"{MARK} {name}") - sum(key.cell_length + GAP for key in keys[:3]) - 2 * GAP - LEAST_REST
         )
         fact = whole(clean(fact), min(MOST_FACT, room)) if room >= LEAST_FACT else ""
+        self._widest_fact = max(cell_len(fact), min(self._widest_fact, room))
+        fact += " " * (self._widest_fact - cell_len(fact))
         left = Content.assemble((f"{MARK} {name}", "b"), (f"  {fact}" if fact else "", "$foreground"))
         for key in keys:
             if left.cell_length + GAP + key.cell_length + GAP + LEAST_REST > width:

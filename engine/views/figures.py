@@ -67,13 +67,21 @@ def metric_view(
         value=in_words(value, percent=spec.is_share),
         theory=expected,
         unit="" if spec.is_share else _singular(spec.unit) if value == 1 else spec.unit,
-        help=f"{spec.help}; no theory: {says.withheld}" if says.withheld else spec.help,
+        help=spec.help + _proviso(says, percent=spec.is_share),
         series=points,
         theory_series=course if points else (),
         span=len(points) * series.interval * step,
         marks=marks if points else (),
         is_share=spec.is_share,
     )
+
+
+def _proviso(says: Theory, *, percent: bool) -> str:
+    """Why theory names no value for the whole run, and where its line leads all the same."""
+    if not says.withheld:
+        return ""
+    onwards = "" if says.trend is None else f"; as things are now it tends to {in_words(says.trend, percent=percent)}"
+    return f"; no theory: {says.withheld}{onwards}"
 
 
 def histogram(sim: Simulation, name: str) -> Histogram | None:

@@ -86,6 +86,8 @@ class Framer:
         """The text that agents must have in their names to have a lane of the sequence diagram; empty for all."""
         self.causes: tuple[Cause, ...] = ()
         """What led to what is selected, for the pictures to show; `trace_back` finds it."""
+        self.is_playing = False
+        """Whether the next frame will be of a later moment."""
         self.is_led = False
         """Whether a tour leads through the run, which then goes on for as long as the tour does."""
         self.is_guessed = False
@@ -111,7 +113,7 @@ class Framer:
     def headline(self) -> Headline:
         """What is decisive just now, else what has just happened."""
         story = self.narration()
-        return headline(self.sim, story[-1] if story else None, goes_on=self.is_led)
+        return headline(self.sim, story[-1] if story else None, goes_on=self.is_led, is_playing=self.is_playing)
 
     def status(self, about: str = "") -> StatusView:
         """The status line's data."""

@@ -20,12 +20,17 @@ READING = 3.0  # real seconds at the scenario's own speed for which news are tol
 UNDOES = {"heal": "partition", "restart": "crash", "thaw": "freeze"}  # kinds of notes
 
 
-def headline(sim: Simulation, story: NarrationLine | None = None, *, goes_on: bool = False) -> Headline:
+def headline(
+    sim: Simulation, story: NarrationLine | None = None, *, goes_on: bool = False, is_playing: bool = False
+) -> Headline:
     """The headline of the highest rank; `story` is the newest sentence of the run's story. A run that `goes_on` is
-    never said to be over."""
+    never said to be over. Of one that `is_playing` the last event is nothing special: it would be for one frame."""
     own = sim.scenario.headlines(sim) or ()
     found = [one for one in _headlines(sim) if not (goes_on and one.rank == ENDED)]
-    return max([*found, *own, *_news(sim), _quiet(sim, story)], key=lambda headline: headline.rank)
+    return max(
+        [*found, *own, *_news(sim, 0 if is_playing else sim.events), _quiet(sim, story)],
+        key=lambda headline: headline.rank,
+    )
 
 
 def overdue(sim: Simulation, invariant: str) -> Headline | None:
@@ -60,8 +65,9 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((long, f"the network is cut: {sides}", "the network is cut"), "warn", CUT, "heal")
 
 
-def _news(sim: Simulation) -> Iterator[Headline]:
-    """The last landmark, as long as people need to read it, and it has not been put right."""
+def _news(sim: Simulation, stands_at: int) -> Iterator[Headline]:
+    """The last landmark, as long as people need to read it, and it has not been put right. One of the event
+    that the run `stands_at` comes first."""
     since = sim.now - round(READING * sim.scenario.default_speed * SECOND)
     undone: set[tuple[str, int]] = set()
     for note in reversed(sim.trace.notes):
@@ -72,12 +78,12 @@ def _news(sim: Simulation) -> Iterator[Headline]:
         if note.kind in UNDOES:
             undone.add((UNDOES[note.kind], note.agent))
         mark = sim.scenario.landmark(sim, note) or plain_landmark(note, teller(sim, note), commanded=False)
-        if mark is not None and (mark.tone in ("accent", "warn", "bad") or mark.index == sim.events):
+        if mark is not None and (mark.tone in ("accent", "warn", "bad") or mark.index == stands_at):
             event = sim.trace.describe_note(note)
             line = tell(sim, event) or plain_story(event)
             said = "" if line is None else line.text.removesuffix(".")
             texts = [one for one in dict.fromkeys((said, said.partition(": ")[0], mark.text)) if one]
-            rank = NOW if mark.index == sim.events else NEWS
+            rank = NOW if mark.index == stands_at else NEWS
             yield Headline(tuple([f"{mark.glyph} {one}" for one in texts]), mark.tone, rank, "cause", mark.index)
             return
 

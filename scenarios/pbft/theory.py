@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from engine.duration import SECOND
 from engine.premises import Theory, broken_premise, first_broken
 from engine.simulation import Simulation
 
@@ -16,7 +17,7 @@ LOAD = ("pay", "join")  # they only add load: who joins as a replica takes no pa
 
 def expected(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """What theory says of some figures, each while its premises hold: the normal case without faults, or a primary that
-    crashes and nothing else."""
+    crashes and nothing else. With another latency on all links the normal case starts again."""
     params, n, views, value = sim.params, sim.params.replicas, measured["view_changes"], sim.meters.value
     normal_case = {
         "messages are lost": not params.loss,
@@ -32,6 +33,11 @@ def expected(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:
         "messages_per_request": _unless(broken, ordering),
         "messages_per_request_total": _unless(broken, 1 + ordering + n),  # with the request and the replies
     }
+    if broken and not (
+        broken_premise(sim.disturbed, (*LOAD, "latency")) or first_broken(normal_case) or sim.network.links
+    ):
+        trends = DELAYS * sim.network.median_delay / SECOND, ordering, 1 + ordering + n
+        told = {name: Theory(withheld=broken, trend=trend) for name, trend in zip(told, trends, strict=True)}
     if views:
         only_primaries = views == measured["view"] == value("replica crashes") and not value("left a live primary")
         view_change = {

@@ -1,8 +1,8 @@
 """What theory says of the figures of proof of work, and what each formula takes for granted. Where a premise is broken
 there is no theory, and a reason in words.
 
-All are formulas for the run as it was set up: a command that changes what they speak of ends them. Payments change
-nothing of how blocks are found, how they spread, or which of them stay.
+All are formulas for the run as it was set up: a command that changes what they speak of ends them, or has
+their line start again. Payments change nothing of how blocks are found, how they spread, or which of them stay.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from scenarios.pow.chain import chance_of, target_of
 from scenarios.pow.params import PowParams
 
 LOAD = ("pay",)
+FOLLOWED = (*LOAD, "hashpower", "crash", "latency")  # after these the theory of forks starts again
 ON_THE_WAY = (*LOAD, "latency", "loss", "duplicate", "reorder", "bandwidth", "partition", "drop", "deliver", "edit",
               "eclipse", "release", "double-spend")  # fmt: skip
 """Commands that change what becomes of blocks, and not when they are found while the difficulty is constant."""
@@ -86,18 +87,27 @@ def _of_forks(sim: Simulation) -> list[Theory]:
         "it is for blocks that take about as long to each": params.relay == "direct" or params.topology == "mesh",
     }
     dishonest = "it is for honest miners" if measures.attackers(sim) else ""
-    withheld = dishonest or broken_premise(sim.disturbed, LOAD) or _of_periods(params) or first_broken(network)
+    withheld = (
+        dishonest
+        or broken_premise(sim.disturbed, LOAD if sim.network.links else FOLLOWED)
+        or _of_periods(params)
+        or first_broken(network)
+    )
+    changed = broken_premise(sim.disturbed, LOAD)
     spread = sim.meters.distributions.get("propagation")
     shares = [*measures.shares(sim).values()]
     delay = None if spread is None else spread.mean
     if withheld or delay is None or not shares:
-        return [Theory(withheld=withheld)] * 3
+        return [Theory(withheld=withheld or changed)] * 3
     finds = params.interval
     if params.retarget:
         minus_one = params.retarget_intervals == "minus-one"
         _, finds = theory.retargeted_intervals(shares, finds, delay, params.retarget, minus_one)
+    elif changed:
+        finds /= sum([one.power for one in measures.miners(sim) if sim.lifecycle.is_alive(one.id)])
     stale, forked = theory.stale_rate(shares, delay / finds), theory.forked_heights(shares, delay / finds)
-    return [Theory(stale), Theory(forked), Theory(theory.block_interval(shares, finds, delay))]
+    values = stale, forked, theory.block_interval(shares, finds, delay)
+    return [Theory(withheld=changed, trend=value) if changed else Theory(value) for value in values]
 
 
 def _of_periods(params: PowParams) -> str:

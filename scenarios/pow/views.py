@@ -255,13 +255,13 @@ def course(sim: Simulation) -> Plot:
     )  # fmt: skip
     values = sim.series[name]
     curves = [Curve(of, times, values)] if values else []
-    expected = premises.theories(sim)[name].value
+    expected = tuple(sim.series.expected.get(name, ()))
     end = max(times[-1] if times else 0.0, params.interval)
-    if expected is not None:
-        curves.append(Curve("theory", (0.0, end), (expected, expected), theory=True))
-        if evil:
-            curves.append(Curve("its hash power", (0.0, end), (params.attacker_share,) * 2, theory=True))
-    highest = max([*values, expected or 0.0, 0.05])
+    if expected:
+        curves.append(Curve("theory", times, expected, theory=True))
+    if evil and premises.theories(sim)[name].value is not None:
+        curves.append(Curve("its hash power", (0.0, end), (params.attacker_share,) * 2, theory=True))
+    highest = max([*values, *filter(math.isfinite, expected), 0.05])
     return Plot(title, "s", title, tuple(curves), (0.0, end), (0.0, min(1.0, 1.2 * highest)), percent=True)
 
 

@@ -6,6 +6,7 @@ import math
 
 from engine.premises import Theory, broken_premise
 from engine.simulation import Simulation
+from scenarios.scaling import measures
 
 TERMS = 200
 LARGE = 50  # workers from which on the theory of large pools is exact enough
@@ -107,19 +108,23 @@ def theories(sim: Simulation) -> dict[str, Theory]:
     """What theory says of the figures; where its premises do not hold any more, why it says nothing."""
     expected = expectations(sim)
     broken = broken_premise(sim.disturbed)
-    if not broken and any(map(sim.meters.value, ("suspected", "draining", "dead", "ejected"))):
-        broken = "workers that were well were suspected or replaced"
+    if any(map(sim.meters.value, ("suspected", "draining", "dead", "ejected"))):
+        broken = broken or "workers that were well were suspected or replaced"
+    elif expected and sim.disturbed.keys() == {"spike"}:  # it starts again with the load as it is now
+        now = expectations(sim, measures.clients(sim).load.rate(sim.now))
+        return {name: Theory(withheld=broken, trend=Theory(words=now.get(name, "")).number) for name in expected}
     return {name: Theory(withheld=broken) if broken else Theory(words=words) for name, words in expected.items()}
 
 
-def expectations(sim: Simulation) -> dict[str, str]:
+def expectations(sim: Simulation, arrival_rate: float | None = None) -> dict[str, str]:
     """What theory says of this run as it was set up: of a pool of a fixed size, under a steady load from outside, on a
-    network that loses nothing, with workers that are all alike. What commands have changed since is not looked at."""
+    network that loses nothing, with workers that are all alike. What commands have changed since is not looked at,
+    unless another `arrival_rate` is given."""
     params = sim.params
     fixed = params.policy == "fixed" and params.arrivals == "poisson" and params.loop == "open"
     if not fixed or params.kinds > 1 or params.spread != 1.0 or params.teams > 1 or params.loss:
         return {}
-    rate, one, workers = params.arrival_rate, 1.0 / params.service_rate, params.workers
+    rate, one, workers = arrival_rate or params.arrival_rate, 1.0 / params.service_rate, params.workers
     load = rate / params.service_rate
     share = load / workers
     if share >= 1.0:

@@ -312,6 +312,7 @@ def _draw_causes(sheet: Sheet, lens: Viewport, row_of: dict[int, int], axis: Axi
             continue
         free = min(x + 2, axis.across - 1)
         for y in range(min(rows), max(rows) + 1):
-            sheet.put(axis.left + x, y, "┃", "chosen!")
+            if sheet.cells[y][axis.left + x] not in "0123456789.,":  # it passes behind numbers
+                sheet.put(axis.left + x, y, "┃", "chosen!")
         numbers.append((number, axis.left + x, rows[0]))
     put_numbers(sheet, numbers)
