@@ -102,6 +102,18 @@ class SwarmscopeApp(App[int]):
         if self._first is None or not self.play(self._first):
             self.push_screen(MenuScreen())
 
+    def _load_screen_css(self, screen: Screen[Any]) -> None:
+        """The menu opens sooner without the other screens' styles. Their own CSS_PATH would have all parsed anew."""
+        sheet = STYLES / "screens.tcss"
+        if (
+            not isinstance(screen, MenuScreen)
+            and screen.id != "_default"
+            and not self.stylesheet.has_source(str(sheet))
+        ):
+            self.stylesheet.read(sheet)
+            self.stylesheet.parse()
+        super()._load_screen_css(screen)
+
     def on_unmount(self) -> None:
         """There is no screen to say anything on any more."""
         with suppress(ValueError):  # it may have ended before it began

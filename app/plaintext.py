@@ -10,8 +10,6 @@ import sys
 from contextlib import suppress
 from typing import Any
 
-import click
-
 from app.program import PROGRAM
 from app.terminal.signs import plain, wants_plain
 from engine.printable import clean
@@ -25,6 +23,8 @@ def say(text: str, *, err: bool = False) -> None:
     name, a file's, what a recording holds, nothing of it but line ends is obeyed. A terminal with plain signs only gets
     those; files and pipes get what was said."""
     text = "\n".join(map(clean, text.split("\n")))
+    import click  # which the menu does without
+
     is_read_there = (sys.stderr if err else sys.stdout).isatty()
     click.echo(plain(text) if is_read_there and wants_plain(os.environ) else text, err=err)
 

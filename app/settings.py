@@ -18,12 +18,11 @@ from __future__ import annotations
 import difflib
 import os
 import re
-import tomllib
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from msgspec import Struct
+from msgspec import DecodeError, Struct, toml
 from platformdirs import user_config_path
 from textual.keys import Keys, _character_to_key, key_to_character
 
@@ -70,12 +69,12 @@ def read_settings(path: Path | None = None) -> Settings:
     try:
         if not os.path.lexists(path):
             return Settings()
-        data: dict[str, Any] = tomllib.loads(read_text(str(path), "settings file"))
+        data: dict[str, Any] = toml.decode(read_text(str(path), "settings file"))
     except FileError as error:
         raise SettingsError(str(error)) from None
     except RecursionError:
         raise SettingsError(f"{path} cannot be read as TOML: its brackets are nested too deep") from None
-    except (ValueError, tomllib.TOMLDecodeError) as error:
+    except (ValueError, DecodeError) as error:
         raise SettingsError(f"{path} cannot be read as TOML: {error}") from None
     _know(path, data, TABLES, "table")
     keys, look, trust = (data.get(name, {}) for name in TABLES)
@@ -139,11 +138,11 @@ def keep_theme(name: str, path: Path | None = None) -> None:
             text = _LOOK.sub(rf"\g<0>\n{line}", text, count=1)
         else:
             text = f"{text.rstrip()}\n\n[look]\n{line}\n".lstrip()
-        if tomllib.loads(text).get("look", {}).get("theme") != name:
+        if toml.decode(text).get("look", {}).get("theme") != name:
             raise SettingsError(f"{path} does not say its theme in a line of its own; write {line} there")
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, encoding="utf-8")
-    except (FileError, tomllib.TOMLDecodeError) as error:
+    except (FileError, DecodeError) as error:
         raise SettingsError(str(error)) from None
     except OSError as error:
         raise SettingsError(f"{path} cannot be written: {error.strerror}") from None

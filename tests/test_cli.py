@@ -374,7 +374,7 @@ def screen(monkeypatch: pytest.MonkeyPatch) -> list[tuple[Any, ...]]:
     application = ModuleType("app.application")
     application.run_app = lambda *args: calls.append(args) or 0  # type: ignore[attr-defined]
     monkeypatch.setitem(sys.modules, "app.application", application)
-    monkeypatch.setattr("app.commandline.options.has_terminal", lambda: True)
+    monkeypatch.setattr("app.commandline.screen.has_terminal", lambda: True)
     monkeypatch.setenv("TERM", "xterm-256color")
     return calls
 

@@ -230,7 +230,7 @@ async def test_leisure_is_what_a_run_leaves_that_keeps_its_pace(
     await here.go_on(0.5)
     assert bool(spent) is given
     assert set(spent) <= {SLICE}
-    assert len(here.frames) >= 14
+    assert len(here.frames) >= (14 if speed else 9)  # flat out, fewer are drawn
 
 
 # --- stopping -------------------------------------------------------------------------------------
@@ -414,7 +414,7 @@ async def test_after_a_key_the_screen_goes_first(world: Callable[..., World]) ->
     here = world(endless(), speed=None)
     here.cost = 0.0001
     began, seen = here.sim.events, []
-    for later in (0.010, 0.025, 0.050):
+    for later in (0.005, 0.015, 0.030):
         here.at(later, lambda: seen.append(here.sim.events > began))
     here.driver.give_way()
     await here.go_on(0.060)

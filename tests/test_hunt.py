@@ -23,6 +23,7 @@ from tests.planted.generals import WantsAll
 from tests.planted.gossip import CountsAnswers, ForgetsFacts
 from tests.planted.paxos import ForgetsPromises
 from tests.planted.pbft import ForgetsHowFarItWas
+from tests.planted.raft import CommitsAtOnce
 
 
 def hunted(ground: Ground, runs: int, ways: tuple[str, ...] = WAYS) -> Hunter:
@@ -279,3 +280,13 @@ def test_planted_faults_are_told_apart_by_what_is_wrong(scenario: str) -> None:
         == len(found)
         >= (10 if scenario in ("pbft", "pow", "auction", "scaling", "gossip", "raft") else 5)
     )
+
+
+@pytest.mark.slow
+def test_of_the_remedies_before_a_break_only_those_stay_that_it_needs() -> None:
+    params = {"servers": 4, "clients": 3, "rate": 20.0, "keys": 1, "batch": 1, "membership": "joint"}
+    ground = Ground(with_fault(Planted("raft", CommitsAtOnce)), {**params, "election_timeout": "60ms-120ms"})
+    faults = {0: "skew s4 +20%", 95_000: "add-server", 180_000: "partition s2 | *", 354_000: "slow * 4x"}
+    found = ground.home.run(Schedule(13, ground.asked, tuple(Fault(*one) for one in faults.items()), 1_626_000))
+    assert "at 1.626s skew * +0%" in found.script
+    assert len(Shrinker(ground, found).shrink().script) <= 6 < len(found.script)

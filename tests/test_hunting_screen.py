@@ -114,3 +114,4 @@ async def test_a_find_opens_with_what_has_not_come_true(faulty: str) -> None:
     async with hunting(Quarry(faulty, invariant="all-decided", faults=("leave",))) as (screen, pilot):
         await press(pilot, "enter")
         assert "all-decided has not come true: " in shown(screen.app)
+        assert "✗ 1" in shown(screen.app).splitlines()[0]

@@ -55,6 +55,14 @@ def test_each_run_is_a_row_whatever_does_it(capsys: pytest.CaptureFixture[str], 
     assert (row["params"], row["failures"]) == ({"agents": 3}, 0)
 
 
+def test_a_handler_that_never_ends_fails_and_the_sweep_goes_on(faulty: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("app.stuck.LONGEST", 0.2)
+    file = Path(faulty)
+    file.write_text(file.read_text("utf-8").replace("self.yes: dict[int, set[int]] = {}", "while True: pass"), "utf-8")
+    main(["sweep", faulty, "--seeds", "1", "--jobs", "1", "--out", "out"])
+    assert json.loads(Path("out/results.jsonl").read_text("utf-8"))["failures"]
+
+
 def test_what_is_there_is_not_run_again(capsys: pytest.CaptureFixture[str], relay: str, tmp_path: Path) -> None:
     given = [relay, "-p", "agents=2,3", "--jobs", "1", "--out", str(tmp_path)]
     told(capsys, *given, "--seeds", "2")

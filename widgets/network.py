@@ -163,6 +163,10 @@ class NetworkPane(Drawing, can_focus=True):
         """A new size or theme."""
         self._stale = True
 
+    def _on_resize(self, event: events.Resize) -> None:
+        if self._is_drawn():  # Textual paints a pane that comes into sight, and only then tells it its size
+            event.prevent_default()
+
     def draw_line(self, y: int) -> LeanStrip:
         """A row of the drawing."""
         if self._stale:
@@ -290,8 +294,9 @@ class NetworkPane(Drawing, can_focus=True):
         crowd = self._placing.crowds.get((x, y))
         node = self._by_id.get(agent)
         if crowd is not None:
-            glyph, ink = self._crowd_mark(crowd)
-            self._write(x, y, glyph, "chosen!/turned" if self.selected in crowd else ink)
+            is_chosen = self.selected in crowd  # a full block, turned, would be a hole
+            glyph, ink = (glyphs.NODE["plain"], "chosen!/turned") if is_chosen else self._crowd_mark(crowd)
+            self._write(x, y, glyph, ink)
         elif node is not None and agent == self.selected:
             if not self._placing.gathered:
                 for beside, edge in ((x - 1, "▐"), (x + 1, "▌")):
@@ -349,7 +354,7 @@ class NetworkPane(Drawing, can_focus=True):
         """How many have what everybody is to have: on each side of a partition below it, else in the centre."""
         news, layout = self._view.news, self._view.layout
         width, height = self.size
-        if news is None or height < 6:
+        if news is None or height < 6 or not (layout.sides or layout.is_round):
             return
         out = {node.id for node in self._view.nodes if node.health in (Health.CRASHED, Health.FAILED)}
         out -= news.tellers.keys()  # nobody waits for who is down
@@ -531,7 +536,7 @@ class NetworkPane(Drawing, can_focus=True):
 
     def _line(self, y: int) -> LeanStrip:
         """A row as pieces in one ink each; blanks go with what is beside them."""
-        width = self.size.width
+        width = self._room.width
         plain, grounds = self.ink("plain"), self._grounds
         start, end = y * width, (y + 1) * width
         text = "".join(self._characters[start:end])

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING
 
 import click
 
-from app.program import PROGRAM
 from engine.errors import ParameterError, ScenarioError
 
 if TYPE_CHECKING:
@@ -165,16 +164,3 @@ def read_script(file: str | None, kind: type[Scenario]) -> list[ScheduledCommand
     except OSError as error:
         raise ScenarioError(f"the script {source} cannot be read: {error.strerror}") from None
     return parse(text, kind, source)
-
-
-def has_terminal() -> bool:
-    return sys.stdin.isatty() and sys.stdout.isatty()
-
-
-def need_terminal(what: str) -> None:
-    """Raise ScenarioError where there is no terminal to draw on."""
-    instead = f"`{PROGRAM} run SCENARIO` does without one"
-    if not has_terminal():
-        raise ScenarioError(f"{what} needs a terminal for keyboard and screen; {instead}")
-    if os.environ.get("TERM") in {"dumb", "unknown"}:
-        raise ScenarioError(f"{what} needs a terminal that can move its cursor, not {os.environ['TERM']}; {instead}")

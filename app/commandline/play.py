@@ -9,7 +9,6 @@ import click
 from app.commandline.options import (
     experiment_option,
     narrate_option,
-    need_terminal,
     read_settings,
     scenario_argument,
     script_option,
@@ -18,6 +17,7 @@ from app.commandline.options import (
     tour_of,
     viewing_options,
 )
+from app.commandline.screen import need_terminal
 from app.commandline.types import Seed, Speed
 from engine.errors import ScenarioError
 

@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from app.commandline.options import check_outputs, force_option, named_option, need_terminal, viewing_options
+from app.commandline.options import check_outputs, force_option, named_option, viewing_options
+from app.commandline.screen import need_terminal
 from app.commandline.types import Speed, VirtualTime
 from app.files import STDOUT
 from app.plaintext import say

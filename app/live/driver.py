@@ -28,7 +28,7 @@ SLICE = 0.004  # seconds of engine at a time when it runs flat out
 PACED_SLICE = 0.008  # and when it follows the clock
 OBSERVED = 0.5  # seconds between two looks of the witness
 YIELD = 0.001  # seconds of sleep between slices
-COURTESY = 30  # turns that it leaves out after a key, each a millisecond or more: until the screen has answered
+COURTESY = 18  # turns that it leaves out after a key, each a millisecond or more: until the screen has answered
 SWITCH_INTERVAL = 0.0005  # so that the thread that writes to the terminal is not kept waiting
 ABSENCE = 1.0  # seconds without a slice after which the process was stopped, or the machine asleep
 SLOWEST, FASTEST = 1 / 1024, 4096.0
@@ -172,9 +172,10 @@ class Driver:
             if now >= next_frame:
                 self._measure_rate(now)
                 on_frame()
-                # A frame that took long puts off the next one, so that keys and engine get their share.
+                # A frame that took long puts off the next one, so that keys and engine get their share; flat out,
+                # where nothing moves smoothly anyway, the engine's is larger.
                 now = self.clock()
-                next_frame = max(next_frame + self.frame, now + self.frame / 2)
+                next_frame = max(next_frame + self.frame, now + self.frame * (1.5 if flat_out else 0.5))
             if not flat_out and next_frame - now > 2 * SLICE:  # the run keeps up with its pace: there is time to spare
                 if not (self.prefetcher.is_light and self.prefetcher.work(SLICE)):
                     self._has_leisure(SLICE)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import secrets
+import random
 import shlex
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
@@ -65,7 +65,7 @@ class Session(Struct, frozen=True):
 
     def seeded(self) -> Session:
         """The same with a seed, short enough to be typed, where nobody has chosen one."""
-        return replace(self, seed=secrets.randbelow(10**6)) if self.seed is None else self
+        return replace(self, seed=random.SystemRandom().randrange(10**6)) if self.seed is None else self
 
 
 def session_of(

@@ -60,6 +60,8 @@ TURNS = {
 }  # fmt: skip
 """How many frames apart each part is drawn while the run goes on, and in which of these: not all in the same one, so
 that no frame takes much longer than others. Where there are fewer frames a second than usual, each of them has more."""
+CROWD = 500
+"""With so many agents each part has its turn half as often, but for the network."""
 BEHIND = 10
 """How many frames apart all are drawn behind a dialog."""
 
@@ -75,6 +77,7 @@ class LiveScreen(
     def __init__(self, driver: Driver, session: Session, framer: Framer | None = None) -> None:
         super().__init__(driver, session, framer)
         self._frames = 0
+        self._wanted: frozenset[str] = frozenset()  # the parts that were in sight in the last frame
         self._wide = True  # whether the stage wants the whole width
         self._stage_height: StageHeight = "usual"
         self._whole_stages = False  # whether several of them have room for all that they show
@@ -163,11 +166,13 @@ class LiveScreen(
             return
         stands = self.driver.is_searching and not everything  # there is nothing new but how far it has looked
         everything = everything or self.driver.paused or behind
-        share = min(1.0, FRAME / self.driver.frame)
+        share = min(1.0, FRAME / self.driver.frame) * (2 if len(self.sim.agents) >= CROWD else 1)
         turns = {part: (max(1, round(every * share)), turn) for part, (every, turn) in TURNS.items()}
+        turns["network"] = TURNS["network"]
         due = {part for part, (every, turn) in turns.items() if everything or self._frames % every == turn % every}
         self._framer.in_a_hurry = "promises" not in due
-        parts = {part for part in due - {"promises"} if self._is_wanted(part) and not stands}
+        before, self._wanted = self._wanted, frozenset(filter(self._is_wanted, TURNS.keys() - {"promises"}))
+        parts = {part for part in self._wanted if part not in before or (part in due and not stands)}
         self._framer.watched = self._selected
         self._metrics.put_first(self._lesson.guide.figures if self._lesson else ())
         self._framer.is_led = self._lesson is not None
@@ -175,7 +180,7 @@ class LiveScreen(
         self._show("", self._timeline, lambda: self._timeline.show(self._with_odds(self.branch_shown.view())))
         frame, failed = framed(self._framer, parts, self._stage.selected, self._last_status)
         self._look_for_faults()
-        self._last_status = status = frame.status
+        self._last_status = status = self._with_find(frame.status)
         if "status" in failed:
             self._status.fail(self._reason("status", failed["status"]))
         else:
@@ -374,7 +379,7 @@ class LiveScreen(
         if after:
             after[0].focus()
         if self._in_sight != before:
-            self.draw(everything=True)
+            self.draw()
         else:  # all is there already, but for what is selected in this pane
             self.show_selection()
 

@@ -210,6 +210,9 @@ class Selecting(RunScreen):
     def action_broken(self) -> None:
         """Select the invariant that is broken, or of several the next one, and the sentence that tells of it."""
         names = sorted(self.sim.invariant_checker.broken, key=lambda one: self.sim.invariant_checker.broken[one].index)
+        if not names and self.session.found in self.sim.invariant_checker.outstanding():
+            self.tell(f"{self.session.found} has not come true; no single event broke it")
+            return
         if not names:
             others = [name for run in self.runs for name in run.invariant_checker.broken]
             self.tell(f"{others[0]} is broken in the run at the right" if others else "no invariant is broken")

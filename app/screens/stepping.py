@@ -15,7 +15,7 @@ from app.travel.lookout import Lookout
 from engine.history.strides import Noted, OfAgent, Phases, Stride
 from engine.views.framing import Framer
 from engine.views.headline import overdue
-from engine.views.panes import Headline
+from engine.views.panes import Headline, StatusView
 from widgets.kit.text import seconds
 from widgets.timeline.timeline import Timeline
 
@@ -36,6 +36,14 @@ class Stepping(RunScreen):
         if self.sim.events == self._found_at:
             headline = overdue(self.sim, self.session.found) or headline
         return told or headline
+
+    def _with_find(self, status: StatusView) -> StatusView:
+        """Where a hunt has given up waiting for something to come true, it is broken; the run cannot know that."""
+        found = self.session.found
+        if self.sim.events != self._found_at or found not in status.waiting:
+            return status
+        waiting = tuple(name for name in status.waiting if name != found)
+        return replace(status, broken=(*status.broken, found), waiting=waiting)
 
     def interrupt(self) -> bool:
         """A key was pressed: a look ahead ends with it, and it does nothing else. Says whether that was so."""

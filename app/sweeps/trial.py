@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 
 from app.commandline.output import outcome
+from app.stuck import unstuck
 from engine.errors import CommandError, ScenarioError
 from engine.failures import AUTHORS_FAULTS
 from engine.premises import Theory
@@ -41,7 +42,8 @@ class Trial(Struct, frozen=True):
         kind, commands = _prepared(self)
         try:
             sim = launch(kind, job.params, job.seed, commands)
-            sim.finish(self.until)
+            with unstuck(lambda: sim.events):
+                sim.finish(self.until)
         except (ScenarioError, CommandError) as error:
             raise ScenarioError(f"with {in_words(job.params)}, seed {job.seed}: {error}") from None
         return row(sim, job.params)

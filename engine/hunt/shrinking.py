@@ -86,7 +86,10 @@ class Shrinker:
             self._try(self.found.schedule.having(early))
         if self.found.schedule.calm <= last and len(self.found.script) > len(self._faults):
             later = at_least(last + 1, SECOND) * SECOND
-            self._try(replace(self.found.schedule, calm=later), must_be_shorter=True)  # nothing has to be mended then
+            late = replace(self.found.schedule, calm=later)
+            if not self._try(late, must_be_shorter=True):  # nothing has to be mended then
+                # It needs some of the remedies: as faults like the others, the rest of them can be dropped.
+                self._try(late.having([*self._faults, *self.found.remedies]))
 
     def _drop_faults(self) -> None:
         """Delta debugging: leave out half of the faults, then quarters, and so on down to single ones."""

@@ -79,8 +79,9 @@ class Framer:
         """The agent whose messages the sequence diagram is sure to show."""
         self.raised: dict[str, BaseException] = {}
         """What `narrate` raised, by the kind of the note that it was to tell of: the first of each kind."""
+        self._network: NetworkView | None = None
         self.in_a_hurry = False
-        """Whether the status may say of promises, and of the run's end, what it said last: to ask takes a while."""
+        """Whether promises, the run's end and a crowd's colours may be shown as they last were: to ask is slow."""
         self._promises: dict[str, Any] = {}
         self.only = ""
         """The text that agents must have in their names to have a lane of the sequence diagram; empty for all."""
@@ -194,18 +195,20 @@ class Framer:
             words = reach.describe(sim.names.__getitem__)
             cuts = (words,) if words else ()
             group_of = {agent: number for number, group in enumerate(reach.groups) for agent in group}
-        nodes = []
-        for agent in sim.present():
-            tone, label = sim.scenario.node_style(sim, sim.agents[agent])
-            nodes.append(NetworkNode(agent, sim.names[agent], sim.health(agent), tone, label, group_of.get(agent, 0)))
+        before, layout = self._network, self.layout()
+        if self.in_a_hurry and before and before.layout is layout and layout.clusters:
+            nodes, news = before.nodes, before.news  # a crowd is looked over in some frames only
+        else:
+            nodes = tuple([self._node(agent, group_of.get(agent, 0)) for agent in sim.present()])
+            news = sim.scenario.news(sim)
         glow = round(GLOW * sim.scenario.default_speed * SECOND)
         moving = [event for event in sim.calendar if event[4] in IN_FLIGHT and sim.network.is_agent(event[2])]
         kinds = Counter(kind_of(event[5]) for event in moving)
         looks = self.looks()
         letters = {kind: one.glyph for kind, one in looks.items()} | letters_for(kinds.keys() - looks.keys())
-        return NetworkView(
-            layout=self.layout(),
-            nodes=tuple(nodes),
+        self._network = NetworkView(
+            layout=layout,
+            nodes=nodes,
             moving=tuple([_moving(event, letters) for event in islice(moving, SHOWN_MESSAGES)]),
             moving_total=len(moving),
             kinds=tuple((letters[kind], kind, count) for kind, count in sorted(kinds.items())),
@@ -215,8 +218,14 @@ class Framer:
             glow=glow,
             causes=self._causes_so_far(),
             tones={kind: one.tone for kind, one in looks.items()},
-            news=sim.scenario.news(sim),
+            news=news,
         )
+        return self._network
+
+    def _node(self, agent: int, group: int) -> NetworkNode:
+        sim = self.sim
+        tone, label = sim.scenario.node_style(sim, sim.agents[agent])
+        return NetworkNode(agent, sim.names[agent], sim.health(agent), tone, label, group)
 
     def trace_back(self, key: str, index: int, find: Find) -> None:
         """Find what led to a thing on the stage or an agent, by its key, or else to the event with this index."""

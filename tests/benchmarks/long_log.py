@@ -24,7 +24,7 @@ def measure(entries: int = 100_000, moments: int = MOMENTS) -> list[Figure]:
         logs.append(sim.metrics()["log_length"])
     growth = max(sizes[LOOKS // 2 :]) / max(sizes[: LOOKS // 2])
     figures = [
-        Figure(f"events for {entries:,} entries", sim.events),
+        Figure(f"events for {entries:,} entries", sim.events, "events"),
         Figure("the longest log", max(logs), "entries", at_most=2 * sim.params.snapshot_every),
         Figure("all of its state", max(sizes) / 1000, "kB"),
         Figure("… in the second half, times that in the first", growth, "×", at_most=MOST_GROWTH),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from itertools import takewhile
 from typing import NamedTuple
 
@@ -205,12 +206,7 @@ def _gather(layout: Layout, width: int, height: int) -> Placing:
             taken.update((spot, -1) for spot in span)
             heads.append((left, row, words))
 
-    offsets = sorted(
-        ((dx / _ASPECT) ** 2 + dy * dy, dy, dx)
-        for dy in range(-height, height + 1)
-        for dx in range(-width, width + 1)
-        if dx % step == 0
-    )
+    offsets = _nearest_first(width, height, step)
     spots: dict[int, Spot] = {}
     crowds: dict[Spot, tuple[int, ...]] = {}
     waiting = [
@@ -235,6 +231,17 @@ def _gather(layout: Layout, width: int, height: int) -> Placing:
         turn += 1
     shared = {spot: group for spot, group in crowds.items() if len(group) > 1}
     return Placing(spots, {}, tuple(heads), shared, True)
+
+
+@lru_cache(maxsize=4)
+def _nearest_first(width: int, height: int, step: int) -> list[tuple[float, int, int]]:
+    """How far, down and across it is from one cell to any other in each `step`-th column."""
+    return sorted(
+        ((dx / _ASPECT) ** 2 + dy * dy, dy, dx)
+        for dy in range(-height, height + 1)
+        for dx in range(-width, width + 1)
+        if dx % step == 0
+    )
 
 
 def _mean(positions: Mapping[int, tuple[float, float]], members: list[int]) -> tuple[float, float]:

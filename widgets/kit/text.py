@@ -14,12 +14,14 @@ from widgets.kit.glyphs import ELLIPSIS
 Line = list[tuple[str, str]]
 """Pieces from left to right. For the names of inks see `widgets.kit.drawing`."""
 
+# What pictures are made of, each one cell wide: lines, blocks, shapes and braille. Rich would look each one up.
+_NARROW = re.compile(r"[ -~·\u2500-\u25ef\u2800-\u28ff]*")
 _MORE_DIGITS = re.compile(r"[,.]?\d")
 
 
 def cells(text: str) -> int:
     """How many cells a text takes."""
-    return len(text) if text.isascii() else cell_len(text)
+    return len(text) if text.isascii() or _NARROW.fullmatch(text) else cell_len(text)
 
 
 def clip(text: str, width: int) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Collection, Mapping
+from functools import lru_cache
 from typing import NamedTuple
 
 from engine.views.panes import Layout
@@ -36,6 +37,7 @@ class Ways:
     ) -> None:
         self._width, self._height = size
         self._spots, self._hidden, self._gaps = spots, hidden, gaps
+        self._is_crowd = bool(layout.clusters)
         self._centres: dict[int, Dot] = {}
         if layout.is_round and len(spots) > _BENT:
             middle = (float(self._width), 2.0 * self._height)
@@ -52,7 +54,8 @@ class Ways:
         except KeyError:
             if len(self._found) >= _KEPT:
                 self._found.clear()
-            way = self._found[pair] = self._draw(source, target)
+            draw = self._sketch if self._is_crowd else self._draw
+            way = self._found[pair] = draw(source, target) if source in self._spots and target in self._spots else None
             return way
 
     def point(self, source: int, target: int, part: float) -> Dot:
@@ -86,9 +89,17 @@ class Ways:
         (ax, ay), (bx, by) = self._centres[source], self._centres[target]
         return (x + (ax + bx) / 2) / 2, (y + (ay + by) / 2) / 2
 
-    def _draw(self, source: int, target: int) -> Way | None:
-        if source not in self._spots or target not in self._spots:
-            return None
+    def _sketch(self, source: int, target: int) -> Way:
+        """A straight way with one dot in each cell. In a crowd hardly any way is taken twice, but their slopes are."""
+        (x0, y0), (x1, y1) = self._spots[source], self._spots[target]
+        offsets, dots = _slope(x1 - x0, y1 - y0, self._width)
+        first, hidden = y0 * self._width + x0, self._hidden
+        cells = [first + offset for offset in offsets]
+        torn = (max(1, number - 1) for number, at in enumerate(cells) if at % self._width in self._gaps)
+        stop = next(torn, 0) if self._gaps else 0
+        return Way(array("i", [HIDDEN if at in hidden else at for at in cells]), dots, stop or len(cells) // 2)
+
+    def _draw(self, source: int, target: int) -> Way:
         (x0, y0), (x1, y1) = self._dot(source), self._dot(target)
         bend_x, bend_y = self._bend(source, target)
         steps = int(max(abs(bend_x - x0) + abs(x1 - bend_x), abs(bend_y - y0) + abs(y1 - bend_y), 1))
@@ -117,3 +128,14 @@ class Ways:
             if not step % 3:
                 third[-1] |= dot
         return Way(array("i", cells), (bytes(every), bytes(other), bytes(third)), stop or len(cells) // 2)
+
+
+@lru_cache(maxsize=_KEPT)
+def _slope(across: int, down: int, width: int) -> tuple[array[int], tuple[bytes, bytes, bytes]]:
+    """The cells of a straight way, counted from its first one in rows of this width, and their dots as in a `Way`."""
+    steps = max(abs(across), abs(down), 1)
+    points = [(1 + 2 * across * step // steps, 2 + 4 * down * step // steps) for step in range(steps + 1)]
+    every = bytes([DOT_BITS[y & 3][x & 1] for x, y in points])
+    sparse = bytearray(len(every))
+    sparse[::2] = every[::2]
+    return array("i", [(y >> 2) * width + (x >> 1) for x, y in points]), (every, every, bytes(sparse))
