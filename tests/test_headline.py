@@ -114,3 +114,11 @@ def test_where_there_is_little_room_a_sentence_ends_at_its_colon() -> None:
         "✕ miner-7 crashes: it loses all but its durable state",
         "✕ miner-7 crashes",
     )
+
+
+@pytest.mark.parametrize(
+    ("fault", "remedy", "word"), [("partition 50% | 50%", "heal", "splits"), ("crash a-02", "restart a-02", "crashes")]
+)
+def test_what_has_been_put_right_is_no_news_any_more(fault: str, remedy: str, word: str) -> None:
+    assert word in said("messaging", 1.9, f"at 1.5s {fault}")[0]
+    assert word not in said("messaging", 1.9, f"at 1.5s {fault}\nat 1.6s {remedy}")[0]

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
+from msgspec.structs import replace
 
 from engine.duration import SECOND
 from engine.views.stage import Ledgers, MatrixCell, Share, Stay
@@ -39,7 +42,7 @@ def texts(picture: Picture) -> list[str]:
 
 def test_each_agent_has_a_row_and_each_thing_a_column() -> None:
     lines = texts(draw(view(bytes([1, 1, 0]), bytes([1, 2, 0])), 60, 5, AT_EASE))
-    assert lines[0] == "█ 2 settled   ✓ none taken back   · 3 waiting, up to 9s"
+    assert lines[0] == "█ 2 settled   ✓ 0 taken back   · 3 waiting, up to 9s"
     assert lines[1:3] == ["node-1 █████ █████ ·····", "node-2 █████ ✕✕✕✕✕ ·····"]
 
 
@@ -84,3 +87,8 @@ def test_it_fits_whatever_the_room(width: int, height: int, agents: int, things:
     picture = draw(view(*[bytes([agent % 3] * things) for agent in range(agents)]), width, height, AT_EASE)
     assert len(picture.lines) == height
     assert {line_cells(line) for line in picture.lines} == {width}
+
+
+def test_times_on_the_axis_are_round_whenever_things_were_asked_for() -> None:
+    odd = replace(view(bytes(20)), times=tuple(range(300_000, 94 * SECOND, 4_700_000)))
+    assert re.findall(r"┴(\w+)", "".join(texts(draw(odd, 70, 6, AT_EASE)))) == ["0s", "20s", "40s", "60s", "80s"]

@@ -9,6 +9,7 @@ import pytest
 
 from engine.errors import CommandError
 from engine.premises import Theory, broken_premise
+from engine.simulation import Simulation
 from scenarios.launch import launch
 from swarmscope import simulate
 
@@ -89,3 +90,51 @@ def test_going_back_undoes_the_mark_of_a_command() -> None:
     assert sim.scenario.metric_views(sim)[0].marks == ()
     sim.restore(after)
     assert sim.scenario.metric_views(sim)[0].marks == ((1_000_000, "╱", "bad"), (1_500_000, "✓", "good"))
+
+
+def line_of(sim: Simulation, name: str) -> list[float | None]:
+    """The values that the line of a figure's theory takes one after another; None for a gap."""
+    [figure] = [one for one in sim.scenario.metric_views(sim) if one.name == name]
+    return [value for value, _ in groupby(None if math.isnan(one) else one for one in figure.theory_series)]
+
+
+def test_a_theory_that_comes_to_hold_without_a_command_says_nothing_of_the_time_before() -> None:
+    sim = launch("pbft", {}, 7, "at 1s crash r0", record=True)
+    sim.run(until=2.0)
+    before = sim.checkpoint()
+    sim.run(until=6.0)
+    assert line_of(sim, "view_change_messages") == [None, 9]
+    began = sim.series.times[sim.series.expected["view_change_messages"].index(9)]
+    assert began > 2_000_000
+    sim.restore(before)
+    assert line_of(sim, "view_change_messages") == []
+
+
+POOL = {"policy": "fixed", "arrivals": "poisson", "workers": 4, "arrival_rate": 1, "service_rate": 1, "horizon": 600}
+MINERS = {"mining": "sampled", "miners": 4, "interval": 10}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("scenario", "params", "script", "until", "name", "first", "then"),
+    [
+        ("pbft", {}, "at 1s latency 100ms", 20, "commit_latency_p50", 0.25, 0.5),
+        ("pow", MINERS, "at 100s hashpower miner-1 0.625", 2000, "mean_block_interval", 10, 5),
+        ("pow", MINERS, "at 100s crash miner-1,miner-2", 5000, "mean_block_interval", 10, 20),
+        ("scaling", POOL, "at 20s spike x2 for 600s", 500, "utilisation", 0.25, 0.5),
+    ],
+)
+def test_theory_starts_again_where_it_can_follow_a_command_and_the_figure_tends_to_it(
+    scenario: str, params: dict[str, object], script: str, until: float, name: str, first: float, then: float
+) -> None:
+    sim = launch(scenario, params, 7, script, record=True)
+    sim.run(until=until)
+    line = [value for value in line_of(sim, name) if value is not None]
+    assert (line[0], line[-1]) == pytest.approx((first, then), rel=0.05)
+    assert sim.metrics()[name] == pytest.approx(then, rel=0.15)
+
+
+def test_theory_starts_again_with_another_latency_and_ends_with_a_crash() -> None:
+    sim = launch("pbft", {}, 7, "at 1s latency 100ms\nat 2s crash r1", record=True)
+    sim.run(until=3.0)
+    assert line_of(sim, "commit_latency_p50") == [0.25, 0.5, None]

@@ -18,6 +18,8 @@ from typing import Any, Self
 
 import pytest
 
+from scenarios.registry import SCENARIOS
+
 pty = pytest.importorskip("pty", reason="there are no pseudo-terminals here")
 termios = pytest.importorskip("termios", reason="there are no pseudo-terminals here")
 pyte = pytest.importorskip("pyte")
@@ -535,3 +537,19 @@ def test_a_run_that_is_told_takes_commands_and_writes_plain_lines_only(terminal:
     here.wait_for("The run ends here")
     assert here.status() == 0
     assert b"\x1b" not in here.written
+
+
+@pytest.mark.parametrize("scenario", SCENARIOS)
+def test_the_screen_is_never_cleared_and_nothing_is_written_while_paused(terminal: Open, scenario: str) -> None:
+    one = terminal("play", scenario, "--seed", "7", "--paused")
+    one.wait_for("paused")
+    start = len(one.written)
+    one.press("space")
+    one.wait_until(lambda: len(one.written) > start + 100_000 and "paused" not in one.text, "some frames")
+    one.press("space")
+    one.wait_for("paused")
+    one.settle()
+    end = len(one.written)
+    one.read(1.5)
+    assert one.written[end:] == b""
+    assert not any(erase in one.written[start:] for erase in (b"\x1b[2J", b"\x1b[J", b"\x1b[2K"))

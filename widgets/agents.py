@@ -126,14 +126,14 @@ class AgentsTable(LineList):
         crowd = (len(rows), view.columns, rows[0].name if rows else "")
         widths = self._widths
         if crowd != self._widths_for:
+            if self._widths_for is None or crowd[1:] != self._widths_for[1:]:  # not for each that joins or leaves
+                widths["state"] = 0
+                self._telling.clear()
             self._widths_for = crowd
-            widths.clear()
-            self._telling.clear()
             widths["name"] = max((cells(clean(row.name)) for row in rows), default=4)
             roles = {row.role for row in rows}
             widths["role"] = max(map(cells, roles)) if len(roles) > 1 else 0
             widths["load"] = _LOAD if any(row.load is not None for row in rows) else 0
-            widths["state"] = 0
         seen = self._shown_rows[self.top : self.top + self.room]
         for at in range(len(view.columns)):
             if at not in self._telling and len({row.cells[at] for row in seen if at < len(row.cells)}) > 1:

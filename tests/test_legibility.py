@@ -1,0 +1,68 @@
+"""Pictures use the room that they have, agree with one another, and can be read."""
+
+from __future__ import annotations
+
+import re
+from itertools import pairwise
+from typing import Any
+
+import pytest
+from textual.pilot import Pilot
+
+from engine.duration import NEVER, SECOND
+from tests.app_fixtures import live, playing, press, settle, shown
+from widgets.kit.sheet import Sheet
+from widgets.stage.numbering import put_numbers
+
+
+async def shown_at(pilot: Pilot[Any], seconds: float, *, everything: bool = True) -> str:
+    screen = live(pilot.app)
+    screen.driver.history.go_on(round(seconds * SECOND), NEVER)
+    screen.draw(everything=everything)
+    await settle(pilot)
+    return shown(pilot.app)
+
+
+@pytest.mark.parametrize(
+    ("before", "columns", "after"),
+    [("·······", (1, 1, 2), "·1·2·3·"), ("·······", (6, 6), "····2·1"), ("t-18 25", (2,), "  1  25")],
+)
+def test_the_numbers_of_causes_run_into_no_other_number(before: str, columns: tuple[int, ...], after: str) -> None:
+    sheet = Sheet(len(before), 1)
+    sheet.put(0, 0, before)
+    put_numbers(sheet, [(number, x, 0) for number, x in enumerate(columns, 1)])
+    assert "".join(sheet.cells[0]) == after
+
+
+async def test_the_lanes_of_pbft_are_three_lines_apart() -> None:
+    async with playing(scenario="pbft") as (_, pilot):
+        lines = (await shown_at(pilot, 1.0)).splitlines()
+    lanes = [y for y, line in enumerate(lines) if re.match(r".{5}(c-|r)\d", line)][:6]
+    assert [lower - upper for upper, lower in pairwise(lanes)] == [3] * 5
+
+
+async def test_a_tree_unfolds_as_far_as_there_is_room_and_keys_fold_it_again() -> None:
+    async with playing(scenario="generals", size=(200, 60)) as (_, pilot):
+        assert (await shown_at(pilot, 0.33)).count("says g0 said") == 15
+        await press(pilot, "3", "down", "left", "down", "left")
+        assert shown(pilot.app).count("says g0 said") == 5
+
+
+async def test_the_headline_counts_the_sides_as_the_network_does_in_every_frame() -> None:
+    async with playing({"agents": 40}, paused=False) as (screen, pilot):
+        await shown_at(pilot, 1.0)
+        screen.sim.apply("crash a-01")
+        screen.sim.apply("partition a-0*,a-1* | *")
+        for step in range(5):
+            text = await shown_at(pilot, 1.1 + 0.3 * step, everything=not step)
+            in_headline = re.findall(r"\d+ of \d+", text.splitlines()[1])
+            assert len(in_headline) == 2
+            assert sorted(in_headline) == sorted(re.findall(r"(\d+ of \d+) +know it", text))
+
+
+@pytest.mark.parametrize(("scenario", "longest"), [("pow", "mean block interval"), ("pbft", "messages per request")])
+async def test_figures_that_are_compared_have_their_whole_names(scenario: str, longest: str) -> None:
+    async with playing(scenario=scenario) as (_, pilot):
+        await shown_at(pilot, 2.0)
+        await press(pilot, "home", "n", "enter", "d")
+        assert re.search(f"{longest} .* [=≠] ", shown(pilot.app))
