@@ -87,11 +87,11 @@ if TYPE_CHECKING:
     from engine.views.stage import (
         BarRow,
         Bars,
-        Bid,
-        Block,
         Board,
+        BoardBid,
         BoardTask,
         Chain,
+        ChainBlock,
         Curve,
         Election,
         Hearing,
@@ -121,8 +121,8 @@ if TYPE_CHECKING:
         SpaceTime,
         Spread,
         StageView,
+        StateSpan,
         Stay,
-        Stretch,
         Tip,
         Tree,
         TreeNode,
@@ -145,11 +145,11 @@ __all__ = [
     "Arrived",
     "BarRow",
     "Bars",
-    "Bid",
-    "Block",
     "Board",
+    "BoardBid",
     "BoardTask",
     "Chain",
+    "ChainBlock",
     "Claims",
     "Column",
     "CommandError",
@@ -222,9 +222,9 @@ __all__ = [
     "Spread",
     "StageView",
     "StateError",
+    "StateSpan",
     "Stay",
     "Step",
-    "Stretch",
     "SwarmParams",
     "SwarmscopeError",
     "SweepRows",
@@ -306,9 +306,9 @@ _PUBLIC = {
     "engine.views.panes": "AgentRow Column Headline Landmark MetricView NarrationLine News",
     "engine.views.passages": "Passage",
     "engine.views.stage": (
-        "BarRow Bars Bid Block Board BoardTask Chain Curve Hearing Journey Journeys Ledgers LifeState Lifeline "
-        "Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow Plot Poll Polls Pool "
-        "Election PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView Stay Stretch Tip "
+        "BarRow Bars Board BoardBid BoardTask Chain ChainBlock Curve Election Hearing Journey Journeys Ledgers "
+        "LifeState Lifeline Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow "
+        "Plot Poll Polls Pool PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView StateSpan Stay Tip "
         "Tree TreeNode Words"
     ),
     "engine.views.traffic": "spacetime",

@@ -26,16 +26,16 @@ from textual.widgets import OptionList
 from textual.worker import WorkerFailed
 
 import styles
+from app.bugs import Bug, Bugs
 from app.commandline.interrupts import ENDINGS
 from app.containment import contain
-from app.faults import Fault, Faults
 from app.files import told_of_damage
 from app.keys import Action
 from app.live.bookmark import resumed
 from app.live.recent import remember
 from app.live.session import Session, Viewing
 from app.program import FAULT, FAULT_WORDS
-from app.screens.keyline import key_of
+from app.screens.key_hints import key_of
 from app.screens.menu import MenuScreen
 from app.settings import Settings, SettingsError, keep_theme, read_settings, settings_file
 from app.terminal.clipboard import is_taken_by_tmux, shortened
@@ -87,7 +87,7 @@ class SwarmscopeApp(App[int]):
         self.command_history: list[str] = []
         self.own_keys: dict[str, str] = {}
         self.is_plain = wants_plain(os.environ)  # whether the terminal gets plain signs only
-        self.faults = Faults()
+        self.bugs = Bugs()
         self.unkept: list[str] = []
         """Why runs that were left are not kept; said again at the end, when no notification is seen any more."""
         self._forgives = False
@@ -267,14 +267,14 @@ class SwarmscopeApp(App[int]):
             return
         if self.is_headless and self._exception is None and not self._forgives:
             self._exception = error  # a test that did not expect it fails at its end
-        fault, is_new = self.faults.add(error)
+        bug, is_new = self.bugs.add(error)
         if is_new:
-            self.call_later(self._say_fault, fault)
+            self.call_later(self._say_bug, bug)
 
-    def _say_fault(self, fault: Fault) -> None:
+    def _say_bug(self, bug: Bug) -> None:
         saved = [file for screen in self.screen_stack for file in self._rescue(screen)]
-        self.faults.saved += saved
-        words = f"{fault}; everything else goes on"
+        self.bugs.saved += saved
+        words = f"{bug}; everything else goes on"
         if saved:
             words += f", and the run is saved as {', '.join(saved)}"
         self.notify(words, title="A fault in Swarmscope", severity="error", timeout=20, markup=False)
@@ -287,14 +287,14 @@ class SwarmscopeApp(App[int]):
     def forgive(self) -> None:
         """Forget what went wrong, as if it had been expected, and expect more of it."""
         self._forgives = True
-        self.faults = Faults()
+        self.bugs = Bugs()
         self._exception = None
 
     def _fatal_error(self) -> None:
         # Textual would print the values of all variables as well, hundreds of lines.
         error = sys.exc_info()[1]
         if error is not None:
-            self.faults.add(error)
+            self.bugs.add(error)
         self._close_messages_no_wait()
 
     def _use_settings(self) -> None:
@@ -424,7 +424,7 @@ def run_app(session: Session | None = None, viewing: Viewing | None = None) -> i
     app.run(mouse=viewing.mouse)
     for words in app.unkept:
         print(f"swarmscope: {words}", file=sys.stderr)
-    if app.faults or app.return_code == CRASHED:
-        print(f"{app.faults.report()}\nswarmscope: {FAULT_WORDS}", file=sys.stderr)
+    if app.bugs or app.return_code == CRASHED:
+        print(f"{app.bugs.report()}\nswarmscope: {FAULT_WORDS}", file=sys.stderr)
         return FAULT
     return app.return_code or 0

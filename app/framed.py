@@ -14,7 +14,7 @@ from engine.views.sequence import sequence
 from engine.views.stage import StageView
 
 METHODS = {
-    "status": "over",
+    "status": "finished",
     "agents": "agent_row",
     "network": "node_style",
     "stage": "stage",

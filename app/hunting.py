@@ -21,9 +21,9 @@ from engine.hunt.declared import check_name
 from engine.hunt.faults import KINDS
 from engine.hunt.ground import Ground
 from engine.hunt.hunter import Hunter
-from engine.hunt.portfolio import Plan, attempt
+from engine.hunt.portfolio import TrialPlan, attempt
 from engine.hunt.shrinking import Shrinker
-from engine.hunt.trial import RAISED, Break, Outcome
+from engine.hunt.trial import RAISED, Break, TrialResult
 from engine.numbers import read_whole
 from engine.scenario import Scenario
 from engine.simulation import Simulation
@@ -86,7 +86,7 @@ class Hunt:
         self._began = time.monotonic()
         self.ground = self._attempts.ground
         self.hunter = Hunter(self.ground)
-        self.latest: Outcome | None = None
+        self.latest: TrialResult | None = None
         """What came of the latest trial, until something is found."""
         self.shrinker: Shrinker | None = None
         self.is_interrupted = False
@@ -96,7 +96,7 @@ class Hunt:
         """How much of the budget is used up, 0 to 1."""
         return max((time.monotonic() - self._began) / self._budget.seconds, self.hunter.runs / self._budget.runs)
 
-    def run(self) -> Outcome | None:
+    def run(self) -> TrialResult | None:
         """Hunt until something is found, which is shrunk then, or until the budget is used up."""
         with Crew(self._attempts, self._jobs) as crew:
             for outcome in self.hunter.outcomes(lambda plans: _in_order(crew, plans)):
@@ -141,7 +141,7 @@ class _Attempts:
     def ground(self) -> Ground:
         return self._quarry.ground()
 
-    def __call__(self, plan: Plan) -> list[Outcome]:
+    def __call__(self, plan: TrialPlan) -> list[TrialResult]:
         with unstuck(self.ground.progress):
             return attempt(self.ground, plan)
 
@@ -149,7 +149,7 @@ class _Attempts:
         return _Attempts, (self._quarry,)
 
 
-def _in_order(crew: Crew[Plan, list[Outcome]], plans: Sequence[Plan]) -> Iterator[list[Outcome]]:
+def _in_order(crew: Crew[TrialPlan, list[TrialResult]], plans: Sequence[TrialPlan]) -> Iterator[list[TrialResult]]:
     """What comes of plans, in their order, whichever is done first."""
     done, due = {}, plans[0].number
     for plan, outcomes in crew.map(plans):
@@ -159,7 +159,7 @@ def _in_order(crew: Crew[Plan, list[Outcome]], plans: Sequence[Plan]) -> Iterato
             due += 1
 
 
-def replay(outcome: Outcome, kind: type[Scenario]) -> Simulation:
+def replay(outcome: TrialResult, kind: type[Scenario]) -> Simulation:
     """The run of a find, standing where it breaks."""
     assert outcome.broken is not None
     sim = launch(kind, outcome.schedule.params, outcome.schedule.seed, "\n".join(outcome.script), record=True)
@@ -168,7 +168,7 @@ def replay(outcome: Outcome, kind: type[Scenario]) -> Simulation:
     return sim
 
 
-def record(outcome: Outcome, scenario: str, file: str, *, force: bool = False) -> str:
+def record(outcome: TrialResult, scenario: str, file: str, *, force: bool = False) -> str:
     """Write the recording of a find, whose last event is the break; gives the digest there."""
     broken, schedule = outcome.broken, outcome.schedule
     assert isinstance(broken, Break)

@@ -17,7 +17,7 @@ from engine.commands.vocabulary import ScheduledCommand, Stop
 from engine.duration import brief_duration
 from engine.errors import CommandError
 from engine.hunt.trial import RAISED
-from engine.odds.futures import Future, Moment, Question
+from engine.odds.futures import Future, Moment, OddsQuery
 from engine.odds.search import TURN, Search
 from engine.params import read_params
 from engine.simulation import Simulation
@@ -70,10 +70,10 @@ class Course:
         return done == wanted > 0
 
     @property
-    def question(self) -> Question:
+    def question(self) -> OddsQuery:
         """What is asked of its futures, once it has been followed."""
         until = self.ended if self.happened is None else round(LATER * self.happened.time)
-        return Question(self.condition, until, MORE * self._events + CHUNK)
+        return OddsQuery(self.condition, until, MORE * self._events + CHUNK)
 
     def search(self, futures: int) -> Search:
         """Where its futures are to begin, once it has been followed."""
@@ -138,7 +138,7 @@ def picture(condition: str, search: Search) -> SweepPlot:
 class Trier:
     """Tries futures of a recorded run, in whatever process that happens."""
 
-    def __init__(self, recording: Recording, question: Question) -> None:
+    def __init__(self, recording: Recording, question: OddsQuery) -> None:
         module = sys.modules[recording.kind.__module__]
         self._source: bytes | None = getattr(module, SOURCE, None)
         self._scenario = recording.kind.name if self._source is None else str(module.__file__)

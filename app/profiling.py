@@ -16,7 +16,7 @@ from engine.agent import Agent
 from engine.simulation import Simulation
 
 ENGINE = str(Path(engine.__file__ or "").parent)
-Place = tuple[str, int, str]
+CodeLocation = tuple[str, int, str]
 """Where a function stands: file, line, name."""
 
 
@@ -43,7 +43,7 @@ def shares(sim: Simulation, until: float | None) -> tuple[list[dict[str, Any]], 
     return sorted(found, key=lambda one: -one["share"]), parts
 
 
-def _methods(kind: type[Any]) -> Iterator[tuple[Place, str]]:
+def _methods(kind: type[Any]) -> Iterator[tuple[CodeLocation, str]]:
     """What the engine calls of a class: the handlers of an agent, and whatever a scenario has."""
     beginning = "on_" if issubclass(kind, Agent) else ""
     for base in kind.__mro__:

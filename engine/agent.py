@@ -11,7 +11,7 @@ from engine.history.describe import kind_of_type
 
 if TYPE_CHECKING:
     from engine.context import Context
-    from engine.mail import Request
+    from engine.mail import IncomingRequest
     from engine.streams import Stream
 
 ENGINE_ATTRIBUTES = frozenset({"ctx", "id", "name", "role", "rng"})
@@ -73,7 +73,7 @@ class Agent:
     def on_reseed(self) -> None:
         """From here on all chance is drawn anew; the agent may draw again here what it has drawn for later."""
 
-    def on_request(self, sender: int, message: Any, request: Request) -> None:
+    def on_request(self, sender: int, message: Any, request: IncomingRequest) -> None:
         """A request has arrived; answer it with `ctx.reply(request, …)`, now or later. Retries may repeat it."""
         self.on_message(sender, message)
 

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from engine.calendar import BUCKET_BITS
 from engine.duration import at_least
 from engine.errors import CommunicationError
-from engine.events import Event, Kind
-from engine.mail import Request, RequestState
+from engine.events import MESSAGE, NUMBER, TARGET, TIME, Event, Kind
+from engine.mail import IncomingRequest, RequestState
 from engine.notes import Note
 from engine.streams import Stream
 from engine.topology.latency import SLICES
@@ -78,7 +78,7 @@ class Context:
         timers takes as long as it does at that pace: one that was set in a slow moment must not outlast it for long.
         Work goes by no clock: only slowness stretches what is left of it."""
         now, before, shown = self.calendar.now, self.slowness, self.now
-        left = {name: event[0] + self.ahead + event[0] * self.drift // _MILLION - shown
+        left = {name: event[TIME] + self.ahead + event[TIME] * self.drift // _MILLION - shown
                 for name, event in self.timers.items()}  # fmt: skip
         if drift is not None:
             self.ahead += now * self.drift // _MILLION - now * drift // _MILLION
@@ -88,10 +88,10 @@ class Context:
         for name, event in list(self.timers.items()):
             if self.calendar.remove(event):  # one of a frozen agent may have run out already
                 if name in self.works:
-                    due = now + at_least((event[0] - now) * self.slowness, before)
+                    due = now + at_least((event[TIME] - now) * self.slowness, before)
                 else:
                     due = self._at(shown + at_least(left[name] * self.slowness, before))
-                self.timers[name] = again = (due, *event[1:])
+                self.timers[name] = again = (due, *event[NUMBER:])
                 self.calendar.add(again)
 
     @property
@@ -189,7 +189,7 @@ class Context:
         Each try waits `backoff` times longer than the one before."""
         return self.sim.mail.ask(self, "request", to, message, timeout, retries, backoff)
 
-    def reply(self, request: Request, message: Any) -> None:
+    def reply(self, request: IncomingRequest, message: Any) -> None:
         """Answer a request."""
         self.sim.mail.reply(self, request, message)
 
@@ -247,7 +247,7 @@ class Context:
             event = self.timers[name]
             self.calendar.remove(event)
             if held is None:
-                self.calendar.add(self.go_on(event, event[1]))
+                self.calendar.add(self.go_on(event, event[NUMBER]))
             else:  # a command had it begin
                 held.append(event)
 
@@ -257,7 +257,7 @@ class Context:
             return 0
         if self.id in self.sim.lifecycle.held:
             return self.works[name]
-        return min(self.works[name], at_least((self.timers[name][0] - self.calendar.now) * 1000, self.slowness))
+        return min(self.works[name], at_least((self.timers[name][TIME] - self.calendar.now) * 1000, self.slowness))
 
     def stop_work(self) -> list[Event]:
         """The agent freezes: no work gets done until each event that this gives is back in the calendar."""
@@ -267,9 +267,9 @@ class Context:
     def go_on(self, event: Event, number: int) -> Event:
         """A timer that goes on now, as an event with this number: it comes when what is left of its work is done, and
         at once if it is none."""
-        name = event[5]
+        name = event[MESSAGE]
         left = at_least(self.works.get(name, 0) * self.slowness, 1000)
-        self.timers[name] = again = (self.calendar.now + left, number, *event[2:])
+        self.timers[name] = again = (self.calendar.now + left, number, *event[TARGET:])
         return again
 
     def _due(self, delay: int) -> int:

@@ -16,7 +16,7 @@ from engine.commands.selection import Crowd, Sampler, resolve, resolve_sides, su
 from engine.commands.twins import Lots
 from engine.envelope import Envelope
 from engine.errors import CommandError, ScenarioError, SwarmscopeError
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TIME, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import CAPACITY, MASK
 from engine.lies import misbehaviour_of
@@ -71,9 +71,9 @@ class Control:
         trace, now, times = self._sim.trace, self._sim.now, 0
         for index in range(trace.total, max(0, trace.total - CAPACITY), -1):
             event = trace.ring[index & MASK]
-            if event is None or event[0] != now:
+            if event is None or event[TIME] != now:
                 break
-            times += event[4] == Kind.COMMAND and event[5] == command
+            times += event[KIND] == Kind.COMMAND and event[MESSAGE] == command
         return times
 
     def _execute(self, command: c.Command) -> None:
@@ -123,20 +123,20 @@ class Control:
                     if ctx.slowness != factor:  # else it is no news
                         ctx.set_pace(slowness=factor)
                         self._sim.note(agent, "slowed", {"factor": factor / 1000})
-                network.connect_all()
+                network.refresh_all()
             case c.DropMessage(number):
                 event = self._message(number)
-                self._replace(event, (*event[:4], int(Kind.LOST), *event[5:]))
+                self._replace(event, (*event[:KIND], int(Kind.LOST), *event[MESSAGE:]))
             case c.DeliverMessage(number):
                 event = self._message(number)
-                kind = Kind.ENVELOPE if isinstance(event[5], Envelope) else Kind.DELIVER
+                kind = Kind.ENVELOPE if isinstance(event[MESSAGE], Envelope) else Kind.DELIVER
                 self._sim.calendar.remove(event)
-                self._sim.calendar.add((self._sim.now, *event[1:4], int(kind), *event[5:]))
+                self._sim.calendar.add((self._sim.now, *event[NUMBER:KIND], int(kind), *event[MESSAGE:]))
             case c.DuplicateMessage(number):
                 network.copy(self._message(number))
             case c.EditMessage(number, fields):
                 event = self._message(number)
-                self._replace(event, (*event[:5], self._edited(event[5], fields), *event[6:]))
+                self._replace(event, (*event[:MESSAGE], self._edited(event[MESSAGE], fields), *event[CAUSE:]))
             case c.Byzantine(who, mode):
                 self._misbehave(who, mode)
             case c.ScenarioCommand():
@@ -184,7 +184,7 @@ class Control:
             raise CommandError("at least one agent must stay; name fewer agents to leave")
         for agent in agents:
             self._sim.lifecycle.leave(agent)
-        self._sim.network.connect_all()
+        self._sim.network.refresh_all()
 
     def _join(self, count: int, role: str) -> None:
         roles = list(dict.fromkeys(agent.role for agent in self._sim.agents))
@@ -274,12 +274,12 @@ class Control:
         said = "" if sim.twins else sim.reachability().describe(names)
         sim.note(None, "partition", {"text": said or cut.describe(names)})
 
-    def _link(self, name: str, value: Any, links: c.Links | None) -> None:
+    def _link(self, name: str, value: Any, links: c.LinkSelector | None) -> None:
         self._sim.network.set_link(name, value, None if links is None else self._pairs(links))
         where = f" {links}" if links else ""
         self._sim.note(None, "link", {"text": f"{name} {_in_words(name, value)}{where}"})
 
-    def _pairs(self, links: c.Links) -> Iterable[tuple[int, int]]:
+    def _pairs(self, links: c.LinkSelector) -> Iterable[tuple[int, int]]:
         left, right = self.who(links.left, everybody=True), self.who(links.right, everybody=True)
         pairs = [(a, b) for a in left for b in right if a != b]
         if not pairs:
@@ -290,7 +290,7 @@ class Control:
 
     def _message(self, number: int) -> Event:
         event = self._sim.calendar.find(number)
-        if event is None or event[4] not in IN_FLIGHT:
+        if event is None or event[KIND] not in IN_FLIGHT:
             raise CommandError(f"no message m{number} is in flight; the messages pane shows those that are")
         return event
 

@@ -13,9 +13,19 @@ The index of an event, counted from 1, is its place in the order in which events
 from __future__ import annotations
 
 from enum import IntEnum
-from typing import Any, TypeAlias
+from typing import Any, Final, TypeAlias
 
 Event: TypeAlias = tuple[int, int, int, int, int, Any, int, int]
+
+# The fields' positions, as in `event[KIND]`: a named tuple would take several times as long to build, once a message.
+TIME: Final = 0
+NUMBER: Final = 1
+TARGET: Final = 2
+SOURCE: Final = 3
+KIND: Final = 4
+MESSAGE: Final = 5
+CAUSE: Final = 6
+SENT: Final = 7
 
 NOBODY = 0xFFFFFFFF  # the target or source of an event that has none
 

@@ -15,7 +15,7 @@ from engine.authoring import HANDLERS, RESERVED, blamed_on, check_created, check
 from engine.context import Context
 from engine.envelope import Envelope
 from engine.errors import ScenarioError, StateError
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import MASK
 from engine.lies import misbehaviour_of
@@ -89,7 +89,7 @@ class Lifecycle:
         if sim.now:
             self.joined[agent.id] = sim.now
         self._to_start.add(agent.id)
-        sim.network.connect(agent.ctx)
+        sim.network.refresh(agent.ctx)
         calendar = sim.calendar
         calendar.number += 1
         sim.network.not_sent += 1
@@ -211,10 +211,10 @@ class Lifecycle:
         for event in held:
             calendar.number += 1
             self._sim.network.not_sent += 1
-            if event[4] == Kind.TIMER:
+            if event[KIND] == Kind.TIMER:
                 calendar.add(self._sim.agent(agent).ctx.go_on(event, calendar.number))
             else:
-                calendar.add((calendar.now, calendar.number, *event[2:]))
+                calendar.add((calendar.now, calendar.number, *event[TARGET:]))
 
     def misbehave(self, agent: int, mode: str) -> None:
         """Set how an agent behaves, if that is news."""
@@ -242,7 +242,7 @@ class Lifecycle:
         chosen = misbehaviour_of(agent.mode, self._sim.scenario.misbehaviours)
         if chosen is not None and chosen.is_at_border:
             self.at_border[agent.id] = deepcopy(chosen)
-        self._sim.network.connect(agent.ctx)
+        self._sim.network.refresh(agent.ctx)
         if self.health[agent.id] == Health.UP:
             self._sim.handlers[agent.id] = self._handler(agent)
 
@@ -291,7 +291,7 @@ class Lifecycle:
         elif isinstance(name, Urge):
             border.on_wake(agent)
 
-    def look(self, agent: int) -> Health:
+    def displayed_health(self, agent: int) -> Health:
         """The agent's health as people see it: misbehaving and slow included."""
         health = self.health[agent]
         if health != UP:
@@ -314,7 +314,7 @@ class Lifecycle:
         sim.mail.forget(agent)
         self._to_start.discard(agent)
         for event in self.held.pop(agent, ()):
-            if event[4] in IN_FLIGHT:
+            if event[KIND] in IN_FLIGHT:
                 sim.network.dropped += 1
         sim.handlers[agent] = self._refuse
 
@@ -379,7 +379,7 @@ class Lifecycle:
         ring, index = self._sim.trace.ring, self._sim.calendar.index
         event = ring[index & MASK]
         assert event is not None
-        ring[index & MASK] = (*event[:2], NOBODY, event[3], int(Kind.DROPPED), *event[5:])
+        ring[index & MASK] = (*event[:TARGET], NOBODY, event[SOURCE], int(Kind.DROPPED), *event[MESSAGE:])
 
     def _hold(self, source: int, message: Any) -> None:
         self.hold()
@@ -387,7 +387,7 @@ class Lifecycle:
     def hold(self) -> None:
         """This event waits until its agent thaws."""
         event = self._relabel(Kind.HELD)
-        self.held[event[2]].append(event)
+        self.held[event[TARGET]].append(event)
         self._sim.network.not_delivered += 1
 
     def unhold(self, agent: int, event: Event) -> bool:
@@ -403,7 +403,7 @@ class Lifecycle:
         ring, index = self._sim.trace.ring, self._sim.calendar.index
         event = ring[index & MASK]
         assert event is not None
-        ring[index & MASK] = (*event[:4], int(kind), *event[5:])
+        ring[index & MASK] = (*event[:KIND], int(kind), *event[MESSAGE:])
         return event
 
     def is_alive(self, agent: int) -> bool:

@@ -14,7 +14,7 @@ from msgspec import Struct
 
 from engine.envelope import Envelope
 from engine.errors import CommunicationError
-from engine.events import Event, Kind
+from engine.events import KIND, TARGET, Event, Kind
 
 if TYPE_CHECKING:
     from engine.context import Context
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 REMEMBERED = 1024  # correlation ids of acknowledged messages and floods that an agent remembers
 
 
-class Request(Struct, frozen=True):
+class IncomingRequest(Struct, frozen=True):
     """A request as its receiver holds it: whom to answer, and which of their requests it is."""
 
     sender: int
@@ -142,7 +142,7 @@ class Mail:
         give_up = agent.on_no_reply if waiting.purpose == "request" else agent.on_unacknowledged
         give_up(correlation, waiting.to, waiting.body)
 
-    def reply(self, ctx: Context, request: Request, message: Any) -> None:
+    def reply(self, ctx: Context, request: IncomingRequest, message: Any) -> None:
         """Answer a request."""
         self._post(ctx, request.sender, Envelope("reply", message, request.correlation))
 
@@ -178,7 +178,7 @@ class Mail:
 
     def open(self, event: Event, envelope: Envelope) -> bool:
         """Hand an envelope to its agent, which is up; False if it was too old to be handed over."""
-        target, source = event[2:4]
+        target, source = event[TARGET:KIND]
         sim = self._sim
         agent = sim.agent(target)
         ctx = agent.ctx
@@ -189,7 +189,7 @@ class Mail:
                     return False
                 agent.on_message(source, body)
             case "request":
-                agent.on_request(source, body, Request(source, envelope.correlation))
+                agent.on_request(source, body, IncomingRequest(source, envelope.correlation))
             case "reply":
                 waiting = ctx.requests.waiting.get(envelope.correlation)
                 if waiting is not None and waiting.to == source and waiting.purpose == "request":

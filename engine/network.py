@@ -15,7 +15,7 @@ from msgspec import Struct
 from engine.commands.vocabulary import MILLION, Latency
 from engine.duration import at_least
 from engine.envelope import Envelope
-from engine.events import IN_FLIGHT, Event, Kind
+from engine.events import IN_FLIGHT, TARGET, TIME, Event, Kind
 from engine.topology.connectivity import Cut
 from engine.topology.latency import SLICES, quantiles
 
@@ -30,7 +30,7 @@ REORDER_STRETCH = 3  # a reordered message takes its delay and up to this many t
 
 
 class Link(Struct):
-    """What is set for one link, or (as the network's `usual`) for all; None leaves it as usual.
+    """What is set for one link, or (as the network's `default_link`) for all; None leaves it as usual.
 
     `loss`, `duplicate` and `reorder` are millionths; `bandwidth` is bytes a second, 0 for unlimited.
     """
@@ -76,12 +76,12 @@ class Network:
         """Messages handed to agents so far."""
         return self._sim.calendar.index - self.not_delivered
 
-    def connect(self, ctx: Context) -> None:
+    def refresh(self, ctx: Context) -> None:
         """Tell a context how its links are now."""
         ctx.delays, threshold = self._fast_path()
         ctx.threshold = threshold if self._is_plain(ctx) else LOSS_SCALE
 
-    def connect_all(self) -> None:
+    def refresh_all(self) -> None:
         """Tell all contexts, after anything has changed."""
         delays, threshold = self._fast_path()
         for agent in self._sim.agents:
@@ -95,10 +95,10 @@ class Network:
 
     def _fast_path(self) -> tuple[tuple[int, ...], int]:
         """Delays and threshold of a context whose agent is as quick as usual."""
-        usual = self.default_link
-        assert usual.latency is not None and usual.loss is not None
-        odd = self.cuts or self.links or usual.duplicate or usual.reorder or usual.bandwidth
-        return quantiles(usual.latency), LOSS_SCALE if odd else usual.loss * LOSS_SCALE // MILLION
+        link = self.default_link
+        assert link.latency is not None and link.loss is not None
+        odd = self.cuts or self.links or link.duplicate or link.reorder or link.bandwidth
+        return quantiles(link.latency), LOSS_SCALE if odd else link.loss * LOSS_SCALE // MILLION
 
     def set_link(self, name: str, value: Any, pairs: Iterable[tuple[int, int]] | None) -> None:
         """Set one attribute of `Link` for the given links, or for all (which forgets what was set for single ones);
@@ -113,9 +113,9 @@ class Network:
             for pair in pairs:
                 setattr(self.links.setdefault(pair, Link()), name, own)
         self.links = {pair: link for pair, link in self.links.items() if link != Link()}
-        self.connect_all()
+        self.refresh_all()
 
-    def of(self, source: int, target: int) -> Link:
+    def link(self, source: int, target: int) -> Link:
         """All that holds for one link."""
         own = self.links.get((source, target))
         if own is None:
@@ -132,7 +132,7 @@ class Network:
         self.outages.append(lasting._replace(cuts=(*lasting.cuts, cut)))
         self.cuts.append(cut)
         self._sim.calendar.rewrite(lambda event: self._cut_off(cut, event))
-        self.connect_all()
+        self.refresh_all()
 
     def _cut_off(self, cut: Cut, event: Event) -> Event:
         time, number, target, source, kind, message, cause, sent = event
@@ -145,7 +145,7 @@ class Network:
         if self.cuts:
             self.outages[-1] = self.outages[-1]._replace(end=self._sim.now)
         self.cuts.clear()
-        self.connect_all()
+        self.refresh_all()
 
     def is_agent(self, target: object) -> bool:
         """Whether a message to `target` can arrive: it is the id of an agent that is, or was, there."""
@@ -171,7 +171,7 @@ class Network:
         """Put a message on its way, whatever stands at its sender's border."""
         sim = self._sim
         calendar = sim.calendar
-        link = self.of(ctx.id, to)
+        link = self.link(ctx.id, to)
         assert link.latency is not None and link.loss is not None
         if word is None:
             word = ctx.link.word()
@@ -210,7 +210,7 @@ class Network:
         calendar.number += 1
         self.not_sent += 1
         self.duplicated += 1
-        calendar.add((event[0], calendar.number, *event[2:]))
+        calendar.add((event[TIME], calendar.number, *event[TARGET:]))
 
     def state(self) -> dict[str, Any]:
         """Plain data for a checkpoint."""

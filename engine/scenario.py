@@ -35,8 +35,8 @@ class Scenario:
     name: ClassVar[str]
     title: ClassVar[str]
     family: ClassVar[str] = "Your own"
-    question: ClassVar[str] = ""  # what a run of it answers, in one line; else how `teaches` begins
-    teaches: ClassVar[str] = ""  # else what the docstring says
+    question: ClassVar[str] = ""  # what a run of it answers, in one line; else how `description` begins
+    description: ClassVar[str] = ""  # else what the docstring says
     goal: ClassVar[str] = ""  # what is said once all liveness invariants hold, which is then the end of the run
     sources: ClassVar[tuple[str, ...]] = ()
     Params: ClassVar[type[NetworkParams]] = NetworkParams
@@ -74,8 +74,8 @@ class Scenario:
         cls.invariants = _with(cls.invariants, declared(cls, InvariantSpec))
         cls.commands = _with(cls.commands, declared(cls, CommandSpec))
         cls.observers = _with(cls.observers, declared(cls, ObserverSpec))
-        cls.teaches = vars(cls).get("teaches") or " ".join((cls.__doc__ or "").split()) or cls.teaches
-        cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.teaches, maxsplit=1)[0]
+        cls.description = vars(cls).get("description") or " ".join((cls.__doc__ or "").split()) or cls.description
+        cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.description, maxsplit=1)[0]
         if cls.Params is NetworkParams and any(role.count == "agents" for role in cls.roles):
             cls.Params = SwarmParams
 
@@ -131,7 +131,7 @@ class Scenario:
             raise CommandError(f"{self.name} has no command {name!r}")
         method(sim, *args)
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         """Why the run is over (its goal reached and nothing left to do), or an empty text while it goes on."""
         if not self.goal or any(getattr(self, one.method)(sim) for one in self.invariants if one.kind == "liveness"):
             return ""

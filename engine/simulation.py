@@ -30,7 +30,7 @@ from engine.errors import (
     ScenarioError,
     StateError,
 )
-from engine.events import NOBODY, Event, Kind
+from engine.events import MESSAGE, NOBODY, SOURCE, TARGET, TIME, Event, Kind
 from engine.failures import AUTHORS_FAULTS, Failure, Failures
 from engine.history.checkpoints import Checkpoint as Checkpoint
 from engine.history.checkpoints import gather
@@ -128,7 +128,7 @@ class Simulation:
         """All that has a state of its own, for checkpoints."""
         self._until: int | None = None
         self._events_until = NEVER
-        self._says_over = type(scenario).over is not Scenario.over or bool(scenario.goal)
+        self._says_over = type(scenario).finished is not Scenario.finished or bool(scenario.goal)
         self._is_acting = True  # an event, a command or the scenario's beginning is being carried out
         special = {
             Kind.ENVELOPE: self._open,
@@ -294,7 +294,7 @@ class Simulation:
             if self._standstill.words or (asked is not None and asked()):
                 break
             if agenda.next_event <= calendar.index:
-                self._perform(agenda.after_event())
+                self._run_command(agenda.after_event())
                 if stops is not None and stops():
                     break
                 continue
@@ -312,7 +312,7 @@ class Simulation:
                 series.add(calendar.now, *self._sample())
             elif agenda.next_time <= until and agenda.next_time < NEVER:
                 calendar.now = max(calendar.now, agenda.next_time)
-                self._perform(agenda.at_time())
+                self._run_command(agenda.at_time())
                 if stops is not None and stops():
                     break
             else:
@@ -362,11 +362,11 @@ class Simulation:
     def _why_over(self) -> str:
         """What the scenario says of its end. Raises UndecidedError where it cannot."""
         try:
-            words = self.scenario.over(self)
+            words = self.scenario.finished(self)
             if words and not isinstance(words, str):
                 raise TypeError(f"it has to give why the run is over as a text, or an empty one, not {words!r:.60}")
         except AUTHORS_FAULTS as error:
-            raise UndecidedError(blame(self.scenario, "over()", error)) from error
+            raise UndecidedError(blame(self.scenario, "finished()", error)) from error
         return words or ""
 
     def _happen(self, until: int, stop: int, asked: Callable[..., object] | None) -> bool:
@@ -376,7 +376,7 @@ class Simulation:
         while True:
             self._is_acting = True
             try:
-                if self._stretch(until, min(stop, standstill.next_look), asked):
+                if self._event_loop(until, min(stop, standstill.next_look), asked):
                     return True
             finally:
                 self._is_acting = False
@@ -388,11 +388,11 @@ class Simulation:
 
     def _stand_still(self) -> None:
         last = self.trace.ring[self.events & MASK]
-        agent = NOBODY if last is None else last[2]
+        agent = NOBODY if last is None else last[TARGET]
         self.failed(agent, self._standstill.words)
         self.note(agent if agent < len(self.names) else None, "standstill", {"text": self._standstill.words})
 
-    def _stretch(self, until: int, stop: int, asked: Callable[..., object] | None) -> bool:
+    def _event_loop(self, until: int, stop: int, asked: Callable[..., object] | None) -> bool:
         """The run's loop, as far as it goes without a look aside; True if `asked` ended it."""
         calendar, trace, digest = self.calendar, self.trace, self._digest
         ring, handlers, special = trace.ring, self.handlers, self._special
@@ -447,10 +447,10 @@ class Simulation:
     # Kinds of events that are not plain deliveries
 
     def _open(self, event: Event) -> None:
-        target = event[2]
+        target = event[TARGET]
         lifecycle = self.lifecycle
         if lifecycle.is_up(target):
-            letter = lifecycle.incoming(target, event[3], event[5])
+            letter = lifecycle.incoming(target, event[SOURCE], event[MESSAGE])
             if letter is None or not self.mail.open(event, letter):
                 lifecycle.drop()
         elif lifecycle.is_frozen(target):
@@ -459,13 +459,13 @@ class Simulation:
             lifecycle.drop()
 
     def _lost(self, event: Event) -> None:
-        if not self.network.is_agent(event[2]):
-            raise IndexError(event[2])
+        if not self.network.is_agent(event[TARGET]):
+            raise IndexError(event[TARGET])
         self.network.dropped += 1
         self.network.not_delivered += 1
 
     def _timer(self, event: Event) -> None:
-        agent, name = event[2], event[5]
+        agent, name = event[TARGET], event[MESSAGE]
         if self.lifecycle.is_frozen(agent):
             self.lifecycle.hold()
             return
@@ -483,17 +483,17 @@ class Simulation:
             found.on_timer(name)
 
     def _start(self, event: Event) -> None:
-        if self.lifecycle.is_frozen(event[2]):
+        if self.lifecycle.is_frozen(event[TARGET]):
             self.lifecycle.hold()
             return
         self.network.not_delivered += 1
-        if self.lifecycle.take_start(event[2]):
-            self.agents[event[2]].on_start()
-            self.lifecycle.check_started(event[2])
+        if self.lifecycle.take_start(event[TARGET]):
+            self.agents[event[TARGET]].on_start()
+            self.lifecycle.check_started(event[TARGET])
 
     def _blame(self, event: Event, error: BaseException) -> None:
         """A handler raised: its agent has failed, and the run goes on. Mail to nobody is its sender's fault."""
-        target, source = event[2], event[3]
+        target, source = event[TARGET], event[SOURCE]
         if self.network.is_agent(target):
             self.lifecycle.fail(target, error)
             return
@@ -521,7 +521,7 @@ class Simulation:
         elif timed.at is not None or timed.after is not None:
             self.schedule(timed)
         else:
-            self._perform(timed)
+            self._run_command(timed)
 
     def schedule(self, command: Command | ScheduledCommand | str, at: int | None = None) -> None:
         """Put a command on the agenda: at its own time, or at `at` (µs), before the other events of that moment."""
@@ -539,7 +539,7 @@ class Simulation:
     def _last_time(self) -> int:
         """When the last event happened; 0 before the first."""
         last = self.trace.ring[self.events & MASK] if self.events else None
-        return 0 if last is None else last[0]
+        return 0 if last is None else last[TIME]
 
     def _timed(self, command: Command | ScheduledCommand | str) -> ScheduledCommand | None:
         if isinstance(command, str):
@@ -550,7 +550,7 @@ class Simulation:
             raise CommandError(f"{command!r:.80} is no command; one is a text such as 'crash a-01'")
         return ScheduledCommand(command)
 
-    def _perform(self, timed: ScheduledCommand) -> None:
+    def _run_command(self, timed: ScheduledCommand) -> None:
         """Carry out a command as an event of its own, and write down when. A command that is refused is no event."""
         self._refuse_within()
         if not is_text(str(timed.command)):
@@ -675,7 +675,7 @@ class Simulation:
 
     def health(self, agent: int) -> Health:
         """How an agent is, as people see it."""
-        return self.lifecycle.look(agent)
+        return self.lifecycle.displayed_health(agent)
 
     def others(self, agent: int) -> Sequence[int]:
         """Ids of all agents present but this one."""

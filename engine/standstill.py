@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.duration import NEVER, format_duration
+from engine.events import TIME
 from engine.history.trace import CAPACITY, MASK, Trace
 
 LIMIT = 1_000_000
@@ -46,7 +47,7 @@ class Standstill:
         ring = self._trace.ring
         for back in range(CAPACITY):
             event = ring[(index - back) & MASK]
-            if event is None or event[0] != now:
+            if event is None or event[TIME] != now:
                 return back
         return CAPACITY
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct
 
-from engine.commands.vocabulary import Stop as Command
+from engine.commands.vocabulary import Stop
 from engine.conditions import Happened, Part, read_condition
 from engine.errors import CommandError, ScenarioError
 from engine.history.trace import Noted
@@ -25,7 +25,7 @@ class Stopped(Struct, frozen=True):
     event: int
 
 
-class Stop:
+class Breakpoint:
     """A condition that is looked at after each event. Where it comes true, `then` is called, and the run stops if that
     says so. What happened counts from when the condition was set, or last came true."""
 
@@ -51,12 +51,12 @@ class Stops:
 
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
-        self._stops: dict[str, Stop] = {}
-        self._awaited: list[Stop] = []
+        self._stops: dict[str, Breakpoint] = {}
+        self._awaited: list[Breakpoint] = []
         self.last: Stopped | None = None
         """Where the run was stopped last by a condition of `stop when`."""
         self._enforced = False
-        self._stopped: list[Stop] = []  # those that stopped the run since it was last let go on
+        self._stopped: list[Breakpoint] = []  # those that stopped the run since it was last let go on
 
     def __bool__(self) -> bool:
         return bool(self._stops or self._awaited)
@@ -79,14 +79,14 @@ class Stops:
     @contextmanager
     def enforced(self) -> Iterator[Callable[[], bool]]:
         """Let the run stop where it goes on for its own sake; gives whether it was stopped meanwhile."""
-        stopped: list[Stop] = []
+        stopped: list[Breakpoint] = []
         self._enforced, self._stopped = True, stopped
         try:
             yield lambda: bool(stopped)
         finally:
             self._enforced = False
 
-    def obey(self, command: Command) -> None:
+    def obey(self, command: Stop) -> None:
         """Set the condition of `stop when …`, or forget all. Raises CommandError for what is no condition in this
         run."""
         if not command.condition:
@@ -105,23 +105,23 @@ class Stops:
         self.last = reached
         return True
 
-    def wait_for(self, text: str, then: Callable[[Stopped], bool]) -> Stop:
+    def wait_for(self, text: str, then: Callable[[Stopped], bool]) -> Breakpoint:
         """Call `then` when a condition next comes true, which says whether the run is to stop there. Raises
         CommandError for what is no condition in this run."""
         stop = self._set(text, then)
         self._awaited.append(stop)
         return stop
 
-    def forget(self, stop: Stop) -> None:
+    def forget(self, stop: Breakpoint) -> None:
         """Wait for it no more."""
         self._awaited = [one for one in self._awaited if one is not stop]
 
-    def _set(self, text: str, then: Callable[[Stopped], bool]) -> Stop:
-        stop = Stop(text, read_condition(text, self._sim), then)
+    def _set(self, text: str, then: Callable[[Stopped], bool]) -> Breakpoint:
+        stop = Breakpoint(text, read_condition(text, self._sim), then)
         stop.held = stop.condition.holds(self._sim)
         return stop
 
-    def _every(self) -> list[Stop]:
+    def _every(self) -> list[Breakpoint]:
         return [*self._stops.values(), *self._awaited]
 
     def on_note(self, noted: Noted) -> None:

@@ -148,7 +148,7 @@ class Finality(SideBySide):
     title = "Finality"
     family = "Agreement"
     question = "The network is cut: is it better to go on, or to wait?"
-    teaches = (
+    description = (
         "What it costs to agree when the network is cut. As many nodes, as many payments a second and the same faults, "
         "thrice: proof of work goes on on both sides of a partition, forks, and afterwards takes back what one side "
         "believed; PBFT waits where it has no quorum, and what it has decided is final at once; the hybrid mines "

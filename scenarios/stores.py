@@ -208,7 +208,7 @@ class Stores(Scenario):
                 if one.command is not None and one.ctx.steady - one.since > OVERDUE * one.patience]  # fmt: skip
         return f"{some(late)} waited longer than it takes while all is well" if late else ""
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         """Every request is answered."""
         wanted = self.params.requests
         if not wanted or sim.meters.value("answered") < wanted or any(one.command for one in sim.alive(Client)):

@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from engine.views.stage import Block, BlockStatus, Chain, Reorganisation, Tip
+from engine.views.stage import BlockStatus, Chain, ChainBlock, Reorganisation, Tip
 
 
-def line(parent: str, height: int, ids: str, status: BlockStatus = "canonical", maker: int = 0) -> list[Block]:
+def line(parent: str, height: int, ids: str, status: BlockStatus = "canonical", maker: int = 0) -> list[ChainBlock]:
     """Blocks one above another, from `height` on; `ids` separated by blanks."""
     blocks = []
     for at, name in enumerate(ids.split()):
-        blocks.append(Block(name, parent, height + at, name, status, maker, str(maker + 1)))
+        blocks.append(ChainBlock(name, parent, height + at, name, status, maker, str(maker + 1)))
         parent = name
     return blocks
 
 
-def chain(*lines: list[Block], tips: Mapping[str, tuple[int, ...]] | None = None, **more: Any) -> Chain:
+def chain(*lines: list[ChainBlock], tips: Mapping[str, tuple[int, ...]] | None = None, **more: Any) -> Chain:
     """A chain of these lines; `tips` says which agents stand where."""
     blocks = sorted((block for one in lines for block in one), key=lambda block: block.height)
     stands = tuple(
@@ -26,7 +26,7 @@ def chain(*lines: list[Block], tips: Mapping[str, tuple[int, ...]] | None = None
     return Chain("chain", tuple(blocks), stands, **more)
 
 
-def main(length: int) -> list[Block]:
+def main(length: int) -> list[ChainBlock]:
     """A canonical chain `m0` to `m(length − 1)`."""
     return line("", 0, " ".join(f"m{height}" for height in range(length)))
 

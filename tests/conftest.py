@@ -61,7 +61,7 @@ class Runner(Agent):
 class Relay(Scenario):
     name = "relay"
     title = "Relay race"
-    teaches = "How a baton goes round."
+    description = "How a baton goes round."
     sources = ("nobody, nowhere, 1900",)
     Params = Params
     horizon = 3600.0
@@ -88,7 +88,7 @@ class Relay(Scenario):
     def handed(self, sim):
         return sum(agent.handed for agent in sim.agents)
 
-    def over(self, sim):
+    def finished(self, sim):
         return "" if self.missing(sim) else "all laps are run"
 
     def measure(self, sim):

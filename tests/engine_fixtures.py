@@ -14,7 +14,7 @@ from engine.errors import CommandError
 from engine.events import IN_FLIGHT, Event, Kind
 from engine.history.causes import chain
 from engine.history.trace import Noted, TraceEvent
-from engine.mail import Request
+from engine.mail import IncomingRequest
 from engine.misbehaviour import Misbehaviour
 from engine.params import NetworkParams, param
 from engine.scenario import Scenario
@@ -84,7 +84,7 @@ class Puppet(Agent):
     def on_misbehave(self, mode: str) -> None:
         self.write("misbehave", mode)
 
-    def on_request(self, sender: int, message: Any, request: Request) -> None:
+    def on_request(self, sender: int, message: Any, request: IncomingRequest) -> None:
         self.write("request", sender, message, request.correlation)
         if message != "ignore":
             self.ctx.reply(request, f"re: {message}")
@@ -115,7 +115,7 @@ class Theatre(Scenario):
 
     name = "theatre"
     title = "Puppet theatre"
-    teaches = "Nothing moves by itself."
+    description = "Nothing moves by itself."
     sources = ("nobody, nowhere, 1900",)
     Params = TheatreParams
     horizon = 10.0
@@ -262,7 +262,7 @@ class Bee(Agent):
             ctx.note("flower", honey=self.honey)
             ctx.send(other, ("visit", self.honey))
 
-    def on_request(self, sender: int, message: Any, request: Request) -> None:
+    def on_request(self, sender: int, message: Any, request: IncomingRequest) -> None:
         if self.rng.below(4):
             self.ctx.reply(request, "there")
 
@@ -293,7 +293,7 @@ class Hive(Scenario):
     def next_name(self, role: str, number: int) -> str:
         return f"b-{number}"
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         return "enough flowers" if sim.meters.value("flowers") >= self.params.goal else ""
 
     def measure(self, sim: Simulation) -> dict[str, Any]:

@@ -49,7 +49,7 @@ class Race(SideBySide):
 
     name = "race"
     title = "Telling against asking"
-    teaches = "Which is quicker."
+    description = "Which is quicker."
     labels = ("push", "pull")
     Params = GossipParams
     commands = Teller.commands

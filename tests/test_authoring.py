@@ -211,7 +211,7 @@ def test_a_population_that_cannot_be(people: Any, words: str) -> None:
         ({"titles": (Title("x", "", bool), Title("x", "", bool))}, "there are two titles called 'x'"),
         ({"misbehaviours": (Misbehaviour("honest", ""),)}, "no misbehaviour can be called 'honest'"),
         ({"invariants": (InvariantSpec("x", "safety", "", "no_such"),)}, "checked by 'no_such', which is no method"),
-        ({"invariants": (InvariantSpec("x", "never", "", "over"),)}, "of the kind 'never'"),
+        ({"invariants": (InvariantSpec("x", "never", "", "finished"),)}, "of the kind 'never'"),
     ],
 )
 def test_a_scenario_that_declares_what_cannot_be(own: dict[str, Any], words: str) -> None:
@@ -371,7 +371,7 @@ def leaves(*_: Any) -> Any:
     sys.exit()
 
 
-@pytest.mark.parametrize("method", ["population", "create", "begin", "over", "measure"])
+@pytest.mark.parametrize("method", ["population", "create", "begin", "finished", "measure"])
 def test_a_method_that_leaves_the_program_is_told_in_a_sentence(method: str) -> None:
     with pytest.raises(ScenarioError, match=rf"^plain: {method}\(.*\) raised SystemExit \(test_authoring.py, line"):
         assert simulate(type(scenario(**{method: leaves}))).metrics()
@@ -404,11 +404,11 @@ def test_if_only_some_can_join_the_command_counts_and_the_run_is_broken() -> Non
 
 
 def test_over_that_raises_is_no_fault_of_an_agent() -> None:
-    def over(self: Any, sim: Simulation) -> str:
+    def finished(self: Any, sim: Simulation) -> str:
         return "" if sim.events < 2 else {}["x"]
 
-    sim = Simulation(scenario(over=over))
-    with pytest.raises(ScenarioError, match=r"^plain: over\(\) raised KeyError: 'x' \(test_authoring.py, line"):
+    sim = Simulation(scenario(finished=finished))
+    with pytest.raises(ScenarioError, match=r"^plain: finished\(\) raised KeyError: 'x' \(test_authoring.py, line"):
         sim.finish()
     assert sim.events == 2
     assert not sim.failures and len(sim.alive()) == 2
@@ -416,9 +416,11 @@ def test_over_that_raises_is_no_fault_of_an_agent() -> None:
 
 @pytest.mark.parametrize("found", [True, 7, ["x"]])
 def test_over_gives_words(found: Any) -> None:
-    with pytest.raises(ScenarioError, match=r"over\(\) raised TypeError: it has to give why the run is over as a text"):
-        Simulation(scenario(over=lambda self, sim: found)).finish()
-    assert Simulation(scenario(over=lambda self, sim: None)).over == ""
+    with pytest.raises(
+        ScenarioError, match=r"finished\(\) raised TypeError: it has to give why the run is over as a text"
+    ):
+        Simulation(scenario(finished=lambda self, sim: found)).finish()
+    assert Simulation(scenario(finished=lambda self, sim: None)).over == ""
 
 
 @pytest.mark.parametrize("found", [True, False, 0, ["a-01"], KeyError("x")])

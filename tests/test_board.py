@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.views.stage import Bid, Board, BoardTask
+from engine.views.stage import Board, BoardBid, BoardTask
 from widgets.kit.text import Line, line_cells
 from widgets.stage import board
 from widgets.stage.board import bar
@@ -19,12 +19,12 @@ OPEN = BoardTask(
     about="weld, size 4",
     state="bidding",
     bids=(
-        Bid(2, "c-2", "best", 6.2),
-        Bid(5, "c-5", "open", 8.0),
-        Bid(4, "c-4", "late", 7.0, "after the deadline"),
-        Bid(1, "c-1", "refused", text="cannot weld"),
-        Bid(7, "c-7", "refused", text="cannot weld"),
-        Bid(8, "c-8", "refused", text="busy"),
+        BoardBid(2, "c-2", "best", 6.2),
+        BoardBid(5, "c-5", "open", 8.0),
+        BoardBid(4, "c-4", "late", 7.0, "after the deadline"),
+        BoardBid(1, "c-1", "refused", text="cannot weld"),
+        BoardBid(7, "c-7", "refused", text="cannot weld"),
+        BoardBid(8, "c-8", "refused", text="busy"),
     ),
     tone="accent",
     note="closes in 0.4s",
@@ -33,7 +33,7 @@ AWARDED = BoardTask(
     id="task-32",
     about="paint, size 2",
     state="awarded",
-    bids=(Bid(3, "c-3", "won", 3), Bid(9, "c-9", "lost", 4)),
+    bids=(BoardBid(3, "c-3", "won", 3), BoardBid(9, "c-9", "lost", 4)),
     winner=3,
     winner_name="c-3",
     progress=0.58,
@@ -45,7 +45,7 @@ AWARDED = BoardTask(
 def done(number: int) -> BoardTask:
     """A task that is done."""
     who = number % 9
-    bids = (Bid(who, f"c-{who}", "won", 2.5),)
+    bids = (BoardBid(who, f"c-{who}", "won", 2.5),)
     return BoardTask(f"task-{number}", "drill", "done", bids, "good", who, f"c-{who}", note="in 1.2s")
 
 
@@ -141,8 +141,8 @@ def test_closed_tasks_that_are_not_shown_count_as_well() -> None:
 
 
 def test_ladders_are_cut_before_tasks_are_and_the_winning_bid_stays() -> None:
-    bids = tuple(Bid(at, f"a-{at}", "won" if at == 9 else "lost", 10 + at) for at in range(20))
-    refused = tuple(Bid(at, f"a-{at}", "refused", text="busy") for at in range(20, 23))
+    bids = tuple(BoardBid(at, f"a-{at}", "won" if at == 9 else "lost", 10 + at) for at in range(20))
+    refused = tuple(BoardBid(at, f"a-{at}", "refused", text="busy") for at in range(20, 23))
     task = BoardTask("t", "weld", "awarded", bids + refused)
     lines = drawn(Board("Tasks", (task,), 1), 60, 6)
     assert [line.split()[0] for line in lines[2:]] == ["a-0", "a-1", "a-9", "⋯"]
@@ -155,7 +155,7 @@ def test_a_bid_shares_its_line_with_the_count_where_there_is_only_one() -> None:
 
 
 def test_many_who_refuse_are_counted() -> None:
-    bids = tuple(Bid(at, f"a-{at}", "refused", text="cannot weld") for at in range(40))
+    bids = tuple(BoardBid(at, f"a-{at}", "refused", text="cannot weld") for at in range(40))
     lines = drawn(Board("Tasks", (BoardTask("t", "weld", "bidding", bids),), 1), 60)
 
     shown = sum(word.startswith("a-") for word in lines[2].split())
@@ -163,7 +163,7 @@ def test_many_who_refuse_are_counted() -> None:
 
 
 def test_where_most_tasks_have_a_line_the_first_have_ladders() -> None:
-    bids = tuple(Bid(at, f"a-{at}", "best" if not at else "open", 10 + at) for at in range(9))
+    bids = tuple(BoardBid(at, f"a-{at}", "best" if not at else "open", 10 + at) for at in range(9))
     part = Board("Lots", tuple(BoardTask(f"t-{at}", "lot", "bidding", bids) for at in range(300)), 1000, rising=True)
     lines = drawn(part, 60, 20)
     assert lines[0] == "Lots   300 open, 0 closed, 1,000 in all"
@@ -174,7 +174,7 @@ def test_where_most_tasks_have_a_line_the_first_have_ladders() -> None:
 
 
 def test_what_has_no_room_behind_a_number_is_left_out_whole() -> None:
-    lots = Board("Lots", (BoardTask("t", "lot", "bidding", (Bid(0, "a-0", "best", 0.94),)),), 1)
+    lots = Board("Lots", (BoardTask("t", "lot", "bidding", (BoardBid(0, "a-0", "best", 0.94),)),), 1)
     assert drawn(lots, 37, 2)[1] == "· t bidding lot  best a-0 0.94  1 bid"
     assert drawn(lots, 36, 2)[1] == "· t bidding lot  best a-0 0.94"
 
@@ -220,7 +220,7 @@ def test_an_empty_board_says_so() -> None:
     ],
 )
 def test_amounts_are_told_exactly(bids: tuple[float | None, ...], figures: list[str]) -> None:
-    task = BoardTask("t", "", "bidding", tuple(Bid(at, "a", "open", amount) for at, amount in enumerate(bids)))
+    task = BoardTask("t", "", "bidding", tuple(BoardBid(at, "a", "open", amount) for at, amount in enumerate(bids)))
     assert [line.split()[-1] for line in drawn(Board("", (task,), 1))[2:]] == figures
 
 
@@ -249,7 +249,7 @@ WORDS = st.text(max_size=20) | st.sampled_from(
 )
 SHARES = st.none() | st.floats()
 BIDS = st.builds(
-    Bid,
+    BoardBid,
     st.integers(-2, 300),
     WORDS,
     st.sampled_from(["open", "best", "won", "lost", "refused", "late"]),

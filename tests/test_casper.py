@@ -6,7 +6,7 @@ from itertools import combinations, permutations
 
 import pytest
 
-from engine.protocols.casper import Tally, Vote, offence, offenders
+from engine.protocols.casper import FinalityTally, Vote, offence, offenders
 
 
 def vote(source: str, target: str, signer: int = 0) -> Vote:
@@ -33,14 +33,14 @@ def test_the_two_slashing_conditions(one: tuple[str, str], other: tuple[str, str
 
 @pytest.mark.parametrize(("voters", "holds"), [((0, 1), True), ((1, 2, 3), False), ((0,), False)])
 def test_two_thirds_of_the_stake_justify_and_not_of_the_heads(voters: tuple[int, ...], holds: bool) -> None:
-    tally = Tally()
+    tally = FinalityTally()
     for one in voters:
         tally.add(vote("", "a", one), {0: 3, 1: 1, 2: 1, 3: 1})
     assert bool(list(tally.justify(lambda link: True))) == holds
 
 
 def test_a_link_waits_for_its_source_and_for_its_blocks() -> None:
-    tally = Tally()
+    tally = FinalityTally()
     tally.add(vote("a", "aaa"), {0: 1})
     assert not list(tally.justify(lambda link: True))
     tally.add(vote("", "a"), {0: 1})
@@ -53,7 +53,7 @@ def test_no_links_finalise_two_branches_unless_two_of_them_are_an_offence() -> N
     votes = [vote(way * low, way * high) for way in "ab" for low, high in combinations(range(5), 2)]
     conflicts = 0
     for cast in combinations(votes, 4):
-        tally = Tally()
+        tally = FinalityTally()
         for one in cast:
             tally.add(one, {0: 1})
         if {b"a", b"b"} <= {link.source[:1] for link in tally.justify(lambda link: True) if link.finalises}:

@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from engine.views.stage import Block, BlockStatus, Chain, Tip
+from engine.views.stage import BlockStatus, Chain, ChainBlock, Tip
 from tests.chain_factory import chain, line, main, reorganised
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import AT_EASE, Viewport
@@ -294,14 +294,14 @@ STATUS = st.sampled_from(("canonical", "stale", "hidden", "invalid", "orphan"))
 def chains(draw_from: st.DrawFn) -> Chain:
     """Any tree, with statuses that need not make sense."""
     count = draw_from(st.integers(1, 40))
-    blocks = [Block("0", "", 0, "gene", "canonical")]
+    blocks = [ChainBlock("0", "", 0, "gene", "canonical")]
     for number in range(1, count):
         parent = blocks[draw_from(st.integers(0, number - 1))]
         known = draw_from(st.booleans()) or parent.height == 0
         status = draw_from(STATUS)
         maker = draw_from(st.integers(0, 300))
         blocks.append(
-            Block(
+            ChainBlock(
                 str(number), parent.id if known else "?", parent.height + 1, f"{number:04x}", status, maker, str(maker)
             )
         )

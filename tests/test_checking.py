@@ -47,7 +47,7 @@ class Speaker(Agent):
 class Words(Scenario):
     name = "words"
     title = "Words"
-    teaches = "How words go around."
+    description = "How words go around."
     Params = Params
     metrics = (MetricSpec("heard", "words heard"),)
     invariants = (InvariantSpec("calm", "safety", "nobody is loud", "too_loud", on="said"),)

@@ -186,7 +186,7 @@ def test_the_first_event_in_which_they_differ_is_found_wherever_it_is() -> None:
     assert pair.runs.shared_prefix.moment == FORK
     assert pair.runs.shared_prefix.right == "3s command crash a-03"
     assert pair.runs.shared_prefix.events == driver.history.branch.start.events
-    assert pair.runs.go_to_parting(pair)
+    assert pair.runs.go_to_divergence(pair)
     assert pair.sim.now == FORK
     assert digests(pair)[0] != digests(pair)[1]
 
@@ -210,7 +210,7 @@ def test_branches_that_do_not_part_say_so() -> None:
     driver.go_to_time(FORK)
     driver.branch_off()
     _, pair = compared(driver)
-    assert not pair.runs.go_to_parting(pair)
+    assert not pair.runs.go_to_divergence(pair)
     events = driver.history.branch.events
     labels = ("branch 1", "branch 2")
     assert pair.runs.shared_prefix.in_words(labels) == (
@@ -233,7 +233,7 @@ def test_a_long_search_for_where_they_part_goes_on_when_asked(monkeypatch: pytes
     assert seen[0].is_open and FORK < seen[0].compared < 20 * SECOND
     assert seen[0].in_words(labels)[0].startswith(f"They share {seen[0].events:,} events at least, to ")
     here = pair.sim.now, digests(pair)
-    while not pair.runs.go_to_parting(pair):
+    while not pair.runs.go_to_divergence(pair):
         assert (pair.sim.now, digests(pair)) == here
         assert pair.runs.shared_prefix.events > seen[-1].events
         seen.append(pair.runs.shared_prefix)

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from engine.commands.vocabulary import Crash, EditMessage, Item, ScheduledCommand, Selector
+from engine.commands.vocabulary import Crash, EditMessage, ScheduledCommand, Selector, SelectorTerm
 from engine.control import MOST_JOINS
 from engine.errors import CommandError
 from engine.events import Kind
@@ -345,10 +345,10 @@ def test_what_a_command_sends_has_it_as_its_cause() -> None:
 
 def test_a_command_may_be_text_data_or_data_with_a_time() -> None:
     sim = theatre(3)
-    crash = Crash(Selector((Item("p-1"),)))
+    crash = Crash(Selector((SelectorTerm("p-1"),)))
     sim.apply(crash)
-    sim.schedule(crash.__class__(Selector((Item("p-2"),))), at=5 * MS)
-    sim.schedule(ScheduledCommand(Crash(Selector((Item("p-3"),))), at=7 * MS))
+    sim.schedule(crash.__class__(Selector((SelectorTerm("p-2"),))), at=5 * MS)
+    sim.schedule(ScheduledCommand(Crash(Selector((SelectorTerm("p-3"),))), at=7 * MS))
     sim.apply("# only a comment")
     sim.apply("")
     sim.run(until=1)

@@ -118,7 +118,7 @@ def test_it_says_what_it_is_and_where_it_comes_from(name: str) -> None:
     kind = find(name)
     assert kind.name == name
     assert kind.title and kind.family != Scenario.family
-    assert len(kind.teaches) > 60
+    assert len(kind.description) > 60
     assert kind.sources
     assert as_json(description(kind))
 

@@ -21,7 +21,7 @@ from textual.strip import Segment, Strip
 from app.export.cast import changes
 from app.export.cells import HEIGHT, WIDTH, arms, mask
 from app.export.export import export
-from app.export.gif import LAST, SAME, Look, Painter, Palette, look_of
+from app.export.gif import LAST, SAME, CellStyle, Painter, Palette, look_of
 from app.export.request import ExportError, ExportRequest
 from app.export.screen import Film, Frame, cells_of
 from app.export.span import TimeSpan
@@ -201,7 +201,7 @@ def test_a_gif_shows_each_frame_for_its_time(tmp_path: Path) -> None:
 
 def same_cells(frame: Frame, pixels: Any) -> bool:
     """Whether cells that look alike on the screen look alike in the picture, and others do not."""
-    seen: dict[Look, bytes] = {}
+    seen: dict[CellStyle, bytes] = {}
     for row, line in enumerate(frame):
         for column, cell in enumerate(cells_of(line)):
             y, x = row * HEIGHT, column * WIDTH
@@ -218,7 +218,7 @@ def same_cells(frame: Frame, pixels: Any) -> bool:
 
 
 def test_a_still_film_is_one_frame(tmp_path: Path) -> None:
-    black = Look(" ", (255, 255, 255), (0, 0, 0), False, False, 1)
+    black = CellStyle(" ", (255, 255, 255), (0, 0, 0), False, False, 1)
     palette = Palette(Counter([black]))
     painter = Painter((1, 1), palette)
     data = painter.head() + b"".join(painter.frame({(0, 0): black}, 100)) + b";"
@@ -228,8 +228,8 @@ def test_a_still_film_is_one_frame(tmp_path: Path) -> None:
 
 
 def test_rare_colours_of_cells_go_before_frequent_ones_of_edges() -> None:
-    common = Look("a", (250, 250, 250), (0, 0, 0), False, False, 1)
-    rare = [Look("b", (number, 99, 7), (0, 0, 0), False, False, 1) for number in range(200)]
+    common = CellStyle("a", (250, 250, 250), (0, 0, 0), False, False, 1)
+    rare = [CellStyle("b", (number, 99, 7), (0, 0, 0), False, False, 1) for number in range(200)]
     palette = Palette(Counter([common] * 1000 + rare))
     assert len(palette.colours) == SAME
     assert {look.fore for look in rare} <= set(palette.colours)

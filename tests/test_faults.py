@@ -11,7 +11,7 @@ from textual.app import ComposeResult
 from textual.widgets import Input, Static
 
 from app import stuck
-from app.faults import fault_of
+from app.bugs import bug_of
 from app.framed import framed
 from app.screens.dialogs import Dialog
 from app.screens.live import LiveScreen
@@ -35,7 +35,7 @@ WHERE = {
     "node_style": "#messages",
     "stage": "#stage",
     "metric_views": "#metrics",
-    "over": "#status",
+    "finished": "#status",
 }
 RAISE = "raise ValueError('no [/x] view\\x1b[31m today')"
 NONSENSE = {
@@ -71,13 +71,13 @@ async def go_through_it(screen: LiveScreen, pilot: Any) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("method", ["agent_row", "node_style", "stage", "metric_views", "narrate", "landmark", "detail",
-                                    "over", "sample"])  # fmt: skip
+                                    "finished", "sample"])  # fmt: skip
 async def test_a_view_that_raises_says_so_in_its_pane_and_the_rest_goes_on(
     method: str, broken: Callable[[str, str], str]
 ) -> None:
     async with playing({"agents": 8}, scenario=broken(method, RAISE)) as (screen, pilot):
         await go_through_it(screen, pilot)
-        faults = list(screen.app.faults.found.values())
+        faults = list(screen.app.bugs.found.values())
         screen.app.forgive()
         place = WHERE.get(method)
         if place == "#messages":  # where the agents stand now
@@ -124,7 +124,7 @@ async def test_a_view_that_gives_nonsense_says_so_too(
 ) -> None:
     async with playing({"agents": 8}, scenario=broken(method, does)) as (screen, pilot):
         await go_through_it(screen, pilot)
-        assert screen.app.faults
+        assert screen.app.bugs
         screen.app.forgive()
 
 
@@ -141,11 +141,11 @@ async def test_a_pane_that_can_be_drawn_again_is(broken: Callable[[str, str], st
 
 
 def test_a_view_that_leaves_the_program_is_one_that_raises(broken: Callable[[str, str], str]) -> None:
-    for method, part in (("stage", "stage"), ("agent_row", "agents"), ("over", "status")):
+    for method, part in (("stage", "stage"), ("agent_row", "agents"), ("finished", "status")):
         sim = launch(broken(method, "raise SystemExit"), {"agents": 4}, 1)
         frame, failed = framed(Framer(sim), ("stage", "agents"), "", None)
         assert list(failed) == [part]
-        assert fault_of(failed[part]).words == "SystemExit"
+        assert bug_of(failed[part]).words == "SystemExit"
         assert frame.stage or frame.agents
 
 
@@ -212,9 +212,9 @@ async def test_a_widget_that_raises_ends_nothing_and_the_run_is_saved(
         await press(pilot, "x")
         await pilot.pause(0.05)
         await settle(pilot)
-        [fault] = screen.app.faults.found.values()
+        [fault] = screen.app.bugs.found.values()
         assert fault.words.startswith("ValueError: no ")
-        [file] = screen.app.faults.saved
+        [file] = screen.app.bugs.saved
         assert file == str(tmp_path / "state" / "gossip-7.swarm")
         assert "crash a-02" in Path(file).read_text()
         assert any(f"the run is saved as {file}" in sentence for sentence in toasts(screen.app))

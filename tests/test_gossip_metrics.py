@@ -258,7 +258,7 @@ def test_nothing_happens_after_the_event_on_which_a_run_is_over(protocol: str, m
         sim = simulate("gossip", params, seed=seed)
         again = launch("gossip", params, seed)
         again.run(events=sim.events - 1)
-        assert not sim.scenario.over(again), "one event earlier it was not over"
+        assert not sim.scenario.finished(again), "one event earlier it was not over"
         assert sim.over
         if protocol == "anti-entropy":
             assert sim.now == max(max(one.learned.values()) for one in live(sim))

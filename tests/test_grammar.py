@@ -33,7 +33,7 @@ OWN = {
 
 
 def who(*names: str) -> c.Selector:
-    return c.Selector(tuple(c.Item(name) for name in names))
+    return c.Selector(tuple(c.SelectorTerm(name) for name in names))
 
 
 def command(text: str) -> c.Command:
@@ -50,7 +50,7 @@ def error(text: str) -> CommandError:
 
 
 A, B = who("a"), who("b")
-A_TO_B, A_WITH_B = c.Links(A, B), c.Links(A, B, both=True)
+A_TO_B, A_WITH_B = c.LinkSelector(A, B), c.LinkSelector(A, B, both=True)
 
 
 # --- each command ---------------------------------------------------------------------------------
@@ -69,7 +69,7 @@ A_TO_B, A_WITH_B = c.Links(A, B), c.Links(A, B, both=True)
         ("join miner", c.Join(1, "miner")),
         ("join 3 miner", c.Join(3, "miner")),
         ("partition a,b | c-1", c.Partition((who("a", "b"), who("c-1")))),
-        ("partition a|b|3", c.Partition((A, B, c.Selector((c.Item(count=3),))))),
+        ("partition a|b|3", c.Partition((A, B, c.Selector((c.SelectorTerm(count=3),))))),
         ("partition a > b", c.OneWay(A, B)),
         ("heal", c.Heal()),
         ("latency 20ms", c.SetLatency(c.Constant(20_000))),
@@ -125,18 +125,18 @@ def test_a_command_is_read_as_its_data(text: str, expected: c.Command) -> None:
 @pytest.mark.parametrize(
     ("text", "items"),
     [
-        ("miner-3", [c.Item("miner-3")]),
-        ("3", [c.Item(count=3)]),
-        ("30%", [c.Item(share=300_000)]),
-        ("2 of miner", [c.Item("miner", count=2)]),
-        ("10% of miner-*,a-7", [c.Item("miner-*", share=100_000), c.Item("a-7")]),
-        ("3 of *", [c.Item(count=3)]),
-        ("of", [c.Item("of")]),
-        ('"3", "two words"', [c.Item("3"), c.Item("two words")]),
-        ('1 of "50%"', [c.Item("50%", count=1)]),
+        ("miner-3", [c.SelectorTerm("miner-3")]),
+        ("3", [c.SelectorTerm(count=3)]),
+        ("30%", [c.SelectorTerm(share=300_000)]),
+        ("2 of miner", [c.SelectorTerm("miner", count=2)]),
+        ("10% of miner-*,a-7", [c.SelectorTerm("miner-*", share=100_000), c.SelectorTerm("a-7")]),
+        ("3 of *", [c.SelectorTerm(count=3)]),
+        ("of", [c.SelectorTerm("of")]),
+        ('"3", "two words"', [c.SelectorTerm("3"), c.SelectorTerm("two words")]),
+        ('1 of "50%"', [c.SelectorTerm("50%", count=1)]),
     ],
 )
-def test_a_selector_is_a_list_of_items(text: str, items: list[c.Item]) -> None:
+def test_a_selector_is_a_list_of_items(text: str, items: list[c.SelectorTerm]) -> None:
     assert parse_selector(text) == c.Selector(tuple(items))
 
 
@@ -461,12 +461,12 @@ names = st.sampled_from(["a", "a-01", "miner-*", "x[12]?", "dc/rack.3", "é"]) |
 micros = st.integers(0, 10**15)
 ppm = st.integers(0, c.MILLION)
 items = (
-    st.builds(c.Item, names)
-    | st.builds(c.Item, names, count=st.integers(1, 10**15 - 1))
-    | st.builds(c.Item, names, share=ppm)
+    st.builds(c.SelectorTerm, names)
+    | st.builds(c.SelectorTerm, names, count=st.integers(1, 10**15 - 1))
+    | st.builds(c.SelectorTerm, names, share=ppm)
 )
 selectors = st.lists(items, min_size=1, max_size=3).map(lambda some: c.Selector(tuple(some)))
-links = st.none() | st.builds(c.Links, selectors, selectors, st.booleans())
+links = st.none() | st.builds(c.LinkSelector, selectors, selectors, st.booleans())
 latencies = (
     st.none()
     | st.builds(c.Constant, micros)

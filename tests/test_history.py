@@ -10,7 +10,7 @@ from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 
 import app.travel.branches
-from app.travel.branches import Branch, DigestMark, Input, Position, Tree
+from app.travel.branches import Branch, BranchTree, DigestMark, Input, Position
 from app.travel.history import History, go_on
 from engine.commands.grammar import parse, parse_script
 from engine.commands.vocabulary import ScheduledCommand
@@ -431,7 +431,7 @@ def test_a_script_read_from_a_run_goes_back_too() -> None:
 
 
 def test_a_chain_of_branches_may_be_as_long_as_anybody_likes() -> None:
-    tree = Tree()
+    tree = BranchTree()
     branch = tree.branches[1]
     for number in range(2, 5_001):
         branch = Branch(number, number - 1, Position(number, number, 0), [], [])
@@ -444,7 +444,7 @@ def test_a_chain_of_branches_may_be_as_long_as_anybody_likes() -> None:
 
 @given(st.data())
 def test_the_lineage_of_a_branch_is_that_of_its_parent_and_itself(data: st.DataObject) -> None:
-    tree = Tree()
+    tree = BranchTree()
     for number in range(2, 12):
         parent = tree.branches[data.draw(st.integers(1, number - 1))]
         start = Position(*(low + data.draw(st.integers(0, 3)) for low in parent.start))

@@ -6,6 +6,7 @@ import ast
 import re
 import sys
 import tomllib
+from collections import Counter
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
@@ -88,6 +89,17 @@ def test_a_run_asks_nothing_of_the_world() -> None:
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in forbidden
     }
     assert calls == set()
+
+
+def test_a_public_class_name_stands_for_one_thing() -> None:
+    """Scenarios are exempt: each speaks the language of its paper."""
+    names = Counter(
+        node.name
+        for _, tree in modules("app", "engine", "widgets")
+        for node in tree.body
+        if isinstance(node, ast.ClassDef) and not node.name.startswith("_")
+    )
+    assert [name for name, count in names.items() if count > 1] == []
 
 
 # --- the public face ------------------------------------------------------------------------------

@@ -11,10 +11,10 @@ from engine.errors import SwarmscopeError
 from engine.hunt.faults import KINDS
 from engine.hunt.ground import Ground
 from engine.hunt.hunter import Hunter
-from engine.hunt.portfolio import ROOMY, WAYS, Plan, attempt
+from engine.hunt.portfolio import ROOMY, WAYS, TrialPlan, attempt
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.shrinking import Shrinker
-from engine.hunt.trial import RAISED, Outcome, begin, remedies
+from engine.hunt.trial import RAISED, TrialResult, begin, remedies
 from engine.streams import Stream
 from scenarios.launch import launch
 from scenarios.registry import find, names
@@ -33,7 +33,7 @@ def hunted(ground: Ground, runs: int, ways: tuple[str, ...] = WAYS) -> Hunter:
     return hunter
 
 
-def shrunk(ground: Ground, runs: int) -> Outcome:
+def shrunk(ground: Ground, runs: int) -> TrialResult:
     hunter = hunted(ground, runs)
     assert hunter.found is not None
     return Shrinker(ground, hunter.found).shrink()
@@ -136,13 +136,13 @@ def test_every_fault_that_is_drawn_is_a_command(scenario: str) -> None:
 
 def test_some_trials_are_of_the_usual_size_and_progress_is_seen_in_each() -> None:
     ground = Ground(find("gossip"), {"rumours": 1})
-    roomy = attempt(ground, Plan("plain", ROOMY - 1))[0].schedule
+    roomy = attempt(ground, TrialPlan("plain", ROOMY - 1))[0].schedule
     assert roomy.params == {"rumours": 1}
     seen = ground.progress()
-    small = attempt(ground, Plan("plain", 0))[0].schedule
+    small = attempt(ground, TrialPlan("plain", 0))[0].schedule
     assert small.params == {"agents": 6, "rumours": 1}
     assert ground.progress() != seen
-    attempt(ground, Plan("plain", ROOMY - 1))
+    attempt(ground, TrialPlan("plain", ROOMY - 1))
     seen = ground.progress()
     ground.home.run(small)
     assert ground.progress() != seen
@@ -150,7 +150,7 @@ def test_some_trials_are_of_the_usual_size_and_progress_is_seen_in_each() -> Non
 
 def test_no_trial_is_of_a_usual_size_that_promises_nothing() -> None:
     ground = Ground(find("generals"), {"generals": 4})
-    assert attempt(ground, Plan("plain", ROOMY - 1))[0].schedule.params["m"] == 1
+    assert attempt(ground, TrialPlan("plain", ROOMY - 1))[0].schedule.params["m"] == 1
 
 
 def variants(ground: Ground, name: str) -> set[object]:

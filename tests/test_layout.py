@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from engine.streams import Stream
 from engine.topology.graph import Topology
-from engine.topology.topology import TOPOLOGIES, Hybrid, Tree, make_topology
+from engine.topology.topology import TOPOLOGIES, BalancedTree, Hybrid, make_topology
 from engine.views.layout import MOST_EDGES, MOST_LINKED, make_layout
 from engine.views.panes import Layout
 from engine.views.shapes import ASPECT, CENTRE, FAR, NEAR
@@ -141,7 +141,7 @@ def test_two_agents_face_each_other_across_the_width() -> None:
 
 def test_a_tree_has_layers_with_parents_above_and_amid_their_children() -> None:
     tree = make_topology("tree", 50, 1)
-    assert isinstance(tree, Tree)
+    assert isinstance(tree, BalancedTree)
     positions = make_layout(tree, 1).positions
     assert positions[0][1] == NEAR
     for agent in tree.members:

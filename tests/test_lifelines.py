@@ -10,7 +10,7 @@ from engine.duration import SECOND
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.lifelines import lifelines, stretches
-from engine.views.stage import Curve, Lifeline, Lifelines, LifeState, Period, Stretch
+from engine.views.stage import Curve, Lifeline, Lifelines, LifeState, Period, StateSpan
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Picture, Viewport
 from widgets.stage import parts
@@ -23,9 +23,9 @@ LEGEND = (
 IDLE, BUSY, DOWN = range(3)
 
 
-def strip(*pieces: tuple[float, float, int]) -> tuple[Stretch, ...]:
+def strip(*pieces: tuple[float, float, int]) -> tuple[StateSpan, ...]:
     """Stretches from seconds."""
-    return tuple([Stretch(round(start * SECOND), round(end * SECOND), state) for start, end, state in pieces])
+    return tuple([StateSpan(round(start * SECOND), round(end * SECOND), state) for start, end, state in pieces])
 
 
 def view(*lines: Lifeline, now: float = 10, window: float = 60, **more: object) -> Lifelines:
@@ -73,16 +73,16 @@ def test_the_axis_moves_in_steps_once_the_window_is_full() -> None:
 
 
 def test_a_stretch_with_a_name_says_as_much_as_has_room_and_what_came_of_it() -> None:
-    task = Stretch(2 * SECOND, 6 * SECOND, BUSY, "t-1", "weld-3", "✓ 2.60")
+    task = StateSpan(2 * SECOND, 6 * SECOND, BUSY, "t-1", "weld-3", "✓ 2.60")
     picture = drawn(view(Lifeline(0, "c-1", (task,))), width=54)
     assert row_of(picture, "c-1") == "c-1 " + 10 * " " + "t-1 weld-3" + 10 * "▅" + "✓ 2.60" + 13 * " " + "│"
-    next_one = Stretch(round(6.4 * SECOND), 8 * SECOND, BUSY, "t-2", "paint-3")
+    next_one = StateSpan(round(6.4 * SECOND), 8 * SECOND, BUSY, "t-2", "paint-3")
     assert "▅✓ t-2▅" in row_of(drawn(view(Lifeline(0, "c-1", (task, next_one))), width=54), "c-1"), "no half number"
     assert [item.key for item in picture.items] == ["c-1", "t-1"]
 
 
 def test_what_is_selected_is_yellow_wherever_it_is() -> None:
-    again = [Lifeline(at, f"c-{at}", (Stretch(0, 9 * SECOND, BUSY, "t-1"),)) for at in (1, 2)]
+    again = [Lifeline(at, f"c-{at}", (StateSpan(0, 9 * SECOND, BUSY, "t-1"),)) for at in (1, 2)]
     lines = drawn(view(*again), selected="t-1").lines
     assert all(any(ink.startswith("chosen") for _, ink in line) for line in lines[2:4])
 

@@ -1005,7 +1005,7 @@ async def test_a_click_on_a_tab_goes_to_its_pane() -> None:
 async def test_a_click_in_the_footer_is_the_key() -> None:
     async with playing() as (screen, pilot):
         at = shown(screen.app).splitlines()[-1].index("Crash")
-        await pilot.click("KeyLine", offset=(at, 0))
+        await pilot.click("KeyHints", offset=(at, 0))
         await settle(pilot)
         assert commands(screen) == ["crash a-01"]
 

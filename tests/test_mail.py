@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from engine.errors import CommunicationError
-from engine.mail import REMEMBERED, Request
+from engine.mail import REMEMBERED, IncomingRequest
 from engine.simulation import Simulation
 from tests.engine_fixtures import MS, Do, Parcel, heard, hive, log_of, theatre, why
 
@@ -107,7 +107,7 @@ def test_a_reply_to_an_earlier_life_is_ignored() -> None:
 def test_only_who_was_asked_can_reply() -> None:
     sim = theatre()
     correlation = sim.agent(0).ctx.request(1, "ignore", timeout=10 * MS)
-    sim.agent(2).ctx.reply(Request(0, correlation), "I know")
+    sim.agent(2).ctx.reply(IncomingRequest(0, correlation), "I know")
     sim.run(until=1)
     assert whats(sim, 0) == [("no reply", correlation, 1, "ignore")]
 

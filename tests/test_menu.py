@@ -10,7 +10,7 @@ from textual.widgets import Input, Label, OptionList, Static
 
 from app.application import SwarmscopeApp
 from app.keys import MENU
-from app.screens.fields import Choice, Field
+from app.screens.fields import ChoiceInput, Field
 from app.screens.help import HelpScreen
 from app.screens.menu import MenuScreen, cited
 from app.screens.preview import MOST_AGENTS, Preview
@@ -37,7 +37,7 @@ async def enter(pilot: Pilot[Any], menu: MenuScreen, name: str, text: str) -> Fi
         await press(pilot, "escape", "p")
     one = field(menu, name)
     menu.set_focus(one.control)
-    if isinstance(one.control, Choice):
+    if isinstance(one.control, ChoiceInput):
         while one.value != text:
             await press(pilot, "right")
         return one
@@ -53,7 +53,7 @@ async def test_a_scenario_says_what_it_teaches_from_whom_and_what_to_try() -> No
     async with choosing(size=(200, 100)) as (menu, _):
         text = " ".join(shown(menu.app).split())
         assert Gossip.title in text and Gossip.family.upper() in text and Gossip.question in text
-        assert Gossip.teaches.split(".")[0].split()[0] in text
+        assert Gossip.description.split(".")[0].split()[0] in text
         assert "Demers" in text
         for one in Gossip.experiments:
             assert one.title in text

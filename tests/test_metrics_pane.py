@@ -11,7 +11,7 @@ from textual.geometry import Region
 from engine.views.panes import MetricView
 from tests import view_factories as make
 from tests.test_widgets import bench, screen
-from widgets.figures import Grid, draw_figure, grid_for, most_telling
+from widgets.figures import FigureGrid, draw_figure, grid_for, most_telling
 from widgets.kit.text import Line, cells
 from widgets.metrics import MetricsPane
 
@@ -95,8 +95,8 @@ def test_a_name_that_is_too_long_goes_on_beside_the_value() -> None:
     [((58, 8), (3, 1)), ((70, 9), (3, 1)), ((118, 14), (3, 2)), ((54, 33), (2, 3)), ((30, 7), (1, 1))],
 )
 def test_as_many_figures_as_can_be_read(size: tuple[int, int], grid: tuple[int, int]) -> None:
-    assert grid_for(16, *size) == Grid(*grid)
-    assert grid_for(1, *size) == Grid(1, 1)
+    assert grid_for(16, *size) == FigureGrid(*grid)
+    assert grid_for(1, *size) == FigureGrid(1, 1)
 
 
 def test_figures_that_have_yet_to_change_come_last_and_keep_their_tone() -> None:

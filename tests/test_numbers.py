@@ -110,8 +110,8 @@ def test_every_command_refuses_what_is_beyond_bounds_at_once(text: str) -> None:
 
 def test_a_count_is_no_name_and_a_name_no_count() -> None:
     assert c.quote("5_000") == '"5_000"'
-    assert parse("crash 5_000") == c.ScheduledCommand(c.Crash(c.Selector((c.Item(count=5_000),))))
-    assert parse('crash "5_000"') == c.ScheduledCommand(c.Crash(c.Selector((c.Item("5_000"),))))
+    assert parse("crash 5_000") == c.ScheduledCommand(c.Crash(c.Selector((c.SelectorTerm(count=5_000),))))
+    assert parse('crash "5_000"') == c.ScheduledCommand(c.Crash(c.Selector((c.SelectorTerm("5_000"),))))
 
 
 @pytest.mark.parametrize(("kind", "text", "value"), [("int", "5_000", 5_000), ("int", "-5", -5), ("number", ".5", 0.5),

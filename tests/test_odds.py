@@ -20,7 +20,7 @@ from scenarios.launch import launch
 from tests.app_fixtures import WIDE, forward, playing, press, settle, shown, toasts, write
 from tests.test_cli import refused, told
 from widgets.timeline.chances import odds_line
-from widgets.timeline.marks import Scale
+from widgets.timeline.marks import TimeScale
 
 ELECTED = "s2 leader"  # which it is from event 20 on, with the seed 4
 
@@ -185,7 +185,7 @@ def test_the_odds_stand_below_the_moments_at_which_they_were_so() -> None:
     odds = OddsView("r0 crashed", ((0, 0.0), (40, 0.0), (50, 1.0), (90, 1.0)), turned=50, note="decided at event 7")
 
     def drawn(now: int, width: int) -> str:
-        return "".join(text for text, _ in odds_line(odds, now, Scale(10, 90), 2, width)).rstrip()
+        return "".join(text for text, _ in odds_line(odds, now, TimeScale(10, 90), 2, width)).rstrip()
 
     assert drawn(20, 80) == "  ▁▁▁▁▁▲████  0% likely here: r0 crashed · decided at event 7"
     assert drawn(60, 60) == "  ▁▁▁▁▁▲████  100% likely here: r0 crashed"

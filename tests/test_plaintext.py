@@ -125,7 +125,7 @@ async def test_a_rumour_that_is_everything_at_once_harms_no_screen(size: tuple[i
             lines = [strip.text for strip in pilot.app.screen._compositor.render_strips()]
             assert not any(map(obeyed, lines))
             await press(pilot, "escape")
-        assert not pilot.app.faults  # type: ignore[attr-defined]
+        assert not pilot.app.bugs  # type: ignore[attr-defined]
 
 
 def test_say_writes_lines(capsys: pytest.CaptureFixture[str]) -> None:

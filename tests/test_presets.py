@@ -213,7 +213,7 @@ async def test_every_layout_of_every_scenario_is_drawn_without_overlap(scenario:
             whole = screen.query_one(Panes).region
             assert sum(place.area for place in places.values()) == whole.area
             assert all(whole.contains_region(place) for place in places.values())
-        assert not pilot.app.faults  # type: ignore[attr-defined]
+        assert not pilot.app.bugs  # type: ignore[attr-defined]
 
 
 async def test_the_table_takes_the_keys_where_a_smaller_terminal_has_turned_the_figures_into_one() -> None:

@@ -31,7 +31,7 @@ def test_every_scenario_is_found_by_its_own_name(name: str) -> None:
     kind = find(name)
     assert issubclass(kind, Scenario)
     assert kind.name == name
-    assert kind.title and kind.teaches and kind.sources and kind.experiments
+    assert kind.title and kind.description and kind.sources and kind.experiments
     assert f"{kind.__module__}:{kind.__name__}" == SCENARIOS[name]
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from engine.commands.grammar import parse_selector
 from engine.commands.selection import Crowd, resolve, resolve_sides
-from engine.commands.vocabulary import Item, Selector
+from engine.commands.vocabulary import Selector, SelectorTerm
 from engine.errors import CommandError
 
 NAMES = {"miner-1": 0, "miner-2": 1, "miner-3": 2, "client-1": 3, "client-2": 5, "user": 6}
@@ -100,7 +100,7 @@ def test_what_matches_nothing_or_too_few_is_said_in_a_sentence(text: str, messag
 
 def test_without_agents_every_selector_is_an_error() -> None:
     with pytest.raises(CommandError, match="there are no agents"):
-        resolve(Selector((Item(),)), Crowd({}, {}), Random(1))
+        resolve(Selector((SelectorTerm(),)), Crowd({}, {}), Random(1))
 
 
 # --- sides of a partition -------------------------------------------------------------------------

@@ -21,7 +21,7 @@ from tests.test_widgets import bench, screen, told
 from widgets.kit.text import cells
 from widgets.messages import MessagesPane
 from widgets.sequence import SequencePane
-from widgets.weaving import LEAST, Sheet, choose, fitting, label, left_of, shorten
+from widgets.sequence_layout import LEAST, SequenceLayout, choose, fitting, label, left_of, shorten
 
 # --- the view -------------------------------------------------------------------------------------
 
@@ -173,11 +173,11 @@ def view(
     return SequenceView(tuple(lanes), tuple(items), chosen, len(lanes), last, now or last * S)
 
 
-def sheet(shown: SequenceView, width: int = 80) -> Sheet:
-    return Sheet(shown, choose(shown, width), width)
+def sheet(shown: SequenceView, width: int = 80) -> SequenceLayout:
+    return SequenceLayout(shown, choose(shown, width), width)
 
 
-def texts(one: Sheet, path: Sequence[int] = ()) -> list[str]:
+def texts(one: SequenceLayout, path: Sequence[int] = ()) -> list[str]:
     emphasis = one.emphasis(path)
     return ["".join(text for text, _ in one.draw(row, emphasis)).rstrip() for row in range(len(one.rows))]
 
@@ -256,7 +256,7 @@ def test_the_whole_time_is_read_whatever_stands_beside_it(seconds: int) -> None:
 
 def test_an_agent_that_has_left_is_not_taken_for_one_that_has_crashed() -> None:
     gone = replace(view([timer(1, 0)]), lanes=(replace(lane(0), health=Health.CRASHED, gone=True),))
-    (line,) = [Sheet(gone, gone.lanes, 60).head()]
+    (line,) = [SequenceLayout(gone, gone.lanes, 60).head()]
     text = "".join(words for words, _ in line)
     assert "▽" in text and "✕" not in text
 

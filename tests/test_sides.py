@@ -190,7 +190,7 @@ def test_what_happened_to_both_is_told_once() -> None:
 
 def test_an_agent_is_shown_with_both_its_states() -> None:
     both = framer()
-    own, twin = both.inspect(0), both.twin(0)
+    own, twin = both.inspect(0), both.counterpart(0)
     assert twin is not None
     assert (own.run, twin.run) == ("push", "pull")
     assert "facts" in {item.name for item in twin.state}

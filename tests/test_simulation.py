@@ -343,7 +343,7 @@ def test_a_run_ends_at_the_very_event_on_which_it_is_over(goal: int) -> None:
 
 def test_a_run_ends_at_the_command_by_which_it_is_over_and_not_while_one_waits() -> None:
     class Fall(Theatre):
-        def over(self, sim: Simulation) -> str:
+        def finished(self, sim: Simulation) -> str:
             return "" if sim.lifecycle.is_alive(0) else "it has fallen"
 
     for chunk in (1, 2, 100):
@@ -360,7 +360,7 @@ def test_a_run_ends_at_the_command_by_which_it_is_over_and_not_while_one_waits()
 
 def test_a_moment_at_which_it_is_over_is_not_missed_though_it_passes() -> None:
     class Blink(Theatre):
-        def over(self, sim: Simulation) -> str:
+        def finished(self, sim: Simulation) -> str:
             return "it blinked" if sim.events == 7 else ""
 
     ends = set()

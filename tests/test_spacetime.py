@@ -13,7 +13,7 @@ from engine.views.tone import Health
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Picture, Viewport
 from widgets.stage import spacetime
-from widgets.stage.folding import Axis
+from widgets.stage.folding import FoldedAxis
 
 MS = 1_000
 KINDS = (MessageKind("ask", "◇", "violet"), MessageKind("tell", "○", "blue"), MessageKind("beat", "·", "dim", True))
@@ -80,9 +80,9 @@ def test_what_is_on_its_way_for_very_long_has_come_as_far_as_now() -> None:
 
 def test_long_silence_is_folded_and_says_how_long_it_was() -> None:
     part = diagram(sent(0, 50, 0, 1), sent(2_050, 50, 1, 0), now=2_100)
-    [fold] = Axis(part, 160).folds
+    [fold] = FoldedAxis(part, 160).folds
     assert (fold.start, fold.end) == (50 * MS, 2_050 * MS)
-    assert Axis(part, 160).first == 0
+    assert FoldedAxis(part, 160).first == 0
     picture = drawn(part)
     assert " 2s " in text(picture)[-1]
     assert in_ink(picture, "warn!").strip() == "2s"
@@ -90,13 +90,13 @@ def test_long_silence_is_folded_and_says_how_long_it_was() -> None:
 
 def test_a_message_on_its_way_is_no_silence_and_upkeep_is() -> None:
     talk = sent(0, 30, 0, 1), sent(330, 60, 1, 0)
-    assert Axis(diagram(*talk, sent(30, 95, 1, 2), sent(125, 95, 2, 1), sent(220, 95, 1, 2)), 160).folds == []
-    assert len(Axis(diagram(*talk, sent(150, 50, 1, 2, "beat")), 160).folds) == 1
+    assert FoldedAxis(diagram(*talk, sent(30, 95, 1, 2), sent(125, 95, 2, 1), sent(220, 95, 1, 2)), 160).folds == []
+    assert len(FoldedAxis(diagram(*talk, sent(150, 50, 1, 2, "beat")), 160).folds) == 1
 
 
 @given(st.lists(st.tuples(st.integers(0, 5_000), st.integers(1, 900)), max_size=12), st.integers(10, 400))
 def test_later_moments_stand_further_to_the_right(spans: list[tuple[int, int]], across: int) -> None:
-    axis = Axis(diagram(*[sent(at, took, 0, 1) for at, took in spans], now=5_000), across)
+    axis = FoldedAxis(diagram(*[sent(at, took, 0, 1) for at, took in spans], now=5_000), across)
     places = [axis.at(moment * 100 * MS) for moment in range(60)]
     assert places == sorted(places)
     assert axis.at(5_000 * MS) == across

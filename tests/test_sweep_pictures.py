@@ -15,7 +15,7 @@ from app.export.vector import as_svg
 from engine.params import NetworkParams, param
 from engine.sweep.pictures import picture
 from engine.sweep.plan import make_plan
-from engine.sweep.tally import Figure, Tally
+from engine.sweep.tally import Figure, Samples
 from engine.views.sweep import HeatMap, Scatter, SweepPlot
 from widgets.kit.text import Line, line_cells
 from widgets.sweep.picture import draw
@@ -27,9 +27,9 @@ class Params(NetworkParams, frozen=True, kw_only=True):
     mode: Annotated[Literal["push", "pull"], param("which way")] = "push"
 
 
-def tally(given: dict[str, Any], seeds: int, value: Callable[..., Any], *, theory: bool = False) -> Tally:
+def tally(given: dict[str, Any], seeds: int, value: Callable[..., Any], *, theory: bool = False) -> Samples:
     """What runs say whose figure is `value(seed, **params)`."""
-    found = Tally(make_plan(Params, given, seeds), Figure("speed"))
+    found = Samples(make_plan(Params, given, seeds), Figure("speed"))
     for job in found.plan.jobs():
         result = value(job.seed, **job.params)
         says = {"speed": value(0.5, **job.params)} if theory else {}
@@ -46,7 +46,7 @@ def text_of(lines: list[Line]) -> list[str]:
     return ["".join([text for text, _ in line]) for line in lines]
 
 
-def drawn(found: Tally, width: int = 80, height: int = 20) -> list[str]:
+def drawn(found: Samples, width: int = 80, height: int = 20) -> list[str]:
     seen = picture(found)
     assert seen is not None
     lines = draw(seen, width, height)

@@ -22,7 +22,7 @@ from engine.views.tone import Tone
 from widgets.kit.glyphs import STANDS
 from widgets.kit.text import line_cells
 from widgets.timeline.branching import rows
-from widgets.timeline.marks import RANKS, Marks, Scale, one_cell, rank
+from widgets.timeline.marks import RANKS, Marks, TimeScale, one_cell, rank
 from widgets.timeline.timeline import Timeline
 from widgets.timeline.timelines import Timelines, landmark_at
 
@@ -211,7 +211,7 @@ def test_any_timeline_fits_any_width(view: TimelineView, width: int, most: int, 
 def test_each_column_shows_the_most_important_of_its_landmarks(
     marks: tuple[Landmark, ...], width: int, start: int, end: int
 ) -> None:
-    scale = Scale(width, 1000)
+    scale = TimeScale(width, 1000)
     expected: dict[int, Landmark] = {}
     for one in marks:
         column = scale.column(one.time)
@@ -222,7 +222,7 @@ def test_each_column_shows_the_most_important_of_its_landmarks(
 
 @given(st.integers(2, 300), st.integers(1, 10**12), st.data())
 def test_a_column_stands_for_a_time_that_is_drawn_in_it(width: int, span: int, data: st.DataObject) -> None:
-    scale = Scale(width, span)
+    scale = TimeScale(width, span)
     column = data.draw(st.integers(0, width - 1))
     time = data.draw(st.integers(0, span))
     if span >= width:
@@ -339,7 +339,7 @@ async def test_a_press_stays_within_the_bar_of_its_branch() -> None:
 
 async def test_dragging_asks_once_for_each_column() -> None:
     async with host(ALONE) as (app, pilot):
-        scale = Scale(63, at(184.2))
+        scale = TimeScale(63, at(184.2))
         await pilot.mouse_down(Timeline, offset=(4, 0))
         await pilot.hover(Timeline, offset=(4, 0))
         await pilot.hover(Timeline, offset=(6, 0))
@@ -375,7 +375,7 @@ async def test_arrows_go_through_time_and_from_branch_to_branch() -> None:
         app.line.focus()
         await pilot.pause()
         assert "←→ time" in lines(app)[0]
-        step = Scale(61, at(184.2)).step
+        step = TimeScale(61, at(184.2)).step
         await pilot.press("left", "right", "shift+left")
         assert [time for *_, time, _ in app.said] == [at(100) - step, at(100) + step, at(100) - 10 * step]
         await pilot.press("shift+right", "up", "down", "escape")

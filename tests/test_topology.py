@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from engine.errors import ScenarioError, StateError
 from engine.streams import Stream
 from engine.topology.graph import Topology
-from engine.topology.topology import TOPOLOGIES, Grid, Hybrid, Tree, make_topology
+from engine.topology.topology import TOPOLOGIES, BalancedTree, Grid, Hybrid, make_topology
 
 KINDS = tuple(TOPOLOGIES)
 RANDOM = ("small-world", "random-regular")
@@ -209,7 +209,7 @@ def test_a_ring_stays_a_ring_in_the_order_of_ids(extra: int, draws: list[int]) -
 @given(st.integers(0, 30), changes)
 def test_a_tree_stays_a_tree(extra: int, draws: list[int]) -> None:
     tree = make("tree", extra)
-    assert isinstance(tree, Tree)
+    assert isinstance(tree, BalancedTree)
     change(tree, draws)
     assert tree.edge_count == max(0, tree.size - 1)
     for agent in tree.members:

@@ -25,7 +25,7 @@ _LARGEST = 8  # columns of a place
 _NAME = 10  # most columns of a name
 
 
-class Scale(NamedTuple):
+class CellSize(NamedTuple):
     """How large places are: `across` columns and half as many lines each; or half a line, for `fold` agents."""
 
     across: int
@@ -115,12 +115,14 @@ def draw(view: CallsView, width: int, height: int, selected: int | None = None) 
     return sheet.lines()
 
 
-def _scale(agents: int, width: int, height: int) -> Scale:
+def _scale(agents: int, width: int, height: int) -> CellSize:
     largest = min(_LARGEST, width // agents, 2 * (height // agents)) // 2 * 2
-    return Scale(largest, 1) if largest > 1 else Scale(1, max(1, ceil(agents / width), ceil(agents / (2 * height))))
+    return (
+        CellSize(largest, 1) if largest > 1 else CellSize(1, max(1, ceil(agents / width), ceil(agents / (2 * height))))
+    )
 
 
-def _head(sheet: Sheet, scale: Scale) -> None:
+def _head(sheet: Sheet, scale: CellSize) -> None:
     at = 0
     shared = f"each place for {count(scale.fold)} agents" if scale.fold > 1 else ""
     for mark, ink, words in (
@@ -136,7 +138,7 @@ def _head(sheet: Sheet, scale: Scale) -> None:
             at += cells(mark + words) + 2
 
 
-def _names(sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, scale: Scale, left: int) -> None:
+def _names(sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, scale: CellSize, left: int) -> None:
     """The callers' names, as far as there are lines for them: the chosen one, and who is the first on a side, before
     all others."""
     written: dict[int, int] = {}
@@ -152,7 +154,7 @@ def _names(sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, 
             sheet.put(x, 1, names[place] if fit else "▼", "chosen!" if place == chosen else "dim")
 
 
-def _large(sheet: Sheet, view: CallsView, scale: Scale, left: int) -> None:
+def _large(sheet: Sheet, view: CallsView, scale: CellSize, left: int) -> None:
     across, down = scale.across, scale.across // 2
     side = _sides(view)
     for row in range(len(side)):
@@ -168,7 +170,7 @@ def _large(sheet: Sheet, view: CallsView, scale: Scale, left: int) -> None:
             sheet.put(left + column * across, y, text * (across - 1), ink)
 
 
-def _small(sheet: Sheet, view: CallsView, scale: Scale, left: int) -> None:
+def _small(sheet: Sheet, view: CallsView, scale: CellSize, left: int) -> None:
     """Two rows in a line, each in half a cell."""
     fold = scale.fold
     side = _sides(view)[::fold]

@@ -11,7 +11,7 @@ from textual.message import Message
 
 from engine.views.panes import FigureView, MetricView
 from engine.views.tone import Tone
-from widgets.closeup_picture import Plan, draw, plan_for
+from widgets.closeup_picture import CloseupLayout, draw, plan_for
 from widgets.figures import most_telling
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.text import Line
@@ -39,7 +39,7 @@ class Closeup(LinedDrawing, can_focus=True):
         """Where the cursor is, in µs; None where there is none, and the values are those of now."""
         self._order: list[tuple[MetricView, Tone]] = []
         self._view = FigureView("")
-        self._plan: Plan | None = None
+        self._plan: CloseupLayout | None = None
 
     @property
     def place(self) -> tuple[int, int]:

@@ -29,7 +29,7 @@ MEDIAN = "⠒"
 SAMPLE, RIVAL = "█", "⠂"
 
 
-class Plan(NamedTuple):
+class CloseupLayout(NamedTuple):
     """What stands where."""
 
     order: list[tuple[MetricView, Tone]]
@@ -88,7 +88,7 @@ class Plan(NamedTuple):
         return at if at < len(self.order) else None
 
 
-def plan_for(order: list[tuple[MetricView, Tone]], at: int, view: FigureView, width: int, height: int) -> Plan:
+def plan_for(order: list[tuple[MetricView, Tone]], at: int, view: FigureView, width: int, height: int) -> CloseupLayout:
     """Room for all that there is, but first for the picture."""
     metric, others = order[at][0], view.others
     head = 2 + len(_help(metric, width))
@@ -99,7 +99,7 @@ def plan_for(order: list[tuple[MetricView, Tone]], at: int, view: FigureView, wi
     low, high = _scale(metric, others)
     left = 2 + max([cells(label) for _, label in _marks(metric, low, high, rows)], default=0)
     span = max(metric.span, others.span if others is not None and others.wanted else 0, 1)
-    return Plan(order, at, view, width, head, left, rows, values, strip, span, low, high)
+    return CloseupLayout(order, at, view, width, head, left, rows, values, strip, span, low, high)
 
 
 def _scale(metric: MetricView, others: OtherSeeds | None) -> tuple[float, float]:
@@ -124,7 +124,7 @@ def _marks(metric: MetricView, low: float, high: float, rows: int) -> list[tuple
     return list(zip(places, labels(values, metric.is_share), strict=True))
 
 
-def draw(plan: Plan, moment: int | None) -> list[Line]:
+def draw(plan: CloseupLayout, moment: int | None) -> list[Line]:
     """The lines of the whole, with the cursor at a moment (µs)."""
     lines = _head(plan)
     lines += [*_picture(plan, moment), _times(plan), _said(plan, moment)]
@@ -138,7 +138,7 @@ def draw(plan: Plan, moment: int | None) -> list[Line]:
 # --- in words --------------------------------------------------------------------------------------
 
 
-def _head(plan: Plan) -> list[Line]:
+def _head(plan: CloseupLayout) -> list[Line]:
     metric, others, width = plan.metric, plan.view.others, plan.width
     name = (_name(metric), "title!")
     below = _help(metric, width)
@@ -182,7 +182,7 @@ def _at(values: tuple[float, ...], span: int, moment: int) -> float | None:
     return value if value is not None and isfinite(value) else None
 
 
-def _theory(plan: Plan) -> tuple[float, ...]:
+def _theory(plan: CloseupLayout) -> tuple[float, ...]:
     """What theory says over the whole width: where it is the same all the time, it knows what is to come."""
     metric = plan.metric
     said = metric.theory_series
@@ -191,7 +191,7 @@ def _theory(plan: Plan) -> tuple[float, ...]:
     return said + (said[-1] if steady else nan,) * ahead if said else ()
 
 
-def _said(plan: Plan, moment: int | None) -> Line:
+def _said(plan: CloseupLayout, moment: int | None) -> Line:
     """What everything is at the cursor, or else now; of that, what has room."""
     metric, others = plan.metric, plan.view.others
     time = metric.span if moment is None else min(moment, plan.span)
@@ -222,7 +222,7 @@ def _said(plan: Plan, moment: int | None) -> Line:
 # --- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(plan: Plan, moment: int | None) -> list[Line]:
+def _picture(plan: CloseupLayout, moment: int | None) -> list[Line]:
     metric, tone, others = plan.metric, plan.order[plan.at][1], plan.view.others
     sheet = Sheet(plan.across, plan.rows)
     area = Area(sheet, 0, plan.low, plan.high)
@@ -257,7 +257,7 @@ def _picture(plan: Plan, moment: int | None) -> list[Line]:
     ]
 
 
-def _times(plan: Plan) -> Line:
+def _times(plan: CloseupLayout) -> Line:
     sheet = Sheet(plan.width, 1)
     sheet.put(plan.left, 0, "─" * plan.across, "faint")
     moments = ticks(0, plan.span / SECOND, max(2, plan.across // 12))
@@ -272,7 +272,7 @@ def _times(plan: Plan) -> Line:
 # --- below it --------------------------------------------------------------------------------------
 
 
-def _histogram(plan: Plan, found: Histogram, height: int) -> list[Line]:
+def _histogram(plan: CloseupLayout, found: Histogram, height: int) -> list[Line]:
     """The values themselves, and where among them the figure is."""
     metric, tone = plan.order[plan.at]
     rows, across = height - 3, plan.width - 3
@@ -294,7 +294,7 @@ def _histogram(plan: Plan, found: Histogram, height: int) -> list[Line]:
     return [[], [(clip(title, plan.width), "plain")], *sheet.lines()]
 
 
-def _others(plan: Plan) -> list[Line]:
+def _others(plan: CloseupLayout) -> list[Line]:
     """The figures beside this one in their order; it is marked among them."""
     width = plan.width // plan.beside_one_another
     lines: list[Line] = [[] for _ in range(plan.others)]

@@ -31,25 +31,25 @@ TONES: tuple[Tone, ...] = ("accent", "blue", "violet", "rose")
 """They mean nothing: a figure keeps its own wherever it stands."""
 
 
-class Grid(NamedTuple):
+class FigureGrid(NamedTuple):
     """How many figures stand side by side, and how many rows of them there are."""
 
     across: int
     down: int
 
 
-def grid_for(count: int, width: int, height: int) -> Grid:
+def grid_for(count: int, width: int, height: int) -> FigureGrid:
     """Room for as many figures as can be read, in the rows that make them least narrow and least flat."""
     most_across, most_down = max(1, width // LEAST_WIDTH), max(1, (height + 1) // LEAST_HEIGHT)
     good = max(1, width // GOOD_WIDTH) * max(1, height // GOOD_HEIGHT)
     wanted = max(1, min(count, max(good, min(FEW, most_across * most_down))))
 
-    def oddness(grid: Grid) -> float:
+    def oddness(grid: FigureGrid) -> float:
         shape = width * grid.down / (height * grid.across)
         return max(shape / SHAPE, SHAPE / shape)
 
     columns = {-(-wanted // down) for down in range(1, most_down + 1)}  # none is left empty by them
-    grids = [Grid(across, -(-wanted // across)) for across in sorted(columns) if across <= most_across]
+    grids = [FigureGrid(across, -(-wanted // across)) for across in sorted(columns) if across <= most_across]
     return min(grids, key=oddness)
 
 
@@ -155,7 +155,7 @@ class Figures(LinedDrawing, can_focus=True):
         self.first: tuple[str, ...] = ()
         """The names of the figures that stand before all others."""
         self._order: list[tuple[MetricView, Tone]] = []
-        self._grid = Grid(1, 1)
+        self._grid = FigureGrid(1, 1)
         self._cell = (1, 1)  # columns and lines from one figure to the next
         self._top = 0  # the first row of figures in sight
         self.counted = (0, 0)

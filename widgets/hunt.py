@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from engine.views.hunt import Find, Tried, Way
+from engine.views.hunt import FindView, StrategyView, Tried
 from widgets.kit.area import Area
 from widgets.kit.glyphs import NO
 from widgets.kit.lined import LinedDrawing
@@ -45,14 +45,14 @@ class Coverage(LinedDrawing):
         return [*sheet.lines(), [(fit(words, width, "right"), "dim")]]
 
 
-class Ways(LinedDrawing):
+class Strategies(LinedDrawing):
     """The ways of looking, and what each of them has shown that no other had."""
 
     def __init__(self) -> None:
         super().__init__()
-        self._ways: Sequence[Way] = ()
+        self._ways: Sequence[StrategyView] = ()
 
-    def show(self, ways: Sequence[Way]) -> None:
+    def show(self, ways: Sequence[StrategyView]) -> None:
         """Draw these."""
         self._ways = ways
         self.draw_again()
@@ -130,9 +130,9 @@ class FindDrawing(LinedDrawing):
 
     def __init__(self) -> None:
         super().__init__()
-        self._find: Find | None = None
+        self._find: FindView | None = None
 
-    def show(self, find: Find) -> None:
+    def show(self, find: FindView) -> None:
         """Draw this one."""
         self._find = find
         self.draw_again()

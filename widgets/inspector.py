@@ -165,12 +165,12 @@ class Inspector(LineList):
         if left:
             yield _Row((*path, "⋯"), depth + 1, ((f"{count(left)} older", "dim"),))
         found = pairs(item.parts if item else (), other.parts if other else ())
-        for at, (one, twin) in enumerate(found, left):
-            shown = one or twin
+        for at, (one, counterpart) in enumerate(found, left):
+            shown = one or counterpart
             if one is None and self._beside is None:
                 continue
             key = shown.name if shown and shown.name else str(at)
-            yield from self._value((*path, key), depth + 1, one, twin, durable=False)
+            yield from self._value((*path, key), depth + 1, one, counterpart, durable=False)
 
     def _due(self, it: Inspection, beside: Inspection | None) -> Iterator[_Row]:
         yield self._section("timers", len(it.timers))

@@ -10,23 +10,23 @@ from widgets.kit.text import Line, clean
 TOLD = 4  # changes inside a closed value that are told
 FIELDS = 2  # of a record within another value, told with their names
 
-Pair = tuple[Item | None, Item | None]
+ItemPair = tuple[Item | None, Item | None]
 
 
-def pairs(items: Sequence[Item], others: Sequence[Item]) -> Iterator[Pair]:
+def pairs(items: Sequence[Item], others: Sequence[Item]) -> Iterator[ItemPair]:
     """Each value with the other one of its name, and at the end those that only the others have. Where values have no
     names, equal ones belong together."""
     rest = list(others)
     named = {other.name: other for other in others if other.name}
     for item in items:
-        twin = named.pop(item.name, None) if item.name else item if item in rest else None
-        if twin is not None:
-            rest.remove(twin)
-        yield item, twin
+        counterpart = named.pop(item.name, None) if item.name else item if item in rest else None
+        if counterpart is not None:
+            rest.remove(counterpart)
+        yield item, counterpart
     yield from ((None, other) for other in rest)
 
 
-def changes(item: Item | None, before: Item | None) -> Iterator[tuple[str, Pair]]:
+def changes(item: Item | None, before: Item | None) -> Iterator[tuple[str, ItemPair]]:
     """What differs between two versions of a value, each difference with its way there: `5 prepares`."""
     if item == before:
         return

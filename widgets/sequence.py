@@ -14,7 +14,7 @@ from engine.views.panes import SequenceArrow, SequenceItem, SequenceMark, Sequen
 from widgets.kit.glyphs import CURSOR
 from widgets.kit.linelist import LineList
 from widgets.kit.text import Line, clean, count, seconds
-from widgets.weaving import NOTHING, Emphasis, Key, Sheet, choose, key_of, of_agents
+from widgets.sequence_layout import NOTHING, Emphasis, Key, SequenceLayout, choose, key_of, of_agents
 
 _EMPTY = SequenceView(lanes=(), items=(), chosen=(), agents=0, total=0, now=0)
 
@@ -51,7 +51,7 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
             header=1, footer=int(detail), has_cursor=False, follows=True, name=name, id=id, classes=classes
         )
         self._view = _EMPTY
-        self._sheet = Sheet(_EMPTY, (), 1)
+        self._sheet = SequenceLayout(_EMPTY, (), 1)
         self._item: SequenceItem | None = None
         self._path: frozenset[int] = frozenset()
         self._emphasis: Emphasis = NOTHING
@@ -126,7 +126,7 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
     def _lay_out(self) -> None:
         width = max(1, self.size.width - 1)
         shown, before = [lane.id for lane in self._sheet.lanes], self._told
-        self._sheet = Sheet(self._view, choose(self._view, width, shown), width, max(2, self.room // 4))
+        self._sheet = SequenceLayout(self._view, choose(self._view, width, shown), width, max(2, self.room // 4))
         self.rows = len(self._sheet.rows)
         if self._item is not None:
             key = key_of(self._item)

@@ -28,7 +28,7 @@ from engine.authoring import blamed_on
 from engine.commands.grammar import parse
 from engine.commands.selection import suggest
 from engine.errors import CommandError, ParameterError, ScenarioError, SwarmscopeError
-from engine.events import IN_FLIGHT, NOBODY
+from engine.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TARGET
 from engine.history.trace import MASK
 from engine.params import specs
 from engine.scenario import Scenario
@@ -111,8 +111,10 @@ def _endless(subject: Subject) -> Problem:
     """The event of the present run that does not come to an end."""
     for sim in subject.begun:
         event = sim.trace.ring[sim.events & MASK]
-        if event is not None and event[2] != NOBODY:
-            words = f"{sim.names[event[2]]} does not come to an end with event {sim.events}; does it go in a circle?"
+        if event is not None and event[TARGET] != NOBODY:
+            words = (
+                f"{sim.names[event[TARGET]]} does not come to an end with event {sim.events}; does it go in a circle?"
+            )
             return Problem(words, sim.seed, dict(subject.params))
     return Problem("its code does not come to an end; does it go in a circle?", subject.seed, dict(subject.params))
 
@@ -123,8 +125,8 @@ def _endless(subject: Subject) -> Problem:
 def is_explained(subject: Subject) -> Problem | None:
     """The first thing that has no words to it."""
     kind = subject.kind
-    if not kind.teaches:
-        return Problem(f"{kind.name} does not say what it teaches; set `teaches`")
+    if not kind.description:
+        return Problem(f"{kind.name} does not say what it teaches; set `description`")
     declared: dict[str, Sequence[Any]] = {
         "parameter": specs(kind.Params),
         "metric": kind.metrics,
@@ -217,8 +219,8 @@ def leaves_messages_alone(subject: Subject) -> Problem | None:
     sent: dict[int, tuple[Any, bytes]] = {}
     for _ in range(FEW_EVENTS):
         for event in sim.calendar:
-            if event[4] in IN_FLIGHT and event[1] not in sent:
-                sent[event[1]] = event[5], pickle.dumps(event[5])
+            if event[KIND] in IN_FLIGHT and event[NUMBER] not in sent:
+                sent[event[NUMBER]] = event[MESSAGE], pickle.dumps(event[MESSAGE])
         if not sim.step():
             break
         happened = sim.trace.ring[sim.events & MASK]

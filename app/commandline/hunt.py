@@ -23,7 +23,7 @@ from engine.errors import ParameterError
 
 if TYPE_CHECKING:
     from app.hunting import Budget, Hunt
-    from engine.hunt.trial import Outcome
+    from engine.hunt.trial import TrialResult
 
 
 class BudgetType(click.ParamType["Budget"]):
@@ -77,7 +77,7 @@ def hunt(
     Exit status: 0 when nothing was found; 1 when something was; 2 for bad usage; 130 after Ctrl+C.
     """
     from app.commandline.interrupts import put_off
-    from app.commandline.progress import Progress
+    from app.commandline.progress import ProgressLine
     from app.hunting import Hunt, Quarry
     from app.hunting import record as write
     from app.jobs import cores
@@ -85,7 +85,7 @@ def hunt(
     _check_file(record, scenario, force=force)
     named = tuple(one.strip() for one in faults.split(",") if one.strip())
     quarry = Quarry(scenario, read_settings(settings), seed, invariant, named, liars)
-    with Progress() as progress, put_off() as interrupted:
+    with ProgressLine() as progress, put_off() as interrupted:
 
         def watch(hunt: Hunt) -> bool:
             progress.update(hunt.progress, _so_far(hunt))
@@ -145,7 +145,7 @@ def _replay(file: str, scenario: str) -> str:
     return f"{PROGRAM} replay {in_shell(file)}{named}" if file else ""
 
 
-def _told(hunt: Hunt, found: Outcome | None, replay: str) -> str:
+def _told(hunt: Hunt, found: TrialResult | None, replay: str) -> str:
     """The same for people; `replay` is how to look at it."""
     if found is None or found.broken is None:
         kinds, varied = (

@@ -39,7 +39,7 @@ def odds(
     FILE#2 is the second branch of a recording. The result is the same, whatever --jobs.
     Exit status: 0; 2 for bad usage; 130 after Ctrl+C, with what is known by then.
     """
-    from app.commandline.progress import Progress
+    from app.commandline.progress import ProgressLine
     from app.commandline.recordings import read_recording
     from app.jobs import cores
     from app.odds import Odds, usual_condition
@@ -50,7 +50,7 @@ def odds(
         raise ScenarioError(f"nothing is broken in {file}; say what may happen, such as --of 'crash 2 times'")
     asked = Odds(recording, number, condition, futures)
     is_interrupted = False
-    with Progress() as progress:
+    with ProgressLine() as progress:
         try:
             asked.work_out(jobs or cores(), progress.update)
         except KeyboardInterrupt:

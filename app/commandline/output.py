@@ -109,7 +109,8 @@ def _raised(sim: Simulation, invariants: Sequence[Data]) -> Iterable[Data]:
 
 def listing(kinds: Iterable[type[Scenario]]) -> list[Data]:
     """The scenarios as `list --json` prints them."""
-    return [{key: getattr(kind, key) for key in ("name", "title", "family", "question", "teaches")} for kind in kinds]
+    keys = "name", "title", "family", "question"
+    return [{key: getattr(kind, key) for key in keys} | {"teaches": kind.description} for kind in kinds]
 
 
 def description(kind: type[Scenario]) -> Data:
@@ -121,7 +122,7 @@ def description(kind: type[Scenario]) -> Data:
         "title": kind.title,
         "family": kind.family,
         "question": kind.question,
-        "teaches": kind.teaches,
+        "teaches": kind.description,
         "sources": kind.sources,
         "horizon": kind.horizon,
         "parameters": [
@@ -220,7 +221,7 @@ def listing_text(kinds: Sequence[type[Scenario]]) -> str:
         *(
             (
                 family,
-                table([(kind.name, kind.title, kind.teaches) for kind in kinds if kind.family == family]),
+                table([(kind.name, kind.title, kind.description) for kind in kinds if kind.family == family]),
             )
             for family in families
         ),
@@ -238,7 +239,7 @@ def description_text(kind: type[Scenario]) -> str:
     return page(
         f"{kind.title} ({kind.name})",
         ("", wrapped(kind.question)),
-        ("", wrapped(kind.teaches)),
+        ("", wrapped(kind.description)),
         ("Parameters, and their defaults", table(parameters)),
         ("Its own commands", table([(spec.syntax, spec.help) for spec in kind.commands])),
         ("Titles, for commands such as crash", table([(one.name, one.help) for one in kind.titles])),

@@ -12,7 +12,7 @@ PATIENCE = 1.0  # seconds before a bar appears at all
 INTERVAL = 0.1  # seconds between two drawings
 
 
-class Progress:
+class ProgressLine:
     """Shows how far a run is, on a terminal only, and leaves nothing behind."""
 
     def __init__(self) -> None:

@@ -66,14 +66,14 @@ def read_recording(name: str, anyway: bool, command: str, named: str | None) -> 
 
 
 def _verify(file: str, recording: Recording) -> int:
-    from app.commandline.progress import Progress
+    from app.commandline.progress import ProgressLine
     from app.recordings.format import RecordingError
     from app.recordings.replay import verify
     from engine.history.describe import plural
 
     marks = [mark for branch in recording.branches for mark in branch.marks]
     try:
-        with Progress() as progress:
+        with ProgressLine() as progress:
             difference = verify(recording, progress.update)
     except CommandError as error:
         raise RecordingError(f"{file}: {error.message}") from None
@@ -151,7 +151,7 @@ def export(
     Exit status: 0; 2 if it cannot be done; 130 after Ctrl+C.
     """
     from app.commandline.interrupts import ENDINGS, INTERRUPT, EndedError, put_off
-    from app.commandline.progress import Progress
+    from app.commandline.progress import ProgressLine
     from app.export.export import end_of
     from app.export.export import export as make
     from app.export.request import ExportRequest, beside, read_size
@@ -161,7 +161,7 @@ def export(
     check_outputs((out,), (split(file)[0], named))
     recording, number = read_recording(file, anyway, "export", named)
     request = ExportRequest(form, out or beside(file, form), size=None if size is None else read_size(size), **options)
-    with put_off(ENDINGS) as ended, Progress() as progress:
+    with put_off(ENDINGS) as ended, ProgressLine() as progress:
 
         def go_on(share: float, words: str) -> None:
             if ended():

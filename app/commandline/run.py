@@ -111,11 +111,11 @@ def run(
         made: list[str] = []
         try:
             with ExitStack() as files:
-                witnesses = _witnesses(files, sim, scenario, given, record, trace, force, made)
+                observers = _observers(files, sim, scenario, given, record, trace, force, made)
                 if narrators:
                     narrators[at].begin()
                 advance = narrators[at].advance if narrators else sim.advance
-                stopped = _run(sim, until, events, witnesses, refused if labels else None, advance)
+                stopped = _run(sim, until, events, observers, refused if labels else None, advance)
         except CommandError:
             for file in made:
                 discard(file)
@@ -149,7 +149,7 @@ def run(
     return BROKE if broken or failed else 0
 
 
-def _witnesses(
+def _observers(
     files: ExitStack,
     sim: Simulation,
     scenario: str,
@@ -160,13 +160,13 @@ def _witnesses(
     made: list[str],
 ) -> list[Callable[[], None]]:
     """What is to be told of the run as it goes; `files` closes what they write to, whose names come into `made`."""
-    witnesses: list[Callable[[], None]] = []
+    observers: list[Callable[[], None]] = []
     if record and trace and (record == trace or os.path.realpath(record) == os.path.realpath(trace)):
         raise click.UsageError(f"{record} cannot be both the recording and the trace; name a file for each")
     if trace:
         from app.recordings.tracefile import TraceWriter
 
-        witnesses.append(files.enter_context(TraceWriter(sim, trace, force=force)).note)
+        observers.append(files.enter_context(TraceWriter(sim, trace, force=force)).note)
         made.append(trace)
     if record:
         from app.recordings.recorder import Recorder
@@ -179,9 +179,9 @@ def _witnesses(
             for file in made:  # just now, and nothing will be in it
                 discard(file)
             raise
-        witnesses.append(files.enter_context(recorder).note)
+        observers.append(files.enter_context(recorder).note)
         made.append(record)
-    return witnesses
+    return observers
 
 
 def _never() -> int:
@@ -202,20 +202,20 @@ def _run(
     sim: Simulation,
     until: int | None,
     events: int | None,
-    witnesses: Sequence[Callable[[], None]],
+    observers: Sequence[Callable[[], None]],
     refused: list[CommandError] | None,
     advance: Callable[[int], bool],
 ) -> bool:
-    """Run to the end; True if Ctrl+C ended it before, which with witnesses it does between two events only. A command
+    """Run to the end; True if Ctrl+C ended it before, which with observers it does between two events only. A command
     that cannot be carried out ends it as well, unless there is a list for those `refused`."""
     from app.commandline.interrupts import put_off
-    from app.commandline.progress import Progress
+    from app.commandline.progress import ProgressLine
 
     sim.stop_at(None if until is None else seconds(until), events)
-    with Progress() as progress, put_off() if witnesses else nullcontext(_never) as interrupted:
-        while _advance(advance, WATCHED_CHUNK if witnesses else CHUNK, refused):
-            for witness in witnesses:
-                witness()
+    with ProgressLine() as progress, put_off() if observers else nullcontext(_never) as interrupted:
+        while _advance(advance, WATCHED_CHUNK if observers else CHUNK, refused):
+            for observer in observers:
+                observer()
             progress.update(sim.progress, f"{seconds(sim.now):,.1f} s, {sim.events:,} events")
             if interrupted():
                 return True

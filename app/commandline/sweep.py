@@ -163,9 +163,9 @@ def _known_order(folder: Path) -> Order:
 
 def _carry_out(wanted: Sweep, folder: Folder, jobs: int | None, cluster: str | None) -> bool:
     """Do what is to be done; True if Ctrl+C ended it."""
-    from app.commandline.progress import Progress
+    from app.commandline.progress import ProgressLine
 
-    with Progress() as progress:
+    with ProgressLine() as progress:
         try:
             wanted.carry_out(folder, jobs, cluster, progress.update)
         except KeyboardInterrupt:

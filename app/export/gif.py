@@ -30,7 +30,7 @@ FOREGROUND, BACKGROUND = (214, 219, 227), (16, 19, 25)  # where a style says not
 TAKING = 0.6  # the part of the work that the first pass is
 
 
-class Look(NamedTuple):
+class CellStyle(NamedTuple):
     """All that decides how a cell is painted."""
 
     character: str
@@ -41,7 +41,7 @@ class Look(NamedTuple):
     cells: int
 
 
-Change = dict[tuple[int, int], Look]
+Change = dict[tuple[int, int], CellStyle]
 """What cells look like now, by row and column."""
 
 
@@ -85,11 +85,11 @@ def _changed(before: Frame, now: Frame) -> Change:
     return found
 
 
-def look_of(cell: Cell) -> Look:
+def look_of(cell: Cell) -> CellStyle:
     """How a cell is painted."""
     character, style = cell
     fore, back = _colours(style)
-    return Look(character, fore, back, bool(style.bold), bool(style.underline), cell_len(character))
+    return CellStyle(character, fore, back, bool(style.bold), bool(style.underline), cell_len(character))
 
 
 @lru_cache(maxsize=4096)
@@ -116,7 +116,7 @@ class Palette:
     """The 255 colours of a film: those of the cells themselves before those at the edges of letters, frequent ones
     before rare ones."""
 
-    def __init__(self, looks: Counter[Look]) -> None:
+    def __init__(self, looks: Counter[CellStyle]) -> None:
         pure: Counter[RGB] = Counter()
         edges: Counter[RGB] = Counter()
         for look, count in looks.items():
@@ -151,7 +151,7 @@ class Painter:
         self._palette = palette
         self._size = (size[0] * WIDTH, size[1] * HEIGHT)
         self._canvas = Image.new("L", self._size, SAME)
-        self._tiles: dict[Look, Image.Image] = {}
+        self._tiles: dict[CellStyle, Image.Image] = {}
 
     def head(self) -> bytes:
         """What stands before the frames: size, palette, and that the film begins again for ever."""
@@ -177,7 +177,7 @@ class Painter:
         picture = Image.frombytes("P", now.size, changed.tobytes())
         return GifImagePlugin.getdata(picture, (left, top), duration=10 * stays, transparency=SAME, disposal=1)
 
-    def _tile(self, look: Look) -> Image.Image:
+    def _tile(self, look: CellStyle) -> Image.Image:
         if look not in self._tiles:
             indices = [self._palette.index(_blend(look.back, look.fore, level / LEVELS)) for level in range(LEVELS + 1)]
             covered = mask(look.character, look.bold, look.cells)

@@ -60,7 +60,9 @@ class _StandingDriver(Driver):
         await anyio.sleep_forever()
 
 
-def show(span: TimeSpan, request: ExportRequest, speed: float | None, act: Callable[[Shown], Awaitable[None]]) -> None:
+def show(
+    span: TimeSpan, request: ExportRequest, speed: float | None, act: Callable[[OpenScreen], Awaitable[None]]
+) -> None:
     """Open the screen as it was wished for, and let `act` look at it. With a `speed` it looks as if it played."""
     face = request.face or FACES[0]
     if face not in FACES:
@@ -70,7 +72,7 @@ def show(span: TimeSpan, request: ExportRequest, speed: float | None, act: Calla
     async def run() -> None:
         app = HeadlessApp(span.history, speed)
         async with app.run_test(size=request.size or SIZE) as pilot:
-            shown = Shown(app, pilot, span)
+            shown = OpenScreen(app, pilot, span)
             await shown.settle()
             pane = request.pane or WHOLE
             app.screen.query_one(MessagesPane).face = face
@@ -84,7 +86,7 @@ def show(span: TimeSpan, request: ExportRequest, speed: float | None, act: Calla
     asyncio.run(run())
 
 
-class Shown:
+class OpenScreen:
     """The screen that is open."""
 
     def __init__(self, app: HeadlessApp, pilot: Pilot[Any], span: TimeSpan) -> None:
@@ -157,7 +159,7 @@ class Film:
     def run(self, on_frame: OnFrame, progress: Progress) -> None:
         """Hand each frame over as it is made."""
 
-        async def act(shown: Shown) -> None:
+        async def act(shown: OpenScreen) -> None:
             for number, moment in enumerate(self.moments):
                 await shown.go_to(moment)
                 on_frame(number, shown.lines())

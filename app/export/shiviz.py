@@ -21,7 +21,7 @@ from app.export.request import ExportRequest
 from app.export.span import Progress, TimeSpan
 from app.plaintext import in_json
 from engine.duration import format_duration, seconds
-from engine.events import NOBODY, Event, Kind
+from engine.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, TIME, Event, Kind
 from engine.history.trace import Noted, TraceEvent
 from engine.printable import clean
 from engine.protocols.clocks import VectorClock
@@ -100,8 +100,8 @@ class ShivizLog:
         own = event is not None and _own_act(index, event) == act
         host = self._host(agent)
         clock = VectorClock(self._clocks.get(host, {}))
-        if event is not None and own and event[4] in _MAIL:
-            clock.merge(self._after.get((event[6], event[3]), {}))
+        if event is not None and own and event[KIND] in _MAIL:
+            clock.merge(self._after.get((event[CAUSE], event[SOURCE]), {}))
         elif event is not None and not own:
             doer = _own_act(index, event)
             clock.merge(self._after.get(doer, {}) if doer else {})
@@ -112,7 +112,7 @@ class ShivizLog:
         words += [_note_in_words(trace.describe_note(note)) for note in notes]
         if not words:
             words = ["set up" if event is None else "acts"]
-        now = 0 if event is None else event[0]
+        now = 0 if event is None else event[TIME]
         text = clean(" ".join(f"{format_duration(now)} {'; '.join(words)}".split()))
         self._file.write(f"{host} {in_json(clock)}\n{text}\n")
         self.lines += 1
@@ -130,15 +130,15 @@ class ShivizLog:
     def _forget(self) -> None:
         """Keep only the clocks that something on its way, or held for a frozen agent, still carries."""
         held = (event for events in self._sim.lifecycle.held.values() for event in events)
-        carried = {(event[6], event[3]) for event in (*self._sim.calendar, *held)}
+        carried = {(event[CAUSE], event[SOURCE]) for event in (*self._sim.calendar, *held)}
         self._after = {act: clock for act, clock in self._after.items() if act in carried}
 
 
 def _own_act(index: int, event: Event) -> Act | None:
     """Whose event it is: the agent that takes it, or the commands; None where nobody acts."""
-    if event[4] == Kind.COMMAND:
+    if event[KIND] == Kind.COMMAND:
         return index, NOBODY
-    return (index, event[2]) if event[4] in _TAKEN else None
+    return (index, event[TARGET]) if event[KIND] in _TAKEN else None
 
 
 def _event_in_words(event: TraceEvent) -> str:

@@ -6,7 +6,7 @@ import re
 from typing import TextIO
 
 from app.export.request import ExportRequest
-from app.export.screen import Shown, show
+from app.export.screen import OpenScreen, show
 from app.export.span import Progress, TimeSpan
 from engine.duration import seconds
 
@@ -18,7 +18,7 @@ def write_picture(file: TextIO, span: TimeSpan, request: ExportRequest, progress
     moment = span.end.now if request.at is None else request.at
     title = f"Swarmscope: {span.sim.scenario.name}, {seconds(moment):,g} s"
 
-    async def act(shown: Shown) -> None:
+    async def act(shown: OpenScreen) -> None:
         await shown.go_to(moment)
         file.write(without_addresses(shown.app.export_screenshot(title=title)))
 

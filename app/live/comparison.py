@@ -12,7 +12,7 @@ from typing import NamedTuple, Self
 from app.live.driver import Driver
 from app.live.runs import Runs
 from app.recordings.replay import divergence
-from app.travel.branches import Branch, Position, Tree
+from app.travel.branches import Branch, BranchTree, Position
 from app.travel.history import History
 from engine.commands.vocabulary import ScheduledCommand
 from engine.duration import NEVER, format_duration
@@ -105,7 +105,7 @@ def cut(text: str, width: int) -> str:
     return text if len(text) <= width else text[: max(0, width - 1)] + "…"
 
 
-def forking(tree: Tree, one: Branch, other: Branch) -> Position:
+def forking(tree: BranchTree, one: Branch, other: Branch) -> Position:
     """The last moment that two branches share as the tree knows it: where the later of them began."""
     first, second = dict(tree.lineage(one)), tree.lineage(other)
     return max(Position(*map(min, first[number], second[number])) for number in first if number in second)
@@ -193,7 +193,7 @@ class TwoBranches(Runs):
         event = None if history is self.history else history.event(index)
         return (index, NEVER) if event is None else (NEVER, event.time)
 
-    def go_to_parting(self, driver: Driver) -> bool:
+    def go_to_divergence(self, driver: Driver) -> bool:
         """Let their driver go to the first moment at which they differ; False where there is none, or none so far."""
         now = self.history.sim.now
         if self.shared_prefix.is_open:

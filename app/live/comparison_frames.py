@@ -62,11 +62,11 @@ class BranchesFramer(RunsFramer):
     def agents(self) -> AgentsView:
         """The agents of both, the state of each in both branches; those that differ are marked."""
         left, right = self.crowds()
-        twins = {row.name: row for row in right.rows}
+        counterparts = {row.name: row for row in right.rows}
         own = {row.name for row in left.rows}
         ids = {row.id for row in left.rows}
         pairs: list[tuple[AgentRow, AgentRow | None, AgentRow | None]] = [
-            (row, row, twins.get(row.name)) for row in left.rows
+            (row, row, counterparts.get(row.name)) for row in left.rows
         ]
         for row in right.rows:
             if row.name not in own:
@@ -98,20 +98,20 @@ class BranchesFramer(RunsFramer):
     def figures(self) -> tuple[MetricView, ...]:
         """One line for each figure, with both courses over the same stretch of time."""
         left, right = self.sim, self.right.sim
-        twins = {view.name: view for view in right.scenario.metric_views(right)}
+        counterparts = {view.name: view for view in right.scenario.metric_views(right)}
         now = max(left.now, right.now)
         shown = []
         for view in left.scenario.metric_views(left):
-            twin = twins.get(view.name)
-            if twin is not None:
-                points = max(len(view.series), len(twin.series))
+            counterpart = counterparts.get(view.name)
+            if counterpart is not None:
+                points = max(len(view.series), len(counterpart.series))
                 view = replace(
                     view,
                     series=_stretched(view.series, points, left.now, now),
                     theory_series=_stretched(view.theory_series, points, left.now, now),
-                    span=max(view.span, twin.span),
-                    rival=twin.value,
-                    rival_series=_stretched(twin.series, points, right.now, now),
+                    span=max(view.span, counterpart.span),
+                    rival=counterpart.value,
+                    rival_series=_stretched(counterpart.series, points, right.now, now),
                 )
             shown.append(view)
         return tuple(shown)
@@ -129,9 +129,9 @@ class BranchesFramer(RunsFramer):
             for line in other
             if (line.time, line.text) not in both
         ]
-        return tuple(merge(told, self._parting(), more, key=attrgetter("time")))
+        return tuple(merge(told, self._divergence(), more, key=attrgetter("time")))
 
-    def _parting(self) -> list[NarrationLine]:
+    def _divergence(self) -> list[NarrationLine]:
         """That they part, once they have."""
         shared = self._branches.shared_prefix
         if shared.moment > self._branches.history.sim.now:

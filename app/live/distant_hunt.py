@@ -16,7 +16,7 @@ from app.hunting import Budget, Hunt, Quarry
 from engine.duration import format_duration
 from engine.errors import SwarmscopeError
 from engine.failures import AUTHORS_FAULTS
-from engine.hunt.trial import Outcome
+from engine.hunt.trial import TrialResult
 from engine.views.hunt import Tried
 
 EVERY = 0.05  # seconds between two reports
@@ -28,7 +28,7 @@ class Report(Struct, frozen=True):
     from the first one on; `problem` says why there cannot be a hunt."""
 
     tried: tuple[Tried, ...] = ()
-    found: Outcome | None = None
+    found: TrialResult | None = None
     lengths: tuple[int, ...] = ()
     is_over: bool = False
     problem: str = ""

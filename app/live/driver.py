@@ -26,7 +26,7 @@ from engine.simulation import Simulation
 FRAME = 1 / 30  # seconds between frames while the run goes on, unless asked for others
 SLICE = 0.004  # seconds of engine at a time when it runs flat out
 PACED_SLICE = 0.008  # and when it follows the clock
-OBSERVED = 0.5  # seconds between two looks of the witness
+OBSERVED = 0.5  # seconds between two looks of the observer
 YIELD = 0.001  # seconds of sleep between slices
 COURTESY = 30  # turns that it leaves out after a key, each a millisecond or more: until the screen has answered
 SWITCH_INTERVAL = 0.0005  # so that the thread that writes to the terminal is not kept waiting
@@ -352,14 +352,14 @@ class Driver:
 
     def _go_on_seeking(self, budget: float) -> None:
         """Go on with the way to a moment for a while; when it is over, stand still there."""
-        errand = self._seek
-        assert errand is not None
-        if isinstance(errand, _Search):
-            if errand.lookout.look(budget):
+        seek = self._seek
+        assert seek is not None
+        if isinstance(seek, _Search):
+            if seek.lookout.look(budget):
                 self._seek = None
-                errand.then(errand.lookout)
+                seek.then(seek.lookout)
             return
-        if self.history.seek_step(index=errand.event, now=errand.moment, patience=budget):
+        if self.history.seek_step(index=seek.event, now=seek.moment, patience=budget):
             self._seek = None
         self.arrive()
 

@@ -14,7 +14,7 @@ from engine.duration import brief_duration
 from engine.errors import CommandError
 from engine.notes import Note, told_fields
 from engine.simulation import Simulation
-from engine.stops import Stop, Stopped
+from engine.stops import Breakpoint, Stopped
 from engine.tours import Step
 from engine.views.figures import metric_views
 from engine.views.tour import Choice, TourView
@@ -46,7 +46,7 @@ class Guide:
         self.right: dict[int, int] = {}
         """Which answer the run has shown to be right, by the number of the step; -1 for none."""
         self._chosen: dict[int, int] = {}  # and which was given
-        self._stop: Stop | None = None
+        self._stop: Breakpoint | None = None
         self._began = sim.now
         self._begin()
 

@@ -16,7 +16,7 @@ FAR = 100_000
 """Events of each after which no step of a lesson is expected any more."""
 
 
-class Shown(NamedTuple):
+class TourProgress(NamedTuple):
     """A tour, and how many of its steps a run has shown, one after the other."""
 
     tour: Experiment
@@ -28,7 +28,7 @@ class Shown(NamedTuple):
         return self.steps / len(self.tour.steps)
 
 
-def lesson_of(recording: Recording) -> Shown | None:
+def lesson_of(recording: Recording) -> TourProgress | None:
     """The tour of which a recorded run shows most, among those that are set up like it; None where there is none. What
     was only pressed or read leaves no trace in a recording, and counts as done."""
     kind = recording.kind
@@ -38,7 +38,7 @@ def lesson_of(recording: Recording) -> Shown | None:
     return max([one for one in found if one.steps], key=lambda one: one.share, default=None)
 
 
-def _shown(recording: Recording, number: int, tours: list[Experiment]) -> list[Shown]:
+def _shown(recording: Recording, number: int, tours: list[Experiment]) -> list[TourProgress]:
     """How much of each tour a branch shows."""
     history, end = begin(recording, number), recording.end_of(number)
     last = min(end.events, FAR)
@@ -50,4 +50,4 @@ def _shown(recording: Recording, number: int, tours: list[Experiment]) -> list[S
             guide.look()
             while guide.step and (guide.is_read or guide.step.when.startswith(PRESS)):
                 guide.go_on()
-    return [Shown(guide.tour, guide.number) for guide in guides]
+    return [TourProgress(guide.tour, guide.number) for guide in guides]

@@ -51,8 +51,8 @@ class RunsInStep(Runs):
 
     def go_along(self, branch: Branch | None) -> None:
         for other, given in self._followers():
-            twin = None if branch is None else other.tree.branches[branch.number]
-            other.seek_start(twin, now=self.history.sim.now, given=given)
+            counterpart = None if branch is None else other.tree.branches[branch.number]
+            other.seek_start(counterpart, now=self.history.sim.now, given=given)
         self.follow()
 
     # Commands

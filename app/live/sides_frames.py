@@ -69,14 +69,16 @@ class RunsFramer(Framer):
     def _namesakes(self, agent: int) -> Iterator[tuple[int, Framer, int]]:
         """The other runs, with their places, that have an agent of the same name; and its id there."""
         for at, other in enumerate(self.others, 1):
-            twin = other.sim.ids.get(self.sim.names[agent])
-            if twin is not None and twin in other.sim.present():
-                yield at, other, twin
+            counterpart = other.sim.ids.get(self.sim.names[agent])
+            if counterpart is not None and counterpart in other.sim.present():
+                yield at, other, counterpart
 
     def fact(self, agent: int, most: int | None = 3) -> str:
         """What an agent is doing in the first run, and those of the same name in the others."""
         each = None if most is None else 1
-        facts = [f"{self.names[at]}: {other.fact(twin, each)}" for at, other, twin in self._namesakes(agent)]
+        facts = [
+            f"{self.names[at]}: {other.fact(counterpart, each)}" for at, other, counterpart in self._namesakes(agent)
+        ]
         if not facts:
             return super().fact(agent, most)
         return " · ".join([f"{self.names[0]}: {super().fact(agent, each)}", *facts])
@@ -85,13 +87,13 @@ class RunsFramer(Framer):
         """An agent of the first run."""
         return replace(super().inspect(agent), run=self.labels[0])
 
-    def twin(self, agent: int, which: int = 0) -> Inspection | None:
+    def counterpart(self, agent: int, which: int = 0) -> Inspection | None:
         """The one of the same name in one of the other runs."""
         found = list(self._namesakes(agent)) if agent in self.sim.present() else []
         if which >= len(found):
             return None
-        at, other, twin = found[which]
-        return replace(other.inspect(twin), run=self.labels[at])
+        at, other, counterpart = found[which]
+        return replace(other.inspect(counterpart), run=self.labels[at])
 
     def stages(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
         """All stages: what there is to be compared, and what is to be said of what is selected; or the `whole`."""
@@ -102,9 +104,9 @@ class RunsFramer(Framer):
         """The same in all; of the other runs, what led to the agent of that name."""
         super().trace_back(key, index, find)
         for other in self.others:
-            other.causes, twin = (), other.sim.ids.get(key)
-            if twin is not None and self.causes:
-                other.trace_back(key, last_of(other.sim.trace, twin), other.sim.trace.event)
+            other.causes, counterpart = (), other.sim.ids.get(key)
+            if counterpart is not None and self.causes:
+                other.trace_back(key, last_of(other.sim.trace, counterpart), other.sim.trace.event)
 
     def forget_causes(self) -> None:
         """In all of them."""

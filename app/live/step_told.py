@@ -8,7 +8,7 @@ from itertools import takewhile
 from typing import cast
 
 from engine.duration import brief_duration
-from engine.events import Kind
+from engine.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Kind
 from engine.failures import AUTHORS_FAULTS
 from engine.history.describe import kind_of, plural, some, summary_of
 from engine.history.strides import sent_last
@@ -65,7 +65,7 @@ def _what(sim: Simulation, event: TraceEvent) -> str:
             return f"timer {event.summary.strip()} of {event.agent}"
     raw = sim.trace.ring[event.index & MASK]
     assert raw is not None
-    words = f"{kind_of(raw[5])} from {event.peer} to {event.agent}"
+    words = f"{kind_of(raw[MESSAGE])} from {event.peer} to {event.agent}"
     return words if event.kind == "deliver" else f"{words}, {reason_of(cast(Fate, event.kind), event.agent)}"
 
 
@@ -119,14 +119,14 @@ def _follows(sim: Simulation, event: TraceEvent) -> list[str]:
     """What was sent on the event, or which timer was set, in more and in fewer words."""
     sent: dict[str, list[str]] = {}
     for one in sent_last(sim):
-        sent.setdefault(kind_of(one[5]), []).append(sim.names[one[2]])
+        sent.setdefault(kind_of(one[MESSAGE]), []).append(sim.names[one[TARGET]])
     if sent:
         long = [f"{kind} to {some(names)}" for kind, names in sent.items()]
         short = [f"{kind} to {names[0] if len(names) == 1 else len(names)}" for kind, names in sent.items()]
         return [f"sends {' and '.join(long)}", f"sends {' and '.join(short)}", f"sends {short[0]}"]
-    timer = next((one for one in sim.calendar if one[6] == event.index and one[4] == Kind.TIMER), None)
+    timer = next((one for one in sim.calendar if one[CAUSE] == event.index and one[KIND] == Kind.TIMER), None)
     if timer is None:
         return ["nothing follows"] if event.kind != "command" else [""]
-    name = summary_of(timer[5])
+    name = summary_of(timer[MESSAGE])
     again = "next" if event.kind == "timer" and name == event.summary else "timer"
-    return [f"{again} {name} in {brief_duration(timer[0] - sim.now)}", ""]
+    return [f"{again} {name} in {brief_duration(timer[TIME] - sim.now)}", ""]

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from app.live.driver import Driver
 from app.live.step_told import told_step
 from app.travel.lookout import Lookout
-from engine.events import Event
+from engine.events import TARGET, Event
 from engine.failures import AUTHORS_FAULTS
 from engine.history.strides import Stride
 from engine.views.panes import Headline, Item
@@ -93,7 +93,7 @@ class Steps:
     def _look_at_next(self) -> None:
         """Remember the agent to which the next event will come, as it is before that."""
         event: Event | None = next(iter(self._driver.sim.calendar), None)
-        agent = -1 if event is None else event[2]
+        agent = -1 if event is None else event[TARGET]
         self._before = agent, self._state(agent)
 
     def _state(self, agent: int) -> tuple[Item, ...]:

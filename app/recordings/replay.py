@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from app.recordings.format import RecordedBranch, Recording
-from app.travel.branches import Branch, DigestMark, Input, Position, Tree
+from app.travel.branches import Branch, BranchTree, DigestMark, Input, Position
 from app.travel.history import History
 from engine.commands.vocabulary import ScheduledCommand, Stop
 from engine.duration import NEVER, format_duration
@@ -52,7 +52,7 @@ def opened(recording: Recording, number: int = 1) -> History:
     return history
 
 
-def _branch(tree: Tree, recorded: RecordedBranch) -> Branch:
+def _branch(tree: BranchTree, recorded: RecordedBranch) -> Branch:
     """A branch as it was recorded; those before it are in the tree."""
     start, given, executed = Position(0, 0, 0), [], []
     if recorded.parent:
@@ -101,7 +101,7 @@ def go_to(history: History, mark: DigestMark, number: int) -> None:
     history.seek_step(index=mark.events, now=mark.now)
 
 
-class Parting(NamedTuple):
+class Divergence(NamedTuple):
     """Where two runs first part: after so many events that they share, and the next event of each in words."""
 
     shared: int
@@ -110,7 +110,7 @@ class Parting(NamedTuple):
     right: str
 
 
-def divergence(left: History, right: History, ends: Sequence[int], patience: float = math.inf) -> Parting | None:
+def divergence(left: History, right: History, ends: Sequence[int], patience: float = math.inf) -> Divergence | None:
     """The first event in which two runs differ before either's end (in events), or None. Both stand at a moment that
     they share, and go to that event, or to the earlier end, or no further than `patience` seconds allow."""
     until = left.clock() + patience
@@ -131,13 +131,13 @@ def divergence(left: History, right: History, ends: Sequence[int], patience: flo
     return None
 
 
-def _first_of(left: History, right: History, shared: int) -> Parting:
+def _first_of(left: History, right: History, shared: int) -> Divergence:
     while True:
         for history in (left, right):
             history.go_on(NEVER, 1)
         if left.sim.digest != right.sim.digest:
             moment = min(left.sim.now, right.sim.now)
-            return Parting(shared, moment, _last(left.sim), _last(right.sim))
+            return Divergence(shared, moment, _last(left.sim), _last(right.sim))
         shared = left.sim.events
 
 

@@ -33,14 +33,14 @@ class Border(NamedTuple):
     least: tuple[int, ...]
 
 
-class Plan(NamedTuple):
+class PaneLayout(NamedTuple):
     """Where each pane stands, by number, and the borders between them, the innermost first."""
 
     places: dict[int, Region]
     borders: list[Border]
 
 
-def lay_out(division: Division, region: Region, sizes: Sizes, where: str = "", *, across: bool = False) -> Plan:
+def lay_out(division: Division, region: Region, sizes: Sizes, where: str = "", *, across: bool = False) -> PaneLayout:
     """The division in a rectangle; `across` is whether its parts lie side by side."""
     given = sizes.get(where, ())
     shares = given if len(given) == len(division) else [share for share, _ in division]
@@ -62,7 +62,7 @@ def lay_out(division: Division, region: Region, sizes: Sizes, where: str = "", *
             grip = Region(x - 1, y, 2, height) if across else Region(x, y, width, 1)
             own.append(Border(where, at - 1, grip, across, tuple(lengths), least))
         x, y = (x + length, y) if across else (x, y + length)
-    return Plan(places, inner + own)
+    return PaneLayout(places, inner + own)
 
 
 def _least(part: int | Division, *, across: bool) -> tuple[int, int]:
@@ -146,7 +146,7 @@ class Panes(Container):
 
     # Borders
 
-    def _plan(self) -> Plan:
+    def _plan(self) -> PaneLayout:
         return lay_out(self._division, self.size.region, self.sizes)
 
     def push(self, number: int, across: int, down: int) -> bool:

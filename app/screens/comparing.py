@@ -39,7 +39,7 @@ class CompareScreen(LiveScreen):
         self._pair = BranchesFramer(branches, shown)
         super().__init__(driver, replace(session, tour=""), self._pair)  # a tour stands still with its run
         self._comparing = branches
-        self._parting = Static(id="parting", markup=False)
+        self._divergence = Static(id="parting", markup=False)
         self._show_side(shown)
 
     def compose(self) -> ComposeResult:
@@ -47,7 +47,7 @@ class CompareScreen(LiveScreen):
         for widget in super().compose():
             yield widget
             if isinstance(widget, StatusLine):
-                yield self._parting
+                yield self._divergence
 
     @property
     def shown(self) -> History:
@@ -65,7 +65,7 @@ class CompareScreen(LiveScreen):
         super().resized(width, height)
 
     def _say_where_they_part(self, width: int) -> None:
-        self._parting.update(clean(self._comparing.shared_prefix.in_a_line(self._pair.names, width - 2)))
+        self._divergence.update(clean(self._comparing.shared_prefix.in_a_line(self._pair.names, width - 2)))
 
     def draw(self, *, everything: bool = False) -> None:
         """Draw a frame."""
@@ -129,7 +129,7 @@ class CompareScreen(LiveScreen):
 
     def action_parting(self) -> None:
         """To the moment where they part."""
-        if not self._comparing.go_to_parting(self.driver):
+        if not self._comparing.go_to_divergence(self.driver):
             self.tell(self._comparing.shared_prefix.in_words(self._pair.names)[0])
         self._say_where_they_part(self.size.width)
         self.draw(everything=True)

@@ -6,7 +6,7 @@ from textual.content import Content
 from textual.screen import Screen
 from textual.widgets import Static
 
-from app.screens.keyline import GAP
+from app.screens.key_hints import GAP
 
 
 class DialogKeys(Static):

@@ -8,7 +8,7 @@ from textual import on
 
 from app.screens.inspecting import InspectScreen
 from app.screens.layouts import MESSAGES, STAGE
-from app.screens.run import Question, RunScreen
+from app.screens.run import RunScreen, WhyQuestion
 from app.screens.why import WhyScreen
 from engine.history.causes import chain, first_about, last_of
 from engine.history.trace import TraceEvent
@@ -49,23 +49,23 @@ class Explaining(RunScreen):
             self._say_why(question)
             self._framer.forget_causes()
 
-    def _asked(self) -> Question | None:
+    def _asked(self) -> WhyQuestion | None:
         """What is to be explained; None for a figure."""
         thing, agent = self._thing, self.selected
         if thing is None:
             name = self._name_of(agent)
-            return Question(f"what last changed {name}", name, last_of(self.sim.trace, agent))
+            return WhyQuestion(f"what last changed {name}", name, last_of(self.sim.trace, agent))
         if thing.kind == "stage":
             about = f"how {self._selected_now().name} came about"
-            return Question(about, thing.key, first_about(self.sim.trace, thing.key))
+            return WhyQuestion(about, thing.key, first_about(self.sim.trace, thing.key))
         if thing.kind == "figure":
             return None
         if thing.kind == "moving" and (moving := self._messages.on_its_way):
-            return Question(f"{moving.kind} m{moving.number}, which is on its way", thing.key, thing.event)
+            return WhyQuestion(f"{moving.kind} m{moving.number}, which is on its way", thing.key, thing.event)
         about = f"invariant {thing.key} is broken" if thing.kind == "broken" else f"event {count(thing.event)}"
-        return Question(about, "", thing.event)
+        return WhyQuestion(about, "", thing.event)
 
-    def _say_why(self, question: Question) -> None:
+    def _say_why(self, question: WhyQuestion) -> None:
         """Say in words what the pictures number."""
         self._explain(question.event, question.about, events_of(self._framer.causes, self._find_event))
 

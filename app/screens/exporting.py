@@ -41,7 +41,7 @@ FILMS, PICTURES = ("gif", "cast"), ("gif", "cast", "svg")
 BEGINS = ("gif", "cast", "csv")  # what has a beginning of its own
 
 
-class Job(NamedTuple):
+class ExportJob(NamedTuple):
     """An export: to which format, into which file, and the further options of `swarmscope export`."""
 
     format: str
@@ -55,7 +55,7 @@ class ExportDialog(Dialog):
     HEADING, ACCEPT = "Export the run so far", "Export"
     ABOUT = "it is made beside the run, which goes on meanwhile"
 
-    def __init__(self, stem: str, now: int, pane: str, export: Callable[[Job], None]) -> None:
+    def __init__(self, stem: str, now: int, pane: str, export: Callable[[ExportJob], None]) -> None:
         super().__init__()
         self._stem, self._now, self._pane, self._export = stem, now, pane, export
 
@@ -100,7 +100,7 @@ class ExportDialog(Dialog):
         self._export(job)
         self.dismiss()
 
-    def _job(self) -> Job:
+    def _job(self) -> ExportJob:
         form, out = self._form(), typed_path(self._input("file").value)
         check_new(out, "an export")
         until = self._moment("until", self._now)
@@ -114,7 +114,7 @@ class ExportDialog(Dialog):
             options += ["--from", f"{since}us"]
         if form in PICTURES:
             options += ["--pane", str(self.query_one("#export-pane", Select).value)]
-        return Job(form, out, tuple(options))
+        return ExportJob(form, out, tuple(options))
 
     def _moment(self, name: str, otherwise: int) -> int:
         text = self._input(name).value.strip()
@@ -130,7 +130,7 @@ class ExportDialog(Dialog):
 def ask_export(screen: LiveScreen, scenario: str, record: Callable[[str], Recorder], pane: int) -> ExportDialog:
     """The dialog for a screen; `record` opens a recorder of its run into a file, `pane` is the current one, from 1."""
 
-    def export(job: Job) -> None:
+    def export(job: ExportJob) -> None:
         job = job._replace(options=(*job.options, *_looks(screen, job), "--scenario", scenario))
         folder = TemporaryDirectory(prefix="swarmscope-")
         try:
@@ -147,7 +147,7 @@ def ask_export(screen: LiveScreen, scenario: str, record: Callable[[str], Record
     return ExportDialog(f"{Path(scenario).stem}-{sim.seed}", sim.now, PANES[pane - 1], export)
 
 
-def _looks(screen: LiveScreen, job: Job) -> list[str]:
+def _looks(screen: LiveScreen, job: ExportJob) -> list[str]:
     """The options that make a picture look like the screen does."""
     if job.format not in PICTURES:
         return []
@@ -163,7 +163,7 @@ def _looks(screen: LiveScreen, job: Job) -> list[str]:
     return looks
 
 
-async def _make(app: App[object], job: Job, recording: str, folder: TemporaryDirectory[str]) -> None:
+async def _make(app: App[object], job: ExportJob, recording: str, folder: TemporaryDirectory[str]) -> None:
     """Run `swarmscope export` on the recording, and say how it ended; when this is cancelled, it leaves no file."""
     command = ["export", recording, "--to", job.format, "-o", job.out, "--anyway", *job.options]
     path = os.pathsep.join([str(ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])

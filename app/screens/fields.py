@@ -26,7 +26,7 @@ SEED = ParamSpec(
 YES_OR_NO = ("yes", "no")
 
 
-class Choice(Static, can_focus=True):
+class ChoiceInput(Static, can_focus=True):
     """One out of a few words: all of them in a line, or where there is no room, the chosen one between arrows."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -128,7 +128,9 @@ class Field(Vertical):
         with Horizontal(classes="field-line"):
             yield Label(self.title, classes="field-name")
             if words:
-                yield Choice(words, self._first if self._first in words else self.usual, id=f"input-{self.spec.name}")
+                yield ChoiceInput(
+                    words, self._first if self._first in words else self.usual, id=f"input-{self.spec.name}"
+                )
             else:
                 yield Input(value=self._first, compact=True, classes="field-input", id=f"input-{self.spec.name}")
                 yield Label(range_of(self.spec), classes="field-range", markup=False)
@@ -139,7 +141,7 @@ class Field(Vertical):
         self._judge()
 
     @property
-    def control(self) -> Input | Choice:
+    def control(self) -> Input | ChoiceInput:
         """What takes the keys."""
         found: Any = self.query_one(f"#input-{self.spec.name}")
         return found  # type: ignore[no-any-return]
@@ -155,7 +157,7 @@ class Field(Vertical):
         return self.value == self.usual
 
     @on(Input.Changed)
-    @on(Choice.Changed)
+    @on(ChoiceInput.Changed)
     def check(self) -> None:
         """Say at once whether it can be used."""
         self._judge()
@@ -181,7 +183,7 @@ class Field(Vertical):
         self.query_one(".field-help", Label).update(words)
 
 
-class Summary(Static, can_focus=True):
+class FieldsSummary(Static, can_focus=True):
     """All fields as a text, which is much quicker to make: it looks like them, and gives way to them when it gets the
     focus."""
 

@@ -17,7 +17,7 @@ from textual.widgets import Static
 
 from app.keys import BY_ID, Action
 from app.screens.dialogkeys import DialogKeys
-from app.screens.keyline import key_of
+from app.screens.key_hints import key_of
 from app.settings import EXAMPLE, TAKEN, settings_file
 from engine.commands.vocabulary import BUILTIN
 from engine.scenario import Scenario
@@ -123,7 +123,7 @@ class HelpScreen(ModalScreen[None]):
         return _Rows(rows, first=11, last=NAME)
 
     def _scenario_part(self, scenario: Scenario) -> list[Text | _Rows]:
-        parts: list[Text | _Rows] = [_heading(scenario.title), Text(scenario.teaches)]
+        parts: list[Text | _Rows] = [_heading(scenario.title), Text(scenario.description)]
         parts += [Text(source, style="dim") for source in scenario.sources]
         if scenario.commands:
             parts.append(_heading(f"{scenario.title}: its own commands (press i)"))

@@ -17,16 +17,16 @@ from app.live.distant_hunt import DistantHunt, Report
 from app.live.recent import shelf
 from app.program import PROGRAM
 from app.screens.help import HelpScreen
-from app.screens.keyline import KeyLine, key_of
+from app.screens.key_hints import KeyHints, key_of
 from app.screens.opening import SUFFIX, recorded
 from app.screens.sized import SizedScreen
 from engine.duration import format_duration
 from engine.errors import SwarmscopeError
 from engine.history.describe import plural
 from engine.hunt.portfolio import ABOUT
-from engine.hunt.trial import Outcome
-from engine.views.hunt import Find, Way
-from widgets.hunt import Coverage, FindDrawing, Schedules, Ways
+from engine.hunt.trial import TrialResult
+from engine.views.hunt import FindView, StrategyView
+from widgets.hunt import Coverage, FindDrawing, Schedules, Strategies
 from widgets.kit.glyphs import NO
 from widgets.kit.pane import Pane
 
@@ -45,11 +45,11 @@ class HuntingScreen(SizedScreen):
         self.hunt = DistantHunt(quarry)
         self._covered: list[int] = []  # after each run
         self._events = 0
-        self._ways = {name: Way(name, about) for name, about in ABOUT.items()}
+        self._ways = {name: StrategyView(name, about) for name, about in ABOUT.items()}
         self._latest = Report()
-        self.found: Outcome | None = None
+        self.found: TrialResult | None = None
         """What breaks it, by the shortest script so far."""
-        self._kept: tuple[Outcome, str] | None = None  # the find that was opened last, and its recording
+        self._kept: tuple[TrialResult, str] | None = None  # the find that was opened last, and its recording
 
     @property
     def is_over(self) -> bool:
@@ -63,17 +63,17 @@ class HuntingScreen(SizedScreen):
         yield Static(id="hunt-state")
         with Horizontal(id="hunt-covered"):
             yield Pane(Coverage(), title="Covered: what agents did right after what", id="hunt-coverage")
-            yield Pane(Ways(), title="Ways of looking", id="hunt-ways")
+            yield Pane(Strategies(), title="Ways of looking", id="hunt-ways")
         with Horizontal(id="hunt-tried"):
             yield Pane(FindDrawing(), title="What breaks it", id="hunt-find")
             yield Pane(Schedules(), title="Schedules of faults", id="hunt-schedules")
-        yield KeyLine(HUNT)
+        yield KeyHints(HUNT)
 
     def on_mount(self) -> None:
         """Begin to listen."""
         self.focus_home()
         self._say()
-        self.query_one(Ways).show(list(self._ways.values()))
+        self.query_one(Strategies).show(list(self._ways.values()))
         self.set_interval(self.EVERY, self._listen)
 
     def on_unmount(self) -> None:
@@ -94,11 +94,11 @@ class HuntingScreen(SizedScreen):
             self._covered.append((self._covered[-1] if self._covered else 0) + one.new)
             self._events += one.events
             way = self._ways[one.way]
-            self._ways[one.way] = Way(way.name, way.about, way.runs + 1, way.new + one.new)
+            self._ways[one.way] = StrategyView(way.name, way.about, way.runs + 1, way.new + one.new)
         self._latest = reports[-1]
         if tried:
             self.query_one(Coverage).show(self._covered)
-            self.query_one(Ways).show(list(self._ways.values()))
+            self.query_one(Strategies).show(list(self._ways.values()))
             self.query_one(Schedules).add(tried)
         shortest = next((one for one in reversed(reports) if one.found is not None), None)
         if shortest is not None and shortest.found is not None:
@@ -166,10 +166,10 @@ class HuntingScreen(SizedScreen):
         self.app.push_screen(HelpScreen(HUNT))
 
 
-def _told(found: Outcome, lengths: tuple[int, ...]) -> Find:
+def _told(found: TrialResult, lengths: tuple[int, ...]) -> FindView:
     """A find as it is shown."""
     broken, schedule = found.broken, found.schedule
     assert broken is not None
     setting = ", ".join([f"seed {schedule.seed}", *(f"{name}={value}" for name, value in schedule.params.items())])
     moment = format_duration(broken.time)
-    return Find(broken.invariant, moment, broken.event, broken.detail, found.script, lengths, setting)
+    return FindView(broken.invariant, moment, broken.event, broken.detail, found.script, lengths, setting)

@@ -8,7 +8,7 @@ from textual.containers import Vertical
 from textual.screen import ModalScreen
 
 from app.keys import INSPECT, bindings
-from app.screens.keyline import KeyLine
+from app.screens.key_hints import KeyHints
 from app.screens.run import RunScreen
 from app.travel.history import History
 from engine.history.causes import last_taken
@@ -33,7 +33,7 @@ class InspectScreen(ModalScreen[None]):
         self._framer = framer
         self._agent = agent
         self._beside: int | None = None
-        self._twin = 0  # which of the other runs
+        self._counterpart = 0  # which of the other runs
         self._held: Inspection | None = None
         self._seen: tuple[int, int, int, bool] = (-1, 0, 0, False)
         self._before: tuple[tuple[History, int, int, int], tuple[Item, ...]] | None = None  # for which event, and what
@@ -42,7 +42,7 @@ class InspectScreen(ModalScreen[None]):
         """The inspector in a box, with the keys below it."""
         with Vertical(id="inspect-box"):
             yield Inspector(id="inspector")
-            yield KeyLine(INSPECT)
+            yield KeyHints(INSPECT)
 
     def on_mount(self) -> None:
         """Show it, and keep it up to date."""
@@ -73,8 +73,8 @@ class InspectScreen(ModalScreen[None]):
         elif self._beside is not None:
             self.query_one(Inspector).show(now, self._framer.inspect(self._beside))
         else:
-            twin = self._framer.twin(self._agent, self._twin)
-            self.query_one(Inspector).show(now if twin else self._with_changes(now), twin)
+            counterpart = self._framer.counterpart(self._agent, self._counterpart)
+            self.query_one(Inspector).show(now if counterpart else self._with_changes(now), counterpart)
 
     def _with_changes(self, now: Inspection) -> Inspection:
         """An inspection with what there was before the last event that the agent took. While time flies nobody could
@@ -111,8 +111,10 @@ class InspectScreen(ModalScreen[None]):
         """Beside this agent the same one in each further run, then the nearest of its role, then as at first."""
         sim, alone = self._framer.sim, self._beside is None
         self._beside = self._held = None
-        self._twin = self._twin + 1 if alone and self._framer.twin(self._agent, self._twin + 1) else 0
-        if alone and not self._twin:
+        self._counterpart = (
+            self._counterpart + 1 if alone and self._framer.counterpart(self._agent, self._counterpart + 1) else 0
+        )
+        if alone and not self._counterpart:
             others = [agent for agent in sim.present() if agent != self._agent]
             like = [agent for agent in others if sim.agents[agent].role == sim.agents[self._agent].role]
             after = [agent for agent in like or others if agent > self._agent]

@@ -13,7 +13,7 @@ from textual import on
 from textual.app import ComposeResult
 from textual.content import Content
 
-from app.faults import Fault, Faults
+from app.bugs import Bug, Bugs
 from app.files import in_shell
 from app.framed import METHODS, framed
 from app.keys import BY_ID, CHANGING, LIVE, bindings
@@ -33,7 +33,7 @@ from app.screens.explaining import Explaining
 from app.screens.exporting import ask_export
 from app.screens.filtering import Filtering
 from app.screens.help import HelpScreen
-from app.screens.keyline import key_of
+from app.screens.key_hints import key_of
 from app.screens.layouts import MESSAGES, STAGE
 from app.screens.lesson import lesson_for
 from app.screens.pasting import Pasting
@@ -131,7 +131,7 @@ class LiveScreen(
 
     def _run_broke(self, error: BaseException) -> None:
         """The scenario's own code raised outside of any agent: the run stands still where it is."""
-        fault = self._note_fault(error)
+        fault = self._note_bug(error)
         self.tell(f"the run cannot go on from here; {fault}", title="Not done", timeout=20)
         self.draw(everything=True)
 
@@ -211,10 +211,10 @@ class LiveScreen(
         raised = [*self._framer.raised.values(), self.driver.history.raised, *(run.sample_error for run in self.runs)]
         for error in raised:
             if error is not None:
-                faults: Faults = self.app.faults  # type: ignore[attr-defined]
-                fault, is_new = faults.add(error)
+                bugs: Bugs = self.app.bugs  # type: ignore[attr-defined]
+                bug, is_new = bugs.add(error)
                 if is_new:
-                    self.tell(f"the scenario raised {fault}; the run goes on", title="Not done", timeout=10)
+                    self.tell(f"the scenario raised {bug}; the run goes on", title="Not done", timeout=10)
 
     def _failed(self) -> tuple[str, ...]:
         """Whose own code has raised, in the order in which it did."""
@@ -247,12 +247,12 @@ class LiveScreen(
     def _reason(self, part: str, error: BaseException) -> str:
         """Why a part cannot be drawn, in a sentence."""
         method = METHODS.get(part, "")
-        fault = self._note_fault(error)
-        return f"{method} cannot be shown; {fault}" if method else f"this cannot be shown; {fault}"
+        bug = self._note_bug(error)
+        return f"{method} cannot be shown; {bug}" if method else f"this cannot be shown; {bug}"
 
-    def _note_fault(self, error: BaseException) -> Fault:
-        faults: Faults = self.app.faults  # type: ignore[attr-defined]
-        return faults.add(error)[0]
+    def _note_bug(self, error: BaseException) -> Bug:
+        bugs: Bugs = self.app.bugs  # type: ignore[attr-defined]
+        return bugs.add(error)[0]
 
     def _tell_story(self, lines: tuple[NarrationLine, ...]) -> None:
         self._story.show(lines)

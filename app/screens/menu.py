@@ -21,8 +21,8 @@ from app.live.progress import Standing, lessons_done, standings
 from app.live.recent import RecentRun, recent_runs
 from app.live.session import Session, as_typed, session_of
 from app.program import PROGRAM
-from app.screens.fields import SEED, Choice, Field, Summary
-from app.screens.keyline import KeyLine
+from app.screens.fields import SEED, ChoiceInput, Field, FieldsSummary
+from app.screens.key_hints import KeyHints
 from app.screens.offers import AHEAD, DIM, DONE, GOOD, HERE, Offers, offers
 from app.screens.preview import SOON, Preview
 from app.screens.sized import SizedScreen
@@ -81,7 +81,7 @@ class MenuScreen(SizedScreen):
                     yield OptionList(id="menu-experiments", markup=False)
                     yield Static(id="menu-watch", markup=False)
                     yield Vertical(id="menu-fields")
-        yield KeyLine(MENU)
+        yield KeyHints(MENU)
 
     def on_mount(self) -> None:
         """Fill the list."""
@@ -172,7 +172,7 @@ class MenuScreen(SizedScreen):
             words += [Content(""), Content.styled(f"Your run: {given}", "b $accent"), *map(Content, run.script[:3])]
             words += [Content.styled(", ".join(filter(None, [run.about, run.figure])), DIM)]
         if self.app.size.height >= TALL and run is None:
-            words += [Content(""), Content.styled(scenario.teaches, DIM)]
+            words += [Content(""), Content.styled(scenario.description, DIM)]
         self.query_one("#menu-about", Static).update(Content("\n").join(words))
 
     @property
@@ -235,9 +235,9 @@ class MenuScreen(SizedScreen):
             self._rest = None
         if not self._is_filled:
             self._is_filled = True
-            await self._replace_fields(Summary(self._specs, self._given))
+            await self._replace_fields(FieldsSummary(self._specs, self._given))
 
-    @on(Summary.Entered)
+    @on(FieldsSummary.Entered)
     async def _edit(self) -> None:
         """Make the fields, and go to the first one."""
         await self._fill()
@@ -321,7 +321,7 @@ class MenuScreen(SizedScreen):
             self.notify(str(error), title="This cannot be played", severity="error", markup=False)
 
     @on(Input.Submitted, ".field-input")
-    @on(Choice.Submitted)
+    @on(ChoiceInput.Submitted)
     def action_play(self) -> None:
         """Play with what the fields say; a run of the user's as it was, where nobody has asked for its fields."""
         if self._run is not None and not self._fields:

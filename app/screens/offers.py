@@ -62,7 +62,7 @@ class Offer(NamedTuple):
     def has(self, text: str) -> bool:
         """Whether a text in lower case occurs in it."""
         one = self.scenario
-        return text in f"{self.title} {one.name} {one.title} {one.family} {one.question} {one.teaches}".lower()
+        return text in f"{self.title} {one.name} {one.title} {one.family} {one.question} {one.description}".lower()
 
 
 def offers(scenarios: Sequence[type[Scenario]], standings: Sequence[Standing]) -> list[Offer]:

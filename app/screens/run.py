@@ -39,7 +39,7 @@ class Thing(NamedTuple):
     event: int = 0
 
 
-class Question(NamedTuple):
+class WhyQuestion(NamedTuple):
     """What `w` explains: what it is about in words, its key on the stage, and the event that it comes down to."""
 
     about: str
@@ -62,7 +62,7 @@ class RunScreen(SizedScreen):
         self._framer = framer or Framer(self.sim)
         self._current = STAGE  # the pane that has the focus; zoomed, or on a small terminal, it stands alone
         self._zoomed = False
-        self._question: Question | None = None  # what the pictures answer just now
+        self._question: WhyQuestion | None = None  # what the pictures answer just now
         # Kept at hand, because frames come often, and until the very end, when parts of the screen are gone already.
         self._status = StatusLine(id="status")
         self._headline_bar = HeadlineBar(id="headline")

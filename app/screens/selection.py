@@ -9,7 +9,7 @@ from rich.cells import cell_len
 from textual.content import Content
 
 from app.keys import BY_ID, Action
-from app.screens.keyline import GAP, KeyLine, clickable, key_of
+from app.screens.key_hints import GAP, KeyHints, clickable, key_of
 from widgets.kit.text import clean, clip
 
 MARK, BETWEEN = "▌", " · "
@@ -35,7 +35,7 @@ class Selection(NamedTuple):
     opens: str = "In words"
 
 
-class SelectionLine(KeyLine):
+class SelectionLine(KeyHints):
     """Left the selection with its keys, right as many of the other keys as fit."""
 
     def __init__(self, actions: tuple[Action, ...], next_branch: Callable[[], int]) -> None:

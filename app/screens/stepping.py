@@ -12,7 +12,7 @@ from app.live.sides_frames import RunsFramer
 from app.live.steps import Steps
 from app.screens.run import RunScreen
 from app.travel.lookout import Lookout
-from engine.history.strides import Noted, OfAgent, Phases, Stride
+from engine.history.strides import OfAgent, Phases, Stride, WithNotes
 from engine.views.framing import Framer
 from engine.views.headline import overdue
 from engine.views.panes import Headline
@@ -77,7 +77,7 @@ class Stepping(RunScreen):
     def _stride(self, by: str) -> tuple[Stride | None, str]:
         """What to step by, and how to say that there is no such event; or why one cannot step so."""
         if by == "noted":
-            return Noted(), "nothing is noted"
+            return WithNotes(), "nothing is noted"
         if by == "agent":
             return OfAgent(self.selected), f"nothing happens to {self._name_of(self.selected)}"
         phases = self.sim.scenario.phases

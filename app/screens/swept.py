@@ -19,7 +19,7 @@ from engine.errors import ScenarioError
 from engine.history.describe import plural
 from engine.sweep.plan import Job
 from engine.sweep.ranges import name_of
-from engine.sweep.tally import Summary, Tally
+from engine.sweep.tally import Samples, Summary
 from engine.views.sweep import Dot, PointRow, SweepPicture, SweepPlot
 from engine.views.words import in_words
 from scenarios.launch import read_script
@@ -91,14 +91,14 @@ class SweptScreen(SizedScreen):
         self.dismiss()
 
 
-def _nearest(tally: Tally, point: Summary) -> Job:
+def _nearest(tally: Samples, point: Summary) -> Job:
     """The run of a point whose value is nearest to the median."""
     runs = tally.found[tuple([point.params[name] for name in tally.names])]
     known = [(abs(value - point.median), seed) for seed, value in runs.items() if value is not None]
     return Job({**{axis.name: axis.values[0] for axis in tally.plan.axes}, **point.params}, min(known)[1])
 
 
-def _row(tally: Tally, point: Summary, job: Job, picture: SweepPicture | None) -> PointRow:
+def _row(tally: Samples, point: Summary, job: Job, picture: SweepPicture | None) -> PointRow:
     """A point as it is shown."""
     is_share = tally.figure.is_share or tally.is_binary
     params = "  ".join([f"{name}={name_of(value)}" for name, value in point.params.items()])

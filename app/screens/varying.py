@@ -16,7 +16,7 @@ from app.live.shelf import Leaving
 from app.live.variation import Deed, TwoVariations, Variation, begin_beside, deeds, with_command, with_param
 from app.screens.comparing import CompareScreen
 from app.screens.dialogs import Dialog
-from app.screens.fields import SEED, Choice, Field
+from app.screens.fields import SEED, ChoiceInput, Field
 from app.screens.live import LiveScreen
 from engine.commands.grammar import parse
 from engine.commands.vocabulary import ScheduledCommand, quote
@@ -90,7 +90,7 @@ class VaryDialog(Dialog):
                 yield Setting(replace(spec, default=getattr(values, spec.name)))
             yield Setting(replace(SEED, default=sim.seed, help="was it luck? another one decides every random choice"))
 
-    @on(Choice.Submitted)
+    @on(ChoiceInput.Submitted)
     def _submitted(self) -> None:
         self.action_accept()
 

@@ -23,7 +23,7 @@ from widgets.kit.glyphs import EVENT_TONE, event_glyph
 from widgets.kit.linelist import LineList
 from widgets.kit.text import Line, clean, count, fit, seconds, wrap
 from widgets.sequence import SequencePane
-from widgets.weaving import label
+from widgets.sequence_layout import label
 
 BRIEF = 44  # columns of a message in a sentence
 BESIDE = 20  # columns beside the sentences

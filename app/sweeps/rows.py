@@ -10,7 +10,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from app.commandline.progress import Progress
+from app.commandline.progress import ProgressLine
 from app.export.vector import as_svg
 from app.sweeps.folder import Folder
 from app.sweeps.order import Order
@@ -69,7 +69,7 @@ def sweep(
     with ExitStack() as cleaning:
         place = Path(out if out is not None else cleaning.enter_context(TemporaryDirectory(prefix="swarmscope-")))
         folder = cleaning.enter_context(Folder(place, wanted.order, wanted.plan))
-        with Progress() as progress:
+        with ProgressLine() as progress:
             wanted.carry_out(folder, jobs, cluster, progress.update)
         if out is not None:
             folder.write_table()

@@ -22,7 +22,7 @@ from engine.sweep.pictures import picture
 from engine.sweep.plan import Job, Plan
 from engine.sweep.ranges import name_of
 from engine.sweep.statistics import Estimate
-from engine.sweep.tally import Comparison, Figure, Tally, figures_of, find_figure
+from engine.sweep.tally import Comparison, Figure, Samples, figures_of, find_figure
 from engine.views.sweep import SweepPicture
 from engine.views.words import NO_VALUE, in_words
 from widgets.sweep.picture import draw
@@ -57,7 +57,7 @@ class Findings:
     """What the runs of a sweep say of one figure, and which of them are broken."""
 
     def __init__(self, kind: type[Scenario], plan: Plan, rows: Iterable[Row], figure: Figure) -> None:
-        self.tally = Tally(plan, figure)
+        self.tally = Samples(plan, figure)
         self.broken: Counter[str] = Counter()
         self.first_broken: Job | None = None
         self.runs = 0
@@ -114,7 +114,7 @@ def in_text(found: Findings, opening: Opening) -> str:
     )
 
 
-def _points(tally: Tally) -> str:
+def _points(tally: Samples) -> str:
     summaries = tally.summaries()
     if not summaries:
         return f"no run has a value of {tally.figure.name}"
@@ -143,7 +143,7 @@ def _points(tally: Tally) -> str:
     return table(shown, right=range(len(shown[0]) - 1))
 
 
-def _compared(tally: Tally, one: Comparison) -> tuple[str, ...]:
+def _compared(tally: Samples, one: Comparison) -> tuple[str, ...]:
     share = tally.figure.is_share or tally.is_binary
     sign, points = "+" if one.difference.value > 0 else "", " points" if share else ""
     return (

@@ -133,7 +133,7 @@ class SavedCheckpoint(NamedTuple):
     given: int
 
 
-class Tree:
+class BranchTree:
     """All branches of one run, by number, and their checkpoints."""
 
     def __init__(self) -> None:
@@ -212,7 +212,7 @@ class Tree:
         ]
         return sorted(found, key=lambda one: (one.checkpoint.index, one.checkpoint.time, one.given))
 
-    def keep(self, saved: SavedCheckpoint) -> None:
+    def add_checkpoint(self, saved: SavedCheckpoint) -> None:
         """Keep a checkpoint. If all together take too much memory, the oldest are packed, and then others let go."""
         self.saved.append(saved)
         while self.memory > BUDGET and self.pack():

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from msgspec.structs import replace
 
 from app.stuck import unstuck
-from app.travel.branches import UNKNOWN, Branch, DigestMark, Input, Position, SavedCheckpoint, Tree
+from app.travel.branches import UNKNOWN, Branch, BranchTree, DigestMark, Input, Position, SavedCheckpoint
 from engine.commands.vocabulary import Cancel, ScheduledCommand, Stop
 from engine.duration import NEVER
 from engine.errors import CommandError
@@ -49,7 +49,7 @@ class History:
     """
 
     def __init__(
-        self, sim: Simulation, clock: Callable[[], float], tree: Tree | None = None, *, strict: bool = False
+        self, sim: Simulation, clock: Callable[[], float], tree: BranchTree | None = None, *, strict: bool = False
     ) -> None:
         self._sim = sim
         self.clock = clock
@@ -64,7 +64,7 @@ class History:
         self.raised: BaseException | None = None
         """What the scenario's `landmark` raised first."""
         self._lookback: History | None = None
-        self.tree = Tree() if tree is None else tree
+        self.tree = BranchTree() if tree is None else tree
         self.branch = self.tree.branches[1]
         if self.tree.saved:
             sim.restore(self.tree.saved[0].checkpoint)
@@ -380,7 +380,7 @@ class History:
         return self._apart(self.tree.saved[0])
 
     def _apart(self, start: SavedCheckpoint) -> History:
-        tree, own = Tree(), self.branch
+        tree, own = BranchTree(), self.branch
         lists = {"given": list(own.given), "executed": list(own.executed), "marks": list(own.marks)}
         tree.branches[1] = replace(own, number=1, parent=0, **lists)
         tree.saved.append(start)
@@ -416,7 +416,7 @@ class History:
         if packed:
             checkpoint = checkpoint.packed()
         self._near = checkpoint.index
-        self.tree.keep(SavedCheckpoint(checkpoint, self.branch.number, self._given))
+        self.tree.add_checkpoint(SavedCheckpoint(checkpoint, self.branch.number, self._given))
         self.spent, self._ran = self.clock() - began, 0.0
 
 

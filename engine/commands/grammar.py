@@ -322,31 +322,31 @@ class _Parser:
         self.list_end = self.pos
         return c.Selector(tuple(items))
 
-    def item(self) -> c.Item:
+    def item(self) -> c.SelectorTerm:
         token = self.word(_WHO, "WHO")
         count = share = None
         if token.kind == "quoted":
-            return c.Item(token.text)
+            return c.SelectorTerm(token.text)
         if _DIGITS.fullmatch(token.text):
             count = self.whole(token, "a count of agents from 1", 1)
         elif token.text.endswith("%"):
             share = self.share(token)
         else:
-            return c.Item(token.text)
+            return c.SelectorTerm(token.text)
         following = self.peek("of")
         if following.kind != "word" or following.text != "of":
-            return c.Item(count=count, share=share)
+            return c.SelectorTerm(count=count, share=share)
         self.pos = following.end
-        return c.Item(self.word("a name, a glob or a role after 'of'", "WHO").text, count, share)
+        return c.SelectorTerm(self.word("a name, a glob or a role after 'of'", "WHO").text, count, share)
 
-    def links(self) -> c.Links | None:
+    def links(self) -> c.LinkSelector | None:
         if self.ended("WHO"):
             return None
         left = self.selector()
         between = self.mark(">", "-")
         if not between:
             raise self.unexpected("' > ' or ' - ' and the other end of the links", self.peek())
-        return c.Links(left, self.selector(), both=between == "-")
+        return c.LinkSelector(left, self.selector(), both=between == "-")
 
     # --- commands ---------------------------------------------------------------------------------
 

@@ -7,10 +7,10 @@ from difflib import get_close_matches
 from fnmatch import fnmatchcase
 from typing import Protocol
 
-from engine.commands.vocabulary import MILLION, Item, Selector
+from engine.commands.vocabulary import MILLION, Selector, SelectorTerm
 from engine.errors import CommandError
 
-REST = Item("*")
+REST = SelectorTerm("*")
 """On a side of a partition: all agents that stand on no other."""
 
 MOST_LISTED = 6  # roles or titles that an error message names
@@ -59,7 +59,7 @@ class Crowd:
             raise CommandError(self._unknown(word))
         return ids
 
-    def meant(self, item: Item) -> list[int]:
+    def meant(self, item: SelectorTerm) -> list[int]:
         """The ids that an item means, or from which it draws."""
         ids = self.named(item.name)
         names_them = item != REST and item.count is None and item.share is None
@@ -136,7 +136,7 @@ def _others(chosen: Sequence[set[int]], place: int) -> set[int]:
     return set().union(*(own for other, own in enumerate(chosen) if other != place))
 
 
-def _drawn(item: Item, crowd: Crowd, taken: Collection[int], stream: Sampler) -> list[int]:
+def _drawn(item: SelectorTerm, crowd: Crowd, taken: Collection[int], stream: Sampler) -> list[int]:
     ids = crowd.meant(item)
     left = [id for id in ids if id not in taken]
     amount = _amount(item, len(ids), len(left))
@@ -159,7 +159,7 @@ def _refuse_empty(side: Selector, chosen: Sequence[set[int]], crowd: Crowd) -> N
     raise CommandError("a side of the partition is empty; each needs an agent")
 
 
-def _amount(item: Item, available: int, left: int) -> int | None:
+def _amount(item: SelectorTerm, available: int, left: int) -> int | None:
     """How many of those `left`, of all `available`, to draw: shares round half up, but never down to nobody."""
     if item.share is not None:
         rounded = (2 * item.share * available + MILLION) // (2 * MILLION)

@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Any
 from msgspec.structs import astuple
 
 from engine.commands.selection import REST
-from engine.commands.vocabulary import Item, Links, Selector
+from engine.commands.vocabulary import LinkSelector, Selector, SelectorTerm
 from engine.errors import CommandError
 from engine.streams import Stream
 
 if TYPE_CHECKING:
     from engine.scenario import Scenario
 
-EVERYBODY = Item("**")  # a glob, and so a name that all have
+EVERYBODY = SelectorTerm("**")  # a glob, and so a name that all have
 _MANY = 1 << 30
 
 
@@ -72,7 +72,7 @@ def selectors(command: Any) -> Iterator[Selector]:
     for part in command if isinstance(command, tuple) else astuple(command):
         if isinstance(part, Selector):
             yield part
-        elif isinstance(part, (tuple, Links)):
+        elif isinstance(part, (tuple, LinkSelector)):
             yield from selectors(part)
 
 

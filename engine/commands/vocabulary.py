@@ -53,7 +53,7 @@ def _rate(rate: int) -> str:
 # --- who and where --------------------------------------------------------------------------------
 
 
-class Item(Struct, frozen=True):
+class SelectorTerm(Struct, frozen=True):
     """One item of a selector: everything called `name`, or only so many of it, drawn from the seed.
 
     `name` is an agent, a role or a glob; `count` (from 1) or `share` (ppm) limits it, never both.
@@ -73,13 +73,13 @@ class Item(Struct, frozen=True):
 class Selector(Struct, frozen=True, tag=True):
     """Some agents (WHO): the union of its items. `engine.commands.selection.resolve` turns it into ids."""
 
-    items: tuple[Item, ...]
+    items: tuple[SelectorTerm, ...]
 
     def __str__(self) -> str:
         return ",".join(map(str, self.items))
 
 
-class Links(Struct, frozen=True):
+class LinkSelector(Struct, frozen=True):
     """The links from `left` to `right`, and back as well where `both`."""
 
     left: Selector
@@ -279,7 +279,7 @@ class Stop(Struct, frozen=True, tag=True):
         return f"stop when {self.condition if _BARE_LINE.fullmatch(self.condition) else quote(self.condition)}"
 
 
-def _on_links(words: str, links: Links | None) -> str:
+def _on_links(words: str, links: LinkSelector | None) -> str:
     return words if links is None else f"{words} {links}"
 
 
@@ -287,7 +287,7 @@ class SetLatency(Struct, frozen=True, tag=True):
     """Set the latency of links (None: of all); None as the distribution is the scenario's own again."""
 
     latency: Latency | None
-    links: Links | None = None
+    links: LinkSelector | None = None
 
     def __str__(self) -> str:
         return _on_links(f"latency {self.latency or 'default'}", self.links)
@@ -295,7 +295,7 @@ class SetLatency(Struct, frozen=True, tag=True):
 
 class _Probability(Struct, frozen=True, tag=True):
     probability: Ppm
-    links: Links | None = None
+    links: LinkSelector | None = None
     verb: ClassVar[str]
 
     def __str__(self) -> str:
@@ -324,7 +324,7 @@ class SetBandwidth(Struct, frozen=True, tag=True):
     """Limit links (None: all) to `rate` bytes a second; None is no limit."""
 
     rate: Positive | None
-    links: Links | None = None
+    links: LinkSelector | None = None
 
     def __str__(self) -> str:
         return _on_links(f"bandwidth {'off' if self.rate is None else _rate(self.rate)}", self.links)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from engine.duration import brief_duration
-from engine.events import NOBODY, Kind
+from engine.events import KIND, NOBODY, NUMBER, TARGET, Kind
 from engine.history.trace import CAPACITY, MASK, Noted, Trace, TraceEvent
 from engine.views.passages import Fate
 from engine.views.sequence import reason_of
@@ -52,8 +52,8 @@ def last_of(trace: Trace, agent: int) -> int:
         event = trace.ring[index & MASK]
         if event is None:
             break
-        if event[2] == agent and event[4] not in _MISSED:
-            if event[4] != Kind.TIMER:
+        if event[TARGET] == agent and event[KIND] not in _MISSED:
+            if event[KIND] != Kind.TIMER:
                 return index
             timer = timer or index
     return noted or timer
@@ -64,7 +64,7 @@ def last_taken(trace: Trace, agent: int) -> int:
     noted = next((note.index for note in reversed(trace.notes) if note.agent == agent), 0)
     for index in range(trace.total, max(noted, trace.total - CAPACITY), -1):
         event = trace.ring[index & MASK]
-        if event is not None and event[2] == agent and event[4] not in _MISSED:
+        if event is not None and event[TARGET] == agent and event[KIND] not in _MISSED:
             return index
     return noted
 
@@ -74,7 +74,9 @@ def first_about(trace: Trace, key: str) -> int:
     its id, `seq 7`, `task 17`; of `message 42` its arrival. 0 where none is known."""
     field, _, number = key.rpartition(" ")
     if field == "message":
-        return next((at for at, _, what in trace.raw() if not isinstance(what, Noted) and what[1] == int(number)), 0)
+        return next(
+            (at for at, _, what in trace.raw() if not isinstance(what, Noted) and what[NUMBER] == int(number)), 0
+        )
     for note in trace.notes if key else ():
         for name, value in note.data.items():
             if (name == field and str(value) == number) if field else _names(value, key):

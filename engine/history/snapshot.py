@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from engine.authoring import check_state, check_told
 from engine.errors import StateError, SwarmscopeError
-from engine.events import Kind
+from engine.events import KIND, MESSAGE, SOURCE, Kind
 from engine.history.checkpoints import Checkpoint, columns, gather, rows, spread, without_collection, write
 from engine.reseeding import take_luck
 
@@ -64,7 +64,7 @@ def _told(sim: Simulation) -> Iterator[tuple[str, str, Any]]:
         yield names.get(note.agent, ""), f"the note {note.kind!r}", note.data
     for event in (*sim.trace.ring, *sim.calendar):
         if event is not None:
-            yield names.get(event[3], ""), "a timer" if event[4] == Kind.TIMER else "a message", event[5]
+            yield names.get(event[SOURCE], ""), "a timer" if event[KIND] == Kind.TIMER else "a message", event[MESSAGE]
 
 
 def _state(sim: Simulation) -> dict[str, Any]:
@@ -105,7 +105,7 @@ def _load(sim: Simulation, state: dict[str, Any]) -> None:
         part.load(own)
     sim.commands[:] = state["commands"]
     sim.disturbed = state["disturbed"]
-    sim.network.connect_all()
+    sim.network.refresh_all()
 
 
 def _revive(sim: Simulation, name: str, role: str) -> None:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise, takewhile
 from typing import TYPE_CHECKING
 
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.history.describe import kind_of
 from engine.history.trace import CAPACITY, MASK
 
@@ -34,7 +34,7 @@ class Stride:
         raise NotImplementedError
 
 
-class Noted(Stride):
+class WithNotes(Stride):
     """Events on which somebody noted something."""
 
     passes = "quiet event"
@@ -57,23 +57,23 @@ class OfAgent(Stride):
         event = sim.trace.ring[sim.events & MASK]
         if event is None:
             return False
-        if event[2] == self._agent and event[4] not in _NOT_TAKEN | {Kind.TIMER}:
+        if event[TARGET] == self._agent and event[KIND] not in _NOT_TAKEN | {Kind.TIMER}:
             return True
-        if event[2] not in (self._agent, NOBODY):
+        if event[TARGET] not in (self._agent, NOBODY):
             return False
         notes = takewhile(lambda note: note.index == sim.events, reversed(sim.trace.notes))
-        return any(note.agent == self._agent for note in notes) or (event[4] == Kind.TIMER and any(sent_last(sim)))
+        return any(note.agent == self._agent for note in notes) or (event[KIND] == Kind.TIMER and any(sent_last(sim)))
 
     def before(self, sim: Simulation) -> int:
         ring, agent = sim.trace.ring, self._agent
         telling = {note.index for note in sim.trace.notes if note.agent == agent}
-        telling |= {event[6] for event in _messages(sim) if event[3] == agent}
+        telling |= {event[CAUSE] for event in _messages(sim) if event[SOURCE] == agent}
         for index in range(sim.events - 1, max(0, sim.events - CAPACITY), -1):
             event = ring[index & MASK]
-            if event is not None and event[2] == agent and event[4] not in _NOT_TAKEN:
-                if event[4] != Kind.TIMER or index in telling:
+            if event is not None and event[TARGET] == agent and event[KIND] not in _NOT_TAKEN:
+                if event[KIND] != Kind.TIMER or index in telling:
                     return index
-            elif event is not None and event[2] == NOBODY and index in telling:
+            elif event is not None and event[TARGET] == NOBODY and index in telling:
                 return index
         return 0
 
@@ -88,11 +88,11 @@ class Phases(Stride):
 
     def _sent(self, sim: Simulation) -> list[tuple[int, str]]:
         """On which event messages of a phase were sent, and of which, oldest first."""
-        found = {(event[6], kind) for event in _messages(sim) if (kind := kind_of(event[5])) in self._phases}
+        found = {(event[CAUSE], kind) for event in _messages(sim) if (kind := kind_of(event[MESSAGE])) in self._phases}
         return sorted(found, key=lambda one: (one[0], self._phases.index(one[1])))
 
     def is_there(self, sim: Simulation) -> bool:
-        kinds = [kind for event in sent_last(sim) if (kind := kind_of(event[5])) in self._phases]
+        kinds = [kind for event in sent_last(sim) if (kind := kind_of(event[MESSAGE])) in self._phases]
         before, self._last = self._last, kinds[-1] if kinds else self._last
         return any(kind != before for kind in kinds)
 
@@ -104,10 +104,10 @@ class Phases(Stride):
 
 def sent_last(sim: Simulation) -> Iterator[Event]:
     """The messages that were sent on the last event; none of them has arrived yet."""
-    return (event for event in sim.calendar if event[6] == sim.events and event[4] in IN_FLIGHT)
+    return (event for event in sim.calendar if event[CAUSE] == sim.events and event[KIND] in IN_FLIGHT)
 
 
 def _messages(sim: Simulation) -> Iterator[Event]:
     """All messages that are kept, arrived or on their way."""
-    yield from (event for event in sim.trace.ring if event is not None and event[4] not in _ALONE)
-    yield from (event for event in sim.calendar if event[4] in IN_FLIGHT)
+    yield from (event for event in sim.trace.ring if event is not None and event[KIND] not in _ALONE)
+    yield from (event for event in sim.calendar if event[KIND] in IN_FLIGHT)

@@ -11,7 +11,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.envelope import Envelope
-from engine.events import NOBODY, Event, Kind
+from engine.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
 from engine.history.checkpoints import columns, rows
 from engine.history.describe import kind_of, summary_of
 from engine.notes import Note, agents_in
@@ -119,7 +119,7 @@ class Trace:
                     found.append((index, note))
                 note = next(notes, None)
             event = self.ring[index & MASK] if index else None
-            if event is not None and agent in event[2:4]:
+            if event is not None and agent in event[TARGET:KIND]:
                 found.append((index, event))
             if len(found) >= most:
                 break
@@ -172,7 +172,7 @@ class Trace:
 
     def message_kind(self, event: Event) -> str:
         """The kind of message that an event carries, in words."""
-        return kind_of(event[5])
+        return kind_of(event[MESSAGE])
 
     def _name(self, agent: int) -> str:
         return self._names[agent] if agent < len(self._names) else ""

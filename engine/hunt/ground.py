@@ -13,7 +13,7 @@ from engine.hunt.declared import check_declarations
 from engine.hunt.faults import LIARS, Draws, kinds_for
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.survey import look_at
-from engine.hunt.trial import Outcome, Terms, begin, carry_out
+from engine.hunt.trial import Terms, TrialResult, begin, carry_out
 from engine.hunt.variants import Variants
 from engine.params import read_params
 from engine.protocols.bounded import Recent
@@ -144,6 +144,6 @@ class Site:
         chosen = sorted(stream.sample(names, min(many, len(names))))
         return [Fault(0, f"{LIARS} {','.join(map(quote, chosen))} {quote(mode)}")] if chosen else []
 
-    def run(self, schedule: Schedule) -> Outcome:
+    def run(self, schedule: Schedule) -> TrialResult:
         """One trial."""
         return carry_out(self.ground.begin(schedule), schedule, self.terms)

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable, Iterator
 from msgspec.structs import replace
 
 from engine.hunt.ground import Ground
-from engine.hunt.portfolio import LED, WAYS, Lead, Plan, attempt
-from engine.hunt.trial import Outcome, Pair
+from engine.hunt.portfolio import LED, WAYS, Lead, TrialPlan, attempt
+from engine.hunt.trial import NotePair, TrialResult
 from engine.streams import Stream
 
 ROUND = 60
@@ -24,14 +24,16 @@ class Hunter:
         self._ground, self._ways = ground, ways
         self._stream = Stream(ground.seed, "hunter")
         self._planned = 0
-        self._leads: dict[Pair, Lead] = {}
+        self._leads: dict[NotePair, Lead] = {}
         self.runs = 0
         self.events = 0
-        self.pairs: set[Pair] = set()
+        self.pairs: set[NotePair] = set()
         """What was covered: what agents noted right after what."""
-        self.found: Outcome | None = None
+        self.found: TrialResult | None = None
 
-    def outcomes(self, carry_out: Callable[[list[Plan]], Iterable[list[Outcome]]] | None = None) -> Iterator[Outcome]:
+    def outcomes(
+        self, carry_out: Callable[[list[TrialPlan]], Iterable[list[TrialResult]]] | None = None
+    ) -> Iterator[TrialResult]:
         """What comes of each trial, up to the first that breaks something. Rounds are carried out here, unless
         `carry_out` does it, which has to keep the order of the plans."""
         while True:
@@ -43,16 +45,16 @@ class Hunter:
                     if self.found:
                         return
 
-    def _plan(self) -> list[Plan]:
+    def _plan(self) -> list[TrialPlan]:
         """The next round. Each pair of notes is as likely to be followed up, however seldom it was seen."""
         plans, leads = [], list(self._leads.values())
         for number in range(self._planned, self._planned + ROUND):
             way = self._ways[number % len(self._ways)]
-            plans.append(Plan(way, number, self._stream.choice(leads) if way in LED and leads else None))
+            plans.append(TrialPlan(way, number, self._stream.choice(leads) if way in LED and leads else None))
         self._planned += ROUND
         return plans
 
-    def _learn(self, outcome: Outcome) -> None:
+    def _learn(self, outcome: TrialResult) -> None:
         self.runs += 1
         self.events += outcome.events
         self.pairs.update(outcome.pairs)

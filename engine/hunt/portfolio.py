@@ -13,7 +13,7 @@ from engine.duration import MILLISECOND
 from engine.errors import ParameterError
 from engine.hunt.ground import Ground, Site
 from engine.hunt.schedule import Fault, Schedule
-from engine.hunt.trial import Outcome, carry_out, go_to
+from engine.hunt.trial import TrialResult, carry_out, go_to
 from engine.streams import Stream
 
 FEW, MANY = 5, 16  # faults in one schedule, at most
@@ -30,7 +30,7 @@ class Lead(Struct, frozen=True):
     agent: str
 
 
-class Plan(Struct, frozen=True):
+class TrialPlan(Struct, frozen=True):
     """What to try: in which way, from which `number` everything is drawn, and the lead that it follows."""
 
     way: str
@@ -38,13 +38,13 @@ class Plan(Struct, frozen=True):
     lead: Lead | None = None
 
 
-def attempt(ground: Ground, plan: Plan) -> list[Outcome]:
+def attempt(ground: Ground, plan: TrialPlan) -> list[TrialResult]:
     """Carry out a plan; most are one trial."""
     outcomes = _WAYS[plan.way](_site(ground, plan), plan, Stream(ground.seed, f"hunt/{plan.number}"))
     return [replace(one, way=plan.way) for one in outcomes]
 
 
-def _site(ground: Ground, plan: Plan) -> Site:
+def _site(ground: Ground, plan: TrialPlan) -> Site:
     if plan.lead is not None:
         return ground.site(plan.lead.schedule.params)
     if plan.number % ROOMY == ROOMY - 1:
@@ -55,20 +55,20 @@ def _site(ground: Ground, plan: Plan) -> Site:
     return ground.variant(Stream(ground.seed, f"variant/{stay}")) if stay % 2 else ground.home
 
 
-def _plain(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
+def _plain(site: Site, plan: TrialPlan, stream: Stream) -> list[TrialResult]:
     """A few faults of any kinds."""
     draws = site.draws(stream)
     return [site.run(site.schedule(stream, draws.lies() + draws.faults(1 + stream.below(FEW))))]
 
 
-def _swarm(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
+def _swarm(site: Site, plan: TrialPlan, stream: Stream) -> list[TrialResult]:
     """Many faults of few kinds: what some kinds bring about, others would undo (A. Groce et al., Swarm Testing, ISSTA
     2012)."""
     kinds = stream.sample(site.kinds, min(len(site.kinds), 1 + stream.below(3)))
     return [site.run(site.schedule(stream, site.draws(stream, kinds).faults(FEW + stream.below(MANY - FEW))))]
 
 
-def _guided(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
+def _guided(site: Site, plan: TrialPlan, stream: Stream) -> list[TrialResult]:
     """A schedule that led to something of note, a little changed."""
     if plan.lead is None:
         return _plain(site, plan, stream)
@@ -85,7 +85,7 @@ def _guided(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
     return [site.run(site.schedule(stream, faults, basis.seed if stream.chance(0.7) else None))]
 
 
-def _branching(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
+def _branching(site: Site, plan: TrialPlan, stream: Stream) -> list[TrialResult]:
     """Several futures of one moment, in which an agent is struck right after what it did; the way there is gone only
     once. What agents do while they recover is what their authors have tried least."""
     if plan.lead is None:
@@ -97,7 +97,7 @@ def _branching(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
     if go_to(sim, before, moment, site.terms) is not None or sim.events > site.terms.most_events:
         return [site.run(start)]
     checkpoint = sim.checkpoint()
-    found: list[Outcome] = []
+    found: list[TrialResult] = []
     while len(found) < BRANCHES and not (found and found[-1].broken):
         sim.restore(checkpoint)
         draws = site.draws(stream, besides=before)
@@ -106,7 +106,7 @@ def _branching(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
     return found
 
 
-def _lineage(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
+def _lineage(site: Site, plan: TrialPlan, stream: Stream) -> list[TrialResult]:
     """Loses messages on which something good rested, and lets something else happen besides."""
     if not site.survey.lineages:
         return _plain(site, plan, stream)
@@ -120,7 +120,7 @@ def _lineage(site: Site, plan: Plan, stream: Stream) -> list[Outcome]:
     return [site.run(site.schedule(stream, faults, site.ground.seed))]
 
 
-_WAYS: dict[str, Callable[[Site, Plan, Stream], list[Outcome]]] = {
+_WAYS: dict[str, Callable[[Site, TrialPlan, Stream], list[TrialResult]]] = {
     "plain": _plain,
     "swarm": _swarm,
     "guided": _guided,

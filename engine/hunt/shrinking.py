@@ -12,7 +12,7 @@ from engine.duration import MILLISECOND, SECOND, at_least
 from engine.errors import ParameterError
 from engine.hunt.ground import Ground
 from engine.hunt.schedule import Fault, Schedule
-from engine.hunt.trial import Outcome
+from engine.hunt.trial import TrialResult
 from engine.params import read_params, specs
 
 GRIDS = (SECOND, 100 * MILLISECOND, 10 * MILLISECOND, MILLISECOND)
@@ -26,7 +26,7 @@ _NAMES = re.compile(r"[^\s,]+(?:,[^\s,]+)+")
 class Shrinker:
     """Shrinks one find. `found` is the shortest so far, at any time."""
 
-    def __init__(self, ground: Ground, found: Outcome, go_on: Callable[[], object] = lambda: True) -> None:
+    def __init__(self, ground: Ground, found: TrialResult, go_on: Callable[[], object] = lambda: True) -> None:
         assert found.broken is not None
         self._ground, self._broken, self._may_go_on = ground, found.broken, go_on
         self.found = found
@@ -35,7 +35,7 @@ class Shrinker:
         self._events = 0
         self._tried: set[tuple[int, tuple[Fault, ...], int, str]] = set()
 
-    def shrink(self) -> Outcome:
+    def shrink(self) -> TrialResult:
         """The shortest that was found, when nothing makes it any shorter."""
         before = None
         while before != self.found.schedule and self._is_worth_it():

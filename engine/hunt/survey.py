@@ -11,7 +11,7 @@ from msgspec import Struct
 from engine.commands.vocabulary import quote
 from engine.duration import MILLISECOND, SECOND, seconds
 from engine.errors import CommandError
-from engine.events import NOBODY, Kind
+from engine.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, Kind
 from engine.history.describe import kind_of_type
 from engine.history.trace import MASK
 from engine.simulation import Simulation
@@ -83,9 +83,11 @@ def _listen(sim: Simulation, said: dict[str, dict[str, dict[Field, str]]]) -> No
     """Add what was said in a run, by role and kind of message."""
     for index in range(max(1, sim.events - MASK), sim.events + 1):
         event = sim.trace.ring[index & MASK]
-        if event is not None and event[4] == Kind.DELIVER and event[3] < len(sim.agents):
-            fields = said.setdefault(sim.lifecycle.roles[event[3]], {}).setdefault(kind_of_type(type(event[5])), {})
-            fields.update(_fields(event[5]))
+        if event is not None and event[KIND] == Kind.DELIVER and event[SOURCE] < len(sim.agents):
+            fields = said.setdefault(sim.lifecycle.roles[event[SOURCE]], {}).setdefault(
+                kind_of_type(type(event[MESSAGE])), {}
+            )
+            fields.update(_fields(event[MESSAGE]))
 
 
 def _in_trouble(begin: Callable[[], Simulation], who: str, window: int) -> Simulation:
@@ -121,9 +123,9 @@ def _lineages(sim: Simulation) -> Iterator[tuple[Delivery, ...]]:
             event = ring[index & MASK]
             if event is None:
                 break
-            if event[4] in (Kind.DELIVER, Kind.ENVELOPE) and NOBODY not in (event[2], event[3]):
-                found.append(Delivery(event[7], names[event[3]], names[event[2]]))
-            index = event[6]
+            if event[KIND] in (Kind.DELIVER, Kind.ENVELOPE) and NOBODY not in (event[TARGET], event[SOURCE]):
+                found.append(Delivery(event[SENT], names[event[SOURCE]], names[event[TARGET]]))
+            index = event[CAUSE]
         if found:
             yield tuple(found)
 

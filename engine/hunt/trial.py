@@ -22,7 +22,7 @@ OVERTIME = 4  # times the patience, for a run that still gets on
 RAISED = "no-code-raises"
 """What is broken where a handler raises, or time stands still."""
 
-Pair = tuple[str, str, str]
+NotePair = tuple[str, str, str]
 """A role, and two things that one of it noted, one right after the other."""
 
 
@@ -43,14 +43,14 @@ class Break(Struct, frozen=True):
         return other is not None and (self.invariant, self.about) == (other.invariant, other.about)
 
 
-class Outcome(Struct, frozen=True):
+class TrialResult(Struct, frozen=True):
     """What came of a trial: how many events it took, what was covered (when first, and by whom), what had to be put
     right for the calm, and what broke, if anything did; by which commands, in the order in which they were carried out.
     `way` is the way of looking that led to it."""
 
     schedule: Schedule
     events: int
-    pairs: Mapping[Pair, tuple[int, str]]
+    pairs: Mapping[NotePair, tuple[int, str]]
     remedies: tuple[Fault, ...] = ()
     broken: Break | None = None
     script: tuple[str, ...] = ()
@@ -79,7 +79,7 @@ def _read(kind: type[Scenario], params: Mapping[str, Any]) -> Any:
     return read_params(kind.Params, params, kind.name)
 
 
-def carry_out(sim: Simulation, schedule: Schedule, terms: Terms, *, since: int = 0) -> Outcome:
+def carry_out(sim: Simulation, schedule: Schedule, terms: Terms, *, since: int = 0) -> TrialResult:
     """Carry a schedule out from the moment `since` on, up to which the run has come without anything breaking."""
     broken = go_to(sim, [one for one in schedule.faults if one.at >= since], schedule.calm, terms)
     put_right: tuple[Fault, ...] = ()
@@ -88,7 +88,7 @@ def carry_out(sim: Simulation, schedule: Schedule, terms: Terms, *, since: int =
         for one in put_right:
             sim.schedule(timed(type(sim.scenario), one))
         broken = _end(sim, schedule.calm, terms)
-    return Outcome(schedule, sim.events, _pairs(sim), put_right, broken, tuple(sim.commands) if broken else ())
+    return TrialResult(schedule, sim.events, _pairs(sim), put_right, broken, tuple(sim.commands) if broken else ())
 
 
 def go_to(sim: Simulation, faults: Iterable[Fault], moment: int, terms: Terms) -> Break | None:
@@ -181,9 +181,9 @@ def _end(sim: Simulation, calm: int, terms: Terms) -> Break | None:
     return Break(name, sim.events, sim.now, f"{detail}, {when}")
 
 
-def _pairs(sim: Simulation) -> dict[Pair, tuple[int, str]]:
+def _pairs(sim: Simulation) -> dict[NotePair, tuple[int, str]]:
     """What the agents noted, in pairs: when first (µs), and who did."""
-    found: dict[Pair, tuple[int, str]] = {}
+    found: dict[NotePair, tuple[int, str]] = {}
     before: dict[int, str] = {}
     roles = sim.lifecycle.roles
     for note in sim.trace.notes:

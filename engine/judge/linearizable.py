@@ -10,7 +10,7 @@ from __future__ import annotations
 from engine.judge.judges import Judge, Misfit
 from engine.judge.models import Model
 from engine.judge.operations import Operation
-from engine.judge.placing import KEPT, Configs, Entry, Placing, TooMany, best
+from engine.judge.placing import KEPT, Configs, Entry, LinearizationSearch, TooMany, best
 
 FEW = 8  # configurations among which it does not pay to look for needless ones
 LONGEST_WAIT = 1024  # invocations and responses after which an operation without an answer is waited for no longer
@@ -167,7 +167,7 @@ class KeyHistory:
         number = operation.number
         bit = self.bits[number]
         if number in self.begun or not all(done & bit for _, done, _ in self.configs):
-            found = Placing(self.model, self.active, bit, self.budget).after(self.configs)
+            found = LinearizationSearch(self.model, self.active, bit, self.budget).after(self.configs)
             if not found:
                 order = max([before + since for before, since in self.configs.values()], key=len)
                 return Misfit(operation, "which has no place in any order", order[-KEPT:])

@@ -66,7 +66,7 @@ def _words(value: Any) -> str:
     return " ".join(map(_words, value)) if isinstance(value, tuple) else str(value)
 
 
-class Broken(Struct, frozen=True):
+class Counterexample(Struct, frozen=True):
     """What broke a guarantee first, and the latest operations on the same key, to be shown."""
 
     misfit: Misfit
@@ -84,7 +84,7 @@ class Operations:
             spec.name: spec.guarantee.judge() for spec in sim.scenario.invariants if spec.guarantee is not None
         }
         self.recent: list[Operation] = []
-        self.broken: dict[str, Broken] = {}
+        self.broken: dict[str, Counterexample] = {}
         self._verdicts: dict[str, tuple[tuple[int, ...], tuple[bool | None, str]]] = {}
 
     def invoked(self, client: int, call: str, key: str = "", argument: Any = None) -> int:
@@ -126,7 +126,7 @@ class Operations:
         operation.fate = fate
         for name, judge in self.judges.items():
             if name not in self.broken and (misfit := judge.ends(operation)):
-                self.broken[name] = Broken(misfit, self._around(misfit.operation))
+                self.broken[name] = Counterexample(misfit, self._around(misfit.operation))
                 self._sim.invariant_checker.breaks(name, misfit.words(self._sim.name_of))
 
     def _around(self, wrong: Operation) -> tuple[Operation, ...]:

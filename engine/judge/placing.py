@@ -29,7 +29,7 @@ class TooMany(Exception):  # noqa: N818
     """There are more orders than the judge may look at."""
 
 
-class Placing:
+class LinearizationSearch:
     """The search for one of the `active` operations, which are known by their bits. Raises TooMany after `budget`
     steps."""
 

@@ -22,7 +22,7 @@ class Moment(Struct, frozen=True):
     commands: tuple[ScheduledCommand, ...] = ()
 
 
-class Question(Struct, frozen=True):
+class OddsQuery(Struct, frozen=True):
     """What is asked of a future: whether a condition comes true until a virtual time (µs), and within so many events of
     the run, since a future may go in circles."""
 
@@ -34,7 +34,7 @@ class Question(Struct, frozen=True):
 class Future:
     """One future after another, in a simulation that nobody else uses. Raises CommandError for what is no condition."""
 
-    def __init__(self, sim: Simulation, question: Question) -> None:
+    def __init__(self, sim: Simulation, question: OddsQuery) -> None:
         self._sim, self._question = sim, question
         self._stop = sim.stops.wait_for(question.condition, lambda _: True)
 

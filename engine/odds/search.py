@@ -22,7 +22,7 @@ class Round(NamedTuple):
     numbers: range
 
 
-class Turn(NamedTuple):
+class TurningPoint(NamedTuple):
     """The odds after one event, and after a later one; where that is the next, it was decisive."""
 
     before: int
@@ -110,12 +110,12 @@ class Search:
             found.append((self._happened, Estimate(1.0, 1.0, 1.0, self._futures)))
         return found
 
-    def turns(self) -> Iterator[Turn]:
+    def turns(self) -> Iterator[TurningPoint]:
         """How the odds change from each of these events to the next."""
         for (before, was), (after, became) in pairwise(self.curve):
-            yield Turn(before, after, was, became)
+            yield TurningPoint(before, after, was, became)
 
     @property
-    def decisive(self) -> Turn | None:
+    def decisive(self) -> TurningPoint | None:
         """Where the odds changed most, if they did; that is one event, or several between which nobody has looked."""
         return max([one for one in self.turns() if one.is_sure], key=lambda one: one.size, default=None)

@@ -16,7 +16,7 @@ from engine.protocols.statements import Statement
 from engine.protocols.wellformed import Digest, Number
 
 
-class Link(NamedTuple):
+class CheckpointLink(NamedTuple):
     """From one checkpoint to a later one: the epoch and the block of each."""
 
     source_epoch: int
@@ -42,12 +42,12 @@ class Vote(Statement):
     source: Digest
 
     @property
-    def link(self) -> Link:
+    def link(self) -> CheckpointLink:
         """What it is a vote for."""
-        return Link(self.source_epoch, self.source, self.epoch, self.target)
+        return CheckpointLink(self.source_epoch, self.source, self.epoch, self.target)
 
 
-def offence(one: Link, other: Link, spacing: int = 1) -> str:
+def offence(one: CheckpointLink, other: CheckpointLink, spacing: int = 1) -> str:
     """Figure 2: which slashing condition a validator breaks that votes for both, in words; empty if neither.
     They name the heights of blocks, of which there are `spacing` to an epoch."""
     if one.epoch == other.epoch:
@@ -62,7 +62,7 @@ class Slasher(Struct):
     """Holds each vote against the earlier ones of its validator."""
 
     spacing: int = 1  # blocks to an epoch
-    cast: dict[int, list[Link]] = {}
+    cast: dict[int, list[CheckpointLink]] = {}
     highest: dict[int, tuple[int, int]] = {}  # the latest epochs that each has named as source, and as target
 
     def check(self, vote: Vote) -> str:
@@ -82,11 +82,13 @@ def offenders(votes: Iterable[Vote], spacing: int = 1) -> dict[int, str]:
     return {vote.signer: wrong for vote in votes if (wrong := slasher.check(vote))}
 
 
-class Tally(Struct):
+class FinalityTally(Struct):
     """What follows from the votes that somebody has seen, in whatever order they and their blocks have come."""
 
-    backing: dict[Link, int] = {}  # the stake that has voted for each
-    waiting: list[Link] = []  # supermajority links whose source is not justified yet, or whose blocks are missing
+    backing: dict[CheckpointLink, int] = {}  # the stake that has voted for each
+    waiting: list[
+        CheckpointLink
+    ] = []  # supermajority links whose source is not justified yet, or whose blocks are missing
     justified: dict[bytes, int] = {}  # checkpoints with their epochs; the root is justified without votes
 
     def add(self, vote: Vote, stakes: Mapping[int, int]) -> None:
@@ -97,7 +99,7 @@ class Tally(Struct):
         if 3 * before < 2 * total <= 3 * after and link.source_epoch < link.epoch:
             self.waiting.append(link)
 
-    def justify(self, is_in_tree: Callable[[Link], bool]) -> Iterator[Link]:
+    def justify(self, is_in_tree: Callable[[CheckpointLink], bool]) -> Iterator[CheckpointLink]:
         """Justify what can be by now, and give the links that do it. `is_in_tree` says whether both ends are the
         checkpoints that they are said to be, and the target descends from the source."""
         for link in sorted(self.waiting):

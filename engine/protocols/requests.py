@@ -20,7 +20,7 @@ MOST_OF_A_PEER = 256  # things that one peer can have an agent remember at once
 MOST_PEERS = 8  # of whom it is remembered that they have a thing
 
 
-class Wish(Struct):
+class WantedItem(Struct):
     """A thing that is wanted: who said they have it, who of them was not asked yet, and who was asked last."""
 
     said: list[int]
@@ -36,7 +36,7 @@ class Requests(Generic[T]):
     __slots__ = ("of_peer", "wishes")
 
     def __init__(self) -> None:
-        self.wishes: dict[T, Wish] = {}
+        self.wishes: dict[T, WantedItem] = {}
         self.of_peer: dict[int, int] = {}  # how many things it said it has, of those that are wanted
 
     def __repr__(self) -> str:
@@ -58,7 +58,7 @@ class Requests(Generic[T]):
             return False
         self.of_peer[peer] = count + 1
         if wish is None:
-            self.wishes[name] = Wish([peer], [peer])
+            self.wishes[name] = WantedItem([peer], [peer])
         else:
             wish.said.append(peer)
             wish.unasked.append(peer)
@@ -113,8 +113,8 @@ class Requests(Generic[T]):
         wish.asked, wish.since, wish.tries = peer, now, wish.tries + 1
         return peer
 
-    def __getstate__(self) -> tuple[dict[T, Wish], dict[int, int]]:
+    def __getstate__(self) -> tuple[dict[T, WantedItem], dict[int, int]]:
         return self.wishes, self.of_peer
 
-    def __setstate__(self, state: tuple[dict[T, Wish], dict[int, int]]) -> None:
+    def __setstate__(self, state: tuple[dict[T, WantedItem], dict[int, int]]) -> None:
         self.wishes, self.of_peer = state

@@ -7,14 +7,14 @@ from math import isqrt
 
 from engine.history.describe import plural
 from engine.sweep.ranges import Axis, name_of
-from engine.sweep.tally import FEW, Summary, Tally
+from engine.sweep.tally import FEW, Samples, Summary
 from engine.views.sweep import Dot, HeatMap, Scatter, SweepCurve, SweepPicture, SweepPlot
 
 WIDEST, TALLEST = 60, 40  # fields of a map
 PARTS = (8, 48)  # of a histogram, at least and at most
 
 
-def picture(tally: Tally) -> SweepPicture | None:
+def picture(tally: Samples) -> SweepPicture | None:
     """Over two parameters with many values a map; else curves over the one with the most values, a curve for each value
     of another that has few. Of further parameters all values count together. Without any, how the runs differ. None
     while there are no values."""
@@ -35,7 +35,7 @@ def _has_numbers(axis: Axis) -> bool:
     return not any(isinstance(value, (str, bool)) for value in axis.values)
 
 
-def _about(tally: Tally, summaries: Sequence[Summary]) -> str:
+def _about(tally: Samples, summaries: Sequence[Summary]) -> str:
     """What a dot is: `mean of 20 runs`."""
     runs = {one.estimate.runs for one in summaries}
     what = "share" if tally.is_binary else "mean"
@@ -44,7 +44,7 @@ def _about(tally: Tally, summaries: Sequence[Summary]) -> str:
     return f"{what} of {plural(max(runs), 'run')}" if len(runs) == 1 else f"{what} of up to {plural(max(runs), 'run')}"
 
 
-def _plot(tally: Tally, across: Axis, apart: Axis | None) -> SweepPlot:
+def _plot(tally: Samples, across: Axis, apart: Axis | None) -> SweepPlot:
     names = [across.name] if apart is None else [across.name, apart.name]
     found = tally.summaries(names)
     numbers = _has_numbers(across)
@@ -75,7 +75,7 @@ def _plot(tally: Tally, across: Axis, apart: Axis | None) -> SweepPlot:
     )
 
 
-def _map(tally: Tally, across: Axis, up: Axis) -> HeatMap:
+def _map(tally: Samples, across: Axis, up: Axis) -> HeatMap:
     found = tally.summaries([up.name, across.name])
     values = {(one.params[up.name], one.params[across.name]): one.estimate.value for one in found}
     rows = up.values[::-1]
@@ -91,7 +91,7 @@ def _map(tally: Tally, across: Axis, up: Axis) -> HeatMap:
     )
 
 
-def _scatter(tally: Tally) -> Scatter:
+def _scatter(tally: Samples) -> Scatter:
     values = [value for runs in tally.found.values() for value in runs.values() if value is not None]
     low, high = min(values), max(values)
     parts = min(PARTS[1], max(PARTS[0], 2 * isqrt(len(values)))) if high > low else 1

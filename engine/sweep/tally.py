@@ -58,7 +58,7 @@ class Comparison(Struct, frozen=True):
     difference: Estimate
 
 
-class Tally:
+class Samples:
     """The values of a figure, by the values of the parameters that vary, and by seed."""
 
     def __init__(self, plan: Plan, figure: Figure) -> None:

@@ -17,7 +17,7 @@ Links = dict[int, tuple[int, ...]]
 """Each agent's neighbours, ascending."""
 
 
-class Draws(Protocol):
+class RandomSource(Protocol):
     """The source of randomness that a join draws from."""
 
     def below(self, n: int, /) -> int:
@@ -97,7 +97,7 @@ class Topology:
     def _build(self, n: int) -> Links:
         raise NotImplementedError
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         """Link the new `agent`, who is not among the members yet."""
         raise NotImplementedError
 
@@ -164,7 +164,7 @@ class Topology:
 
     # Changes
 
-    def join(self, agent: int, stream: Draws) -> tuple[int, ...]:
+    def join(self, agent: int, stream: RandomSource) -> tuple[int, ...]:
         """Link a new agent as the kind has it, and return its neighbours.
 
         Raises StateError when the agent is there already.

@@ -13,7 +13,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.errors import ScenarioError, StateError
-from engine.topology.graph import AllBut, Draws, Links, Topology, position
+from engine.topology.graph import AllBut, Links, RandomSource, Topology, position
 
 __all__ = [
     "GRID_WIDEST",
@@ -50,7 +50,7 @@ class Star(Topology):
         spoke = (0,)
         return {0: tuple(range(1, n))} | dict.fromkeys(range(1, n), spoke)
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         if 0 in self:
             self._link(0, agent)
 
@@ -66,7 +66,7 @@ class Mesh(Topology):
     def _build(self, n: int) -> Links:
         return {}
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         del self._links[agent]
         self._changed.discard(agent)
 
@@ -116,7 +116,7 @@ class Ring(Topology):
         links[0], links[n - 1] = (1, n - 1), (0, n - 2)
         return links
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         if self.size >= 3:
             self._unlink(self._members[0], self._members[-1])
         for end in self._members[:1], self._members[-1:]:
@@ -128,7 +128,7 @@ class Ring(Topology):
             self._link(a, b)
 
 
-class Tree(Topology):
+class BalancedTree(Topology):
     """A balanced tree below agent 0; every agent's id is higher than its parent's.
 
     A newcomer hangs below the first agent with room. A departed agent's children go to its parent; when the
@@ -155,7 +155,7 @@ class Tree(Topology):
         row = self._links[agent]
         return row[1:] if row and row[0] < agent else row
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         for parent in self._members:
             if len(self.children(parent)) < TREE_CHILDREN:
                 self._link(parent, agent)
@@ -196,7 +196,7 @@ class Hybrid(Topology):
         """The clusters in the order of the ring, each with its head first."""
         return [list(cluster) for cluster in self._clusters if cluster]
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         place = min(range(len(self._clusters)), key=lambda c: (len(self._clusters[c]), c))
         for other in self._clusters[place]:
             self._link(other, agent)
@@ -260,7 +260,7 @@ class Grid(Topology):
             yield cell + 1
         yield cell + self.columns
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         taken = {self._places.get(i, i): i for i in self._members}
         cell = 0
         while cell in taken or (taken and not any(near in taken for near in self._beside(cell))):
@@ -289,7 +289,7 @@ class SmallWorld(Topology):
         graph = nx.connected_watts_strogatz_graph(n, SMALL_WORLD_DEGREE, 1 / SMALL_WORLD_REWIRED, seed=self.seed)
         return _links_of(graph)
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         half = SMALL_WORLD_DEGREE // 2
         if self.size <= SMALL_WORLD_DEGREE:
             for other in self._members:
@@ -307,7 +307,7 @@ class SmallWorld(Topology):
             self._link(ahead, agent)
         self._mend([*torn, agent])
 
-    def _stranger(self, agent: int, stream: Draws) -> int:
+    def _stranger(self, agent: int, stream: RandomSource) -> int:
         while True:
             other = self._members[stream.below(self.size)]
             if not self.connected(other, agent):
@@ -335,7 +335,7 @@ class RandomRegular(Topology):
             if nx.is_connected(graph):
                 return _links_of(graph)
 
-    def _attach(self, agent: int, stream: Draws) -> None:
+    def _attach(self, agent: int, stream: RandomSource) -> None:
         if self.size <= REGULAR_DEGREE:
             for other in self._members:
                 self._link(other, agent)
@@ -392,7 +392,7 @@ TOPOLOGIES: dict[str, TopologySpec] = {
         TopologySpec("star", "star", "one agent in the centre, linked with all others", 2, Star),
         TopologySpec("mesh", "mesh", "everybody linked with everybody", 2, Mesh),
         TopologySpec("ring", "ring", "each agent linked with the one before and the one after", 3, Ring),
-        TopologySpec("tree", "tree", "each agent has a parent and up to two children", 2, Tree),
+        TopologySpec("tree", "tree", "each agent has a parent and up to two children", 2, BalancedTree),
         TopologySpec("hybrid", "hybrid", "close-knit clusters whose heads form a ring", 6, Hybrid),
         TopologySpec("grid", "grid", "rows and columns, linked with the four beside", 4, Grid),
         TopologySpec(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import islice
 
 from engine.duration import SECOND
-from engine.events import IN_FLIGHT, Kind
+from engine.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Kind
 from engine.history.trace import CAPACITY, MASK
 from engine.simulation import Simulation
 from engine.views.panes import CallsView, Layout
@@ -24,17 +24,17 @@ def calls(sim: Simulation, layout: Layout) -> CallsView:
     window = round(SECONDS * sim.scenario.default_speed * SECOND)
     found: dict[tuple[int, int], tuple[float, bool]] = {}
     for one in islice(sim.calendar, MOST_MOVING):
-        if one[4] in IN_FLIGHT and one[3] in place and one[2] in place:
-            found[place[one[3]], place[one[2]]] = 0.0, False
+        if one[KIND] in IN_FLIGHT and one[SOURCE] in place and one[TARGET] in place:
+            found[place[one[SOURCE]], place[one[TARGET]]] = 0.0, False
     ring, now = sim.trace.ring, sim.now
     for index in range(sim.events, max(0, sim.events - CAPACITY), -1):
         event = ring[index & MASK]
-        if event is None or event[0] < now - window:
+        if event is None or event[TIME] < now - window:
             break
-        if event[4] in _ENDS and event[3] in place and event[2] in place:
-            pair = place[event[3]], place[event[2]]
+        if event[KIND] in _ENDS and event[SOURCE] in place and event[TARGET] in place:
+            pair = place[event[SOURCE]], place[event[TARGET]]
             if pair not in found:
-                found[pair] = max(0.01, (now - event[0]) / window), event[4] in _STOPPED
+                found[pair] = max(0.01, (now - event[TIME]) / window), event[KIND] in _STOPPED
     return CallsView(
         agents=tuple([sim.names[agent] for agent in order]),
         ids=tuple(order),

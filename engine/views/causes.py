@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.events import NOBODY
+from engine.events import NOBODY, TARGET, TIME
 from engine.history.causes import Find, chain, first_about
 from engine.history.trace import CAPACITY, MASK, TraceEvent
 from engine.simulation import Simulation
@@ -112,8 +112,8 @@ def _event_at(sim: Simulation, time: int, agent: int) -> int:
     """The event of an agent at a moment; 0 where it is not kept any more."""
     for index in range(sim.events, max(0, sim.events - CAPACITY), -1):
         event = sim.trace.ring[index & MASK]
-        if event is None or event[0] < time:
+        if event is None or event[TIME] < time:
             break
-        if event[0] == time and event[2] == agent:
+        if event[TIME] == time and event[TARGET] == agent:
             return index
     return 0

@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from math import isqrt, sqrt
 
 from engine.topology.graph import Topology
-from engine.topology.topology import Grid, Hybrid, RandomRegular, Star, Tree
+from engine.topology.topology import BalancedTree, Grid, Hybrid, RandomRegular, Star
 from engine.views.shapes import ASPECT, CENTRE, Point, along, closest, disc, ellipse, fit, tidy
 
 FEWEST, MOST_AROUND, MOST_IN_ROWS = 12, 24, 40
@@ -46,7 +46,7 @@ def _arrange(topology: Topology) -> tuple[list[Cluster], Centres]:
             return _star(topology)
         case Grid():
             return _grid(topology)
-        case Tree():
+        case BalancedTree():
             return _tree(topology)
         case Hybrid():
             return _hybrid(topology)
@@ -89,7 +89,7 @@ def _grid(topology: Grid) -> tuple[list[Cluster], Centres]:
     return [tiles[tile] for tile in used], lambda _: centres
 
 
-def _tree(topology: Tree) -> tuple[list[Cluster], Centres]:
+def _tree(topology: BalancedTree) -> tuple[list[Cluster], Centres]:
     """Subtrees, cut off as soon as they are large enough; what is left is with the root."""
     enough = topology.size / _count(topology.size, MOST_AROUND)
     weight = dict.fromkeys(topology.members, 1)

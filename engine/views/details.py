@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.duration import SECOND, brief_duration
 from engine.envelope import Envelope
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, SENT, SOURCE, TARGET, Event, Kind
 from engine.history.describe import kind_of, summary_of
 from engine.history.trace import CAPACITY, MASK
 from engine.simulation import Simulation
@@ -54,10 +54,10 @@ def agent_words(sim: Simulation, agent: int) -> Words:
 
 def message_words(sim: Simulation, number: int) -> Words | None:
     """What has become of a message, what it carries, and which messages led to it, the last of them first."""
-    event = next((one for one in _latest(sim) if one[1] == number), None)
+    event = next((one for one in _latest(sim) if one[NUMBER] == number), None)
     moving = None if event is not None else sim.calendar.find(number)
     found = event or moving
-    if found is None or found[4] not in _FATES or found[3] == NOBODY or not sim.network.is_agent(found[2]):
+    if found is None or found[KIND] not in _FATES or found[SOURCE] == NOBODY or not sim.network.is_agent(found[TARGET]):
         return None
     due, _, _, _, kind, message, _, sent = found
     took = brief_duration(due - sent)
@@ -67,11 +67,11 @@ def message_words(sim: Simulation, number: int) -> Words | None:
         words, tone = _FATES[kind]
         lines = [(f"{words} at {due / SECOND:,.3f}s, after {took}", tone)]
     content = message.body if isinstance(message, Envelope) else message
-    lines.append((content_in_words(sim, content, summary_of(message, CONTENT), found[2]), "plain"))
+    lines.append((content_in_words(sim, content, summary_of(message, CONTENT), found[TARGET]), "plain"))
     causes = _causes(sim, found)
     if causes:
         lines.append(("because of", "dim"))
-        lines += [(f"{_route(sim, one)}, sent at {one[7] / SECOND:,.3f}s", "plain") for one in causes]
+        lines += [(f"{_route(sim, one)}, sent at {one[SENT] / SECOND:,.3f}s", "plain") for one in causes]
     return Words(_route(sim, found), tuple(lines))
 
 
@@ -84,11 +84,11 @@ def _causes(sim: Simulation, event: Event) -> list[Event]:
     found: list[Event] = []
     while len(found) < SHOWN_CAUSES and (at := (found or [event])[-1][6]) > max(0, sim.events - CAPACITY):
         cause = sim.trace.ring[at & MASK]
-        if cause is None or cause[4] not in (Kind.DELIVER, Kind.ENVELOPE) or cause[3] == NOBODY:
+        if cause is None or cause[KIND] not in (Kind.DELIVER, Kind.ENVELOPE) or cause[SOURCE] == NOBODY:
             break
         found.append(cause)
     return found
 
 
 def _route(sim: Simulation, event: Event) -> str:
-    return f"{kind_of(event[5])} {sim.names[event[3]]} → {sim.names[event[2]]}"
+    return f"{kind_of(event[MESSAGE])} {sim.names[event[SOURCE]]} → {sim.names[event[TARGET]]}"

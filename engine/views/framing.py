@@ -13,7 +13,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from engine.duration import SECOND
-from engine.events import IN_FLIGHT, Event, Kind
+from engine.events import IN_FLIGHT, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.failures import AUTHORS_FAULTS
 from engine.history.causes import Find
 from engine.history.describe import kind_of, letter_of, summary_of
@@ -199,8 +199,8 @@ class Framer:
             tone, label = sim.scenario.node_style(sim, sim.agents[agent])
             nodes.append(NetworkNode(agent, sim.names[agent], sim.health(agent), tone, label, group_of.get(agent, 0)))
         glow = round(GLOW * sim.scenario.default_speed * SECOND)
-        moving = [event for event in sim.calendar if event[4] in IN_FLIGHT and sim.network.is_agent(event[2])]
-        kinds = Counter(kind_of(event[5]) for event in moving)
+        moving = [event for event in sim.calendar if event[KIND] in IN_FLIGHT and sim.network.is_agent(event[TARGET])]
+        kinds = Counter(kind_of(event[MESSAGE]) for event in moving)
         looks = self.looks()
         letters = {kind: one.glyph for kind, one in looks.items()} | letters_for(kinds.keys() - looks.keys())
         return NetworkView(
@@ -245,7 +245,9 @@ class Framer:
         scenario = self.sim.scenario
         view = scenario.stage(self.sim)
         if view is None:
-            lines: list[tuple[str, Tone]] = [(text, "plain") for text in (scenario.teaches, *scenario.sources) if text]
+            lines: list[tuple[str, Tone]] = [
+                (text, "plain") for text in (scenario.description, *scenario.sources) if text
+            ]
             lines += [(f"Try: {one.title}. {one.watch}", "accent") for one in scenario.experiments]
             view = StageView(scenario.title, (spacetime(self.sim), Words(scenario.title, tuple(lines))))
         detail = (scenario.detail(self.sim, chosen) or detail_of(self.sim, chosen)) if chosen else None
@@ -304,16 +306,16 @@ class Framer:
         """Everything about one agent."""
         sim = self.sim
         found = sim.agent(agent)
-        mail = [e for e in sim.calendar if e[4] in IN_FLIGHT and e[2] == agent][:SHOWN_MESSAGES]
-        letters = letters_for(kind_of(event[5]) for event in mail)
+        mail = [e for e in sim.calendar if e[KIND] in IN_FLIGHT and e[TARGET] == agent][:SHOWN_MESSAGES]
+        letters = letters_for(kind_of(event[MESSAGE]) for event in mail)
         return Inspection(
             row=self.row(agent),
             now=sim.now,
             state=state_of(sim, found),
             durable=type(found).durable,
-            timers=tuple(sorted((summary_of(name), event[0]) for name, event in found.ctx.timers.items())),
+            timers=tuple(sorted((summary_of(name), event[TIME]) for name, event in found.ctx.timers.items())),
             mail=tuple(_moving(event, letters) for event in mail),
-            senders={event[3]: sim.names[event[3]] for event in mail},
+            senders={event[SOURCE]: sim.names[event[SOURCE]] for event in mail},
             events=tuple(
                 [
                     replace(log_line(event), summary=event_in_words(sim, event, found))
@@ -323,7 +325,7 @@ class Framer:
             reach=sim.reachability().explain(agent, sim.names.__getitem__) if sim.network.cuts else "",
         )
 
-    def twin(self, agent: int, which: int = 0) -> Inspection | None:
+    def counterpart(self, agent: int, which: int = 0) -> Inspection | None:
         """The same agent in one of the other runs that are shown, from 0; None where there is no such."""
         return None
 

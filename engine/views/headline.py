@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from engine.duration import SECOND
-from engine.events import IN_FLIGHT
+from engine.events import IN_FLIGHT, KIND, MESSAGE
 from engine.history.describe import kind_of, plural
 from engine.history.landmarks import plain_landmark, teller
 from engine.simulation import Simulation
@@ -82,7 +82,7 @@ def _quiet(sim: Simulation, story: NarrationLine | None) -> Headline:
         is_old = sim.now - story.time > READING * sim.scenario.default_speed * SECOND
         text = f"at {story.time / SECOND:,.1f}s · {story.text}" if is_old else story.text
         return Headline((text,), "dim", QUIET, index=story.index)
-    moving = Counter([kind_of(event[5]) for event in sim.calendar if event[4] in IN_FLIGHT])
+    moving = Counter([kind_of(event[MESSAGE]) for event in sim.calendar if event[KIND] in IN_FLIGHT])
     if moving:
         brief = f"{plural(moving.total(), 'message')} under way"
         kinds = ", ".join([kind for kind, _ in moving.most_common(3)]) + (", …" if len(moving) > 3 else "")

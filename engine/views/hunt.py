@@ -17,7 +17,7 @@ class Tried(Struct, frozen=True):
     is_broken: bool = False
 
 
-class Way(Struct, frozen=True):
+class StrategyView(Struct, frozen=True):
     """What a way of looking has done so far: its runs, and the pairs of notes that it was the first to show."""
 
     name: str
@@ -26,7 +26,7 @@ class Way(Struct, frozen=True):
     new: int = 0
 
 
-class Find(Struct, frozen=True):
+class FindView(Struct, frozen=True):
     """What breaks, when and by which event, and the shortest script so far that breaks it; `lengths` is how many
     commands it had from the first one on."""
 

@@ -6,7 +6,7 @@ from engine.duration import brief_duration
 from engine.judge.judges import Misfit
 from engine.judge.operations import Operation
 from engine.simulation import Simulation
-from engine.views.stage import Lifeline, Lifelines, LifeState, Stretch, Words
+from engine.views.stage import Lifeline, Lifelines, LifeState, StateSpan, Words
 
 MARGIN = 1.2  # the axis moves in steps, which must not cut the first bar off
 LEGEND = (LifeState("▂", "asked and answered", "accent"), LifeState("▂", "not answered", "warn"),
@@ -37,14 +37,14 @@ def _line(sim: Simulation, one: Operation, misfit: Misfit) -> Lifeline:
     return Lifeline(one.client, sim.name_of(one.client), bars, str(one), "bad" if is_wrong else "plain", weight)
 
 
-def _bar(one: Operation, misfit: Misfit) -> Stretch:
+def _bar(one: Operation, misfit: Misfit) -> StateSpan:
     name, about, end = f"#{one.number}", str(one), misfit.operation.returned
     if one.number == misfit.operation.number:
-        return Stretch(one.invoked, end, 2, name, about, "✕", "bad")
+        return StateSpan(one.invoked, end, 2, name, about, "✕", "bad")
     place = str(misfit.order.index(one.number) + 1) if one.number in misfit.order else ""
     if 0 <= one.returned <= end:
-        return Stretch(one.invoked, one.returned, 0, name, about, place, "dim")
-    return Stretch(one.invoked, end, 1, name, about)
+        return StateSpan(one.invoked, one.returned, 0, name, about, place, "dim")
+    return StateSpan(one.invoked, end, 1, name, about)
 
 
 def operation_named(sim: Simulation, key: str) -> Operation | None:

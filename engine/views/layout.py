@@ -6,7 +6,7 @@ Made only when a pane asks. The same topology always has the same layout.
 from __future__ import annotations
 
 from engine.topology.graph import Topology
-from engine.topology.topology import Grid, Hybrid, RandomRegular, Star, Tree
+from engine.topology.topology import BalancedTree, Grid, Hybrid, RandomRegular, Star
 from engine.views.clusters import clustered
 from engine.views.force import force_directed
 from engine.views.panes import Layout
@@ -38,7 +38,7 @@ def make_layout(topology: Topology, version: int) -> Layout:
         edges=tuple(topology.edges()) if total <= min(MOST_EDGES, MOST_LINKED * len(positions) // 2) else (),
         edges_total=total,
         clusters=tuple(clusters),
-        is_round=not clusters and not isinstance(topology, (Star, Grid, Tree, Hybrid, RandomRegular)),
+        is_round=not clusters and not isinstance(topology, (Star, Grid, BalancedTree, Hybrid, RandomRegular)),
     )
 
 
@@ -53,7 +53,7 @@ def _apart(topology: Topology) -> dict[int, Point]:
             return centre | dict(zip(leaves, ellipse(len(leaves)), strict=True))
         case Grid():
             return _grid(topology)
-        case Tree():
+        case BalancedTree():
             placed = tidy(members[0], topology.children)
             columns = max(column for column, _ in placed.values())
             layers = max(depth for _, depth in placed.values())

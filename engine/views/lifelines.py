@@ -7,7 +7,7 @@ from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 
 from engine.simulation import Simulation
-from engine.views.stage import Lifeline, Lifelines, LifeState, Stretch
+from engine.views.stage import Lifeline, Lifelines, LifeState, StateSpan
 from engine.views.tone import Tone
 
 ALIKE = re.compile(rb"([^\0])\1*", re.DOTALL)  # samples in a row that say the same
@@ -35,7 +35,7 @@ def lifelines(
     return Lifelines(title, tuple(legend), tuple(lines), sim.now, window)
 
 
-def stretches(sim: Simulation, agents: Sequence[int], since: int) -> dict[int, tuple[Stretch, ...]]:
+def stretches(sim: Simulation, agents: Sequence[int], since: int) -> dict[int, tuple[StateSpan, ...]]:
     """What agents were at from a time on (µs) until now, as far as it was sampled."""
     series, many = sim.series, len(sim.agents)
     first = max(0, bisect_right(series.times, since) - 1)
@@ -43,7 +43,7 @@ def stretches(sim: Simulation, agents: Sequence[int], since: int) -> dict[int, t
     rows = [*series.states[first:], sim.scenario.states(sim)]
     whole = b"".join([row.ljust(many, b"\0") for row in rows])  # of those who had not come yet
     return {
-        agent: tuple([Stretch(times[a], times[b], state[0] - 1) for state, a, b in _runs(whole[agent::many])])
+        agent: tuple([StateSpan(times[a], times[b], state[0] - 1) for state, a, b in _runs(whole[agent::many])])
         for agent in agents
     }
 

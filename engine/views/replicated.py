@@ -14,7 +14,7 @@ from engine.protocols.ledger import Transfer, account_of
 from engine.protocols.quorums import reached
 from engine.protocols.replicated import GENESIS, Batch, Executed, Request, short
 from engine.simulation import Simulation
-from engine.views.stage import Block, Chain, Tip, Words
+from engine.views.stage import Chain, ChainBlock, Tip, Words
 from engine.views.tone import Tone
 
 SHOWN_BLOCKS = 400  # heights in the fork view
@@ -61,13 +61,13 @@ def chain_view(sim: Simulation, group: Group) -> Chain:
     lowest = max([one.block.seq for one in found.values() if one.block.parent not in found], default=1)
     kept = {id: one for id, one in found.items() if one.block.seq >= lowest}
     canonical = _canonical(kept, [one.head for one in replicas if one.id in group.trusted])
-    blocks = [Block(short(GENESIS), "", 0, "0", "canonical", note="the beginning")] if lowest <= 1 else []
+    blocks = [ChainBlock(short(GENESIS), "", 0, "0", "canonical", note="the beginning")] if lowest <= 1 else []
     for done in sorted(kept.values(), key=lambda done: (done.block.seq, done.time)):
         block, maker = done.block, group.proposer(done.view)
         has = sum([replica.executed >= block.seq for replica in replicas])
         is_stale = block.id not in canonical
         blocks.append(
-            Block(
+            ChainBlock(
                 id=block.name,
                 parent=short(block.parent),
                 height=block.seq,

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Sequence
 from heapq import nsmallest
 from itertools import islice
 
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.history.describe import kind_of, summary_of
 from engine.history.trace import CAPACITY, MASK, Noted, Trace, TraceEvent
 from engine.simulation import Simulation
@@ -46,7 +46,7 @@ def sequence(sim: Simulation, agent: int | None = None, only: str = "") -> Seque
     for index, what in items:
         if isinstance(what, Noted):
             shown.append(mark_of(trace.describe_note(what), what.serial))
-        elif what[4] in _MARKS:
+        elif what[KIND] in _MARKS:
             shown.append(mark_of(trace.describe(index, what)))
         else:
             shown.append(_arrow(sim.names, index, what, since))
@@ -145,13 +145,19 @@ def _ranked(trace: Trace, who: list[int], agent: int | None) -> list[int]:
     ring, total = trace.ring, trace.total
     recent = [ring[index & MASK] for index in range(max(1, total - RECENT + 1), total + 1)]
     lately, ever = _partners(recent, agent), _partners(ring, agent)
-    busy = Counter([event[2] for event in ring if event is not None]) if len(who) > LANES else Counter[int]()
+    busy = Counter([event[TARGET] for event in ring if event is not None]) if len(who) > LANES else Counter[int]()
     return nsmallest(LANES, who, key=lambda a: (a != agent, -lately[a], -ever[a], -busy[a], a))
 
 
 def _partners(events: Iterable[Event | None], agent: int | None) -> Counter[int]:
     """With whom an agent exchanged how many of these messages."""
-    return Counter([e[3] if e[2] == agent else e[2] for e in events if e and (e[2] == agent or e[3] == agent)])
+    return Counter(
+        [
+            e[SOURCE] if e[TARGET] == agent else e[TARGET]
+            for e in events
+            if e and (e[TARGET] == agent or e[SOURCE] == agent)
+        ]
+    )
 
 
 def _happened(sim: Simulation, lanes: frozenset[int], chosen: frozenset[int]) -> list[tuple[int, Event | Noted]]:
@@ -164,11 +170,11 @@ def _happened(sim: Simulation, lanes: frozenset[int], chosen: frozenset[int]) ->
         event = ring[index & MASK]
         if event is None:
             continue
-        target, source = event[2], event[3]
+        target, source = event[TARGET], event[SOURCE]
         if target in lanes:
-            shown = target in chosen or source in lanes or event[4] in _MARKS
+            shown = target in chosen or source in lanes or event[KIND] in _MARKS
         else:
-            shown = source in chosen or event[4] == Kind.COMMAND
+            shown = source in chosen or event[KIND] == Kind.COMMAND
         if shown:
             found.append((index, 0, event))
             if len(found) == ITEMS:
@@ -244,8 +250,8 @@ def _arrow(names: Sequence[str], index: int, event: Event, since: dict[int, int]
 def _moving(sim: Simulation, lanes: frozenset[int], chosen: frozenset[int]) -> list[SequenceArrow]:
     found: list[SequenceArrow] = []
     for event in islice(sim.calendar, LOOKED_AT):
-        target, source = event[2], event[3]
-        if event[4] in IN_FLIGHT and (
+        target, source = event[TARGET], event[SOURCE]
+        if event[KIND] in IN_FLIGHT and (
             (target in lanes and source in lanes) or ((target in chosen or source in chosen) and source != target)
         ):
             found.append(_arrow(sim.names, 0, event, {}))

@@ -72,7 +72,7 @@ BlockStatus = Literal["canonical", "stale", "hidden", "invalid", "orphan"]
 refused by the honest agents; waiting for a parent that nobody who knows it has."""
 
 
-class Block(Struct, frozen=True):
+class ChainBlock(Struct, frozen=True):
     """A block in the fork view. `id` names it (its hash, in hex), `label` is as much of that as is shown."""
 
     id: str
@@ -114,7 +114,7 @@ class Chain(Struct, frozen=True):
     """
 
     title: str
-    blocks: tuple[Block, ...]
+    blocks: tuple[ChainBlock, ...]
     tips: tuple[Tip, ...]
     reorganisations: tuple[Reorganisation, ...] = ()  # the latest few, oldest first
     final: int = -1  # blocks up to this height can never be undone; −1 where nothing ever is final
@@ -127,7 +127,7 @@ class Chain(Struct, frozen=True):
 BidStatus = Literal["open", "best", "won", "lost", "refused", "late"]
 
 
-class Bid(Struct, frozen=True):
+class BoardBid(Struct, frozen=True):
     """A bid for a task; `refused` means that the bidder would not bid, and `text` says why."""
 
     bidder: int
@@ -143,7 +143,7 @@ class BoardTask(Struct, frozen=True):
     id: str
     about: str  # "weld, size 4, deadline 12s"
     state: str  # announced, bidding, awarded, done, expired, refused: as the scenario words it
-    bids: tuple[Bid, ...] = ()
+    bids: tuple[BoardBid, ...] = ()
     tone: Tone = "plain"
     winner: int = -1
     winner_name: str = ""
@@ -301,7 +301,7 @@ class LifeState(Struct, frozen=True):
     once: bool = False
 
 
-class Stretch(Struct, frozen=True):
+class StateSpan(Struct, frozen=True):
     """For how long (from, to, in µs) an agent was at something: `state` is the number of an entry of the legend. It may
     have a name, by which it can be selected, a word or two about it, and something that came of it."""
 
@@ -320,7 +320,7 @@ class Lifeline(Struct, frozen=True):
 
     id: int
     name: str
-    stretches: tuple[Stretch, ...]
+    stretches: tuple[StateSpan, ...]
     note: str = ""
     tone: Tone = "dim"  # of the note
     weight: int = 0

@@ -7,7 +7,7 @@ from itertools import cycle, islice
 
 from engine.agent import Agent
 from engine.duration import SECOND
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, TIME, Event, Kind
 from engine.history.describe import kind_of
 from engine.history.trace import CAPACITY, MASK, Noted
 from engine.simulation import Simulation
@@ -46,16 +46,20 @@ def recent(sim: Simulation, since: int, most: int = CAPACITY) -> list[Passage]:
     """The messages that ended after the time `since` (µs), oldest first, as far as the trace remembers them."""
     found: list[Passage] = []
     for index, event in _backwards(sim, most):
-        if event[0] < since:
+        if event[TIME] < since:
             break
-        if event[4] in _ENDS and event[3] != NOBODY and 0 <= event[2] < len(sim.names):
+        if event[KIND] in _ENDS and event[SOURCE] != NOBODY and 0 <= event[TARGET] < len(sim.names):
             found.append(_passage(event, index))
     return found[::-1]
 
 
 def under_way(sim: Simulation, most: int) -> list[Passage]:
     """The messages that have been sent and not arrived, the soonest first."""
-    moving = (one for one in sim.calendar if one[4] in IN_FLIGHT and one[3] != NOBODY and sim.network.is_agent(one[2]))
+    moving = (
+        one
+        for one in sim.calendar
+        if one[KIND] in IN_FLIGHT and one[SOURCE] != NOBODY and sim.network.is_agent(one[TARGET])
+    )
     return [_passage(event) for event in islice(moving, most)]
 
 
@@ -83,7 +87,7 @@ def _lately(sim: Simulation, lanes: Collection[int], quiet: Collection[str], win
     found: list[Passage] = []
     left, last = window, sim.now
     for index, event in _backwards(sim):
-        if event[4] not in _ENDS or event[2] not in lanes or event[3] not in lanes:
+        if event[KIND] not in _ENDS or event[TARGET] not in lanes or event[SOURCE] not in lanes:
             continue
         one = _passage(event, index)
         found.append(one)

@@ -13,7 +13,7 @@ from engine.duration import SECOND
 from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.simulation import Simulation
-from engine.views.stage import Lifeline, Lifelines, LifeState, Stretch
+from engine.views.stage import Lifeline, Lifelines, LifeState, StateSpan
 from engine.views.tone import Tone
 from scenarios.auction import measures
 from scenarios.auction.manager import Manager, Record
@@ -36,7 +36,7 @@ PRICES = {
     "english": "the limit of its last rival",
 }
 GOES_DOWN = frozenset({"crash", "failed", "leave"})
-Strips = dict[int, list[Stretch]]
+Strips = dict[int, list[StateSpan]]
 
 
 def lives(sim: Simulation) -> Lifelines:
@@ -52,7 +52,7 @@ def lives(sim: Simulation) -> Lifelines:
     here = [one for one in measures.workers(sim) if one.id not in sim.lifecycle.left or past.works[one.id]]
     chosen = sorted(here, key=lambda one: (not past.works[one.id], one.id))[:LINES]
     for one in sorted(chosen, key=lambda one: one.id):
-        rests = [Stretch(start, end, FREE) for start, end in past.up(one)]
+        rests = [StateSpan(start, end, FREE) for start, end in past.up(one)]
         is_busy = any(work.end >= sim.now for work in past.works[one.id])  # in whichever of its rows
         is_news = bool(past.down[one.id]) or (record is not None and record.winner == one.id)
         for number, strip in enumerate(_side_by_side(past.works[one.id])):
@@ -110,14 +110,14 @@ class Past:
         elif kind in OF_TASKS:
             glyph, tone = OF_TASKS[kind]
             glyph = "↻" if kind == "announced" and note.data["times"] > 1 else glyph
-            self.calls[agent].append(Stretch(time, time, CALLS, outcome=f"{glyph} {note.data['task']}", tone=tone))  # type: ignore[arg-type]
+            self.calls[agent].append(StateSpan(time, time, CALLS, outcome=f"{glyph} {note.data['task']}", tone=tone))  # type: ignore[arg-type]
         elif kind in GOES_DOWN:
             self._fell.setdefault(agent, time)
             for who, task in [one for one in self._begun if one[0] == agent]:
                 self._end(who, task, time, "✕")
             self._step_down(agent, time)
         elif kind == "restart" and agent in self._fell:
-            self.down[agent].append(Stretch(self._fell.pop(agent), time, DOWN))
+            self.down[agent].append(StateSpan(self._fell.pop(agent), time, DOWN))
         elif kind == "took-over":
             self._acts[agent] = time
         elif kind == "stepped-down":
@@ -127,7 +127,7 @@ class Past:
         start = self._begun.pop((agent, task), time)
         if time >= self._since:
             tone: Tone = "good" if glyph == "✓" else "bad" if glyph == "✕" else "warn"
-            self.works[agent].append(Stretch(start, time, WORKS, task, self._about(agent, task), glyph, tone))
+            self.works[agent].append(StateSpan(start, time, WORKS, task, self._about(agent, task), glyph, tone))
 
     def _pay(self, agent: int, task: str, amount: float) -> None:
         mine = self.works[agent]
@@ -138,7 +138,7 @@ class Past:
 
     def _step_down(self, agent: int, time: int) -> None:
         if agent in self._acts:
-            self.leads[agent].append(Stretch(self._acts.pop(agent), time, ACTS))
+            self.leads[agent].append(StateSpan(self._acts.pop(agent), time, ACTS))
 
     def _about(self, agent: int, name: str) -> str:
         """A task in a word, `weld-3`; before it, that somebody else had it before."""
@@ -150,16 +150,16 @@ class Past:
         """What lasts until now."""
         sim = self._sim
         for (agent, task), start in self._begun.items():
-            self.works[agent].append(Stretch(start, sim.now, WORKS, task, self._about(agent, task)))
+            self.works[agent].append(StateSpan(start, sim.now, WORKS, task, self._about(agent, task)))
         for agent, start in self._acts.items():
-            self.leads[agent].append(Stretch(start, sim.now, ACTS))
+            self.leads[agent].append(StateSpan(start, sim.now, ACTS))
         for agent, start in self._fell.items():
-            self.down[agent].append(Stretch(start, sim.now, DOWN))
+            self.down[agent].append(StateSpan(start, sim.now, DOWN))
 
 
-def _side_by_side(works: list[Stretch]) -> list[list[Stretch]]:
+def _side_by_side(works: list[StateSpan]) -> list[list[StateSpan]]:
     """Tasks in as many rows as it takes for none to lie on another."""
-    rows: list[list[Stretch]] = [[]]
+    rows: list[list[StateSpan]] = [[]]
     for one in sorted(works, key=lambda one: one.start):
         row = next((row for row in rows if not row or row[-1].end <= one.start), None)
         if row is None:

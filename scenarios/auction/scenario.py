@@ -342,7 +342,7 @@ class Auction(Scenario):
         left = measures.waiting(sim)
         return f"{len(left)} of {measures.total(sim)} tasks have not ended: {some(left)}" if left else ""
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         count = sim.meters.value
         if measures.total(sim) > count("ended") and (not sim.lifecycle.left or measures.waiting(sim)):
             return ""

@@ -14,7 +14,7 @@ from engine.history.describe import plural
 from engine.simulation import Simulation
 from engine.views.panes import AgentRow
 from engine.views.rows import row_of
-from engine.views.stage import Bid, BidStatus, Board, BoardTask, Curve, Plot, StageView, Words
+from engine.views.stage import BidStatus, Board, BoardBid, BoardTask, Curve, Plot, StageView, Words
 from engine.views.tone import Tone
 from scenarios.auction import measures, theory
 from scenarios.auction import params as setting
@@ -187,9 +187,9 @@ def _recorded(sim: Simulation, manager: Manager, record: Record) -> BoardTask:
     )
 
 
-def _ladder(sim: Simulation, manager: Manager, record: Record) -> tuple[Bid, ...]:
+def _ladder(sim: Simulation, manager: Manager, record: Record) -> tuple[BoardBid, ...]:
     """The bids for a task, best first; then who came late, and who refused."""
-    given, rows = record.state in ("awarded", "done"), list[Bid]()
+    given, rows = record.state in ("awarded", "done"), list[BoardBid]()
     for bidder, bid in sorted(record.bids.items(), key=lambda one: (one[1].amount, one[0]), reverse=sim.params.sells):
         status: BidStatus = "lost" if given or bidder in record.refusals else "open"
         if given and bidder == record.winner:
@@ -197,28 +197,30 @@ def _ladder(sim: Simulation, manager: Manager, record: Record) -> tuple[Bid, ...
         elif status == "open" and not rows and not record.step:
             status = "best"
         text = "barred" if bidder in manager.barred else ""
-        rows.append(Bid(bidder, sim.name_of(bidder), status, bid.amount, text))
-    late = [Bid(bidder, sim.name_of(bidder), "late", amount, "came late") for bidder, amount in record.late.items()]
+        rows.append(BoardBid(bidder, sim.name_of(bidder), status, bid.amount, text))
+    late = [
+        BoardBid(bidder, sim.name_of(bidder), "late", amount, "came late") for bidder, amount in record.late.items()
+    ]
     refused = [
-        Bid(bidder, sim.name_of(bidder), "refused", None, refusal.why)
+        BoardBid(bidder, sim.name_of(bidder), "refused", None, refusal.why)
         for bidder, refusal in sorted(record.refusals.items())
         if bidder not in record.bids
     ]
     return tuple((rows + late + refused)[:SHOWN_BIDS])
 
 
-def _quotes(sim: Simulation, who: Trader, held: Held) -> tuple[Bid, ...]:
+def _quotes(sim: Simulation, who: Trader, held: Held) -> tuple[BoardBid, ...]:
     """What a task costs its holder, and the neighbours that it has asked; the least first."""
     own = held.cost < math.inf
     rows = [
-        Bid(who.id, who.name, "open", held.cost, "its own cost")
+        BoardBid(who.id, who.name, "open", held.cost, "its own cost")
         if own
-        else Bid(who.id, who.name, "refused", None, "cannot")
+        else BoardBid(who.id, who.name, "refused", None, "cannot")
     ]
     for other, quote in held.quotes.items():
         won = held.state == "giving" and other == held.to
         status: BidStatus = "refused" if quote.cost is None else "won" if won else "open"
-        rows.append(Bid(other, sim.name_of(other), status, quote.cost, quote.why))
+        rows.append(BoardBid(other, sim.name_of(other), status, quote.cost, quote.why))
     rows.sort(key=lambda bid: (bid.amount is None, bid.amount or 0.0, bid.bidder))
     if rows[0].status == "open":
         rows[0] = replace(rows[0], status="best")
@@ -289,5 +291,5 @@ def _about(task: Task, market: str) -> Iterator[Line]:
     yield f"came {brief_duration(task.released)} to {market}, deadline {brief_duration(task.deadline)}", "plain"
 
 
-def _bid(bid: Bid) -> str:
+def _bid(bid: BoardBid) -> str:
     return bid.name if bid.amount is None else f"{bid.name} {bid.amount:.3f}"

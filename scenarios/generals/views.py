@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from engine.agent import Agent
+from engine.events import MESSAGE
 from engine.history.trace import MASK
 from engine.simulation import Simulation
 from engine.views.headline import NEWS, NOW
@@ -73,7 +74,7 @@ def tree(sim: Simulation) -> Tree:
 def _arrivals(sim: Simulation) -> dict[tuple[int, int, Path], int]:
     """The latest events by which words arrived, by campaign, hearer and path."""
     events = [(one, sim.trace.ring[one.index & MASK]) for one in recent(sim, 0)]
-    return {(event[5].campaign, one.target, event[5].path): one.index for one, event in events if event}
+    return {(event[MESSAGE].campaign, one.target, event[MESSAGE].path): one.index for one, event in events if event}
 
 
 def _node(sim: Simulation, hearer: General, path: Path, rounds: int, room: int) -> TreeNode:

@@ -285,7 +285,7 @@ class Gossip(Scenario):
         several = sorted({*measures.disputed(sim)})
         return f"{', '.join(several)} held in more than one version" if several else ""
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         """Asked after each event: counters come first, and a walk ends where it finds something."""
         if self.params.protocol == "anti-entropy":
             waits = not measures.all_heard(sim) or any(measures.disputed(sim)) or self.everybody_hears(sim)

@@ -2,7 +2,7 @@
 
 from typing import ClassVar
 
-from engine.protocols.casper import Link, Slasher, Tally, Vote
+from engine.protocols.casper import CheckpointLink, FinalityTally, Slasher, Vote
 from scenarios.hybrid import notes
 from scenarios.hybrid.node import Node
 from scenarios.hybrid.params import HybridParams
@@ -16,7 +16,7 @@ class GadgetNode(Node[Vote]):
 
     def __init__(self, params: HybridParams, accounts: tuple[str, ...], power: float) -> None:
         super().__init__(params, accounts, power)
-        self.weights, self.tally, self.slasher = params.stakes, Tally(), Slasher(params.checkpoint_every)
+        self.weights, self.tally, self.slasher = params.stakes, FinalityTally(), Slasher(params.checkpoint_every)
         self.voted = 0  # the epoch of its last vote
 
     def on_vote(self, sender: int, vote: Vote) -> None:
@@ -40,14 +40,14 @@ class GadgetNode(Node[Vote]):
                 self.declare(vote)
             self.review()
 
-    def is_in_tree(self, link: Link) -> bool:
+    def is_in_tree(self, link: CheckpointLink) -> bool:
         """§2: a link leads from a checkpoint to one that descends from it."""
         source, target, every = *map(self.tree.records.get, (link.source, link.target)), self.params.checkpoint_every
         if source is None or target is None or not self.tree.descends(target, source):
             return False
         return (source.height, target.height) == (link.source_epoch * every, link.epoch * every)
 
-    def follow_link(self, link: Link) -> None:
+    def follow_link(self, link: CheckpointLink) -> None:
         """§2: a supermajority link justifies its target, and if that is the next checkpoint, finalises its source."""
         source, target = self.tree.records[link.source], self.tree.records[link.target]
         self.ctx.note_once(notes.Justified(short(target.id), target.height))

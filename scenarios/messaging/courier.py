@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 
 from engine.agent import Agent
 from engine.duration import MILLISECOND, SECOND
-from engine.mail import Request
+from engine.mail import IncomingRequest
 from engine.protocols.bounded import Recent
 from scenarios.messaging import mail
 from scenarios.messaging.params import MessagingParams
@@ -128,7 +128,7 @@ class Courier(Agent):
             self.ctx.note(mail.Transmission(to, len(letters)))
             self.ctx.send(to, letters[0] if len(letters) == 1 else mail.Bundle(tuple(letters)))
 
-    def on_request(self, sender: int, message: Any, request: Request) -> None:
+    def on_request(self, sender: int, message: Any, request: IncomingRequest) -> None:
         """Somebody wants a connection."""
         self.ctx.reply(request, mail.Connect())
 

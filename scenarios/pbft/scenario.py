@@ -355,7 +355,7 @@ class Pbft(Scenario):
         ]
         return f"{some(late)} waited longer than it takes while all is well" if late else ""
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         """Every request is answered, and every replica has what it can come by."""
         if not self.params.requests or not self.committed(sim):
             return ""

@@ -17,7 +17,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     """That there are several histories, since when, and how long each is."""
     found = _histories(sim)
     if len(found) > 1:
-        since, lengths = _parting(found), sorted([tree.tip.height for tree in found], reverse=True)
+        since, lengths = _divergence(found), sorted([tree.tip.height for tree in found], reverse=True)
         *longer, last = [f"{length - since:,}" for length in lengths[:4]]
         each = f"{', '.join(longer)} and {last}"
         long = f"fork: {len(found)} histories, of {each} blocks since height {since:,}; the most work wins"
@@ -39,7 +39,7 @@ def _holds(tree: BlockTree, other: BlockTree) -> bool:
     return height < len(tree.active) and tree.active[height] == other.tip.id
 
 
-def _parting(trees: list[BlockTree]) -> int:
+def _divergence(trees: list[BlockTree]) -> int:
     """The last height that all have in common."""
     height = min([len(tree.active) for tree in trees]) - 1
     while height and len({tree.active[height] for tree in trees}) > 1:

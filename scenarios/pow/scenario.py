@@ -139,7 +139,7 @@ class ProofOfWork(Scenario):
             return False
         return not any(map(sim.lifecycle.is_up, measures.double_spenders(sim)))
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         if not self.is_enough(sim):
             return ""
         last = max([next(reversed(one.made.values()))[0] for one in miners(sim) if one.made])

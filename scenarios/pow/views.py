@@ -19,9 +19,9 @@ from engine.views.rows import row_of
 from engine.views.stage import (
     BarRow,
     Bars,
-    Block,
     BlockStatus,
     Chain,
+    ChainBlock,
     Curve,
     Plot,
     Reorganisation,
@@ -149,9 +149,9 @@ def fork_view(sim: Simulation) -> Chain:
     canon, found = measures.canon(sim), measures.finds(sim)
     lowest = sorted(find.height for find in found)[-MOST_BLOCKS] + 1 if len(found) > MOST_BLOCKS else 0
     first = canon.miner.tree.active[0]
-    blocks: dict[bytes, tuple[int, int, Block]] = {}
+    blocks: dict[bytes, tuple[int, int, ChainBlock]] = {}
     if first and not lowest:
-        start = Block(first.hex(), "", 0, short(first), "canonical", note="where all begin", signs=("", "0 s"))
+        start = ChainBlock(first.hex(), "", 0, short(first), "canonical", note="where all begin", signs=("", "0 s"))
         blocks[first] = 0, -1, start
     for find in found:
         if find.height >= lowest:
@@ -169,7 +169,7 @@ def fork_view(sim: Simulation) -> Chain:
     )
 
 
-def _block(sim: Simulation, canon: measures.Canon, find: measures.Find) -> Block:
+def _block(sim: Simulation, canon: measures.Canon, find: measures.Find) -> ChainBlock:
     record = measures.miner(sim, find.maker).tree.records.get(find.id)
     status: BlockStatus = "canonical"
     if find.hidden:
@@ -179,7 +179,7 @@ def _block(sim: Simulation, canon: measures.Canon, find: measures.Find) -> Block
     parent = "" if record is None else record.parent.hex()
     signs = sim.names[find.maker], f"{find.time / SECOND:.1f} s"
     mark = mark_of(sim, find.maker)
-    return Block(find.id.hex(), parent, find.height, short(find.id), status, find.maker, mark, signs=signs)
+    return ChainBlock(find.id.hex(), parent, find.height, short(find.id), status, find.maker, mark, signs=signs)
 
 
 def _is_orphan(sim: Simulation, find: measures.Find) -> bool:
@@ -189,7 +189,7 @@ def _is_orphan(sim: Simulation, find: measures.Find) -> bool:
     return not any(find.id in one.tree.records for one in live) and any(find.id in one.orphans for one in live)
 
 
-def _invalid(sim: Simulation, lowest: int, shown: set[bytes]) -> Iterator[tuple[bytes, int, int, Block]]:
+def _invalid(sim: Simulation, lowest: int, shown: set[bytes]) -> Iterator[tuple[bytes, int, int, ChainBlock]]:
     """The invalid blocks that follow a block which is shown."""
     for one in measures.miners(sim):
         for name, (block, why) in (*one.refused.items(), *one.unfit.items()):
@@ -197,7 +197,9 @@ def _invalid(sim: Simulation, lowest: int, shown: set[bytes]) -> Iterator[tuple[
             if parent is None or parent.height + 1 < lowest or parent.id not in shown:
                 continue
             height, maker = parent.height + 1, block.miner if 0 <= block.miner < len(sim.names) else -1
-            drawn = Block(name.hex(), parent.id.hex(), height, short(name), "invalid", maker, mark_of(sim, maker), why)
+            drawn = ChainBlock(
+                name.hex(), parent.id.hex(), height, short(name), "invalid", maker, mark_of(sim, maker), why
+            )
             yield name, height, block.header.time, drawn
 
 

@@ -429,7 +429,7 @@ class Scaling(Scenario):
         outside = 0 if measures.all_came(sim) else measures.outside(sim)
         return f"{outside:,} tasks have not got to the coordinator" if outside else ""
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         if COORDINATOR in sim.lifecycle.left:
             return "the coordinator has left, and nobody takes tasks any more"
         if not self._is_finished(sim):

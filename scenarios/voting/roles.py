@@ -13,7 +13,7 @@ from engine.duration import SECOND
 from engine.protocols.choice.cultures import impartial
 from engine.protocols.choice.delegation import resolve
 from engine.protocols.choice.profiles import Ranking, is_valid, restricted
-from engine.protocols.choice.tally import Tally, Vote
+from engine.protocols.choice.tally import CastVote, Tally
 from engine.simulation import Simulation
 from scenarios.voting import messages as m
 from scenarios.voting.params import VotingParams
@@ -37,7 +37,9 @@ class Poll(Struct):
     def tally(self, box: Mapping[int, m.Ballot]) -> Tally:
         """The votes that these ballots come to, once delegations are followed to their ends."""
         proxies, _ = resolve({voter: ballot.delegate for voter, ballot in box.items()})
-        votes = tuple([Vote(one, proxy, self.roll[one], box[proxy].ranking) for one, proxy in sorted(proxies.items())])
+        votes = tuple(
+            [CastVote(one, proxy, self.roll[one], box[proxy].ranking) for one, proxy in sorted(proxies.items())]
+        )
         return Tally(self.proposal.rule, self.proposal.candidates, len(self.roll), sum(self.roll.values()), votes)
 
 

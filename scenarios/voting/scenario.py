@@ -75,7 +75,7 @@ class Voting(Scenario):
         others = {"impartial": cultures.impartial, "spatial": cultures.spatial, "single-peaked": cultures.single_peaked}
         return others[self.params.culture](self.electorate.candidates, rng)
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         """The outcome, once all know it and no late ballot is still to come."""
         return "" if sim.calendar or self.all_informed(sim) else views.outcome(sim)
 

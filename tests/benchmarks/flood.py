@@ -36,7 +36,7 @@ class Flood(Scenario):
 
     name = "flood"
     title = "Flood"
-    teaches = "Nothing: it keeps the engine busy."
+    description = "Nothing: it keeps the engine busy."
     Params = FloodParams
     horizon = 3600.0
     metrics = (MetricSpec("delivered", "messages delivered"),)

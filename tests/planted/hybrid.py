@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.protocols.casper import Link, Vote
+from engine.protocols.casper import CheckpointLink, Vote
 from engine.protocols.statements import GetStatements
 from scenarios.hybrid.gadget import GadgetNode
 from scenarios.pow.chain import Record
@@ -61,7 +61,7 @@ class SendsVotesOnce(GadgetNode):
 class SkipsNoEpoch(GadgetNode):
     """only a link to the very next checkpoint justifies"""
 
-    def is_in_tree(self, link: Link) -> bool:
+    def is_in_tree(self, link: CheckpointLink) -> bool:
         return link.finalises and super().is_in_tree(link)
 
 

@@ -36,7 +36,7 @@ AT_EASE = Viewport()
 """Near, at the newest, with nothing selected."""
 
 
-class Item(NamedTuple):
+class Hotspot(NamedTuple):
     """Something on the stage that can be selected: where it was drawn, and the key that names it."""
 
     y: int
@@ -49,23 +49,23 @@ class Picture(NamedTuple):
     """A part as it is drawn, what in it can be selected, and whether there are older columns to look back at."""
 
     lines: list[Line]
-    items: list[Item]
+    items: list[Hotspot]
     has_older: bool = False
 
 
-def item_at(items: list[Item], x: int, y: int) -> Item | None:
+def item_at(items: list[Hotspot], x: int, y: int) -> Hotspot | None:
     """The item at a place; None where there is none."""
     return next((item for item in items if item.y == y and item.x <= x < item.x + item.width), None)
 
 
-def next_item(items: list[Item], key: str, across: int, down: int) -> Item | None:
+def next_item(items: list[Hotspot], key: str, across: int, down: int) -> Hotspot | None:
     """The item to go to from the one named `key`, by a step to the side or down (−1, 0, 1): the nearest in that
     direction. From nowhere, the first; None where there is nothing further."""
     here = next((item for item in items if item.key == key), None)
     if here is None:
         return items[0] if items else None
 
-    def far(item: Item) -> tuple[int, int]:
+    def far(item: Hotspot) -> tuple[int, int]:
         x, y = item.x - here.x, item.y - here.y
         return (abs(y) * 100 + abs(x), 0) if across else (abs(y) * 4 + abs(x), abs(x))
 

@@ -8,7 +8,7 @@ from engine.views.stage import BarRow, Bars
 from widgets.kit.glyphs import FOLD
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, count
-from widgets.kit.viewport import Item, Picture, Viewport
+from widgets.kit.viewport import Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 32
 COLUMN, GAP = 46, 3  # the least columns of a row where several stand side by side, and those between them
@@ -54,7 +54,7 @@ def draw(part: Bars, width: int, height: int, lens: Viewport) -> Picture:
         chosen = row.name == lens.selected and bool(row.name)
         sheet.put(x, y, name, "chosen!" if chosen else f"@{row.agent}!" if row.agent >= 0 else row.tone)
         if row.agent >= 0:  # it is named, and can be selected
-            items.append(Item(y, x, cells(name), row.name))
+            items.append(Hotspot(y, x, cells(name), row.name))
         x += names + 1
         if longest >= LEAST_BAR:
             size = round(min(1.0, row.value / top) * longest) or int(row.value > 0)

@@ -10,11 +10,11 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from engine.views.stage import Bid, BidStatus, Board, BoardTask
+from engine.views.stage import BidStatus, Board, BoardBid, BoardTask
 from engine.views.tone import Tone
 from widgets.kit.glyphs import AMOUNT, DONE_PART, FOLD, NO_AMOUNT, OPEN_PART, TONE, UNHEARD, YES
 from widgets.kit.text import Line, cells, clean, clip, clip_clauses, count, fit, fit_line, line_cells, share
-from widgets.kit.viewport import Item, Picture
+from widgets.kit.viewport import Hotspot, Picture
 
 LEAST_WIDTH = 30
 _COLUMN = 50  # the least columns of a task where several stand side by side
@@ -59,7 +59,7 @@ def draw(board: Board, width: int, height: int) -> list[Line]:
     return picture(board, width, height).lines
 
 
-def items(board: Board, width: int, height: int) -> list[Item]:
+def items(board: Board, width: int, height: int) -> list[Hotspot]:
     """The lines of the tasks drawn, each with its task's id for a key."""
     return picture(board, width, height).items
 
@@ -110,7 +110,7 @@ class _Shape(NamedTuple):
     about: tuple[int, int]
 
 
-class _Place(NamedTuple):
+class _TaskBox(NamedTuple):
     """Where a task stands, and in how many lines."""
 
     task: BoardTask
@@ -133,13 +133,13 @@ def picture(board: Board, width: int, height: int) -> Picture:
     across, places, left_out = _choose(board, shape, width, height - 1)
     each = (width - _GAP * (across - 1)) // across
     columns: list[list[Line]] = [[] for _ in range(across)]
-    found: list[Item] = []
+    found: list[Hotspot] = []
     for place in places:
         column = columns[place.column]
         column += [[] for _ in range(place.y - len(column))]
         block = _block(board, place.task, shape, each, place.size)
         x = place.column * (each + _GAP)
-        found += [Item(1 + place.y + at, x, each, place.task.id) for at in range(len(block))]
+        found += [Hotspot(1 + place.y + at, x, each, place.task.id) for at in range(len(block))]
         column += block
     if left_out:
         columns[-1] += [[] for _ in range(height - 2 - len(columns[-1]))]
@@ -190,7 +190,7 @@ def _shape(board: Board) -> _Shape:
     )
 
 
-def _choose(board: Board, shape: _Shape, width: int, height: int) -> tuple[int, list[_Place], Line]:
+def _choose(board: Board, shape: _Shape, width: int, height: int) -> tuple[int, list[_TaskBox], Line]:
     """As few tasks side by side as show everything, else as many as have room."""
     most = max(1, min(_MOST_ACROSS, (width + _GAP) // (_COLUMN + _GAP), len(board.tasks)))
     for across in range(1, most + 1):
@@ -203,7 +203,7 @@ def _choose(board: Board, shape: _Shape, width: int, height: int) -> tuple[int, 
     return most, *_squeeze(board, shape, each, most, height)
 
 
-def _arrange(board: Board, shape: _Shape, width: int, across: int, height: int, spaced: bool) -> list[_Place] | None:
+def _arrange(board: Board, shape: _Shape, width: int, across: int, height: int, spaced: bool) -> list[_TaskBox] | None:
     """Every task in full, or None when they do not fit; `spaced` with a line between blocks."""
     if len(board.tasks) > across * height:
         return None
@@ -211,7 +211,7 @@ def _arrange(board: Board, shape: _Shape, width: int, across: int, height: int, 
     return _pack(tasks, [_full(task, shape, width) for task in tasks], across, height, spaced)
 
 
-def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) -> tuple[list[_Place], Line]:
+def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) -> tuple[list[_TaskBox], Line]:
     """Shorter ladders, then a line for each open task, then fewer tasks. Closed ones keep a quarter of the room."""
     room = across * height
     tasks = _sorted(board)
@@ -224,7 +224,7 @@ def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) 
     waiting = min(waiting, room - fold)
     kept = min(kept, room - fold - waiting)
     full = [_full(task, shape, width) for task in tasks[:waiting]]
-    places: list[_Place] | None = None
+    places: list[_TaskBox] | None = None
     if crowded:  # not all can be seen, so let the first ones at least be seen well
         sizes = [min(size, _PREVIEW) if at < room // (2 * _PREVIEW) else 1 for at, size in enumerate(full)]
         # One after another they take more lines: so many as have room before the last one, which counts the others.
@@ -248,7 +248,7 @@ def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) 
     for task in tasks[waiting : waiting + kept]:
         if y == height:
             column, y = column + 1, 0
-        places.append(_Place(task, column, y, 1))
+        places.append(_TaskBox(task, column, y, 1))
         y += 1
     hidden = len(tasks) - len(places)
     places = _grow(places, full, across, height, int(bool(hidden)))
@@ -271,9 +271,9 @@ def _most_even(tasks: Sequence[BoardTask], closed: int, shape: _Shape, width: in
     return room // len(full)
 
 
-def _grow(places: list[_Place], full: list[int], across: int, height: int, fold: int) -> list[_Place]:
+def _grow(places: list[_TaskBox], full: list[int], across: int, height: int, fold: int) -> list[_TaskBox]:
     """The lines that are still free below the tasks of a column go to those of its ladders that were cut."""
-    grown: list[_Place] = []
+    grown: list[_TaskBox] = []
     at = 0
     for column in range(across):
         here = [place for place in places if place.column == column]
@@ -292,9 +292,11 @@ def _sorted(board: Board) -> list[BoardTask]:
     return sorted(board.tasks, key=_ended)
 
 
-def _pack(tasks: Sequence[BoardTask], sizes: list[int], across: int, height: int, spaced: bool) -> list[_Place] | None:
+def _pack(
+    tasks: Sequence[BoardTask], sizes: list[int], across: int, height: int, spaced: bool
+) -> list[_TaskBox] | None:
     """The tasks one below another, and on in the next column; None when they do not fit."""
-    places: list[_Place] = []
+    places: list[_TaskBox] = []
     column = y = before = 0
     for task, size in zip(tasks, sizes, strict=False):
         gap = int(spaced and y > 0 and (size > 1 or before > 1))
@@ -302,7 +304,7 @@ def _pack(tasks: Sequence[BoardTask], sizes: list[int], across: int, height: int
             column, y, gap = column + 1, 0, 0
         if column >= across or size > height:
             return None
-        places.append(_Place(task, column, y + gap, size))
+        places.append(_TaskBox(task, column, y + gap, size))
         y += gap + size
         before = size
     return places
@@ -522,7 +524,7 @@ def _leads(task: BoardTask, rung: _Rung) -> bool:
     return task.bids[rung.bids[0]].status in ("best", "won")
 
 
-def _offer(bid: Bid, amount: str, names: int, figures: int, length: int, scale: float) -> Line:
+def _offer(bid: BoardBid, amount: str, names: int, figures: int, length: int, scale: float) -> Line:
     word, tone = _STATUS[bid.status]
     colour = _agent(bid.bidder, bid.name)[1]
     faded = bid.status in ("lost", "late")

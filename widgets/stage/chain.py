@@ -10,12 +10,12 @@ from collections import Counter
 from itertools import pairwise
 from typing import NamedTuple
 
-from engine.views.stage import Block, BlockStatus, Chain, Tip
+from engine.views.stage import BlockStatus, Chain, ChainBlock, Tip
 from widgets.kit.glyphs import FOLD
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, fit, fit_line, line_cells
-from widgets.kit.viewport import AT_EASE, FARTHEST, LIT, NEAREST, Item, Picture, Viewport
-from widgets.stage.lanes import AROUND, Tree, arrange
+from widgets.kit.viewport import AT_EASE, FARTHEST, LIT, NEAREST, Hotspot, Picture, Viewport
+from widgets.stage.lanes import AROUND, ChainLayout, arrange
 from widgets.stage.race import BACK, MOST_MARKS, Fork, fork_of, maker_ink, marks_text, race, undone_by, who_went
 
 LEAST_WIDTH = 30
@@ -42,16 +42,16 @@ _HEAVY = " ╺╻┏╸━┓┳╹┗┃┣┛┻┫╋"  # by the sum of the d
 _LINES = "━═┅"
 
 
-class Scale(NamedTuple):
+class TileSize(NamedTuple):
     """The cells of a tile, and from one tile to the next."""
 
     tile: int
     cell: int
 
 
-SCALES = (Scale(4, 6), Scale(4, 5), Scale(3, 4), Scale(1, 2))
+SCALES = (TileSize(4, 6), TileSize(4, 5), TileSize(3, 4), TileSize(1, 2))
 """From near to far."""
-LARGE = Scale(11, 14)
+LARGE = TileSize(11, 14)
 """While blocks are few, their tiles have three lines: they say by whom each was found, and when."""
 FIRST_SCALE = {NEAREST: 0, 1: 2, FARTHEST: 3}
 
@@ -82,7 +82,7 @@ class _Painter:
         room = max(1, width - LEFT - min(MARGIN, width // 3))
         self.scale = _scale(chain, room, height, lens)
         self.numbers = {cause.thing: number for number, cause in lens.numbered}
-        self.tree: Tree = arrange(chain, max(1, room // self.scale.cell), lens.selected)
+        self.tree: ChainLayout = arrange(chain, max(1, room // self.scale.cell), lens.selected)
         self.low, self.x = self._window(room)
         self.left = {self.tree.columns[at].first: x for at, x in self.x.items() if not self.tree.columns[at].folded}
         self.fork: Fork | None = fork_of(chain, self.tree.blocks)
@@ -91,7 +91,7 @@ class _Painter:
         self.branches = [one for one in self.tree.branches if any(block.height in self.left for block in one.blocks)]
         self.shown = [(one, [block for block in one.blocks if block.height in self.left]) for one in self.branches]
         self.lanes = {block.id: one.lane for one, blocks in self.shown for block in blocks}
-        self.items: list[Item] = []
+        self.items: list[Hotspot] = []
         self.y: dict[int, int] = {}  # lane → its first line
         self.step, self.deep = 1, 1  # lines from lane to lane, and of a tile
 
@@ -206,13 +206,13 @@ class _Painter:
                 way |= _EAST | _WEST
             self.sheet.put(x, y, _HEAVY[way], self.sheet.inks[y][x] if there in _LINES else "dim")
 
-    def _line(self, block: Block) -> str:
+    def _line(self, block: ChainBlock) -> str:
         return "┅" if block.status == "hidden" else "━"
 
-    def _way(self, block: Block) -> str:
+    def _way(self, block: ChainBlock) -> str:
         return "warn" if block.status == "hidden" else "dim" if block.id in self.believed else "faint"
 
-    def _leave(self, block: Block, ways: dict[tuple[int, int], int]) -> None:
+    def _leave(self, block: ChainBlock, ways: dict[tuple[int, int], int]) -> None:
         """The line to the first block of a branch that is in sight from the one that it builds on."""
         x, y, gap = self.left[block.height], self.y[self.lanes[block.id]], self.scale.cell - self.scale.tile
         if block.parent not in self.tree.blocks:
@@ -247,7 +247,7 @@ class _Painter:
 
     # Tiles
 
-    def _tile(self, block: Block, x: int, y: int) -> None:
+    def _tile(self, block: ChainBlock, x: int, y: int) -> None:
         size = self.scale.tile
         chosen = block.id == self.lens.selected
         lives = block.status == "canonical" or (block.status == "stale" and block.id in self.believed)
@@ -275,9 +275,9 @@ class _Painter:
                 text = fit(clean(text), size, "center" if large else "left")
                 self.sheet.put(x, y + row, text, "plain/chosen~1" if chosen or number else below)
         if x < self.sheet.width:
-            self.items += [Item(row, x, size, block.id) for row in range(y, min(y + self.deep, self.sheet.height))]
+            self.items += [Hotspot(row, x, size, block.id) for row in range(y, min(y + self.deep, self.sheet.height))]
 
-    def _inks(self, block: Block, *, lives: bool) -> tuple[str, str]:
+    def _inks(self, block: ChainBlock, *, lives: bool) -> tuple[str, str]:
         """The inks of a tile's two lines."""
         if lives:
             return maker_ink(block), f"plain/@{block.maker}~1" if block.maker >= 0 else "plain/dim~1"
@@ -433,7 +433,7 @@ class _Painter:
         return [(" " * LEFT, "plain"), *facts, (blank, "plain"), *[piece for one in meanings for piece in one]]
 
 
-def _just_undone(chain: Chain, blocks: dict[str, Block]) -> set[str]:
+def _just_undone(chain: Chain, blocks: dict[str, ChainBlock]) -> set[str]:
     """What was given up since the newest block was found."""
     found = set()
     for one in chain.reorganisations:
@@ -450,7 +450,7 @@ def _lines(above: int, below: int, step: int, last: int) -> int:
     return (above + below) * step + min(step, last) + int(not (above and step > 1))
 
 
-def _scale(chain: Chain, room: int, height: int, lens: Viewport) -> Scale:
+def _scale(chain: Chain, room: int, height: int, lens: Viewport) -> TileSize:
     """As near as asked for, if some columns fit then; but at most one step farther, if that brings into sight where a
     branch left that is young still. Nearer still while all blocks have room for all that there is to say of them."""
     heights = {block.height for block in chain.blocks}
@@ -474,7 +474,7 @@ def _young(chain: Chain) -> int:
     """How many columns there are from where the oldest young branch left to the newest height."""
     high = chain.blocks[-1].height
     end_of: dict[str, int] = {}  # first block of a branch → the height of its last
-    first_of: dict[str, Block] = {}
+    first_of: dict[str, ChainBlock] = {}
     for block in [one for one in chain.blocks if one.status not in ("canonical", "orphan")]:
         first = first_of.get(block.parent, block)
         first_of[block.id] = first

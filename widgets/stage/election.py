@@ -10,7 +10,7 @@ from engine.views.words import score_in_words
 from widgets.kit.glyphs import CROWN, CURSOR, FOLD, OPEN_PART, YES
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, count, fit_line, line_cells
-from widgets.kit.viewport import Item, Picture, Viewport
+from widgets.kit.viewport import Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 40  # which the rules keep for themselves
 GAP = 3  # columns between the rules and the matrix
@@ -47,7 +47,7 @@ def draw(part: Election, width: int, height: int, lens: Viewport) -> Picture:
     items = []
     for y, row in zip(range(top, height, pitch), rows, strict=False):
         _put(sheet, 0, y, _rule(part, row, width - beside - GAP))
-        items.append(Item(y, 2, cells(clean(row.name)), row.name))
+        items.append(Hotspot(y, 2, cells(clean(row.name)), row.name))
     return Picture([fit_line(line, width) for line in sheet.lines()], items)
 
 

@@ -22,7 +22,7 @@ class Fold(NamedTuple):
     end: int
 
 
-class Axis:
+class FoldedAxis:
     """Where each moment stands, in dots from the left; `now` is where now does."""
 
     __slots__ = ("_moments", "_places", "_scale", "first", "folds", "now", "time")

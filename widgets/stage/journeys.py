@@ -15,7 +15,7 @@ from engine.views.passages import Passage
 from engine.views.stage import Journey, Journeys, Stay
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import clean, clip
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import LIT, Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 40
 WORDS = 27  # columns for what became of each, where there is room; never more than a third
@@ -40,7 +40,7 @@ class Clock(NamedTuple):
         return math.sqrt(max(0, moment - self.begun) / self.window) * self.width
 
 
-class Mark(NamedTuple):
+class Label(NamedTuple):
     """Characters on the lines of a journey."""
 
     x: int
@@ -68,7 +68,7 @@ def draw(part: Journeys, width: int, height: int, lens: Viewport) -> Picture:
     across = width - left - words - 2
     window = _window(part, shown)
     dots = Dots(across, rows)
-    marks: list[Mark] = []
+    marks: list[Label] = []
     items = []
     for place, one in enumerate(shown):
         y, chosen = apart * place, one.key == lens.selected
@@ -83,7 +83,7 @@ def draw(part: Journeys, width: int, height: int, lens: Viewport) -> Picture:
         sheet.put(0, top + y + down, clip(clean(one.receiver), left - 1), "chosen!" if chosen else "plain")
         sheet.put(width - words, top + y, clip(one.outcome, words), f"{one.tone}!")
         sheet.put(width - words, top + y + 1, _shortened(one.why, words), "dim")
-        items.append(Item(top + y, 0, left - 1, one.key))
+        items.append(Hotspot(top + y, 0, left - 1, one.key))
     dots.onto(sheet, left, top)
     for mark in marks:
         if mark.x < across:
@@ -145,10 +145,10 @@ def _shade_outages(
 
 def _draw_journey(
     dots: Dots, journey: Journey, clock: Clock, now: int, upper: int, lower: int, *, chosen: bool
-) -> list[Mark]:
+) -> list[Label]:
     """The lines of sender and receiver, and the strokes between them; returns what stands on them."""
     high, low = 4 * upper + 1, 4 * lower + 2
-    marks: list[Mark] = []
+    marks: list[Label] = []
     if journey.kept is not None:
         end = clock.x(now if journey.kept.end < 0 else journey.kept.end)
         dots.line(0, high, end, high, "chosen!" if chosen else f"{journey.kept.tone}~1", 1, 3)
@@ -173,29 +173,29 @@ def _draw_journey(
     return marks + [_stay(stay, clock, now, lower, int(arrived) // 2) for stay in journey.stays]
 
 
-def _numbers(journey: Journey, clock: Clock, lens: Viewport, upper: int, lower: int) -> list[Mark]:
+def _numbers(journey: Journey, clock: Clock, lens: Viewport, upper: int, lower: int) -> list[Label]:
     """The numbers of the tries and receipts, where each was sent."""
-    found: list[Mark] = []
+    found: list[Label] = []
     for number, cause in lens.numbered:
         x = max([int(clock.x(cause.sent)) // 2, *[one.x + 1 for one in found]])
-        found.append(Mark(x, upper if cause.way[0] == journey.source else lower, str(number), LIT))
+        found.append(Label(x, upper if cause.way[0] == journey.source else lower, str(number), LIT))
     return found
 
 
-def _end(one: Passage, x: int, y: int, came: int) -> Mark:
+def _end(one: Passage, x: int, y: int, came: int) -> Label:
     """Where a message was to arrive: that it was lost, which copy it is, or that it is a receipt."""
     if one.fate in GONE:
-        return Mark(x, y, "✕", "bad!")
-    return Mark(x, y, str(min(came, 9)) if came else "✓", "warn!" if came > 1 else "good!")
+        return Label(x, y, "✕", "bad!")
+    return Label(x, y, str(min(came, 9)) if came else "✓", "warn!" if came > 1 else "good!")
 
 
-def _stay(stay: Stay, clock: Clock, now: int, y: int, after: int) -> Mark:
+def _stay(stay: Stay, clock: Clock, now: int, y: int, after: int) -> Label:
     """A bar as long as it lasts, with its text at the beginning."""
     start = max(after + 1, int(clock.x(stay.start)) // 2)
     length = max(1, int(clock.x(now if stay.end < 0 else stay.end)) // 2 - start)
     text = f" {stay.text} " if length > len(stay.text) + 2 else ""
     fill, ink = ("▄", f"@{stay.agent}") if stay.agent >= 0 else ("░", stay.tone)
-    return Mark(start, y, text + fill * (length - len(text)), ink)
+    return Label(start, y, text + fill * (length - len(text)), ink)
 
 
 def _draw_times(sheet: Sheet, clock: Clock, left: int, across: int, y: int) -> None:

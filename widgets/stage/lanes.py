@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.stage import Block, Chain
+from engine.views.stage import Chain, ChainBlock
 
 HEAD = 5  # newest heights that never fold; more where there is room
 AROUND = 2  # heights on either side of a selected block that never fold
@@ -12,7 +12,7 @@ LEAST_FOLD = 3  # heights; fewer do not fold
 BETWEEN = 1  # columns between two branches that share a lane
 
 
-class Column(NamedTuple):
+class HeightColumn(NamedTuple):
     """A height, or several that are folded into one."""
 
     first: int
@@ -24,21 +24,21 @@ class Column(NamedTuple):
         return self.last - self.first + 1 if self.last > self.first else 0
 
 
-class Branch(NamedTuple):
+class SideChain(NamedTuple):
     """Blocks one above another that left the canonical chain, or another branch. Lane 0 is the canonical chain's, 1 the
     one below it, −1 the one above."""
 
-    blocks: tuple[Block, ...]
+    blocks: tuple[ChainBlock, ...]
     lane: int
 
 
-class Tree(NamedTuple):
+class ChainLayout(NamedTuple):
     """All that is needed to draw a chain: `place` gives the column of each height that is shown."""
 
-    columns: list[Column]
+    columns: list[HeightColumn]
     place: dict[int, int]
-    branches: list[Branch]  # the canonical chain first
-    blocks: dict[str, Block]
+    branches: list[SideChain]  # the canonical chain first
+    blocks: dict[str, ChainBlock]
 
     @property
     def forks(self) -> int:
@@ -46,22 +46,22 @@ class Tree(NamedTuple):
         return len(self.branches) - 1
 
 
-def arrange(chain: Chain, room: int, watched: str = "") -> Tree:
+def arrange(chain: Chain, room: int, watched: str = "") -> ChainLayout:
     """The places of all blocks. Nothing folds if all heights fit into `room` columns; what is around the block
     `watched` never does."""
     blocks = {block.id: block for block in chain.blocks}
     columns = _columns(chain, blocks, room, watched)
     place = {column.first: at for at, column in enumerate(columns) if not column.folded}
-    return Tree(columns, place, _branches(chain, place, len(columns)), blocks)
+    return ChainLayout(columns, place, _branches(chain, place, len(columns)), blocks)
 
 
-def _columns(chain: Chain, blocks: dict[str, Block], room: int, watched: str) -> list[Column]:
+def _columns(chain: Chain, blocks: dict[str, ChainBlock], room: int, watched: str) -> list[HeightColumn]:
     if not blocks:
         return []
     low = min(block.height for block in chain.blocks)
     high = max(block.height for block in chain.blocks)
     if high - low < room:
-        return [Column(height, height) for height in range(low, high + 1)]
+        return [HeightColumn(height, height) for height in range(low, high + 1)]
     forked = {block.height for block in chain.blocks if block.status != "canonical"}
     shown = {low, *forked, *[height - 1 for height in forked]}
     if chain.checkpoint_every:
@@ -83,24 +83,24 @@ def _columns(chain: Chain, blocks: dict[str, Block], room: int, watched: str) ->
     return _folded(low, high, shown | set(range(high - max(HEAD, room // 2) + 1, high + 1)))
 
 
-def _folded(low: int, high: int, shown: set[int]) -> list[Column]:
+def _folded(low: int, high: int, shown: set[int]) -> list[HeightColumn]:
     """The heights from `low` to `high`: those in `shown`, and what lies between them folded."""
     columns = []
     height = low
     for following in [*sorted([one for one in shown if low <= one <= high]), high + 1]:
         if following - height >= LEAST_FOLD:
-            columns.append(Column(height, following - 1))
+            columns.append(HeightColumn(height, following - 1))
             height = following
-        columns += [Column(one, one) for one in range(height, min(high, following) + 1)]
+        columns += [HeightColumn(one, one) for one in range(height, min(high, following) + 1)]
         height = following + 1
     return columns
 
 
-def _branches(chain: Chain, place: dict[int, int], columns: int) -> list[Branch]:
+def _branches(chain: Chain, place: dict[int, int], columns: int) -> list[SideChain]:
     """The canonical chain, and every branch in the nearest lane that is free from where it leaves to where it ends.
     Branches are placed by the height at which they leave, so that those that come later move none of the earlier."""
     main = [block for block in chain.blocks if block.status == "canonical"]
-    grown: list[list[Block]] = []
+    grown: list[list[ChainBlock]] = []
     of: dict[str, int] = {}
     for block in [block for block in chain.blocks if block.status != "canonical"]:
         at = of.get(block.parent)
@@ -110,7 +110,7 @@ def _branches(chain: Chain, place: dict[int, int], columns: int) -> list[Branch]
         grown[at].append(block)
         of[block.id] = at
     taken: list[int] = []  # for each lane, nearest first, the first column that is free
-    branches = [Branch(tuple(main), 0)]
+    branches = [SideChain(tuple(main), 0)]
     for path in grown:
         start = place.get(path[0].height, 0)
         end = place.get(path[-1].height, columns)
@@ -118,11 +118,11 @@ def _branches(chain: Chain, place: dict[int, int], columns: int) -> list[Branch]
         if lane == len(taken):
             taken.append(0)
         taken[lane] = end + 1 + BETWEEN
-        branches.append(Branch(tuple(path), -(lane // 2 + 1) if lane % 2 else lane // 2 + 1))
+        branches.append(SideChain(tuple(path), -(lane // 2 + 1) if lane % 2 else lane // 2 + 1))
     return branches
 
 
-def step(chain: Chain, tree: Tree, key: str, across: int, down: int) -> str:
+def step(chain: Chain, tree: ChainLayout, key: str, across: int, down: int) -> str:
     """The block to go to from the one named `key`: to its parent, to a child, or to another of its height. From
     nowhere, to the end of the canonical chain. Where there is none, it stays."""
     here = tree.blocks.get(key)

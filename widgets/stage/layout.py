@@ -19,7 +19,7 @@ from engine.views.stage import (
     Words,
 )
 from widgets.kit.text import Line, cells, fit_line
-from widgets.kit.viewport import AT_EASE, Item, Picture, Viewport
+from widgets.kit.viewport import AT_EASE, Hotspot, Picture, Viewport
 from widgets.stage import election
 from widgets.stage import parts as kinds
 from widgets.stage.tree import GOOD_WIDTH
@@ -155,14 +155,14 @@ def _beside(
         lines.append(line)
     left, items = 1, []
     for at, picture in enumerate(pictures):
-        items += [Item(y, x + left, size, key) for y, x, size, key in picture.items]
+        items += [Hotspot(y, x + left, size, key) for y, x, size, key in picture.items]
         left += widths[at] + GAP
     return Picture(lines, items, any(picture.has_older for picture in pictures))
 
 
 def _above(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
     lines: list[Line] = []
-    items: list[Item] = []
+    items: list[Hotspot] = []
     has_older = False
     for at, (part, part_height) in enumerate(zip(parts, _stacked(parts, height), strict=True)):
         if part_height < 1:
@@ -171,7 +171,7 @@ def _above(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport
             lines.append([(" " + "─" * inner, "faint")])
             part_height -= 1
         picture = _cached(part, inner, part_height, lens, drawn, at)
-        items += [Item(y + len(lines), x + 1, size, key) for y, x, size, key in picture.items]
+        items += [Hotspot(y + len(lines), x + 1, size, key) for y, x, size, key in picture.items]
         has_older = has_older or picture.has_older
         block = picture.lines + [[] for _ in range(part_height - len(picture.lines))]
         lines.extend([[(" ", "plain"), *fit_line(line, inner)] for line in block[:part_height]])

@@ -10,7 +10,7 @@ from engine.duration import brief_duration
 from engine.views.stage import Ledgers
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import LIT, Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 40
 LONGEST_NAME = 12
@@ -18,7 +18,7 @@ SIZES = (6, 4, 3, 2, 1)  # columns for a thing, with a gap after it
 TALLEST = 3  # lines for an agent
 
 
-class Row(NamedTuple):
+class LedgerRow(NamedTuple):
     """An agent, or several whose ledgers say the same: what it is called here, and what names it."""
 
     name: str
@@ -45,7 +45,7 @@ def draw(part: Ledgers, width: int, height: int, lens: Viewport) -> Picture:
     for place, row in enumerate(rows):
         top = 1 + tall * place
         sheet.put(0, top, clip(row.name, left - 1), "chosen!" if row.key == lens.selected else f"@{row.agent}!")
-        items.append(Item(top, 0, min(len(row.name), left - 1), row.key))
+        items.append(Hotspot(top, 0, min(len(row.name), left - 1), row.key))
         for state, run in groupby(enumerate(row.cells[first:]), key=lambda entry: entry[1]):
             cell, things = part.legend[state], [thing for thing, _ in run]
             text = (cell.glyph * max(1, size - 1)).ljust(size) * len(things)
@@ -61,15 +61,15 @@ def draw(part: Ledgers, width: int, height: int, lens: Viewport) -> Picture:
     return Picture(sheet.lines(), items)
 
 
-def _rows(part: Ledgers, room: int) -> list[Row]:
+def _rows(part: Ledgers, room: int) -> list[LedgerRow]:
     """A row an agent; where there is no room for all, those whose ledgers say the same share one."""
     rows = [
-        Row(clean(name), name, agent, cells)
+        LedgerRow(clean(name), name, agent, cells)
         for name, agent, cells in zip(part.rows, part.row_ids, part.cells, strict=True)
     ]
     if len(rows) <= room:
         return rows
-    alike: dict[bytes, list[Row]] = {}
+    alike: dict[bytes, list[LedgerRow]] = {}
     for row in rows:
         alike.setdefault(row.cells, []).append(row)
     groups = sorted(alike.values(), key=len, reverse=True)[:room]

@@ -11,12 +11,12 @@ from itertools import groupby
 from math import ceil
 from typing import NamedTuple
 
-from engine.views.stage import Curve, Lifeline, Lifelines, LifeState, Stretch
+from engine.views.stage import Curve, Lifeline, Lifelines, LifeState, StateSpan
 from widgets.kit.area import filled_column
 from widgets.kit.glyphs import FOLD, TONE
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import Line, cells, clean, clip, clip_clauses, count, line_cells
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import LIT, Hotspot, Picture, Viewport
 from widgets.stage.plot import labels, ticks
 
 LEAST_WIDTH = 40
@@ -32,7 +32,7 @@ SAMPLES = ("█", "━", "┅", "┈", "┈")  # of the curves, in their legend
 INKS = ("rose", "accent", "plain", "dim", "dim")
 
 
-class Axis(NamedTuple):
+class LinearAxis(NamedTuple):
     """Where moments stand: `across` columns for `span` µs from `start` on."""
 
     start: int
@@ -102,13 +102,13 @@ def _columns(part: Lifelines, width: int, above: int) -> tuple[int, int]:
     return gutter, beside if notes and width - gutter - beside >= ROOMY else 0
 
 
-def _axis(part: Lifelines, across: int, left: int) -> Axis:
+def _axis(part: Lifelines, across: int, left: int) -> LinearAxis:
     now, window = part.now, max(1, part.window)
     start, span = 0, next((one * MICROS for one in SPANS if one * MICROS >= now), window)
     if span >= window:
         step = max(1, window // STEPS)
         start, span = max(0, ceil((now - window) / step) * step), window
-    return Axis(start, span, across, left, min(across - 1, (now - start) * across // span))
+    return LinearAxis(start, span, across, left, min(across - 1, (now - start) * across // span))
 
 
 def _fitting(part: Lifelines, room: int, selected: str) -> tuple[list[Lifeline], Line]:
@@ -155,7 +155,7 @@ def _draw_head(sheet: Sheet, part: Lifelines, width: int) -> None:
         x += cells(text)
 
 
-def _draw_times(sheet: Sheet, axis: Axis, row: int) -> None:
+def _draw_times(sheet: Sheet, axis: LinearAxis, row: int) -> None:
     sheet.put(axis.left, row, "─" * axis.across, "faint")
     moments = ticks(axis.start / MICROS, (axis.start + axis.span) / MICROS, max(2, axis.across // 12))
     for moment, label in zip(moments, labels(moments), strict=True):
@@ -165,7 +165,7 @@ def _draw_times(sheet: Sheet, axis: Axis, row: int) -> None:
             sheet.put(axis.left + x + 1, row, f"{label}s", "dim")
 
 
-def _draw_periods(sheet: Sheet, part: Lifelines, axis: Axis, rows: int) -> None:
+def _draw_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> None:
     """Times that differed lie on a ground of their own, between two thin lines."""
     for period in part.periods:
         left = max(0, axis.column(period.start))
@@ -188,7 +188,7 @@ def _value(curve: Curve) -> str:
     return f"{count(round(curve.ys[-1]))} {clean(curve.label)}" if curve.ys else clean(curve.label)
 
 
-def _draw_curves(sheet: Sheet, part: Lifelines, axis: Axis, rows: int) -> None:
+def _draw_curves(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> None:
     """The first one filled, the others as lines; at the left how high each is now."""
     values = [_at_columns(curve, axis) for curve in part.curves]
     top = max([1.0, *[value for line in values[1:] for value in line]])
@@ -208,7 +208,7 @@ def _draw_curves(sheet: Sheet, part: Lifelines, axis: Axis, rows: int) -> None:
         sheet.put(2, row, _value(curve), f"{INKS[row - 1]}!")
 
 
-def _fill(sheet: Sheet, values: list[float], highest: float, axis: Axis, dots: Dots) -> None:
+def _fill(sheet: Sheet, values: list[float], highest: float, axis: LinearAxis, dots: Dots) -> None:
     """The ground below a curve, and above it how high it was at most. The first row is left for words."""
     rows = dots.height
     eighths = [max(round(value / highest * 8 * (rows - 1)), value > 0) for value in values]
@@ -225,7 +225,7 @@ def _fill(sheet: Sheet, values: list[float], highest: float, axis: Axis, dots: D
         sheet.put(axis.left + peak, row, words, "rose!")
 
 
-def _at_columns(curve: Curve, axis: Axis) -> list[float]:
+def _at_columns(curve: Curve, axis: LinearAxis) -> list[float]:
     """What a curve was at in the middle of each column up to now."""
     found = []
     for column in range(axis.now + 1):
@@ -237,12 +237,14 @@ def _at_columns(curve: Curve, axis: Axis) -> list[float]:
 # --- the lifelines --------------------------------------------------------------------------------
 
 
-def _draw_line(sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: Axis, lens: Viewport) -> list[Item]:
+def _draw_line(
+    sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: LinearAxis, lens: Viewport
+) -> list[Hotspot]:
     """An agent's name, and its strip."""
     name = clip(clean(line.name), axis.left - 1)
     is_chosen = line.name == lens.selected and bool(line.name)
     sheet.put(0, row, name, "chosen!" if is_chosen else f"@{line.id}!")
-    items = [Item(row, 0, cells(name), line.name)] if name else []
+    items = [Hotspot(row, 0, cells(name), line.name)] if name else []
     plain = [stretch for stretch in line.stretches if not stretch.name and not stretch.outcome]
     _draw_states(sheet, part, plain, row, axis)
     named = [stretch for stretch in line.stretches if stretch.name or stretch.outcome]
@@ -255,11 +257,11 @@ def _draw_line(sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: Ax
             continue
         _draw_named(sheet, part.legend[stretch.state], stretch, row, axis, (left, right, free), lens)
         if stretch.name and right > left:
-            items.append(Item(row, axis.left + left, right - left, stretch.name))
+            items.append(Hotspot(row, axis.left + left, right - left, stretch.name))
     return items
 
 
-def _draw_states(sheet: Sheet, part: Lifelines, stretches: list[Stretch], row: int, axis: Axis) -> None:
+def _draw_states(sheet: Sheet, part: Lifelines, stretches: list[StateSpan], row: int, axis: LinearAxis) -> None:
     """Each column shows what the agent was at in its middle, so of many short tasks a fair share is seen."""
     ends = [stretch.end for stretch in stretches]
     moments = [*map(axis.middle, range(axis.now)), part.now]
@@ -280,7 +282,13 @@ def _draw_states(sheet: Sheet, part: Lifelines, stretches: list[Stretch], row: i
 
 
 def _draw_named(
-    sheet: Sheet, state: LifeState, stretch: Stretch, row: int, axis: Axis, place: tuple[int, int, int], lens: Viewport
+    sheet: Sheet,
+    state: LifeState,
+    stretch: StateSpan,
+    row: int,
+    axis: LinearAxis,
+    place: tuple[int, int, int],
+    lens: Viewport,
 ) -> None:
     """A stretch with its name in it, as much as has room, and what came of it behind it."""
     left, right, free = place
@@ -300,7 +308,7 @@ def _draw_named(
         sheet.put(axis.left + min(right, axis.across - 1), row, outcome, stretch.tone)
 
 
-def _draw_causes(sheet: Sheet, lens: Viewport, row_of: dict[int, int], axis: Axis) -> None:
+def _draw_causes(sheet: Sheet, lens: Viewport, row_of: dict[int, int], axis: LinearAxis) -> None:
     """What led to what is selected: each step with its number where it began, and a line to the agent that it came to.
     Steps that follow one another quickly stand side by side."""
     free = 0

@@ -7,7 +7,7 @@ from engine.views.stage import LogRow, Logs
 from widgets.kit.glyphs import FOLD, HEALTH, HEALTH_TONE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import LIT, Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 30
 LONGEST_NAME = 8
@@ -24,7 +24,7 @@ MARKED_EVERY = 5  # entries with a number on the axis
 
 def draw(part: Logs, width: int, height: int, lens: Viewport) -> Picture:
     """The logs in at most `height` lines of at most `width` cells."""
-    sheet, items = Sheet(width, height), list[Item]()
+    sheet, items = Sheet(width, height), list[Hotspot]()
     room = height - 2
     rows = _rows(part, room, lens.selected)
     if room < 1 or not rows:
@@ -43,11 +43,11 @@ def draw(part: Logs, width: int, height: int, lens: Viewport) -> Picture:
     for place, row in enumerate(rows):
         y = 1 + tall * place
         _draw_name(sheet, row, y, tall, left, lens)
-        items.append(Item(y, 2, min(len(row.name), names - 3), row.name))
+        items.append(Hotspot(y, 2, min(len(row.name), names - 3), row.name))
         for index in range(first, min(first + shown, row.first + len(row.terms))):
             x, key = left + size * (index - first), f"entry {index}"
             _draw_entry(sheet, row, index, x, y, size, leaders, chosen=key == lens.selected)
-            items.append(Item(y, x, size - 1, key))
+            items.append(Hotspot(y, x, size - 1, key))
         if tall > 1:
             _draw_reached(sheet, row, left + size * (row.matched - first), y + 1, left)
     _draw_axis(sheet, first, last, left, size, 1 + tall * len(rows), len(part.rows) - len(rows) + part.others)

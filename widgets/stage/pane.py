@@ -12,7 +12,7 @@ from engine.views.stage import Chain, Journeys, Lifelines, Matrix, SpaceTime, St
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line
-from widgets.kit.viewport import FARTHEST, NEAREST, Item, Viewport, item_at, next_item
+from widgets.kit.viewport import FARTHEST, NEAREST, Hotspot, Viewport, item_at, next_item
 from widgets.stage import tree
 from widgets.stage.lanes import arrange, step
 
@@ -51,7 +51,7 @@ class Stage(LinedDrawing, can_focus=True):
         super().__init__()
         self._view = StageView(title="", parts=())
         self._lens = Viewport()
-        self._items: list[Item] = []
+        self._items: list[Hotspot] = []
         self._has_older = False
         self._drawn: Drawn = {}
         self._marked = ""  # the agent that is selected elsewhere

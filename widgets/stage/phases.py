@@ -11,7 +11,7 @@ from engine.views.stage import PhaseCell, PhaseGrid, PhaseRow
 from engine.views.tone import Health, Tone
 from widgets.kit.glyphs import CROWN, FOLD, HEALTH, HEALTH_TONE, NO, NO_VOTE, SHADES, TONE, UNHEARD, VOTE, YES, shade
 from widgets.kit.text import Line, cells, clean, clip, clip_clauses, count, fit, line_cells
-from widgets.kit.viewport import Item, Picture
+from widgets.kit.viewport import Hotspot, Picture
 from widgets.stage.board import fill, trim
 
 LEAST_WIDTH = 30
@@ -69,7 +69,7 @@ def draw(grid: PhaseGrid, width: int, height: int) -> list[Line]:
     return picture(grid, width, height).lines
 
 
-def items(grid: PhaseGrid, width: int, height: int) -> list[Item]:
+def items(grid: PhaseGrid, width: int, height: int) -> list[Hotspot]:
     """The requests drawn: of each every line, with its head for a key."""
     return picture(grid, width, height).items
 
@@ -94,15 +94,15 @@ def picture(grid: PhaseGrid, width: int, height: int) -> Picture:
     return Picture([trim(line, width) for line in lines[:height]], _items(grid, plan, width, height))
 
 
-def _items(grid: PhaseGrid, plan: _Plan, width: int, height: int) -> list[Item]:
+def _items(grid: PhaseGrid, plan: _Plan, width: int, height: int) -> list[Hotspot]:
     top = sum(plan.lines[:3])
     bottom = min(height, sum(plan.lines) + len(plan.rows) + bool(plan.hidden))
     size = _request_width(plan.widths)
-    found: list[Item] = []
+    found: list[Hotspot] = []
     for at in range(plan.shown):
         x = plan.gutter + 1 + at * (size + len(_rule(plan.look)))
         key = grid.requests[plan.first + at]
-        found += [Item(y, x, min(size, width - x), key) for y in range(top, bottom) if x < width]
+        found += [Hotspot(y, x, min(size, width - x), key) for y in range(top, bottom) if x < width]
     return found
 
 

@@ -9,7 +9,7 @@ from engine.views.stage import MatrixCell, Poll, Polls
 from widgets.kit.glyphs import FOLD
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, count, line_cells
-from widgets.kit.viewport import Item, Picture, Viewport
+from widgets.kit.viewport import Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 36
 GAP = 2  # columns between the parts of a row
@@ -48,7 +48,7 @@ def draw(part: Polls, width: int, height: int, lens: Viewport) -> Picture:
         if poll.group != group:
             group = poll.group
             sheet.put(0, y, clean(group), "chosen!" if group == lens.selected else "title!")
-            items.append(Item(y, 0, cells(clean(group)), group))
+            items.append(Hotspot(y, 0, cells(clean(group)), group))
         sheet.put(groups + GAP, y, clean(poll.name), f"@{poll.agent}!" if poll.agent >= 0 else "title!")
         x = left + _draw_votes(sheet, part, poll, left, y, each) + GAP
         sheet.put(x, y, clip(clean(poll.words), width - x), f"{poll.tone}!" if poll.tone == "good" else poll.tone)

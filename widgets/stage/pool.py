@@ -10,7 +10,7 @@ from engine.views.stage import Pool, PoolWorker
 from engine.views.tone import Health
 from widgets.kit.glyphs import AMOUNT, FOLD, GAUGE, HEALTH, HEALTH_TONE, NO_AMOUNT, SHADES, SUSPECT, TONE, shade
 from widgets.kit.text import Line, cells, clean, clip, count, fit, line_cells
-from widgets.kit.viewport import Item, Picture
+from widgets.kit.viewport import Hotspot, Picture
 from widgets.stage.board import bar, part_of, trim
 
 LEAST_WIDTH = 30
@@ -66,7 +66,7 @@ def draw(pool: Pool, width: int, height: int) -> list[Line]:
     return picture(pool, width, height).lines
 
 
-def items(pool: Pool, width: int, height: int) -> list[Item]:
+def items(pool: Pool, width: int, height: int) -> list[Hotspot]:
     """The workers drawn, each with its name for a key."""
     return picture(pool, width, height).items
 
@@ -77,7 +77,7 @@ def picture(pool: Pool, width: int, height: int) -> Picture:
         return Picture([], [])
     plan = _plan(pool, width, height)
     lines = [*plan.heads, *plan.legend, *plan.notes]
-    found: list[Item] = []
+    found: list[Hotspot] = []
     if not pool.workers:
         lines.append([("no worker yet", "dim")])
     else:
@@ -239,7 +239,7 @@ def _across(look: _Look, width: int) -> int:
     return max(0, (width + look.gap) // (look.width + look.gap))
 
 
-def _tiles(pool: Pool, plan: _Plan, lines: list[Line], width: int, height: int) -> list[Item]:
+def _tiles(pool: Pool, plan: _Plan, lines: list[Line], width: int, height: int) -> list[Hotspot]:
     """Adds the lines of tiles; the last one counts those that have no room."""
     look, room = plan.look, height - len(lines)
     teamed = any(name for name, _ in plan.teams)
@@ -248,7 +248,7 @@ def _tiles(pool: Pool, plan: _Plan, lines: list[Line], width: int, height: int) 
         for start in range(0, len(members), plan.across):
             rows.append((name if start == 0 else "", members, members[start : start + plan.across]))
     shown = rows if len(rows) <= room else rows[: max(0, room - 1)]
-    found: list[Item] = []
+    found: list[Hotspot] = []
     for name, members, tiles in shown:
         y = len(lines)
         line: Line = []
@@ -270,7 +270,7 @@ def _tiles(pool: Pool, plan: _Plan, lines: list[Line], width: int, height: int) 
             else:
                 line += _tile(worker, look, at == len(tiles) - 1)
             if x < width:
-                found.append(Item(y, x, min(look.width, width - x), worker.name))
+                found.append(Hotspot(y, x, min(look.width, width - x), worker.name))
             x += look.width + look.gap
         lines.append(line)
     hidden = len(pool.workers) - len(found)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from itertools import groupby
 from typing import NamedTuple
 
-from engine.views.stage import Block, Chain, Reorganisation
+from engine.views.stage import Chain, ChainBlock, Reorganisation
 from widgets.kit.glyphs import CROWN
 from widgets.kit.text import Line, cells, clean, count, fit, seconds
 
@@ -15,10 +15,10 @@ WIDEST, LEAST_BAR = 4, 8  # cells of a block in the race at most, and of the lon
 BACK = "↶"
 
 
-class History(NamedTuple):
+class Contender(NamedTuple):
     """What somebody believes in since the fork, oldest block first, and who does."""
 
-    blocks: tuple[Block, ...]
+    blocks: tuple[ChainBlock, ...]
     marks: tuple[str, ...]
 
 
@@ -26,17 +26,17 @@ class Fork(NamedTuple):
     """Where histories part: the height of the last block that they have in common. The canonical one comes first."""
 
     height: int
-    histories: tuple[History, ...]
+    histories: tuple[Contender, ...]
 
 
-def fork_of(chain: Chain, blocks: Mapping[str, Block]) -> Fork | None:
+def fork_of(chain: Chain, blocks: Mapping[str, ChainBlock]) -> Fork | None:
     """The fork that divides the agents; None while all believe in one history, though some may be behind."""
     marks = {tip.block: tip.marks for tip in chain.tips}
-    paths: list[list[Block]] = []
+    paths: list[list[ChainBlock]] = []
     passed: set[str] = set()
     for block in sorted([blocks[one] for one in marks if one in blocks], key=lambda one: -one.height):
-        path: list[Block] = []
-        at: Block | None = None if block.id in passed else block
+        path: list[ChainBlock] = []
+        at: ChainBlock | None = None if block.id in passed else block
         while at is not None and at.status != "canonical":
             path.append(at)
             at = blocks.get(at.parent)
@@ -49,15 +49,15 @@ def fork_of(chain: Chain, blocks: Mapping[str, Block]) -> Fork | None:
     common = [block.id for block in chain.blocks if block.status == "canonical" and block.height == height]
     main = [block for block in chain.blocks if block.status == "canonical" and block.height > height]
     stand = [mark for name in ([block.id for block in main] or common) for mark in marks.get(name, ())]
-    histories = [History(tuple(main), tuple(stand))]
+    histories = [Contender(tuple(main), tuple(stand))]
     for path in paths:
         stand = [mark for block in path for mark in marks.get(block.id, ())]
         shared = [block for block in main if block.height < path[0].height]
-        histories.append(History((*shared, *path), tuple(stand)))
+        histories.append(Contender((*shared, *path), tuple(stand)))
     return Fork(height, tuple(histories))
 
 
-def race(chain: Chain, blocks: Mapping[str, Block], fork: Fork | None, width: int, height: int) -> list[Line]:
+def race(chain: Chain, blocks: Mapping[str, ChainBlock], fork: Fork | None, width: int, height: int) -> list[Line]:
     """How many blocks each history has since the fork, by who made them; else what was undone after earlier forks."""
     if fork is None:
         return _undone(chain, blocks, width, max(0, height))
@@ -85,7 +85,7 @@ def _bars(fork: Fork, width: int, height: int, *, is_voted: bool) -> list[Line]:
     return lines
 
 
-def _bar(blocks: tuple[Block, ...], size: float) -> Line:
+def _bar(blocks: tuple[ChainBlock, ...], size: float) -> Line:
     """Blocks of so many cells each, those of one maker together."""
     bar: Line = []
     done = 0
@@ -97,7 +97,7 @@ def _bar(blocks: tuple[Block, ...], size: float) -> Line:
     return bar
 
 
-def _undone(chain: Chain, blocks: Mapping[str, Block], width: int, height: int) -> list[Line]:
+def _undone(chain: Chain, blocks: Mapping[str, ChainBlock], width: int, height: int) -> list[Line]:
     """Past reorganisations, the latest first."""
     lines: list[Line] = []
     for one in chain.reorganisations[::-1][:height]:
@@ -121,7 +121,7 @@ def who_went(chain: Chain, one: Reorganisation) -> str:
     return marks_text(tuple([mark_of.get(agent, "?") for agent in one.agents]))
 
 
-def maker_ink(block: Block) -> str:
+def maker_ink(block: ChainBlock) -> str:
     """The ink of a block that somebody believes in: cut out of its maker's colour."""
     return f"@{block.maker}~1!/turned" if block.maker >= 0 else "dim!/turned"
 

@@ -16,8 +16,8 @@ from engine.views.stage import MessageKind, SpaceTime
 from widgets.kit.glyphs import CROWN, FOLD, HEALTH, HEALTH_TONE
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import clean, clip, seconds
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
-from widgets.stage.folding import Axis
+from widgets.kit.viewport import LIT, Hotspot, Picture, Viewport
+from widgets.stage.folding import FoldedAxis
 from widgets.stage.tracks import Track, Tracks, arrange
 
 LEAST_WIDTH = 40
@@ -33,13 +33,13 @@ BROAD = 90  # and up to which fresh ones are two dots thick
 GONE = ("lost", "cut", "dropped")
 
 
-class Plan(NamedTuple):
+class SpaceTimeLayout(NamedTuple):
     """What goes where: `left` columns for names, then `across` up to now, and the rest for notes."""
 
     part: SpaceTime
     left: int
     across: int
-    axis: Axis
+    axis: FoldedAxis
     tracks: Tracks
     kinds: dict[str, MessageKind]
     passages: Sequence[Passage]  # those that are drawn
@@ -83,7 +83,7 @@ def draw(part: SpaceTime, width: int, height: int, lens: Viewport) -> Picture:
     notes = max([len(clean(lane.note)) for lane in part.lanes])
     across = width - left - max(6, min(NOTE, max(LEAST_NOTE, width // 8), notes + 2))
     kinds, (passages, whose) = {one.kind: one for one in part.kinds}, _followed(part, lens.selected)
-    plan = Plan(part, left, across, Axis(part, 2 * across), tracks, kinds, passages)
+    plan = SpaceTimeLayout(part, left, across, FoldedAxis(part, 2 * across), tracks, kinds, passages)
     flights = [flight for one in passages if (flight := _flight(plan, one)) is not None]
     chain = {number: flight for number, one in _causes(part, lens) if (flight := _flight(plan, one)) is not None}
     _draw_ground(sheet, plan, rows)
@@ -122,7 +122,7 @@ def _causes(part: SpaceTime, lens: Viewport) -> list[tuple[int, Passage]]:
     return list(enumerate(found[::-1], 1))
 
 
-def _flight(plan: Plan, one: Passage) -> Flight | None:
+def _flight(plan: SpaceTimeLayout, one: Passage) -> Flight | None:
     """A message as far as it has come; None for one that is not shown."""
     axis, row_of = plan.axis, plan.tracks.row_of
     if one.due < axis.first or row_of.get(one.source) == row_of.get(one.target):
@@ -155,7 +155,7 @@ def _flight(plan: Plan, one: Passage) -> Flight | None:
 # --- drawing --------------------------------------------------------------------------------------
 
 
-def _draw_ground(sheet: Sheet, plan: Plan, rows: int) -> None:
+def _draw_ground(sheet: Sheet, plan: SpaceTimeLayout, rows: int) -> None:
     """Folded silence, the gap between the sides of a partition, now, and the times below."""
     left, now, axis = plan.left, plan.left + plan.across, plan.axis
     for y in range(1, rows + 1):
@@ -193,7 +193,9 @@ def _is_axis(sheet: Sheet, x: int, width: int) -> bool:
     return not "".join(sheet.cells[-1][max(0, x - 1) : x + width + 1]).strip("─ ")
 
 
-def _draw_lines(sheet: Sheet, plan: Plan, flights: Sequence[Flight], chain: Mapping[int, Flight], rows: int) -> None:
+def _draw_lines(
+    sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight], chain: Mapping[int, Flight], rows: int
+) -> None:
     """The lanes and the messages; what led to the selected one lies above all others, which fade."""
     dots, now = Dots(plan.across, rows), 2 * plan.across
     for row, lane, _ in plan.tracks.shown:
@@ -224,7 +226,7 @@ def _draw_lines(sheet: Sheet, plan: Plan, flights: Sequence[Flight], chain: Mapp
         lit.onto(sheet, plan.left, 1)
 
 
-def _draw_ends(sheet: Sheet, plan: Plan, flights: Sequence[Flight], chain: Mapping[int, Flight]) -> None:
+def _draw_ends(sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight], chain: Mapping[int, Flight]) -> None:
     """Heads of what is on its way, crosses, what agents did, and the numbers of the lit messages at their senders."""
     for one in flights:
         if one.glyph:
@@ -239,7 +241,7 @@ def _draw_ends(sheet: Sheet, plan: Plan, flights: Sequence[Flight], chain: Mappi
             sheet.put(plan.left + int(one.x0) // 2, 1 + int(one.y0) // 4, str(number), LIT)
 
 
-def _name_bursts(sheet: Sheet, plan: Plan) -> None:
+def _name_bursts(sheet: Sheet, plan: SpaceTimeLayout) -> None:
     """Above each burst of messages of a kind, its name; the newest first, where there is room."""
     bursts: list[tuple[int, str]] = []
     last: dict[str, tuple[int, int]] = {}  # of each kind: where it was named last, and until when it was on its way
@@ -267,7 +269,7 @@ def _name(track: Track) -> str:
     return f"{track.rest} more" if track.lane is None else clean(track.lane.name)
 
 
-def _name_lane(sheet: Sheet, plan: Plan, track: Track, selected: str) -> None:
+def _name_lane(sheet: Sheet, plan: SpaceTimeLayout, track: Track, selected: str) -> None:
     """At the left who it is, and how it is; at the right, next to now, what there is to say of it."""
     row, lane, name = 1 + track.row, track.lane, clip(_name(track), plan.left - 4)
     if lane is None:
@@ -284,17 +286,17 @@ def _name_lane(sheet: Sheet, plan: Plan, track: Track, selected: str) -> None:
         sheet.put(right, row, note, lane.tone)
 
 
-def _items(plan: Plan, flights: Sequence[Flight]) -> list[Item]:
+def _items(plan: SpaceTimeLayout, flights: Sequence[Flight]) -> list[Hotspot]:
     """Messages where they end, or as near to it as no other one does, the newest first; then the agents."""
-    found: dict[tuple[int, int], Item] = {}
+    found: dict[tuple[int, int], Hotspot] = {}
     for one in sorted(flights, key=lambda one: (plan.kinds[one.of.kind].quiet, -one.of.index)):
         for back in (0.0, 0.2, 0.4, 0.6):
             x, y = one.cell(back)
             if x >= 0 and (x, y) not in found:
-                found[x, y] = Item(1 + y, plan.left + x, 1, f"message {one.of.number}")
+                found[x, y] = Hotspot(1 + y, plan.left + x, 1, f"message {one.of.number}")
                 break
     agents = [
-        Item(1 + row, 3, min(plan.left - 4, len(clean(lane.name))), lane.name)
+        Hotspot(1 + row, 3, min(plan.left - 4, len(clean(lane.name))), lane.name)
         for row, lane, _ in plan.tracks.shown
         if lane is not None
     ]

@@ -11,7 +11,7 @@ from engine.duration import brief_duration
 from engine.views.stage import Curve, Hearing, Spread
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import clean
-from widgets.kit.viewport import LIT, Item, Picture, Viewport
+from widgets.kit.viewport import LIT, Hotspot, Picture, Viewport
 from widgets.stage.plot import labels, ticks
 
 LEAST_WIDTH = 40
@@ -25,7 +25,7 @@ SHARES = (0.0, 0.25, 0.5, 0.75, 1.0)
 DOTTED = 2  # dots from one to the next of a theory's
 MICROS = 1_000_000
 
-Items = dict[tuple[int, int], Item]
+Items = dict[tuple[int, int], Hotspot]
 """What can be selected, by its line and column."""
 
 
@@ -151,7 +151,7 @@ def _draw_crowd(sheet: Sheet, dots: Dots, part: Spread, axes: Axes, place: dict[
         if x % 2 and heard:
             left, y = GUTTER + x // 2, int(top) // 4
             sheet.ground(left, y + 1, 1, axes.down // 4 - y - 1, "accent~4")
-            items[y, left] = Item(y, left, 1, part.hearings[heard - 1].name)
+            items[y, left] = Hotspot(y, left, 1, part.hearings[heard - 1].name)
 
 
 def _fresh_since(part: Spread, axes: Axes) -> float:
@@ -193,7 +193,7 @@ def _draw_agents(sheet: Sheet, part: Spread, axes: Axes, items: Items) -> None:
     for number, one in enumerate(part.hearings):
         x, y = _cell(axes, one, number)
         if x < sheet.width:
-            items[y, x] = Item(y, x, 1, one.name)
+            items[y, x] = Hotspot(y, x, 1, one.name)
             if one.down:
                 sheet.put(x, y, "✕", "bad!")
             elif one.time >= fresh:
@@ -209,7 +209,7 @@ def _draw_tellers(
     fresh = _fresh_since(part, axes)
     cells = [_cell(axes, one, place[one.agent]) for one in chain]
     for one, (x, y) in zip(chain, cells, strict=True):
-        items[y, x] = Item(y, x, 1, one.name)
+        items[y, x] = Hotspot(y, x, 1, one.name)
         sheet.put(x, y, "✕" if one.down else "◉" if one.time >= fresh else "●", "chosen!")
     taken = set(cells)
     for one, (x, y) in zip(chain, cells, strict=True):

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from engine.views.stage import Tree, TreeNode, walk
 from widgets.kit.glyphs import CLOSED, FOLD, OPEN
 from widgets.kit.text import Line, clean, count, fit_line, line_cells
-from widgets.kit.viewport import Item, Picture, Viewport
+from widgets.kit.viewport import Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 36
 GOOD_WIDTH = 72  # that it keeps for itself before anything stands beside it
@@ -19,7 +19,7 @@ STEADY = (26, 16, 0, 13)  # columns that each part has where there is room, so t
 MOST_MARKS = 12  # of more it is said how many there are of each sort
 
 
-class Row(NamedTuple):
+class TreeRow(NamedTuple):
     """A node behind the lines that lead to it; without one, it stands for `more` that are left out."""
 
     guides: str
@@ -29,20 +29,22 @@ class Row(NamedTuple):
     more: int = 0
 
 
-def rows_of(tree: Tree, lens: Viewport) -> list[Row]:
+def rows_of(tree: Tree, lens: Viewport) -> list[TreeRow]:
     """All that is not folded away, from top to bottom."""
     return list(_rows(tree.roots, tree.more, dict(lens.unfolded), "", ""))
 
 
-def _rows(nodes: Sequence[TreeNode], more: int, unfolded: Mapping[str, bool], parent: str, stem: str) -> Iterator[Row]:
+def _rows(
+    nodes: Sequence[TreeNode], more: int, unfolded: Mapping[str, bool], parent: str, stem: str
+) -> Iterator[TreeRow]:
     for node in nodes:
         twig, onwards = ("", "") if not parent else ("└─", "  ") if node is nodes[-1] and not more else ("├─", "│ ")
         is_open = _has_branches(node) and unfolded.get(node.key, node.is_open)
-        yield Row(stem + twig, node, parent, is_open)
+        yield TreeRow(stem + twig, node, parent, is_open)
         if is_open:
             yield from _rows(node.children, node.more, unfolded, node.key, stem + onwards)
     if more:
-        yield Row(f"{stem}└─" if parent else "", None, more=more)
+        yield TreeRow(f"{stem}└─" if parent else "", None, more=more)
 
 
 def _has_branches(node: TreeNode) -> bool:
@@ -103,11 +105,11 @@ def draw(tree: Tree, width: int, height: int, lens: Viewport) -> Picture:
         hidden = {"above": top, "below": len(rows) - top - room}
         words = ", ".join([f"{count(many)} {where}" for where, many in hidden.items() if many])
         lines.append(fit_line([(f"{FOLD} {words}", "dim")], width))
-    items = [Item(y, 0, width, row.node.key) for y, row in enumerate(shown, 1) if row.node and y < height]
+    items = [Hotspot(y, 0, width, row.node.key) for y, row in enumerate(shown, 1) if row.node and y < height]
     return Picture(lines[:height], items)
 
 
-def _columns(row: Row) -> list[Line]:
+def _columns(row: TreeRow) -> list[Line]:
     """Label, value, marks and outcome."""
     node = row.node
     if node is None:

@@ -17,7 +17,7 @@ BAND, WHISKER = "░", "│"
 EDGE = 0.04  # of the width or height that stays free beyond the outermost dots
 
 
-class Frame:
+class PlotArea:
     """Where values stand on a sheet of dots."""
 
     def __init__(self, plot: SweepPlot, across: int, rows: int) -> None:
@@ -55,11 +55,11 @@ def draw(plot: SweepPlot, width: int, height: int, chosen: Dot | None = None) ->
     """Title and legend, the curves, and the parameter below them; the `chosen` dot stands out."""
     head = _head(plot, width)
     rows = height - len(head) - 2
-    frame = Frame(plot, width, rows)
+    frame = PlotArea(plot, width, rows)
     values = ticks(frame.low, frame.top, max(3, min(6, rows // 3)))
     marked = labels(values, plot.is_share)
     gutter = max(map(cells, marked)) + 1
-    frame = Frame(plot, width - gutter - 1, rows)
+    frame = PlotArea(plot, width - gutter - 1, rows)
     sheet = Sheet(width, rows)
     for y in range(rows):
         sheet.put(gutter, y, "│", "faint")
@@ -86,7 +86,7 @@ def draw(plot: SweepPlot, width: int, height: int, chosen: Dot | None = None) ->
     return [*head, *sheet.lines(), *_axis(plot, frame, gutter, width)]
 
 
-def _mark(sheet: Sheet, frame: Frame, gutter: int, dot: Dot, glyph: str, ink: str) -> None:
+def _mark(sheet: Sheet, frame: PlotArea, gutter: int, dot: Dot, glyph: str, ink: str) -> None:
     sheet.put(gutter + 1 + int(frame.x(dot.x)) // 2, int(frame.y(dot.value)) // 4, glyph, ink)
 
 
@@ -112,7 +112,7 @@ def _head(plot: SweepPlot, width: int) -> list[Line]:
     return [[(clip(title[0][0], width), "title!")], legend]
 
 
-def _band(dots: Dots, frame: Frame, curve: SweepCurve, ink: str) -> None:
+def _band(dots: Dots, frame: PlotArea, curve: SweepCurve, ink: str) -> None:
     """Every other dot between the ends of the intervals."""
     for one, other in pairwise(curve.dots):
         start, end = frame.x(one.x), frame.x(other.x)
@@ -127,7 +127,7 @@ def _band(dots: Dots, frame: Frame, curve: SweepCurve, ink: str) -> None:
                     dots.dot(x, y, ink)
 
 
-def _theory(dots: Dots, frame: Frame, curve: SweepCurve, *, is_apart: bool) -> None:
+def _theory(dots: Dots, frame: PlotArea, curve: SweepCurve, *, is_apart: bool) -> None:
     """A dotted line through what theory says, as far as it says anything; or a short one at each value of its own."""
     known = [dot for dot in curve.dots if dot.theory is not None]
     if is_apart or len(known) == 1:
@@ -140,11 +140,11 @@ def _theory(dots: Dots, frame: Frame, curve: SweepCurve, *, is_apart: bool) -> N
             dots.line(*_said(frame, one), *_said(frame, other), "title")
 
 
-def _said(frame: Frame, dot: Dot) -> tuple[float, float]:
+def _said(frame: PlotArea, dot: Dot) -> tuple[float, float]:
     return frame.x(dot.x), frame.y(dot.theory or 0.0)
 
 
-def _axis(plot: SweepPlot, frame: Frame, gutter: int, width: int) -> list[Line]:
+def _axis(plot: SweepPlot, frame: PlotArea, gutter: int, width: int) -> list[Line]:
     """The parameter's values, and its name where there is room."""
     sheet = Sheet(width, 2)
     across = width - gutter - 1
@@ -163,7 +163,7 @@ def _axis(plot: SweepPlot, frame: Frame, gutter: int, width: int) -> list[Line]:
     return sheet.lines()
 
 
-def _marks(plot: SweepPlot, frame: Frame, across: int) -> list[tuple[float, str]]:
+def _marks(plot: SweepPlot, frame: PlotArea, across: int) -> list[tuple[float, str]]:
     if plot.names:
         room = max(3, across // len(plot.names) - 1)
         return [(float(at), clip(clean(name), room)) for at, name in enumerate(plot.names)]

@@ -15,7 +15,7 @@ class Segment(NamedTuple):
     end: int
 
 
-class Row(NamedTuple):
+class BranchRow(NamedTuple):
     """A branch that is drawn. It hangs from row `above` (−1: from none) where it `begins` to go its own way.
 
     A row that hangs from none shows the whole course from 0. `course` is what is drawn, forebears that have no row of
@@ -49,7 +49,7 @@ def lineage(view: TimelineView) -> list[BranchView]:
     return line
 
 
-def rows(view: TimelineView, most: int) -> list[Row]:
+def rows(view: TimelineView, most: int) -> list[BranchRow]:
     """At most so many branches: the current one, its forebears, the newest others. Below each come those that hang
     from it, the last to leave it first, so that no line has to cross another."""
     known = {branch.number: branch for branch in view.branches}
@@ -60,11 +60,11 @@ def rows(view: TimelineView, most: int) -> list[Row]:
     for number in kept:
         above, begins, course = _course(known, known[number], kept)
         hanging.setdefault(above, []).append((-begins, number, course))
-    found: list[Row] = []
+    found: list[BranchRow] = []
 
     def add(above: int, at: int) -> None:
         for begins, number, course in sorted(hanging.get(above, ()), key=lambda item: item[:2]):
-            found.append(Row(known[number], at, -begins, course))
+            found.append(BranchRow(known[number], at, -begins, course))
             add(number, len(found) - 1)
 
     add(0, -1)

@@ -7,12 +7,12 @@ from bisect import bisect_right
 from engine.views.panes import OddsView
 from widgets.kit.area import EIGHTHS
 from widgets.kit.text import Line, clean, clip, fit_line, line_cells
-from widgets.timeline.marks import Scale
+from widgets.timeline.marks import TimeScale
 
 TURNED = "▲"
 
 
-def odds_line(odds: OddsView, now: int, scale: Scale, left: int, width: int) -> Line:
+def odds_line(odds: OddsView, now: int, scale: TimeScale, left: int, width: int) -> Line:
     """A column for each of the scale's, of which the first is at the cell `left`; then the odds at the moment `now`."""
     line: Line = [(" " * left, "plain")]
     turned = scale.column(odds.turned) if odds.turned >= 0 else -1

@@ -15,7 +15,7 @@ RANKS: tuple[Tone, ...] = ("bad", "warn", "accent", "good", "plain", "dim")
 """Tones of landmarks, the most important first."""
 
 
-class Scale(NamedTuple):
+class TimeScale(NamedTuple):
     """Columns for times: 0 stands in the first of `width` columns, `span` (µs) in the last one."""
 
     width: int
@@ -63,7 +63,7 @@ class Marks:
             self.kinds.setdefault((mark.glyph, mark.kind), mark.tone)
         self._kept = [(kept, [mark.time for mark in kept]) for tone in RANKS if (kept := sorted_out.get(tone))]
 
-    def seen(self, scale: Scale, start: int, end: int) -> dict[int, Landmark]:
+    def seen(self, scale: TimeScale, start: int, end: int) -> dict[int, Landmark]:
         """The landmark that is seen in each column that has any, of those from `start` up to and with `end` (µs): the
         most important, and among equals the latest."""
         found: dict[int, Landmark] = {}
@@ -83,7 +83,7 @@ class Marks:
 
 
 @lru_cache(maxsize=8)
-def _edges(scale: Scale) -> list[int]:
+def _edges(scale: TimeScale) -> list[int]:
     """The earliest time that is drawn in each column, and in one after the last."""
     return [scale.first(column) for column in range(scale.width + 1)]
 

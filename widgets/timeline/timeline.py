@@ -14,7 +14,7 @@ from engine.views.panes import TimelineView
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.text import Line, clean, seconds
 from widgets.timeline.branching import rows
-from widgets.timeline.timelines import Picture, Timelines, landmark_at
+from widgets.timeline.timelines import TimelinePicture, Timelines, landmark_at
 
 MOST_LINES = 4
 LEAP = 10  # columns that shift and an arrow go
@@ -70,7 +70,7 @@ class Timeline(LinedDrawing, can_focus=True):
         super().__init__(name=name, id=id, classes=classes)
         self._view = TimelineView(0, 0, ())
         self._timelines = Timelines()
-        self._picture: Picture | None = None
+        self._picture: TimelinePicture | None = None
         self._height = 1
         self._dragged: tuple[int, int] | None = None  # branch and column, while the mouse is held down
 
@@ -108,7 +108,7 @@ class Timeline(LinedDrawing, can_focus=True):
         """Say what the keys do; without the focus, what the glyphs mean."""
         self.draw_again()
 
-    def _now(self) -> Picture:
+    def _now(self) -> TimelinePicture:
         """The picture of the view."""
         if self._picture is None:
             width = max(1, self.size.width)

@@ -7,9 +7,9 @@ from typing import NamedTuple
 from engine.views.panes import Landmark, TimelineView
 from widgets.kit.glyphs import AHEAD, COMMAND, CURSOR, HAPPENED, STANDS
 from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, line_cells, seconds
-from widgets.timeline.branching import Row, lineage, rows
+from widgets.timeline.branching import BranchRow, lineage, rows
 from widgets.timeline.chances import odds_line
-from widgets.timeline.marks import RANKS, Marks, Scale, one_cell, rank
+from widgets.timeline.marks import RANKS, Marks, TimeScale, one_cell, rank
 
 LABELLED = 100  # commands of a branch that may be written beside its bar
 LONGEST_LABEL = 24
@@ -23,19 +23,19 @@ Cell = tuple[str, str]
 """A character and its ink."""
 
 
-class Bar(NamedTuple):
+class BranchBar(NamedTuple):
     """A branch as it is drawn: its row, and the landmarks that are seen, by column."""
 
-    row: Row
+    row: BranchRow
     marks: dict[int, Landmark]
 
 
-class Picture(NamedTuple):
+class TimelinePicture(NamedTuple):
     """A drawn timeline. `left` is the cell of the scale's first column; line y shows bar y."""
 
     lines: list[Line]
-    bars: list[Bar]
-    scale: Scale
+    bars: list[BranchBar]
+    scale: TimeScale
     left: int
 
 
@@ -44,20 +44,20 @@ class Timelines:
 
     def __init__(self) -> None:
         self._marks: dict[int, tuple[tuple[Landmark, ...], Marks]] = {}
-        self._seen: dict[int, tuple[Scale, Row, dict[int, Landmark]]] = {}
+        self._seen: dict[int, tuple[TimeScale, BranchRow, dict[int, Landmark]]] = {}
 
-    def compose(self, view: TimelineView, width: int, most: int, *, focused: bool = False) -> Picture:
+    def compose(self, view: TimelineView, width: int, most: int, *, focused: bool = False) -> TimelinePicture:
         """The timeline in lines of exactly `width` cells, at most `most` of them; one at least."""
         shown = rows(view, most)
         if not shown:
-            return Picture([fit_line([], width)], [], Scale(1, 0), 0)
+            return TimelinePicture([fit_line([], width)], [], TimeScale(1, 0), 0)
         tree = len(view.branches) > 1
         digits = max([len(str(row.number)) for row in shown])
         margin = digits + 2 if tree else 1
         beside = _beside(width)
         span = max([view.now, *[row.ends for row in shown]])
-        scale = Scale(max(2, width - margin - 2 - beside), span)
-        bars = [Bar(row, self._columns(row, scale)) for row in shown]
+        scale = TimeScale(max(2, width - margin - 2 - beside), span)
+        bars = [BranchBar(row, self._columns(row, scale)) for row in shown]
         drawn = _draw_bars(view, bars, scale)
         lines: list[Line] = []
         for y, (bar, cells_of_bar) in enumerate(zip(bars, drawn, strict=True)):
@@ -69,9 +69,9 @@ class Timelines:
             lines.append(fit_line(line, width))
         if view.odds is not None:
             lines.append(odds_line(view.odds, view.now, scale, margin + 1, width))
-        return Picture(lines, bars, scale, margin + 1)
+        return TimelinePicture(lines, bars, scale, margin + 1)
 
-    def _columns(self, row: Row, scale: Scale) -> dict[int, Landmark]:
+    def _columns(self, row: BranchRow, scale: TimeScale) -> dict[int, Landmark]:
         """The landmarks that are seen on a row."""
         kept = self._seen.get(row.number)
         if kept is not None and kept[0] == scale and _same_course(kept[1], row):
@@ -93,7 +93,7 @@ class Timelines:
 
     # What stands beside the first bar
 
-    def _head(self, view: TimelineView, bars: list[Bar], room: int, more: int, focused: bool) -> Line:
+    def _head(self, view: TimelineView, bars: list[BranchBar], room: int, more: int, focused: bool) -> Line:
         """The time, what the glyphs mean or the keys do, and which branch of how many it is."""
         clock = clip(_clock(view), room - 1)
         room -= cells(clock) + 5
@@ -106,7 +106,7 @@ class Timelines:
         gap = room - line_cells(middle) - line_cells(which)
         return [(" ", "plain"), (clock, "title"), ("   ", "plain"), *middle, (" " * max(0, gap), "plain"), *which]
 
-    def _legend(self, bars: list[Bar], room: int) -> Line:
+    def _legend(self, bars: list[BranchBar], room: int) -> Line:
         """The glyphs that occur and what they mean, the most important first, as far as there is room."""
         kinds: dict[tuple[str, str], int] = {}
         for bar in bars:
@@ -122,7 +122,7 @@ class Timelines:
         return line
 
 
-def _same_course(one: Row, other: Row) -> bool:
+def _same_course(one: BranchRow, other: BranchRow) -> bool:
     """Whether two rows show the same landmarks; of a run that goes on, all but its end is the same."""
     return len(one.course) == len(other.course) and all(
         a.branch.landmarks is b.branch.landmarks and a.start == b.start and (a is one.course[-1] or a.end == b.end)
@@ -130,7 +130,7 @@ def _same_course(one: Row, other: Row) -> bool:
     )
 
 
-def landmark_at(picture: Picture, y: int, column: int) -> Landmark | None:
+def landmark_at(picture: TimelinePicture, y: int, column: int) -> Landmark | None:
     """The landmark that is drawn there."""
     return picture.bars[y].marks.get(column) if 0 <= y < len(picture.bars) else None
 
@@ -147,7 +147,7 @@ def _beside(width: int) -> int:
 # --- the bars -------------------------------------------------------------------------------------
 
 
-def _draw_bars(view: TimelineView, bars: list[Bar], scale: Scale) -> list[list[Cell]]:
+def _draw_bars(view: TimelineView, bars: list[BranchBar], scale: TimeScale) -> list[list[Cell]]:
     """The cells of each bar: one on each side more than the scale has columns."""
     path = {branch.number for branch in lineage(view)}
     on_path = [y for y, bar in enumerate(bars) if bar.row.number in path]
@@ -168,7 +168,7 @@ def _draw_bars(view: TimelineView, bars: list[Bar], scale: Scale) -> list[list[C
     return drawn
 
 
-def _bar(bar: Bar, scale: Scale, until: int) -> list[Cell]:
+def _bar(bar: BranchBar, scale: TimeScale, until: int) -> list[Cell]:
     """A bar without what happened on it: heavy up to where the run stands, light ahead of that."""
     row = bar.row
     line: list[Cell] = [(" ", "plain")] * (scale.width + 2)
@@ -191,7 +191,7 @@ def _hang(drawn: list[list[Cell]], above: int, below: int, cell: int) -> None:
         line[cell] = ("├" if glyph == "╰" else "│" if glyph == " " else glyph, ink if glyph != " " else "dim")
 
 
-def _put_marks(bar: Bar, line: list[Cell], scale: Scale, *, labels: bool) -> None:
+def _put_marks(bar: BranchBar, line: list[Cell], scale: TimeScale, *, labels: bool) -> None:
     """Landmarks and commands of a row, with as many of the commands' names as there is room for between them."""
     for column, mark in bar.marks.items():
         line[column + 1] = (one_cell(mark.glyph), mark.tone)
@@ -227,7 +227,7 @@ def _merged(line: list[Cell]) -> Line:
 # --- the words ------------------------------------------------------------------------------------
 
 
-def _number(row: Row, digits: int, current: int) -> Line:
+def _number(row: BranchRow, digits: int, current: int) -> Line:
     """The number of a branch; the current one is marked and bold."""
     if row.number == current:
         return [(CURSOR, "accent!"), (f"{row.number:>{digits}} ", "title")]
@@ -267,7 +267,7 @@ def _keys(room: int) -> Line:
     return [(words, "dim")]
 
 
-def _about(row: Row, room: int, more: int) -> Line:
+def _about(row: BranchRow, room: int, more: int) -> Line:
     """When a branch begins to go its own way, and what was done there; how many branches are not drawn."""
     hidden = f" … {more} more" if more else ""
     room = max(0, room - 2 - cells(hidden))

@@ -14,7 +14,7 @@ from engine.protocols.choice import manipulation, rules
 from engine.protocols.choice.profiles import Profile, Ranking
 
 
-class Vote(NamedTuple):
+class CastVote(NamedTuple):
     """The vote of one voter, as its `proxy` has cast it: the voter itself, unless it has delegated."""
 
     voter: int
@@ -30,7 +30,7 @@ class Tally(Struct, frozen=True, dict=True):
     candidates: tuple[str, ...]
     voters: int
     weight: int
-    votes: tuple[Vote, ...]
+    votes: tuple[CastVote, ...]
 
     @cached_property
     def present(self) -> int:

@@ -15,10 +15,10 @@ from app.keys import Action
 GAP = 2  # cells between two keys
 
 
-class KeyLine(Static):
+class KeyHints(Static):
     """One line of keys and what they do; each can be clicked. The order is that of the list of actions."""
 
-    DEFAULT_CSS = "KeyLine { height: 1; background: $panel; padding: 0 1; }"
+    DEFAULT_CSS = "KeyHints { height: 1; background: $panel; padding: 0 1; }"
 
     def __init__(self, actions: tuple[Action, ...]) -> None:
         super().__init__()

@@ -42,7 +42,7 @@ Key = tuple[int, int, int]
 """What names an item: the index of its event, the serial of its note, the number of its message."""
 
 
-class Row(NamedTuple):
+class SequenceRow(NamedTuple):
     """Items of one instant that stand side by side; `after` is the last event that had happened by then."""
 
     items: tuple[SequenceItem, ...]
@@ -95,7 +95,7 @@ def _by_id(lane: SequenceLane) -> int:
     return lane.id
 
 
-class Sheet:
+class SequenceLayout:
     """A view laid out in rows for a width."""
 
     def __init__(self, view: SequenceView, lanes: tuple[SequenceLane, ...], width: int, moving: int = 12) -> None:
@@ -110,7 +110,7 @@ class Sheet:
         shown = [item for item in view.items if self._is_shown(item)]
         happened = sum(item.index > 0 or isinstance(item, SequenceMark) for item in shown)
         self.items = shown[: happened + moving]
-        self.rows: list[Row] = []
+        self.rows: list[SequenceRow] = []
         self.row_of: dict[Key, int] = {}
         self._row_of_event: dict[int, int] = {}
         self._lay_out()
@@ -151,7 +151,7 @@ class Sheet:
     def _close(self, group: list[SequenceItem], before: str, happened: int, moving: bool) -> str:
         time = "" if moving else seconds(group[0].time, 3)
         number = len(self.rows)
-        self.rows.append(Row(tuple(group), time if time != before else "", happened))
+        self.rows.append(SequenceRow(tuple(group), time if time != before else "", happened))
         for item in group:
             self.row_of[key_of(item)] = number
             if item.index and not (isinstance(item, SequenceMark) and item.serial):
