@@ -13,7 +13,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from engine.duration import SECOND
-from engine.events import IN_FLIGHT, Event, Kind
+from engine.events import IN_FLIGHT, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.failures import AUTHORS_FAULTS
 from engine.history.causes import Find
 from engine.history.describe import kind_of, letter_of, summary_of
@@ -204,8 +204,8 @@ class Framer:
             nodes = tuple([self._node(agent, group_of.get(agent, 0)) for agent in sim.present()])
             news = sim.scenario.news(sim)
         glow = round(GLOW * sim.scenario.default_speed * SECOND)
-        moving = [event for event in sim.calendar if event[4] in IN_FLIGHT and sim.network.is_agent(event[2])]
-        kinds = Counter(kind_of(event[5]) for event in moving)
+        moving = [event for event in sim.calendar if event[KIND] in IN_FLIGHT and sim.network.is_agent(event[TARGET])]
+        kinds = Counter(kind_of(event[MESSAGE]) for event in moving)
         ended = tuple(recent(sim, sim.now - glow, LINGERING))
         kinds.update({one.kind: 0 for one in ended})
         looks = self.looks()
@@ -258,7 +258,9 @@ class Framer:
         scenario = self.sim.scenario
         view = scenario.stage(self.sim)
         if view is None:
-            lines: list[tuple[str, Tone]] = [(text, "plain") for text in (scenario.teaches, *scenario.sources) if text]
+            lines: list[tuple[str, Tone]] = [
+                (text, "plain") for text in (scenario.description, *scenario.sources) if text
+            ]
             lines += [(f"Try: {one.title}. {one.watch}", "accent") for one in scenario.experiments]
             view = StageView(scenario.title, (spacetime(self.sim), Words(scenario.title, tuple(lines))))
         detail = (scenario.detail(self.sim, chosen) or detail_of(self.sim, chosen)) if chosen else None
@@ -317,16 +319,16 @@ class Framer:
         """Everything about one agent."""
         sim = self.sim
         found = sim.agent(agent)
-        mail = [e for e in sim.calendar if e[4] in IN_FLIGHT and e[2] == agent][:SHOWN_MESSAGES]
-        letters = letters_for(kind_of(event[5]) for event in mail)
+        mail = [e for e in sim.calendar if e[KIND] in IN_FLIGHT and e[TARGET] == agent][:SHOWN_MESSAGES]
+        letters = letters_for(kind_of(event[MESSAGE]) for event in mail)
         return Inspection(
             row=self.row(agent),
             now=sim.now,
             state=state_of(sim, found),
             durable=type(found).durable,
-            timers=tuple(sorted((summary_of(name), event[0]) for name, event in found.ctx.timers.items())),
+            timers=tuple(sorted((summary_of(name), event[TIME]) for name, event in found.ctx.timers.items())),
             mail=tuple(_moving(event, letters) for event in mail),
-            senders={event[3]: sim.names[event[3]] for event in mail},
+            senders={event[SOURCE]: sim.names[event[SOURCE]] for event in mail},
             events=tuple(
                 [
                     replace(log_line(event), summary=event_in_words(sim, event, found))
@@ -336,7 +338,7 @@ class Framer:
             reach=sim.reachability().explain(agent, sim.names.__getitem__) if sim.network.cuts else "",
         )
 
-    def twin(self, agent: int, which: int = 0) -> Inspection | None:
+    def counterpart(self, agent: int, which: int = 0) -> Inspection | None:
         """The same agent in one of the other runs that are shown, from 0; None where there is no such."""
         return None
 
