@@ -209,8 +209,8 @@ class LiveScreen(
             else:
                 self._show(part, place, partial(self._show_sifted, show, part, getattr(frame, part)))
         if frame.network and frame.network.news:  # the headline counts them too, and cannot wait for its turn
-            before, self._informed = self._informed, len(frame.network.news.tellers)
-            if before != self._informed and "headline" not in parts:
+            informed, self._informed = self._informed, len(frame.network.news.tellers)
+            if informed != self._informed and "headline" not in parts:
                 self._show("headline", self._headline_bar, lambda: self._show_headline(self._framer.headline()))
 
         self.show_selection()
