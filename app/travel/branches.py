@@ -217,8 +217,8 @@ class Tree:
         self.saved.append(saved)
         while self.memory > BUDGET and self.pack():
             pass
-        while len(self.saved) > 2 and self.memory > BUDGET:
-            self.saved.remove(self._least_missed())
+        while self.memory > BUDGET and (spare := self._least_missed()):
+            self.saved.remove(spare)
 
     def pack(self) -> bool:
         """Pack the oldest checkpoint that is not; False where all are."""
@@ -234,9 +234,10 @@ class Tree:
         """Bytes that the checkpoints take."""
         return sum(one.checkpoint.size for one in self.saved)
 
-    def _least_missed(self) -> SavedCheckpoint:
-        """The checkpoint, never the first or the newest, without which the way to any moment grows least; the older it
-        is, the less it is missed."""
+    def _least_missed(self) -> SavedCheckpoint | None:
+        """The checkpoint without which the way to any moment grows least; the older it is, the less it is missed. Never
+        the first or the newest, nor another's base, which would stay in memory all the same."""
+        bases = {id(one.checkpoint.base) for one in self.saved}
         ordered = sorted(self.saved[:-1], key=lambda one: (one.branch, one.checkpoint.index))
         newest = max(1, *(one.checkpoint.index for one in self.saved))
 
@@ -247,7 +248,8 @@ class Tree:
             gap = end - ordered[at - 1].checkpoint.index
             return gap * (2 - (newest - one.checkpoint.index) / newest)
 
-        return ordered[min(range(1, len(ordered)), key=missed)]
+        spare = [at for at in range(1, len(ordered)) if id(ordered[at].checkpoint) not in bases]
+        return ordered[min(spare, key=missed)] if spare else None
 
     def view(self, current: int, now: int) -> TimelineView:
         """The tree as the timeline draws it."""

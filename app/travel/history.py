@@ -17,7 +17,7 @@ from engine.commands.vocabulary import Cancel, ScheduledCommand, Stop
 from engine.duration import NEVER
 from engine.errors import CommandError
 from engine.failures import AUTHORS_FAULTS
-from engine.history.checkpoints import without_collection
+from engine.history.checkpoints import Checkpoint, without_collection
 from engine.history.landmarks import plain_landmark, teller
 from engine.history.trace import Noted, TraceEvent
 from engine.simulation import Simulation
@@ -409,15 +409,17 @@ class History:
             self.rate = (sim.events - self._near) / self._ran
             self.take_checkpoint()
 
-    def take_checkpoint(self, *, packed: bool = False) -> None:
-        """Take a checkpoint."""
+    def take_checkpoint(self, *, after: Checkpoint | None = None) -> Checkpoint:
+        """Take a checkpoint; packed, if it comes soon `after` one of the tree's."""
         began = self.clock()
         checkpoint = self._sim.checkpoint()
-        if packed:
-            checkpoint = checkpoint.packed()
+        if after:
+            is_kept = any(one.checkpoint is after for one in reversed(self.tree.saved))
+            checkpoint = checkpoint.packed(after if is_kept else None)
         self._near = checkpoint.index
         self.tree.keep(SavedCheckpoint(checkpoint, self.branch.number, self._given))
         self.spent, self._ran = self.clock() - began, 0.0
+        return checkpoint
 
 
 def _index(mark: Landmark) -> int:

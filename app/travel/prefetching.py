@@ -7,30 +7,33 @@ oldest, and leaves a packed checkpoint wherever the way from the last one would 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from itertools import pairwise
+from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
+from app.travel.branches import Branch
 from app.travel.history import CHUNK, History
 from engine.duration import NEVER
 from engine.history.checkpoints import Checkpoint
 
-WAY = 0.015  # seconds of running between two checkpoints, at which nobody waits
+WAY = 0.015  # seconds from a checkpoint to any moment, at which nobody waits
 MEMORY = 180_000_000  # bytes of checkpoints up to which more are taken
 MARGIN = 1.04  # by which they may turn out larger than is thought
+SMOOTHING = 12  # checkpoints over which their size is averaged
 UNSEEN = 0.008  # seconds that nobody sees between two frames
 CLOSEST = 256  # events between two checkpoints at least, however slow they are
 SHORT = 5_000  # events of a run that needs none
 
 
-class _Plan(NamedTuple):
-    """What is to be filled: a branch up to an event, with checkpoints so many events apart at most; and for each gap
-    that is left, the events after which they are wanted. The last gap is next."""
+class _Gap(NamedTuple):
+    """From a checkpoint to a later event; `size` is the bytes that a whole checkpoint takes in between."""
 
-    branch: int
-    end: int
-    spacing: int
-    gaps: list[list[int]]
+    first: Checkpoint
+    last: int
+    size: float
+
+    def parts(self, spacing: int) -> int:
+        """Into how many equal parts it falls, none longer than `spacing` events or a little more."""
+        return max(1, round((self.last - self.first.index) / spacing + 0.25))
 
 
 class CheckpointPrefetcher:
@@ -40,7 +43,9 @@ class CheckpointPrefetcher:
         self._history = history
         self._clock = clock
         self._walker: History | None = None
-        self._plan: _Plan | None = None
+        self._planned = (-1, 0)  # the branch that is being filled, and up to which event
+        self._filling: Iterator[None] = iter(())
+        self._share = 1.0  # of a whole checkpoint's size that those taken lately had
 
     def work(self, budget: float) -> bool:
         """Go on with it for about so many seconds; False once nothing is left to do."""
@@ -48,13 +53,8 @@ class CheckpointPrefetcher:
         while self._is_long and self._history.tree.pack():
             if self._clock() >= end:
                 return True
-        plan = self._current_plan()
-        while plan.gaps and self._history.tree.memory < MEMORY:
-            self._step(plan)
-            if self._clock() >= end:
-                return True
-        plan.gaps.clear()
-        return False
+        self._keep_plan_current()
+        return any(self._clock() >= end for _ in self._filling)
 
     @property
     def is_light(self) -> bool:
@@ -65,59 +65,54 @@ class CheckpointPrefetcher:
     def _is_long(self) -> bool:
         return self._history.branch.events >= SHORT
 
-    def _current_plan(self) -> _Plan:
-        """The plan there is, or a new one where the run has gone on a good deal, or over to another branch."""
-        branch, plan = self._history.branch, self._plan
-        if plan is None or plan.branch != branch.number or branch.events - plan.end > SHORT:
-            plan = self._plan = self._make_plan()
-        return plan
+    def _keep_plan_current(self) -> None:
+        """Begin anew where the run has gone on a good deal, or over to another branch."""
+        branch = self._history.branch
+        if self._planned[0] != branch.number or branch.events - self._planned[1] > SHORT:
+            self._planned = branch.number, branch.events
+            self._filling = self._fill(branch) if self._is_long else iter(())
 
-    def _make_plan(self) -> _Plan:
+    def _fill(self, branch: Branch) -> Iterator[None]:
+        """Fill all gaps, the newest first; yields every few events."""
+        tree = self._history.tree
+        walker = self._walker = self._walker or self._history.clone()
+        gaps = _gaps([one.checkpoint for one in tree.usable(branch)], branch.events)
+        while gaps := [gap for gap in gaps if gap.parts(self._closest) > 1]:
+            spacing, gap = self._spacing(gaps), gaps.pop()
+            before, parts = gap.first, gap.parts(spacing)
+            for part in range(1, parts):
+                index = gap.first.index + (gap.last - gap.first.index) * part // parts
+                if tree.memory >= MEMORY:
+                    return
+                if part == 1:
+                    walker.seek_start(branch, index=index)
+                while walker.sim.events < index and walker.go_on(NEVER, min(CHUNK, index - walker.sim.events)):
+                    yield
+                before = walker.take_checkpoint(after=before)
+                self._share += (before.size / gap.size - self._share) / SMOOTHING
+                yield
+            yield
+
+    @property
+    def _closest(self) -> int:
+        """Events between two checkpoints where memory is no concern. Going back to one takes about as long as taking
+        it did, and the rest of the way is for running; but more of them would not shorten a way that is all return."""
         history = self._history
-        end = history.branch.events
-        if not self._is_long:
-            return _Plan(history.branch.number, end, end, [])
-        if self._walker is None:
-            self._walker = history.clone()
-        saved = [one.checkpoint for one in history.tree.usable(history.branch)]
-        gaps = list(pairwise([*[one.index for one in saved], end]))
-        room = max(0, MEMORY - history.tree.memory) / (MARGIN * _mean_size(saved, end))  # for so many more
-        spacing = max(CLOSEST, round(WAY * history.rate))
-        wanted = [_split(first, last, spacing) for first, last in gaps]
-        while sum(map(len, wanted)) > room:
+        return max(CLOSEST, round(max(WAY - history.spent, WAY / 2) * history.rate))
+
+    def _spacing(self, gaps: Sequence[_Gap]) -> int:
+        """How close checkpoints can lie in all these gaps, with the memory that is left."""
+        room, spacing = max(0, MEMORY - self._history.tree.memory), self._closest
+        while MARGIN * self._share * sum((gap.parts(spacing) - 1) * gap.size for gap in gaps) > room:
             spacing += spacing // 16 + 1
-            wanted = [_split(first, last, spacing) for first, last in gaps]
-        return _Plan(history.branch.number, end, spacing, [gap for gap in wanted if gap])
-
-    def _step(self, plan: _Plan) -> None:
-        """Go on by a few events in the last of the gaps."""
-        walker = self._walker
-        assert walker is not None
-        wanted = plan.gaps[-1]
-        branch = self._history.tree.branches[plan.branch]
-        if walker.branch is not branch or not wanted[0] - plan.spacing <= walker.sim.events <= wanted[0]:
-            walker.seek_start(branch, index=wanted[0])
-        moved = walker.go_on(NEVER, min(CHUNK, wanted[0] - walker.sim.events))
-        if walker.sim.events >= wanted[0]:
-            walker.take_checkpoint(packed=True)
-            del wanted[0]
-        elif not moved:  # nothing happens any more
-            wanted.clear()
-        if not wanted:
-            plan.gaps.pop()
+        return spacing
 
 
-def _mean_size(saved: Sequence[Checkpoint], end: int) -> float:
-    """How large a checkpoint is anywhere between the first of these and an event, in bytes: they mostly grow."""
-    points = [(one.index, one.size) for one in saved] + [(end, saved[-1].size)]
-    points[0] = points[0][0], points[1][1]  # the first has an empty trace, which fills at once
-    whole = points[-1][0] - points[0][0]
-    if not whole:
-        return float(saved[-1].size)
-    return sum((right[0] - left[0]) * (left[1] + right[1]) / 2 for left, right in pairwise(points)) / whole
+def _gaps(saved: Sequence[Checkpoint], end: int) -> list[_Gap]:
+    """Those between these checkpoints, and up to an event. Sizes are taken from the later side: they mostly grow."""
+    ends = [*[(one.index, one) for one in saved[1:]], (end, saved[-1])]
+    return [_Gap(first, last, _whole_size(one)) for first, (last, one) in zip(saved, ends, strict=True)]
 
 
-def _split(first: int, last: int, spacing: int) -> list[int]:
-    """The events that divide a gap into equal parts, none longer than `spacing` or a little more."""
-    parts = max(1, round((last - first) / spacing + 0.25))
-    return [first + (last - first) * part // parts for part in range(1, parts)]
+def _whole_size(checkpoint: Checkpoint) -> int:
+    return max(checkpoint.size, _whole_size(checkpoint.base)) if checkpoint.base else checkpoint.size

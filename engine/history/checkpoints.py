@@ -13,12 +13,16 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import repeat
 from sys import getrefcount
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct
 
 from engine.agent import ENGINE_ATTRIBUTES, Agent
 
+if TYPE_CHECKING:
+    from zstandard import ZstdCompressionDict
+
+DEEPEST = 5  # differences in a row; each takes a tenth as long to unpack as the state takes to read
 CONTAINERS = frozenset({dict, list, set})
 LEVEL = 3  # of compression; more of it takes three times as long for a few percent
 
@@ -31,29 +35,48 @@ class Checkpoint(Struct, frozen=True):
     time: int
     data: bytes
     is_packed: bool = False
+    base: Checkpoint | None = None
+    """An earlier one, without which it cannot be unpacked: it holds only what differs."""
 
     @property
     def size(self) -> int:
-        """Bytes of memory that it takes; it shares none of them with other checkpoints."""
+        """Bytes of memory that it takes, without its base."""
         return len(self.data)
 
-    def packed(self) -> Checkpoint:
-        """The same in a third of the memory or so: it takes a sixth longer to make, and is read almost as quickly."""
+    @property
+    def depth(self) -> int:
+        """How many others have to be unpacked first."""
+        return self.base.depth + 1 if self.base else 0
+
+    def packed(self, near: Checkpoint | None = None) -> Checkpoint:
+        """The same in a third of the memory or so, which is read almost as quickly. As its difference from one that is
+        `near`, it takes a half to a quarter of that."""
         if self.is_packed:
             return self
-        from zstandard import compress  # which most runs never need
+        from zstandard import ZstdCompressor  # which most runs never need
 
-        return Checkpoint(self.index, self.time, compress(self.data, LEVEL), is_packed=True)
+        base = near if near and near.is_packed and near.depth < DEEPEST else None
+        data = ZstdCompressor(LEVEL, _dictionary(base)).compress(self.data)
+        return Checkpoint(self.index, self.time, data, is_packed=True, base=base)
+
+    def unpacked(self) -> bytes:
+        """What `write` gave."""
+        if not self.is_packed:
+            return self.data
+        from zstandard import ZstdDecompressor
+
+        return ZstdDecompressor(_dictionary(self.base)).decompress(self.data)
 
     def state(self) -> dict[str, Any]:
         """What `write` was given."""
-        data = self.data
-        if self.is_packed:
-            from zstandard import decompress
-
-            data = decompress(data)
-        state: dict[str, Any] = pickle.loads(data)
+        state: dict[str, Any] = pickle.loads(self.unpacked())
         return state
+
+
+def _dictionary(base: Checkpoint | None) -> ZstdCompressionDict | None:
+    from zstandard import DICT_TYPE_RAWCONTENT, ZstdCompressionDict
+
+    return ZstdCompressionDict(base.unpacked(), DICT_TYPE_RAWCONTENT) if base else None
 
 
 def write(state: dict[str, Any]) -> bytes:
