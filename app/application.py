@@ -118,6 +118,18 @@ class SwarmscopeApp(App[int]):
         else:
             self.switch_screen(MenuScreen())
 
+    def show_comparison(self, live: LiveScreen, number: int) -> None:
+        """From a run to its branch beside another one. Raises CommandError if they cannot be compared."""
+        from app.screens.comparing import open_comparison
+
+        self.push_screen(open_comparison(live, number), lambda _: live.draw(everything=True))
+
+    def show_variation(self, live: LiveScreen) -> None:
+        """From a run to the same one with one thing changed, which is asked for first."""
+        from app.screens.varying import ask_what_differs
+
+        ask_what_differs(live)
+
     def refresh_css(self, animate: bool = True) -> None:
         """Apply the styles anew. Before there is a screen that would only mean to read all of them twice."""
         if self._screen_stack:

@@ -25,12 +25,13 @@ class Calendar:
     `now` is virtual time in microseconds, `index` counts events that happened, `number` events that were ever added.
     """
 
-    __slots__ = ("_bucket_heap", "_opened", "base", "buckets", "current", "index", "now", "number")
+    __slots__ = ("_bucket_heap", "_not_sent", "_opened", "base", "buckets", "current", "index", "now", "number")
 
     def __init__(self) -> None:
         self.now = 0
         self.index = 0
         self.number = 0
+        self._not_sent = 0  # counted instead of sends, which are the hot path
         self.buckets: dict[int, list[Event]] = {}
         self._bucket_heap: list[int] = []
         self._opened = -1
@@ -54,6 +55,28 @@ class Calendar:
     def position(self) -> int:
         """Place in `current` of the next event."""
         return self.base + self.index
+
+    @property
+    def sent(self) -> int:
+        """Messages sent so far."""
+        return self.number - self._not_sent
+
+    def next_number(self) -> int:
+        """A number for an event that is added again, which is not a send: a duplicate, or one that was held back."""
+        self._not_sent += 1
+        self.number += 1
+        return self.number
+
+    def schedule(self, due: int, target: int, source: int, kind: int, message: Any) -> Event:
+        """Add an event that is not a send, caused by the present one: a timer, or an agent's start."""
+        self._not_sent += 1
+        self.number = number = self.number + 1
+        event = (due, number, target, source, kind, message, self.index, self.now)
+        try:
+            self.buckets[due >> BUCKET_BITS].append(event)
+        except KeyError:
+            self.add(event)
+        return event
 
     def add(self, event: Event) -> None:
         """Put an event in its place; its time must not be before `now`."""
@@ -141,6 +164,7 @@ class Calendar:
             "now": self.now,
             "index": self.index,
             "number": self.number,
+            "not sent": self._not_sent,
             "opened": self._opened,
             "current": self.current[self.position :],
             "buckets": {bucket: list(events) for bucket, events in self.buckets.items()},
@@ -149,7 +173,7 @@ class Calendar:
     def load(self, state: dict[str, Any]) -> None:
         """Become what `state` says."""
         self.now, self.index, self.number = state["now"], state["index"], state["number"]
-        self._opened = state["opened"]
+        self._not_sent, self._opened = state["not sent"], state["opened"]
         self.current = list(state["current"])
         self.base = -self.index
         self.buckets.clear()  # in place: contexts hold it

@@ -221,11 +221,7 @@ class Context:
         calendar = self.calendar
         now = calendar.now
         due = self._due(delay) if self.drift or self.slowness != 1000 else now + max(delay, 0)
-        calendar.number = number = calendar.number + 1
-        self.sim.network.not_sent += 1
-        event = (due, number, self.id, self.id, _TIMER, name, calendar.index, now)
-        self.timers[name] = event
-        calendar.add(event)
+        self.timers[name] = calendar.schedule(due, self.id, self.id, _TIMER, name)
 
     def work(self, name: Hashable, delay: int) -> None:
         """Have `on_timer(name)` called when work is done that takes a machine of usual speed `delay` µs of true time.

@@ -12,7 +12,7 @@ import msgspec
 
 from engine.commands import vocabulary as c
 from engine.commands.qualities import called
-from engine.commands.selection import Crowd, Sampler, resolve, resolve_sides, suggest
+from engine.commands.selection import REST, Crowd, Sampler, resolve, resolve_sides, suggest
 from engine.commands.twins import Lots
 from engine.envelope import Envelope
 from engine.errors import CommandError, ScenarioError, SwarmscopeError
@@ -20,7 +20,7 @@ from engine.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TIME,
 from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import CAPACITY, MASK
 from engine.lies import misbehaviour_of
-from engine.misbehaviour import Dictated
+from engine.misbehaviour import Dictated, Misbehaviour
 from engine.reseeding import reseed
 from engine.streams import Stream
 from engine.topology.connectivity import Cut
@@ -93,10 +93,10 @@ class Control:
                 self._join(count, role)
             case c.Partition(groups):
                 sides = self._sides(groups)
-                self._cut(Cut(groups=tuple(map(frozenset, sides))))
+                self._cut(Cut(groups=tuple(map(frozenset, sides)), rest=_rest(groups)))
             case c.OneWay(source, target):
                 sides = self._sides((source, target))
-                self._cut(Cut(source=frozenset(sides[0]), target=frozenset(sides[1])))
+                self._cut(Cut(source=frozenset(sides[0]), target=frozenset(sides[1]), rest=_rest((source, target))))
             case c.Heal():
                 if network.cuts:
                     network.heal()
@@ -144,23 +144,24 @@ class Control:
 
     # Agents
 
-    def who(self, selector: c.Selector, *, everybody: bool = False) -> list[int]:
+    def who(self, selector: c.Selector, *, everybody: bool = False, among: Collection[int] = ()) -> list[int]:
         """The ids that a selector means among the agents that have not left. Where another run is given the same
-        commands, `*` is whom both have, or `everybody` in this one."""
+        commands, `*` is whom both have, or `everybody` in this one. `among` narrows `*`, counts and shares."""
         twins = self._sim.twins
-        return resolve(twins.own(selector, everybody=everybody) if twins else selector, self._crowd(), self._draws)
+        own = twins.own(selector, everybody=everybody) if twins else selector
+        return resolve(own, self._crowd(among), self._draws)
 
     def _sides(self, groups: Sequence[c.Selector]) -> list[list[int]]:
         twins = self._sim.twins
         return resolve_sides([twins.own(one) for one in groups] if twins else groups, self._crowd(), self._draws)
 
-    def _crowd(self) -> Crowd:
+    def _crowd(self, among: Collection[int] = ()) -> Crowd:
         sim = self._sim
         names = {sim.names[agent]: agent for agent in sim.present()}
         roles = {name: sim.agent(agent).role for name, agent in names.items()}
         titles = [title.name for title in sim.scenario.titles]
         shared = [agent for name, agent in names.items() if roles[name] in sim.twins.roles] if sim.twins else ()
-        return Crowd(names, roles, partial(called, sim), titles, shared)
+        return Crowd(names, roles, partial(called, sim), titles, set(shared) & set(among) or among or shared)
 
     def _each(
         self,
@@ -225,8 +226,20 @@ class Control:
             near = difflib.get_close_matches(mode, modes, n=1)
             hint = f"did you mean {near[0]}?" if near else f"{whose} modes are {', '.join(modes)}"
             raise CommandError(f"{nobody} misbehaviour {mode!r}; {hint}")
-        for agent in self.who(who, everybody=mode == HONEST):
+        for agent in self.who(who, everybody=True) if chosen is None else self._suited(who, chosen):
             self._sim.lifecycle.misbehave(agent, mode)
+
+    def _suited(self, who: c.Selector, misbehaviour: Misbehaviour) -> list[int]:
+        """Whom a selector means among those a misbehaviour is for. Raises CommandError if it names anybody else."""
+        sim = self._sim
+        suited = {one: sim.agents[one].role for one in sim.present() if misbehaviour.is_for(type(sim.agents[one]))}
+        agents = self.who(who, among=suited)
+        for agent in agents:
+            if agent not in suited:
+                roles = " or ".join(dict.fromkeys(suited.values()))
+                hint = f"; name any {roles}" if roles else ", nor for anybody else in this run; choose another one"
+                raise CommandError(f"the misbehaviour {misbehaviour.name} is not for {sim.names[agent]}{hint}")
+        return agents
 
     def _own(self, command: c.ScenarioCommand) -> None:
         specs = {spec.name: spec for spec in self._sim.scenario.commands}
@@ -324,6 +337,11 @@ class Control:
         if set(fields) == {"value"}:
             return fields["value"]
         raise CommandError("the message is a single value; edit it as value=…")
+
+
+def _rest(sides: Sequence[c.Selector]) -> int | None:
+    """Which side of a partition is `*`, if any."""
+    return next((place for place, side in enumerate(sides) if REST in side.items), None)
 
 
 def _unbounded(value: Any, kind: Any) -> Any:

@@ -90,11 +90,7 @@ class Lifecycle:
             self.joined[agent.id] = sim.now
         self._to_start.add(agent.id)
         sim.network.refresh(agent.ctx)
-        calendar = sim.calendar
-        calendar.number += 1
-        sim.network.not_sent += 1
-        now = calendar.now
-        calendar.add((now, calendar.number, agent.id, NOBODY, int(Kind.START), None, calendar.index, now))
+        sim.calendar.schedule(sim.now, agent.id, NOBODY, int(Kind.START), None)
         return agent
 
     def join(self, role: str) -> Agent:
@@ -115,6 +111,8 @@ class Lifecycle:
         agent = self._created(name, role)
         sim.topology.join(len(sim.agents), Stream(sim.luck, f"join/{len(sim.agents)}"))
         self._place(agent, name, role)
+        if sim.twins is None or role in sim.twins.roles:  # side by side, `*` is only whom all runs have
+            sim.network.admit(agent.id)
         sim.note(agent.id, "join", {"role": role})
         return agent
 
@@ -209,12 +207,11 @@ class Lifecycle:
         self._sim.note(agent, "thaw", {})
         calendar = self._sim.calendar
         for event in held:
-            calendar.number += 1
-            self._sim.network.not_sent += 1
+            number = calendar.next_number()
             if event[KIND] == Kind.TIMER:
-                calendar.add(self._sim.agent(agent).ctx.go_on(event, calendar.number))
+                calendar.add(self._sim.agent(agent).ctx.go_on(event, number))
             else:
-                calendar.add((calendar.now, calendar.number, *event[TARGET:]))
+                calendar.add((calendar.now, number, *event[TARGET:]))
 
     def misbehave(self, agent: int, mode: str) -> None:
         """Set how an agent behaves, if that is news."""

@@ -61,7 +61,6 @@ class Network:
         self.cuts: list[Cut] = []
         self.outages: list[Outage] = []  # oldest first; a cut that comes while another lasts belongs to its outage
         self._busy: dict[tuple[int, int], int] = {}  # until when a link of limited bandwidth is taken
-        self.not_sent = 0  # numbers given to timers and copies, which are no sends
         self.not_delivered = 0  # events that were no deliveries
         self.dropped = 0
         self.duplicated = 0
@@ -69,7 +68,7 @@ class Network:
     @property
     def sent(self) -> int:
         """Messages sent so far."""
-        return self._sim.calendar.number - self.not_sent
+        return self._sim.calendar.sent
 
     @property
     def delivered(self) -> int:
@@ -140,6 +139,12 @@ class Network:
             return (time, number, target, source, int(Kind.CUT), message, cause, sent)
         return event
 
+    def admit(self, agent: int) -> None:
+        """Put an agent that has just joined on the side `*` of every partition that has one."""
+        if self.cuts:
+            self.cuts = [cut.with_newcomer(agent) for cut in self.cuts]
+            self.outages[-1] = self.outages[-1]._replace(cuts=tuple(self.cuts))
+
     def heal(self) -> None:
         """Remove every partition; what was cut off stays lost."""
         if self.cuts:
@@ -207,14 +212,12 @@ class Network:
     def copy(self, event: Event) -> None:
         """Put a second copy of a message on its way, under a number of its own."""
         calendar = self._sim.calendar
-        calendar.number += 1
-        self.not_sent += 1
         self.duplicated += 1
-        calendar.add((event[TIME], calendar.number, *event[TARGET:]))
+        calendar.add((event[TIME], calendar.next_number(), *event[TARGET:]))
 
     def state(self) -> dict[str, Any]:
         """Plain data for a checkpoint."""
-        counters = (self.not_sent, self.not_delivered, self.dropped, self.duplicated)
+        counters = (self.not_delivered, self.dropped, self.duplicated)
         return {
             "usual": self.default_link,
             "links": self.links,
@@ -228,4 +231,4 @@ class Network:
         """Become what `state` says."""
         self.default_link, self.links, self.cuts = state["usual"], state["links"], state["cuts"]
         self.outages, self._busy = state["outages"], state["busy"]
-        self.not_sent, self.not_delivered, self.dropped, self.duplicated = state["counters"]
+        self.not_delivered, self.dropped, self.duplicated = state["counters"]

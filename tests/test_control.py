@@ -14,6 +14,7 @@ from engine.events import Kind
 from engine.messages import Message
 from engine.protocols.wellformed import Number, is_well_formed
 from engine.simulation import Simulation
+from scenarios.launch import launch
 from tests.engine_fixtures import (
     MS,
     Do,
@@ -464,3 +465,51 @@ def test_try_command_is_a_fair_helper() -> None:
     sim = theatre(2)
     assert try_command(sim, "crash p-1")
     assert not try_command(sim, "crash p-1")
+
+
+# --- whom a misbehaviour is for -------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("who", ["c-1", "r1,c-1", "client"])
+def test_a_misbehaviour_of_another_role_is_refused(who: str) -> None:
+    sim = launch("pbft", {}, 1)
+    with pytest.raises(CommandError, match=r"^the misbehaviour silent is not for c-1; name any replica$"):
+        sim.apply(f"byzantine {who} silent")
+    assert not sim.lifecycle.misbehaved and not sim.commands
+
+
+def test_a_misbehaviour_that_fits_nobody_in_the_run_is_refused() -> None:
+    with pytest.raises(CommandError, match="nor for anybody else in this run"):
+        launch("hybrid", {"mode": "committee"}, 1).apply("byzantine miner-1 surrounds")
+
+
+@pytest.mark.parametrize(("who", "count"), [("*", 4), ("3", 3), ("50%", 2)])
+def test_a_misbehaviour_falls_on_its_own_role_where_nobody_is_named(who: str, count: int) -> None:
+    sim = launch("pbft", {"clients": 8}, 1)
+    sim.apply(f"byzantine {who} silent")
+    assert [agent.role for agent in sim.agents if agent.mode == "silent"] == ["replica"] * count
+
+
+# --- joining during a partition -------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("sides", "blocked"),
+    [
+        ("p-1 | *", {(0, 3), (3, 0)}),
+        ("* | p-2", {(1, 3), (3, 1)}),
+        ("p-1 > *", {(0, 3)}),
+        ("* > p-1", {(3, 0)}),
+        ("p-1 | p-2,p-3", set()),
+    ],
+)
+def test_a_newcomer_joins_the_side_that_is_the_rest(sides: str, blocked: set[tuple[int, int]]) -> None:
+    sim = theatre()
+    sim.apply(f"partition {sides}")
+    before, cuts = sim.checkpoint(), list(sim.network.cuts)
+    for _ in range(2):
+        sim.apply("join")
+        assert {link for one in range(3) for link in ((one, 3), (3, one)) if sim.network.blocks(*link)} == blocked
+        assert sim.network.outages[-1].cuts == tuple(sim.network.cuts)
+        sim.restore(before)
+        assert sim.network.cuts == cuts

@@ -6,34 +6,19 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from msgspec import Struct, json
+from msgspec import json
 from msgspec.structs import replace
 from platformdirs import user_state_path
 
 from app.files import keep_file, read_kept
+from app.live.session import Bookmark, Session
 from engine.errors import SwarmscopeError
 
 if TYPE_CHECKING:
-    from app.live.session import Session
     from app.recordings.format import Recording
     from app.travel.history import History
 
 FILE_NAME = "bookmarks.json"
-
-
-class Bookmark(Struct, frozen=True):
-    """The step of a tour from which it goes on, and the virtual time (µs) at which that began."""
-
-    step: int
-    moment: int
-    seen: Mapping[int, str] = {}
-    right: Mapping[int, int] = {}
-    chosen: Mapping[int, int] = {}
-    """What the steps before have shown, as the guide knows it (app/live/guide.py)."""
-    seed: int = 0
-    params: Mapping[str, str] = {}
-    file: str = ""
-    """The recording of the run, `FILE#2` for its second branch."""
 
 
 def bookmark(scenario: str, tour: str) -> Bookmark | None:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from app.live.bookmark import Bookmark
+from app.live.session import Bookmark
 from engine.commands.qualities import called
 from engine.conditions import Happened, Progress, read_condition
 from engine.declarations import Experiment
@@ -251,12 +251,12 @@ def filled(text: str, sim: Simulation, time: int, took: int, notes: Sequence[Hap
         return text
     found: dict[str, Any] = {one.name: f"{one.value} {one.unit}".strip() for one in metric_views(sim)}
     found |= {agent.name: agent for agent in sim.agents}
-    found |= {"time": brief_duration(time), "took": brief_duration(took), "agents": len(sim.present())}
     for part in notes:
         if part.last is not None:
-            found["who"] = sim.name_of(part.last.agent)
             if isinstance(part.last.data, Note):
-                found = told_fields(part.last.data, sim.name_of) | found
+                found |= told_fields(part.last.data, sim.name_of)
+            found["who"] = sim.name_of(part.last.agent)
+    found |= {"time": brief_duration(time), "took": brief_duration(took), "agents": len(sim.present())}
     try:
         return text.format_map(found)
     except (KeyError, ValueError, AttributeError) as error:

@@ -11,7 +11,6 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from app.files import in_shell
-from app.live.bookmark import Bookmark
 from app.program import PROGRAM
 from engine.commands.vocabulary import ScheduledCommand
 from engine.declarations import Experiment
@@ -34,6 +33,21 @@ class Viewing(Struct, frozen=True):
     """Whether runs are only watched."""
     fps: int = 30
     """Frames a second while a run goes on."""
+
+
+class Bookmark(Struct, frozen=True):
+    """The step of a tour from which it goes on, and the virtual time (µs) at which that began."""
+
+    step: int
+    moment: int
+    seen: Mapping[int, str] = {}
+    right: Mapping[int, int] = {}
+    chosen: Mapping[int, int] = {}
+    """What the steps before have shown, as the guide knows it (app/live/guide.py)."""
+    seed: int = 0
+    params: Mapping[str, str] = {}
+    file: str = ""
+    """The recording of the run, `FILE#2` for its second branch."""
 
 
 class Session(Struct, frozen=True):

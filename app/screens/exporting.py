@@ -26,7 +26,7 @@ from widgets.messages import MessagesPane
 if TYPE_CHECKING:
     from textual.app import App
 
-    from app.screens.live import LiveScreen
+    from app.screens.run import RunScreen
 
 ROOT = Path(__file__).resolve().parents[2]  # where the program's own packages lie
 STRETCH = 10 * SECOND  # of virtual time, that a film is proposed of
@@ -127,7 +127,7 @@ class ExportDialog(Dialog):
         return self.query_one(f"#export-{name}", Input)
 
 
-def ask_export(screen: LiveScreen, scenario: str, record: Callable[[str], Recorder], pane: int) -> ExportDialog:
+def ask_export(screen: RunScreen, scenario: str, record: Callable[[str], Recorder], pane: int) -> ExportDialog:
     """The dialog for a screen; `record` opens a recorder of its run into a file, `pane` is the current one, from 1."""
 
     def export(job: ExportJob) -> None:
@@ -147,7 +147,7 @@ def ask_export(screen: LiveScreen, scenario: str, record: Callable[[str], Record
     return ExportDialog(f"{Path(scenario).stem}-{sim.seed}", sim.now, PANES[pane - 1], export)
 
 
-def _looks(screen: LiveScreen, job: ExportJob) -> list[str]:
+def _looks(screen: RunScreen, job: ExportJob) -> list[str]:
     """The options that make a picture look like the screen does."""
     if job.format not in PICTURES:
         return []

@@ -479,16 +479,12 @@ class LiveScreen(
 
     def compare(self, number: int) -> None:
         """See this branch and the one with this number side by side. Raises CommandError where that cannot be done."""
-        from app.screens.comparing import open_comparison
-
         self.driver.paused = True
-        self.app.push_screen(open_comparison(self, number), lambda _: self.draw(everything=True))
+        self.app.show_comparison(self, number)  # type: ignore[attr-defined]
 
     def action_same(self) -> None:
         """Ask what shall be different in the same run, and see both side by side."""
-        from app.screens.varying import ask_what_differs
-
-        ask_what_differs(self)
+        self.app.show_variation(self)  # type: ignore[attr-defined]
 
     def action_new_seed(self) -> None:
         """The same with another seed."""

@@ -90,28 +90,17 @@ def _load(sim: Simulation, state: dict[str, Any]) -> None:
     del sim.names[len(names) :]
     del sim.handlers[len(names) :]
     sim.lifecycle.forget_all_but(len(names))
-    calendar, *_ = state["parts"]
-    sim.calendar.load(calendar)  # before agents come back, whose start is looked for there
     take_luck(sim, state["luck"])
     sim.ids = {name: place for place, name in enumerate(names[: len(sim.agents)])}
     for name, role in islice(zip(names, roles, strict=True), len(sim.agents), None):
-        _revive(sim, name, role)  # it joined after this run was set up, and before the checkpoint
+        sim.lifecycle.add(name, role)  # it joined before the checkpoint; loading the calendar discards this start
     spread(sim.agents, state["agents"])
     for agent, position, context in zip(sim.agents, state["draws"], rows(state["contexts"]), strict=True):
         agent.rng.position = position
         agent.ctx.load(*context)
     sim.topology.load_state(state["topology"])
-    for part, own in list(zip(sim.parts, state["parts"], strict=True))[1:]:
+    for part, own in zip(sim.parts, state["parts"], strict=True):
         part.load(own)
     sim.commands[:] = state["commands"]
     sim.disturbed = state["disturbed"]
     sim.network.refresh_all()
-
-
-def _revive(sim: Simulation, name: str, role: str) -> None:
-    numbers = (sim.calendar.number, sim.network.not_sent)
-    sim.lifecycle.add(name, role)
-    start = sim.calendar.find(sim.calendar.number)
-    assert start is not None
-    sim.calendar.remove(start)
-    sim.calendar.number, sim.network.not_sent = numbers

@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Sequence
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from engine.topology.graph import Topology
 from engine.topology.topology import Mesh
@@ -35,6 +36,12 @@ class Cut(Struct, frozen=True):
     groups: tuple[frozenset[int], ...] = ()
     source: frozenset[int] = frozenset()
     target: frozenset[int] = frozenset()
+    rest: int | None = None  # which of its `parts` was written as `*`
+
+    def with_newcomer(self, agent: int) -> Cut:
+        """The same partition after an agent has joined: it belongs to the rest, if a side is that."""
+        parts = [part | {agent} if place == self.rest else part for place, part in enumerate(self.parts)]
+        return replace(self, source=parts[0], target=parts[1]) if self.one_way else replace(self, groups=tuple(parts))
 
     def blocks(self, a: int, b: int) -> bool:
         """Whether nothing that `a` sends straight to `b` arrives."""
