@@ -52,7 +52,7 @@ class Agent:
         """A message from `sender` has arrived. The base class gives it to the method for its type, such as
         `on_request_vote(sender, message)` for a RequestVote. Raises CommunicationError where there is none."""
         kind: Any = type(message)
-        handler = getattr(self, _taker(kind), None)
+        handler = getattr(self, _handler_name(kind), None)
         if handler is None:
             raise CommunicationError(no_handler(type(self), kind))
         handler(sender, message)
@@ -61,17 +61,17 @@ class Agent:
         """The timer set under `name` has run out, or the work of that name is done."""
 
     def on_crash(self) -> None:
-        """The agent goes down at once: a last look at what it loses, and no time to act. Its timers end with it."""
+        """Called just before a crash, while volatile state is still there. The agent's timers are cancelled."""
 
     def on_restart(self) -> None:
-        """The agent is up again, new but for its durable attributes."""
+        """The agent has restarted, with fresh state except for its durable attributes."""
         self.on_start()
 
     def on_misbehave(self, mode: str) -> None:
         """`mode` has just been set by the command `byzantine`."""
 
     def on_reseed(self) -> None:
-        """From here on all chance is drawn anew; the agent may draw again here what it has drawn for later."""
+        """The random streams have been reseeded; redraw here any values that were drawn in advance."""
 
     def on_request(self, sender: int, message: Any, request: IncomingRequest) -> None:
         """A request has arrived; answer it with `ctx.reply(request, …)`, now or later. Retries may repeat it."""
@@ -94,7 +94,7 @@ class Agent:
         self.on_message(sender, message)
 
     def state(self) -> dict[str, Any]:
-        """The agent's attributes but those that the engine set."""
+        """The agent's attributes, except those set by the engine."""
         return {key: value for key, value in vars(self).items() if key not in ENGINE_ATTRIBUTES}
 
 
@@ -102,13 +102,13 @@ _NOT_FOR_MESSAGES = frozenset(name for name in vars(Agent) if name.startswith("o
 
 
 def handler_of(message: type[Any]) -> str:
-    """What the method is called that takes messages of a type."""
+    """The name of the method that handles messages of a type."""
     return f"on_{kind_of_type(message).replace('-', '_')}"
 
 
 @lru_cache(maxsize=512)
-def _taker(message: type[Any]) -> str:
-    """The same; empty where the name is for other things. Asked for each message, so it has to be quick."""
+def _handler_name(message: type[Any]) -> str:
+    """`handler_of`, or empty if that name is reserved. Called for every message, so it must be fast."""
     name = handler_of(message)
     return "" if name in _NOT_FOR_MESSAGES else name
 

@@ -145,8 +145,8 @@ class Calendar:
         return bisect_right(current, until, lo=place, key=_time) - place
 
     def _forget_spent(self) -> None:
-        """Drop what has happened from `current`: events that bring about others at once would make it ever longer, and
-        the loop goes through it from the beginning."""
+        """Drop past events from `current`: zero-delay events would otherwise grow it without bound, and the event loop
+        skips over it from the start."""
         del self.current[: self.position]
         self.base = -self.index
 

@@ -53,7 +53,7 @@ class Context:
         self.slowness = 1000  # how many thousandths of the normal time the agent takes for everything
         # The network keeps these two up to date.
         self.delays: tuple[int, ...] = ()
-        self.threshold = 0  # a message whose random word lies below it goes the long way, by `Network.send`
+        self.threshold = 0  # a message whose random word lies below it takes the slow path, `Network.send`
 
     @property
     def now(self) -> int:
@@ -74,9 +74,8 @@ class Context:
         self.set_by += self.now - shown
 
     def set_pace(self, *, drift: int | None = None, slowness: int | None = None) -> None:
-        """Let the agent's clock go on from what it shows at another pace, or all that it does. What is left of its
-        timers takes as long as it does at that pace: one that was set in a slow moment must not outlast it for long.
-        Work goes by no clock: only slowness stretches what is left of it."""
+        """Change the clock's drift or the agent's slowness, and rescale what is left of its timers, so that one set
+        during a slowdown does not long outlast it. Work is not measured by the clock: only slowness rescales it."""
         now, before, shown = self.calendar.now, self.slowness, self.now
         left = {name: event[TIME] + self.ahead + event[TIME] * self.drift // _MILLION - shown
                 for name, event in self.timers.items()}  # fmt: skip
@@ -102,7 +101,7 @@ class Context:
         return self._faults
 
     def take_luck(self) -> None:
-        """Decide the fate of messages from the first words of the streams that the run draws from by now."""
+        """Restart the link and fault streams from the run's current seed."""
         self.link.begin(self.sim.luck, f"link/{self.sim.names[self.id]}")
         self._faults = None
 
@@ -128,7 +127,7 @@ class Context:
 
     @property
     def is_enough(self) -> bool:
-        """Whether the run has all that it is to have, so that the agent need begin nothing new."""
+        """Whether the run has reached its target, so that the agent need not start anything new."""
         return self.sim.scenario.is_enough(self.sim)
 
     @property
@@ -261,20 +260,19 @@ class Context:
         return [event for name in self.works if self.calendar.remove(event := self.timers[name])]
 
     def go_on(self, event: Event, number: int) -> Event:
-        """A timer that goes on now, as an event with this number: it comes when what is left of its work is done, and
-        at once if it is none."""
+        """Resume a timer as an event with this number: due when its remaining work is done, or now if it has none."""
         name = event[MESSAGE]
         left = at_least(self.works.get(name, 0) * self.slowness, 1000)
         self.timers[name] = again = (self.calendar.now + left, number, *event[TARGET:])
         return again
 
     def _due(self, delay: int) -> int:
-        """The first moment of true time at which the agent's clock shows that `delay` has passed; never sooner, or its
-        handler would find the time not yet come, and set a timer of nothing, for ever."""
+        """The earliest true time at which `delay` has passed on the agent's clock. Any earlier, and the handler would
+        find its deadline not yet reached and set a zero-length timer, forever."""
         return self._at(self.now + at_least(delay * self.slowness, 1000))
 
     def _at(self, shown: int) -> int:
-        """The first moment of true time from now on at which the agent's clock shows so much."""
+        """The earliest true time, from now on, at which the agent's clock reads `shown`."""
         return max(self.calendar.now, at_least((shown - self.ahead) * _MILLION, _MILLION + self.drift))
 
     def cancel_timer(self, name: Hashable) -> bool:
@@ -298,8 +296,8 @@ class Context:
         self.sim.note(self.id, note, data)
 
     def note_once(self, note: Note, *fields: str) -> None:
-        """Note what every agent finds for itself, unless one has noted the same of late: the same in all its fields, or
-        in those that are named."""
+        """Note something that every agent discovers independently, unless an equal note was made recently: equal in the
+        given `fields`, or in all."""
         if self.sim.trace.is_news(note, fields):
             self.sim.note(self.id, note)
 
@@ -309,15 +307,15 @@ class Context:
         return self.sim.operations.invoked(self.id, call, key, argument)
 
     def returned(self, operation: int, result: Any = None, version: int | None = None) -> None:
-        """Tell them what it was answered."""
+        """Tell the judges the operation's result."""
         self.sim.operations.returned(operation, result, version)
 
     def failed(self, operation: int) -> None:
-        """Tell them that it had no effect, and never will."""
+        """Tell the judges that the operation had no effect, and never will."""
         self.sim.operations.failed(operation)
 
     def gave_up(self, operation: int) -> None:
-        """Tell them that nobody will know what came of it."""
+        """Tell the judges that the operation's outcome is unknown."""
         self.sim.operations.gave_up(operation)
 
     def name_of(self, agent: int) -> str:

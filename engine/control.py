@@ -259,8 +259,7 @@ class Control:
             self._break_off(f"the command {command.name} raised {error_in_words(error)}")
 
     def _break_off(self, words: str) -> None:
-        """The scenario's code failed when a part may have been done: the command counts as carried out, and the run as
-        broken."""
+        """The scenario's code raised partway through: the command counts as executed, and the run as failed."""
         self._sim.failed(NOBODY, words)
         self._sim.note(None, "refused", {"text": words})
 
@@ -345,8 +344,8 @@ def _rest(sides: Sequence[c.Selector]) -> int | None:
 
 
 def _unbounded(value: Any, kind: Any) -> Any:
-    """Plain data as a thing of its type, whatever the bounds that stand beside a message's fields: an edited message
-    may say anything, and it is for its receiver to see that it cannot be."""
+    """Convert plain data to a type, ignoring the bounds declared on its fields: an edited message may contain anything,
+    and validating it is the receiver's job."""
     parts = get_args(kind)
     if isinstance(kind, type) and issubclass(kind, msgspec.Struct) and isinstance(value, Mapping):
         hints = get_type_hints(kind)

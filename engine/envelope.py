@@ -1,4 +1,4 @@
-"""The envelope of a message that is more than a direct one."""
+"""The envelope for requests, replies, acknowledgements, floods, topics and expiring messages."""
 
 from __future__ import annotations
 

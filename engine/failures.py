@@ -1,4 +1,4 @@
-"""What went wrong in the code of a run's agents, kept so that no broken run can pass for a sound one."""
+"""Exceptions raised by agents' code, recorded so that a broken run is never mistaken for a sound one."""
 
 from __future__ import annotations
 

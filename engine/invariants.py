@@ -124,7 +124,7 @@ class Invariants:
 
 
 def _text(found: object) -> str:
-    """What a check gave. Raises TypeError for what is no text: a False might be meant to say that nothing holds."""
+    """A check's result. Raises TypeError unless it is a string, since False could be meant as "violated"."""
     if isinstance(found, str):
         return found
     if found is None:

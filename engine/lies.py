@@ -61,7 +61,7 @@ class Lie(Struct, frozen=True):
 
 @lru_cache(maxsize=1024)
 def read_lies(text: str) -> tuple[Lie, ...]:
-    """The lies that a mode says; none where it is no such mode."""
+    """Parse a mode into its lies; empty if it is not a list of lies."""
     found = [_LIE.fullmatch(one) for one in text.split("/")]
     lies = [
         Lie(one[1], one[2], tuple(one[3].split(".")[1:]), int(one[4] or 0), tuple(one[5].split(":")[1:]))
@@ -136,7 +136,7 @@ class Liar(Misbehaviour):
 
 
 def _changed(whole: Any, path: tuple[str, ...], act: str, others: Sequence[Any]) -> Any:
-    """A message, or a part of one, with what lies at the end of a path changed; of a list of things, in the first."""
+    """A copy of a message with the field at a path altered; in a sequence, the path follows the first element."""
     if isinstance(whole, tuple) and path:
         if not whole:
             return whole
@@ -174,7 +174,7 @@ def _twist(value: Any, act: str, others: Sequence[Any]) -> Any:
 
 
 def _proven(agent: Agent, to: int, message: Any, changed: Any, path: tuple[str, ...]) -> Any:
-    """A changed message under the liar's own proof, where it is the author of what it says and can make one."""
+    """An altered message, authenticated again if the liar is its author and has the key."""
     seal = getattr(agent, "sealed", None)
     if seal is None or path == ("auth",):
         return changed

@@ -55,8 +55,8 @@ class Lifecycle:
         return self._place(self._created(name, role), name, role)
 
     def _created(self, name: str, role: str) -> Agent:
-        """A new agent as the scenario makes it. The first one of a kind is looked at and put aside: once all of its
-        attributes have been asked for, Python finds each of them more slowly, for good."""
+        """A new agent from the scenario. The first of each class is validated and discarded: reading an object's
+        `__dict__` permanently slows attribute access on it."""
         scenario = self._sim.scenario
         agent = self._made(name, role)
         if check_created(scenario, agent, name, role):
@@ -214,7 +214,7 @@ class Lifecycle:
                 calendar.add((calendar.now, number, *event[TARGET:]))
 
     def misbehave(self, agent: int, mode: str) -> None:
-        """Set how an agent behaves, if that is news."""
+        """Set an agent's mode; does nothing if it is unchanged."""
         found = self._sim.agent(agent)
         if found.mode == mode:
             return
@@ -232,7 +232,7 @@ class Lifecycle:
                 self._sim.guarded(agent, lambda: border.begins(found))
 
     def _guard_border(self, agent: Agent) -> None:
-        """Let the misbehaviour that is the agent's mode stand at its border, if it is one that does, and no other."""
+        """Wrap the agent in the misbehaviour that its mode names, if any, in place of the previous one."""
         before = self.at_border.pop(agent.id, None)
         if before is not None:
             agent.ctx.cancel_timer(Urge(before.name))
@@ -321,8 +321,8 @@ class Lifecycle:
         check_started(sim.scenario, sim.agents[agent], agent, sim.names[agent], self.roles[agent])
 
     def check_all(self, groups: Iterable[tuple[Any, ...]]) -> None:
-        """The same for all agents, whose attributes `checkpoints.gather` has found. Where all is well, which lists show
-        quickly, no single agent is looked at."""
+        """`check_started` for all agents, given their attributes from `checkpoints.gather`. Whole columns are compared
+        first, so that usually no agent has to be checked individually."""
         every = list(map(vars, self._sim.agents))
         wrong: set[int] = set()
         rights: dict[str, list[Any]] = {
@@ -343,7 +343,7 @@ class Lifecycle:
             self.check_started(agent)
 
     def _give_back(self, agent: int) -> None:
-        """Set anew what is the engine's of an agent's attributes, in case its own code has overwritten them."""
+        """Restore the attributes that the engine owns, in case the agent's code overwrote them."""
         own = vars(self._sim.agents[agent])
         for name in HANDLERS:
             own.pop(name, None)
@@ -362,7 +362,7 @@ class Lifecycle:
         self.drop()
 
     def drop(self) -> None:
-        """The message of this event finds nobody to take it."""
+        """Drop the current event's message: its target cannot receive it."""
         network = self._sim.network
         network.dropped += 1
         network.not_delivered += 1

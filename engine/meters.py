@@ -15,7 +15,7 @@ _STEPS = 64  # parts of each power of two that a distribution tells apart: withi
 
 
 class Distribution:
-    """Values ≥ 0 in classes of less than 1.6 % width: percentiles in bounded memory, the same whatever the order."""
+    """A histogram of values ≥ 0 with buckets under 1.6 % wide: percentiles in bounded memory, in any order."""
 
     __slots__ = ("classes", "count", "highest", "lowest", "total")
 
@@ -54,8 +54,8 @@ class Distribution:
         return self.total / self.count if self.count else None
 
     def histogram(self, parts: int) -> list[float]:
-        """How many values lie in each of so many equal parts of the way from the lowest to the highest. A class that
-        reaches over several of them has its share in each."""
+        """Counts in equal-width bins from the minimum to the maximum. A bucket that spans several bins is divided among
+        them."""
         found = [0.0] * parts
         if self.highest <= self.lowest:
             found[0] = float(self.count)
@@ -157,9 +157,9 @@ class Turn(NamedTuple):
 
 
 class Series:
-    """Samples of several values at regular virtual times: at most 512; when full, every other one goes, and the
-    interval doubles. The commands that came meanwhile are remembered as its turns, and `states` has for each sample a
-    byte for each agent that there was (`Scenario.states`)."""
+    """Time series sampled at regular virtual times. At 512 samples, every second one is dropped and the interval
+    doubles. `turns` records the commands given meanwhile; `states` holds one byte per agent for each sample
+    (`Scenario.states`)."""
 
     def __init__(self) -> None:
         self.interval = FIRST_INTERVAL
@@ -188,7 +188,7 @@ class Series:
             self.values = {name: values[::2] for name, values in self.values.items()}
 
     def turn(self, now: int, verb: str, expected: Mapping[str, float]) -> None:
-        """Remember a command; of the same ones, those that no sample lies between are one."""
+        """Record a command; identical ones with no sample between them are merged."""
         last = self.turns[-1] if self.turns else None
         if last is None or last.verb != verb or now - last.time >= self.interval:
             self.turns.append(Turn(now, verb, expected))
@@ -211,8 +211,8 @@ class Series:
 
 
 class LateSeries(Series):
-    """The samples of a run that has come to its end without any. `take` gives them, by running it once more, when
-    somebody looks at them for the first time: sampling takes about as long as the run itself."""
+    """Lazy series for a run that finished without sampling. On first access `take` replays the run to get them, since
+    sampling costs about as much as the run itself."""
 
     def __init__(self, take: Callable[[], Series]) -> None:
         self._take = take

@@ -51,11 +51,11 @@ class Note(Struct, frozen=True):
             raise ScenarioError(f"the engine has notes of its own that are called {cls.__name__}; call yours otherwise")
 
     def says(self) -> str:
-        """The text that tells of this one, its gaps not filled yet; empty where there is nothing to tell."""
+        """The template of this note's sentence; empty if it is not narrated."""
         return self.tells
 
     def marks(self) -> str:
-        """The text of the landmark that this one is, its gaps not filled yet; empty where it is none."""
+        """The template of this note's landmark; empty if it is not one."""
         return self.landmark
 
     def mood(self) -> Tone:
@@ -90,13 +90,13 @@ class Note(Struct, frozen=True):
 
 
 def told_fields(note: Note, name_of: NameOf) -> dict[str, Any]:
-    """The fields of a note as texts tell them: agents by their names."""
+    """A note's fields for use in a template, with agents' ids replaced by their names."""
     agents = agents_in(type(note))
     return {name: name_of(value) if name in agents else value for name, value in note.items()}
 
 
 class _Gaps(dict[str, Any]):
-    """What the gaps of a note's text are filled with."""
+    """The values for the placeholders in a note's template."""
 
     def __init__(self, note: Note, who: str, name_of: NameOf) -> None:
         super().__init__(who=who)

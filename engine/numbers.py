@@ -36,8 +36,7 @@ class Number(NamedTuple):
 
 
 def read_number(text: str) -> Number | None:
-    """The number that `text` is, or None where it is none. Raises OverflowError for one with more digits, or farther
-    from one, than anybody can mean."""
+    """Parse a number; None if `text` is not one. Raises OverflowError for too many digits or an absurd exponent."""
     text = text.strip()
     if not _WHOLE.fullmatch(text):
         return None
@@ -55,13 +54,13 @@ def read_number(text: str) -> Number | None:
 
 
 def read_whole(text: str) -> int | None:
-    """The whole number that `text` is, as in `7`, `5_000`, `1e3`; None where it is none. Raises OverflowError."""
+    """Parse an integer such as `7`, `5_000` or `1e3`; None if `text` is not one. Raises OverflowError."""
     number = read_number(text)
     return None if number is None else number.scaled(0)
 
 
 def read_float(text: str) -> float | None:
-    """The number that `text` is, as near as a float comes; None where it is none. Raises OverflowError."""
+    """Parse a number to the nearest float; None if `text` is not one. Raises OverflowError."""
     if read_number(text) is None:
         return None
     value = float(text.strip().replace("_", ""))

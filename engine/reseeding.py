@@ -1,4 +1,4 @@
-"""Chance takes another course: what the command `reseed` does. All that has happened stays as it was."""
+"""The command `reseed`: new random streams from now on, with the past unchanged."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def reseed(sim: Simulation, number: int) -> None:
-    """Draw all chance anew from here on. Agents may draw again what they have drawn for later (`on_reseed`)."""
+    """Reseed every random stream. Agents may redraw values that they drew in advance (`on_reseed`)."""
     draws = Stream(sim.luck, f"reseed/{number}")
     take_luck(sim, draws.word() << 30 | draws.word())
     for stream in _own_streams(sim.agents):
@@ -26,7 +26,7 @@ def reseed(sim: Simulation, number: int) -> None:
 
 
 def take_luck(sim: Simulation, luck: int) -> None:
-    """Let the engine's streams be those of another `Simulation.luck`, at their first words."""
+    """Restart the engine's streams from another seed (`Simulation.luck`)."""
     if luck == sim.luck:
         return
     sim.luck = luck
@@ -36,7 +36,7 @@ def take_luck(sim: Simulation, luck: int) -> None:
 
 
 def _own_streams(agents: Iterable[Agent]) -> list[Stream]:
-    """The streams that agents keep in their attributes, however deep: each that a checkpoint would come across."""
+    """Every stream reachable from the agents' attributes, as a checkpoint would find them."""
     found: list[Stream] = []
 
     def note(stream: Stream) -> tuple[Any, ...]:

@@ -66,7 +66,7 @@ class Scenario:
         self.params: Any = self.Params() if params is None else params
 
     def __init_subclass__(cls, **given: Any) -> None:
-        """Add what the methods of the class declare to what it has declared otherwise, or has from its base."""
+        """Add the declarations of decorated methods to those that the class lists or inherits."""
         super().__init_subclass__(**given)
         cls.metrics = _with(cls.metrics, declared(cls, MetricSpec))
         if cls.foremost:
@@ -107,8 +107,8 @@ class Scenario:
         return next(role for role in self.roles if role.name == name)
 
     def newcomer(self, role: str) -> str:
-        """The role of an agent that joins as `role`, where it cannot be that: whoever joins a pool is a worker. Of a
-        role whose names have no number there can be no more; the next one is taken."""
+        """The role actually given to an agent that asks to join as `role`: whoever joins a pool is a worker. A role
+        whose name has no number cannot grow, so the next one is used."""
         named = {one.name: one.names.format("#") != one.names for one in self.roles}
         return role if named.get(role, True) else next((other for other, more in named.items() if more), role)
 
@@ -138,7 +138,7 @@ class Scenario:
         return self.goal
 
     def is_enough(self, sim: Simulation) -> bool:
-        """Whether the run has all that it is to have, though it may not be over yet; agents ask it by their context."""
+        """Whether the run has reached its target, even if it is not over yet; agents read `ctx.is_enough`."""
         return False
 
     # What to show
@@ -217,6 +217,6 @@ class Scenario:
 
 
 def _with(before: tuple[S, ...], declared: Iterator[S]) -> tuple[S, ...]:
-    """Declarations with further ones, which take the place of those that are called the same."""
+    """Merge declarations; a later one replaces an earlier one of the same name."""
     own: dict[str, Any] = {one.name: one for one in declared}  # type: ignore[attr-defined]
     return (*(one for one in before if getattr(one, "name", "") not in own), *own.values()) if own else before

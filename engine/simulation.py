@@ -173,7 +173,7 @@ class Simulation:
         }
 
     def agent(self, agent: int) -> Agent:
-        """The agent with this id, wherever its health stands."""
+        """The agent with this id, whatever its health."""
         return self.agents[agent]
 
     def name_of(self, agent: int) -> str:
@@ -322,8 +322,8 @@ class Simulation:
         return calendar.index - first
 
     def _refuse_within(self) -> None:
-        """Raise StateError for what the code of agents and scenarios may not do: events would get lost, and commands
-        that come by themselves would come twice in a replay."""
+        """Raise StateError on re-entry from an agent's or a scenario's code: events would be lost, and commands issued
+        from there would run twice in a replay."""
         if self._is_acting:
             raise StateError(
                 "a run cannot be run, commanded or sent back by its own code; an agent acts by its context, a scenario "
@@ -331,8 +331,7 @@ class Simulation:
             )
 
     def _sample(self) -> tuple[Mapping[str, Any], bytes]:
-        """What is to be remembered of this moment; nothing where the scenario raises, for it is there to be looked at
-        only, and the run is the same without it."""
+        """The values to sample now; empty if the scenario raises, since observing must not affect the run."""
         try:
             return dict(self.scenario.sample(self)), self.scenario.states(self)
         except AUTHORS_FAULTS as error:
@@ -393,7 +392,7 @@ class Simulation:
         self.note(agent if agent < len(self.names) else None, "standstill", {"text": self._standstill.words})
 
     def _event_loop(self, until: int, stop: int, asked: Callable[..., object] | None) -> bool:
-        """The run's loop, as far as it goes without a look aside; True if `asked` ended it."""
+        """The hot path: process events up to time `until` or index `stop`; True if `asked` ended it."""
         calendar, trace, digest = self.calendar, self.trace, self._digest
         ring, handlers, special = trace.ring, self.handlers, self._special
         pending, pack = digest.pending, RECORD.pack if self._digesting else None
@@ -593,7 +592,7 @@ class Simulation:
             self._stand_still()
 
     def _count(self, one: int) -> None:
-        """A command is an event that was never in the calendar, where the next one stays at its place."""
+        """Count a command as an event without moving the calendar's cursor, since it was never in the calendar."""
         self.calendar.index += one
         self.calendar.base -= one
         self.network.not_delivered += one
@@ -683,14 +682,14 @@ class Simulation:
 
 
 def _either(one: Callable[..., object] | None, other: Callable[..., object] | None) -> Callable[..., object] | None:
-    """Something to ask after each event that is true where one of the two is."""
+    """Combine two per-event predicates into one that is true if either is."""
     if one is None or other is None:
         return one or other
     return lambda event: one(event) or other(event)
 
 
 def is_text(text: str) -> bool:
-    """Whether a text can be written down at all: it has no half of a surrogate pair, as JSON can have."""
+    """Whether a string can be encoded: it has no lone surrogate, which JSON allows."""
     return not any("\ud800" <= char <= "\udfff" for char in text)
 
 
@@ -702,7 +701,7 @@ def _whole(events: int) -> int:
 
 
 def _micros(seconds: float) -> int:
-    """A time in seconds, which may be endless, as the run counts it."""
+    """Seconds, possibly infinite, in microseconds of virtual time."""
     if not (isinstance(seconds, Real) and seconds >= 0):
         raise ParameterError(f"{seconds!r} is not a time to run until: that is a number of seconds from 0")
     return NEVER if math.isinf(seconds) else min(NEVER, round(seconds * SECOND))

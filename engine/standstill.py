@@ -43,7 +43,7 @@ class Standstill:
         return False
 
     def _count_back(self, index: int, now: int) -> int:
-        """How many of the last events happened at this time; at the look before, it was another."""
+        """How many of the latest events happened at this time, which differs from that of the previous check."""
         ring = self._trace.ring
         for back in range(CAPACITY):
             event = ring[(index - back) & MASK]

@@ -73,7 +73,7 @@ class Stops:
 
     @property
     def in_force(self) -> bool:
-        """Whether the run is to stop now when one comes true: not on its way to another moment."""
+        """Whether breakpoints stop the run now; they do not while seeking."""
         return self._enforced and bool(self)
 
     @contextmanager

@@ -43,7 +43,7 @@ class Stream:
         self.position = 0
 
     def turn(self, seed: int) -> None:
-        """Draw other words from here on; the same ones for the same seed, whatever was drawn before."""
+        """Reseed the stream: the same seed gives the same words, whatever was drawn before."""
         self._key = blake2b(str(seed).encode(), key=self._key, digest_size=32).digest()
         self.position = 0
 

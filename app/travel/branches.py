@@ -112,7 +112,7 @@ class Branch(Struct):
         return NEVER, last.now
 
     def add_landmarks(self, found: Sequence[Landmark]) -> None:
-        """Remember landmarks that come after all others. Of too many, every other one of the commonest kind goes."""
+        """Append landmarks. If there are too many, those of the most frequent kind are thinned to half."""
         self.landmarks += tuple(found)
         if len(self.landmarks) > MOST_LANDMARKS:
             commonest = Counter(one.kind for one in self.landmarks).most_common(1)[0][0]
