@@ -15,7 +15,7 @@ from engine.authoring import HANDLERS, RESERVED, blamed_on, check_created, check
 from engine.context import Context
 from engine.envelope import Envelope
 from engine.errors import ScenarioError, StateError
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import MASK
 from engine.lies import misbehaviour_of
@@ -55,8 +55,8 @@ class Lifecycle:
         return self._place(self._created(name, role), name, role)
 
     def _created(self, name: str, role: str) -> Agent:
-        """A new agent as the scenario makes it. The first one of a kind is looked at and put aside: once all of its
-        attributes have been asked for, Python finds each of them more slowly, for good."""
+        """A new agent from the scenario. The first of each class is validated and discarded: reading an object's
+        `__dict__` permanently slows attribute access on it."""
         scenario = self._sim.scenario
         agent = self._made(name, role)
         if check_created(scenario, agent, name, role):
@@ -89,12 +89,8 @@ class Lifecycle:
         if sim.now:
             self.joined[agent.id] = sim.now
         self._to_start.add(agent.id)
-        sim.network.connect(agent.ctx)
-        calendar = sim.calendar
-        calendar.number += 1
-        sim.network.not_sent += 1
-        now = calendar.now
-        calendar.add((now, calendar.number, agent.id, NOBODY, int(Kind.START), None, calendar.index, now))
+        sim.network.refresh(agent.ctx)
+        sim.calendar.schedule(sim.now, agent.id, NOBODY, int(Kind.START), None)
         return agent
 
     def join(self, role: str) -> Agent:
@@ -115,6 +111,8 @@ class Lifecycle:
         agent = self._created(name, role)
         sim.topology.join(len(sim.agents), Stream(sim.luck, f"join/{len(sim.agents)}"))
         self._place(agent, name, role)
+        if sim.twins is None or role in sim.twins.roles:  # side by side, `*` is only whom all runs have
+            sim.network.admit(agent.id)
         sim.note(agent.id, "join", {"role": role})
         return agent
 
@@ -209,15 +207,14 @@ class Lifecycle:
         self._sim.note(agent, "thaw", {})
         calendar = self._sim.calendar
         for event in held:
-            calendar.number += 1
-            self._sim.network.not_sent += 1
-            if event[4] == Kind.TIMER:
-                calendar.add(self._sim.agent(agent).ctx.go_on(event, calendar.number))
+            number = calendar.next_number()
+            if event[KIND] == Kind.TIMER:
+                calendar.add(self._sim.agent(agent).ctx.go_on(event, number))
             else:
-                calendar.add((calendar.now, calendar.number, *event[2:]))
+                calendar.add((calendar.now, number, *event[TARGET:]))
 
     def misbehave(self, agent: int, mode: str) -> None:
-        """Set how an agent behaves, if that is news."""
+        """Set an agent's mode; does nothing if it is unchanged."""
         found = self._sim.agent(agent)
         if found.mode == mode:
             return
@@ -235,14 +232,14 @@ class Lifecycle:
                 self._sim.guarded(agent, lambda: border.begins(found))
 
     def _guard_border(self, agent: Agent) -> None:
-        """Let the misbehaviour that is the agent's mode stand at its border, if it is one that does, and no other."""
+        """Wrap the agent in the misbehaviour that its mode names, if any, in place of the previous one."""
         before = self.at_border.pop(agent.id, None)
         if before is not None:
             agent.ctx.cancel_timer(Urge(before.name))
         chosen = misbehaviour_of(agent.mode, self._sim.scenario.misbehaviours)
         if chosen is not None and chosen.is_at_border:
             self.at_border[agent.id] = deepcopy(chosen)
-        self._sim.network.connect(agent.ctx)
+        self._sim.network.refresh(agent.ctx)
         if self.health[agent.id] == Health.UP:
             self._sim.handlers[agent.id] = self._handler(agent)
 
@@ -291,7 +288,7 @@ class Lifecycle:
         elif isinstance(name, Urge):
             border.on_wake(agent)
 
-    def look(self, agent: int) -> Health:
+    def displayed_health(self, agent: int) -> Health:
         """The agent's health as people see it: misbehaving and slow included."""
         health = self.health[agent]
         if health != UP:
@@ -314,7 +311,7 @@ class Lifecycle:
         sim.mail.forget(agent)
         self._to_start.discard(agent)
         for event in self.held.pop(agent, ()):
-            if event[4] in IN_FLIGHT:
+            if event[KIND] in IN_FLIGHT:
                 sim.network.dropped += 1
         sim.handlers[agent] = self._refuse
 
@@ -324,8 +321,8 @@ class Lifecycle:
         check_started(sim.scenario, sim.agents[agent], agent, sim.names[agent], self.roles[agent])
 
     def check_all(self, groups: Iterable[tuple[Any, ...]]) -> None:
-        """The same for all agents, whose attributes `checkpoints.gather` has found. Where all is well, which lists show
-        quickly, no single agent is looked at."""
+        """`check_started` for all agents, given their attributes from `checkpoints.gather`. Whole columns are compared
+        first, so that usually no agent has to be checked individually."""
         every = list(map(vars, self._sim.agents))
         wrong: set[int] = set()
         rights: dict[str, list[Any]] = {
@@ -346,7 +343,7 @@ class Lifecycle:
             self.check_started(agent)
 
     def _give_back(self, agent: int) -> None:
-        """Set anew what is the engine's of an agent's attributes, in case its own code has overwritten them."""
+        """Restore the attributes that the engine owns, in case the agent's code overwrote them."""
         own = vars(self._sim.agents[agent])
         for name in HANDLERS:
             own.pop(name, None)
@@ -365,7 +362,7 @@ class Lifecycle:
         self.drop()
 
     def drop(self) -> None:
-        """The message of this event finds nobody to take it."""
+        """Drop the current event's message: its target cannot receive it."""
         network = self._sim.network
         network.dropped += 1
         network.not_delivered += 1
@@ -379,7 +376,7 @@ class Lifecycle:
         ring, index = self._sim.trace.ring, self._sim.calendar.index
         event = ring[index & MASK]
         assert event is not None
-        ring[index & MASK] = (*event[:2], NOBODY, event[3], int(Kind.DROPPED), *event[5:])
+        ring[index & MASK] = (*event[:TARGET], NOBODY, event[SOURCE], int(Kind.DROPPED), *event[MESSAGE:])
 
     def _hold(self, source: int, message: Any) -> None:
         self.hold()
@@ -387,7 +384,7 @@ class Lifecycle:
     def hold(self) -> None:
         """This event waits until its agent thaws."""
         event = self._relabel(Kind.HELD)
-        self.held[event[2]].append(event)
+        self.held[event[TARGET]].append(event)
         self._sim.network.not_delivered += 1
 
     def unhold(self, agent: int, event: Event) -> bool:
@@ -403,7 +400,7 @@ class Lifecycle:
         ring, index = self._sim.trace.ring, self._sim.calendar.index
         event = ring[index & MASK]
         assert event is not None
-        ring[index & MASK] = (*event[:4], int(kind), *event[5:])
+        ring[index & MASK] = (*event[:KIND], int(kind), *event[MESSAGE:])
         return event
 
     def is_alive(self, agent: int) -> bool:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.duration import NEVER, format_duration
+from engine.events import TIME
 from engine.history.trace import CAPACITY, MASK, Trace
 
 LIMIT = 1_000_000
@@ -42,11 +43,11 @@ class Standstill:
         return False
 
     def _count_back(self, index: int, now: int) -> int:
-        """How many of the last events happened at this time; at the look before, it was another."""
+        """How many of the latest events happened at this time, which differs from that of the previous check."""
         ring = self._trace.ring
         for back in range(CAPACITY):
             event = ring[(index - back) & MASK]
-            if event is None or event[0] != now:
+            if event is None or event[TIME] != now:
                 return back
         return CAPACITY
 

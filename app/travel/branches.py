@@ -112,7 +112,7 @@ class Branch(Struct):
         return NEVER, last.now
 
     def add_landmarks(self, found: Sequence[Landmark]) -> None:
-        """Remember landmarks that come after all others. Of too many, every other one of the commonest kind goes."""
+        """Append landmarks. If there are too many, those of the most frequent kind are thinned to half."""
         self.landmarks += tuple(found)
         if len(self.landmarks) > MOST_LANDMARKS:
             commonest = Counter(one.kind for one in self.landmarks).most_common(1)[0][0]
@@ -133,7 +133,7 @@ class SavedCheckpoint(NamedTuple):
     given: int
 
 
-class Tree:
+class BranchTree:
     """All branches of one run, by number, and their checkpoints."""
 
     def __init__(self) -> None:
@@ -212,7 +212,7 @@ class Tree:
         ]
         return sorted(found, key=lambda one: (one.checkpoint.index, one.checkpoint.time, one.given))
 
-    def keep(self, saved: SavedCheckpoint) -> None:
+    def add_checkpoint(self, saved: SavedCheckpoint) -> None:
         """Keep a checkpoint. If all together take too much memory, the oldest are packed, and then others let go."""
         self.saved.append(saved)
         while self.memory > BUDGET and self.pack():
