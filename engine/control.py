@@ -12,15 +12,15 @@ import msgspec
 
 from engine.commands import vocabulary as c
 from engine.commands.qualities import called
-from engine.commands.selection import Crowd, Sampler, resolve, resolve_sides, suggest
+from engine.commands.selection import REST, Crowd, Sampler, resolve, resolve_sides, suggest
 from engine.commands.twins import Lots
 from engine.envelope import Envelope
 from engine.errors import CommandError, ScenarioError, SwarmscopeError
-from engine.events import IN_FLIGHT, NOBODY, Event, Kind
+from engine.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TIME, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
 from engine.history.trace import CAPACITY, MASK
 from engine.lies import misbehaviour_of
-from engine.misbehaviour import Dictated
+from engine.misbehaviour import Dictated, Misbehaviour
 from engine.reseeding import reseed
 from engine.streams import Stream
 from engine.topology.connectivity import Cut
@@ -71,9 +71,9 @@ class Control:
         trace, now, times = self._sim.trace, self._sim.now, 0
         for index in range(trace.total, max(0, trace.total - CAPACITY), -1):
             event = trace.ring[index & MASK]
-            if event is None or event[0] != now:
+            if event is None or event[TIME] != now:
                 break
-            times += event[4] == Kind.COMMAND and event[5] == command
+            times += event[KIND] == Kind.COMMAND and event[MESSAGE] == command
         return times
 
     def _execute(self, command: c.Command) -> None:
@@ -93,10 +93,10 @@ class Control:
                 self._join(count, role)
             case c.Partition(groups):
                 sides = self._sides(groups)
-                self._cut(Cut(groups=tuple(map(frozenset, sides))))
+                self._cut(Cut(groups=tuple(map(frozenset, sides)), rest=_rest(groups)))
             case c.OneWay(source, target):
                 sides = self._sides((source, target))
-                self._cut(Cut(source=frozenset(sides[0]), target=frozenset(sides[1])))
+                self._cut(Cut(source=frozenset(sides[0]), target=frozenset(sides[1]), rest=_rest((source, target))))
             case c.Heal():
                 if network.cuts:
                     network.heal()
@@ -123,20 +123,20 @@ class Control:
                     if ctx.slowness != factor:  # else it is no news
                         ctx.set_pace(slowness=factor)
                         self._sim.note(agent, "slowed", {"factor": factor / 1000})
-                network.connect_all()
+                network.refresh_all()
             case c.DropMessage(number):
                 event = self._message(number)
-                self._replace(event, (*event[:4], int(Kind.LOST), *event[5:]))
+                self._replace(event, (*event[:KIND], int(Kind.LOST), *event[MESSAGE:]))
             case c.DeliverMessage(number):
                 event = self._message(number)
-                kind = Kind.ENVELOPE if isinstance(event[5], Envelope) else Kind.DELIVER
+                kind = Kind.ENVELOPE if isinstance(event[MESSAGE], Envelope) else Kind.DELIVER
                 self._sim.calendar.remove(event)
-                self._sim.calendar.add((self._sim.now, *event[1:4], int(kind), *event[5:]))
+                self._sim.calendar.add((self._sim.now, *event[NUMBER:KIND], int(kind), *event[MESSAGE:]))
             case c.DuplicateMessage(number):
                 network.copy(self._message(number))
             case c.EditMessage(number, fields):
                 event = self._message(number)
-                self._replace(event, (*event[:5], self._edited(event[5], fields), *event[6:]))
+                self._replace(event, (*event[:MESSAGE], self._edited(event[MESSAGE], fields), *event[CAUSE:]))
             case c.Byzantine(who, mode):
                 self._misbehave(who, mode)
             case c.ScenarioCommand():
@@ -144,23 +144,24 @@ class Control:
 
     # Agents
 
-    def who(self, selector: c.Selector, *, everybody: bool = False) -> list[int]:
+    def who(self, selector: c.Selector, *, everybody: bool = False, among: Collection[int] = ()) -> list[int]:
         """The ids that a selector means among the agents that have not left. Where another run is given the same
-        commands, `*` is whom both have, or `everybody` in this one."""
+        commands, `*` is whom both have, or `everybody` in this one. `among` narrows `*`, counts and shares."""
         twins = self._sim.twins
-        return resolve(twins.own(selector, everybody=everybody) if twins else selector, self._crowd(), self._draws)
+        own = twins.own(selector, everybody=everybody) if twins else selector
+        return resolve(own, self._crowd(among), self._draws)
 
     def _sides(self, groups: Sequence[c.Selector]) -> list[list[int]]:
         twins = self._sim.twins
         return resolve_sides([twins.own(one) for one in groups] if twins else groups, self._crowd(), self._draws)
 
-    def _crowd(self) -> Crowd:
+    def _crowd(self, among: Collection[int] = ()) -> Crowd:
         sim = self._sim
         names = {sim.names[agent]: agent for agent in sim.present()}
         roles = {name: sim.agent(agent).role for name, agent in names.items()}
         titles = [title.name for title in sim.scenario.titles]
         shared = [agent for name, agent in names.items() if roles[name] in sim.twins.roles] if sim.twins else ()
-        return Crowd(names, roles, partial(called, sim), titles, shared)
+        return Crowd(names, roles, partial(called, sim), titles, set(shared) & set(among) or among or shared)
 
     def _each(
         self,
@@ -184,7 +185,7 @@ class Control:
             raise CommandError("at least one agent must stay; name fewer agents to leave")
         for agent in agents:
             self._sim.lifecycle.leave(agent)
-        self._sim.network.connect_all()
+        self._sim.network.refresh_all()
 
     def _join(self, count: int, role: str) -> None:
         roles = list(dict.fromkeys(agent.role for agent in self._sim.agents))
@@ -225,8 +226,20 @@ class Control:
             near = difflib.get_close_matches(mode, modes, n=1)
             hint = f"did you mean {near[0]}?" if near else f"{whose} modes are {', '.join(modes)}"
             raise CommandError(f"{nobody} misbehaviour {mode!r}; {hint}")
-        for agent in self.who(who, everybody=mode == HONEST):
+        for agent in self.who(who, everybody=True) if chosen is None else self._suited(who, chosen):
             self._sim.lifecycle.misbehave(agent, mode)
+
+    def _suited(self, who: c.Selector, misbehaviour: Misbehaviour) -> list[int]:
+        """Whom a selector means among those a misbehaviour is for. Raises CommandError if it names anybody else."""
+        sim = self._sim
+        suited = {one: sim.agents[one].role for one in sim.present() if misbehaviour.is_for(type(sim.agents[one]))}
+        agents = self.who(who, among=suited)
+        for agent in agents:
+            if agent not in suited:
+                roles = " or ".join(dict.fromkeys(suited.values()))
+                hint = f"; name any {roles}" if roles else ", nor for anybody else in this run; choose another one"
+                raise CommandError(f"the misbehaviour {misbehaviour.name} is not for {sim.names[agent]}{hint}")
+        return agents
 
     def _own(self, command: c.ScenarioCommand) -> None:
         specs = {spec.name: spec for spec in self._sim.scenario.commands}
@@ -246,8 +259,7 @@ class Control:
             self._break_off(f"the command {command.name} raised {error_in_words(error)}")
 
     def _break_off(self, words: str) -> None:
-        """The scenario's code failed when a part may have been done: the command counts as carried out, and the run as
-        broken."""
+        """The scenario's code raised partway through: the command counts as executed, and the run as failed."""
         self._sim.failed(NOBODY, words)
         self._sim.note(None, "refused", {"text": words})
 
@@ -274,12 +286,12 @@ class Control:
         said = "" if sim.twins else sim.reachability().describe(names)
         sim.note(None, "partition", {"text": said or cut.describe(names)})
 
-    def _link(self, name: str, value: Any, links: c.Links | None) -> None:
+    def _link(self, name: str, value: Any, links: c.LinkSelector | None) -> None:
         self._sim.network.set_link(name, value, None if links is None else self._pairs(links))
         where = f" {links}" if links else ""
         self._sim.note(None, "link", {"text": f"{name} {_in_words(name, value)}{where}"})
 
-    def _pairs(self, links: c.Links) -> Iterable[tuple[int, int]]:
+    def _pairs(self, links: c.LinkSelector) -> Iterable[tuple[int, int]]:
         left, right = self.who(links.left, everybody=True), self.who(links.right, everybody=True)
         pairs = [(a, b) for a in left for b in right if a != b]
         if not pairs:
@@ -290,7 +302,7 @@ class Control:
 
     def _message(self, number: int) -> Event:
         event = self._sim.calendar.find(number)
-        if event is None or event[4] not in IN_FLIGHT:
+        if event is None or event[KIND] not in IN_FLIGHT:
             raise CommandError(f"no message m{number} is in flight; the messages pane shows those that are")
         return event
 
@@ -326,9 +338,14 @@ class Control:
         raise CommandError("the message is a single value; edit it as value=…")
 
 
+def _rest(sides: Sequence[c.Selector]) -> int | None:
+    """Which side of a partition is `*`, if any."""
+    return next((place for place, side in enumerate(sides) if REST in side.items), None)
+
+
 def _unbounded(value: Any, kind: Any) -> Any:
-    """Plain data as a thing of its type, whatever the bounds that stand beside a message's fields: an edited message
-    may say anything, and it is for its receiver to see that it cannot be."""
+    """Convert plain data to a type, ignoring the bounds declared on its fields: an edited message may contain anything,
+    and validating it is the receiver's job."""
     parts = get_args(kind)
     if isinstance(kind, type) and issubclass(kind, msgspec.Struct) and isinstance(value, Mapping):
         hints = get_type_hints(kind)

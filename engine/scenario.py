@@ -35,8 +35,8 @@ class Scenario:
     name: ClassVar[str]
     title: ClassVar[str]
     family: ClassVar[str] = "Your own"
-    question: ClassVar[str] = ""  # what a run of it answers, in one line; else how `teaches` begins
-    teaches: ClassVar[str] = ""  # else what the docstring says
+    question: ClassVar[str] = ""  # what a run of it answers, in one line; else how `description` begins
+    description: ClassVar[str] = ""  # else what the docstring says
     goal: ClassVar[str] = ""  # what is said once all liveness invariants hold, which is then the end of the run
     sources: ClassVar[tuple[str, ...]] = ()
     Params: ClassVar[type[NetworkParams]] = NetworkParams
@@ -66,7 +66,7 @@ class Scenario:
         self.params: Any = self.Params() if params is None else params
 
     def __init_subclass__(cls, **given: Any) -> None:
-        """Add what the methods of the class declare to what it has declared otherwise, or has from its base."""
+        """Add the declarations of decorated methods to those that the class lists or inherits."""
         super().__init_subclass__(**given)
         cls.metrics = _with(cls.metrics, declared(cls, MetricSpec))
         if cls.foremost:
@@ -76,8 +76,8 @@ class Scenario:
         if counted := dict.fromkeys([one.counts for one in cls.metrics if isinstance(one, MetricSpec) and one.counts]):
             cls.observers = _with(cls.observers, iter([ObserverSpec("_count_note", "|".join(counted))]))
         cls.observers = _with(cls.observers, declared(cls, ObserverSpec))
-        cls.teaches = vars(cls).get("teaches") or " ".join((cls.__doc__ or "").split()) or cls.teaches
-        cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.teaches, maxsplit=1)[0]
+        cls.description = vars(cls).get("description") or " ".join((cls.__doc__ or "").split()) or cls.description
+        cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.description, maxsplit=1)[0]
         if cls.Params is NetworkParams and any(role.count == "agents" for role in cls.roles):
             cls.Params = SwarmParams
 
@@ -109,8 +109,8 @@ class Scenario:
         return next(role for role in self.roles if role.name == name)
 
     def newcomer(self, role: str) -> str:
-        """The role of an agent that joins as `role`, where it cannot be that: whoever joins a pool is a worker. Of a
-        role whose names have no number there can be no more; the next one is taken."""
+        """The role actually given to an agent that asks to join as `role`: whoever joins a pool is a worker. A role
+        whose name has no number cannot grow, so the next one is used."""
         named = {one.name: one.names.format("#") != one.names for one in self.roles}
         return role if named.get(role, True) else next((other for other, more in named.items() if more), role)
 
@@ -133,14 +133,14 @@ class Scenario:
             raise CommandError(f"{self.name} has no command {name!r}")
         method(sim, *args)
 
-    def over(self, sim: Simulation) -> str:
+    def finished(self, sim: Simulation) -> str:
         """Why the run is over (its goal reached and nothing left to do), or an empty text while it goes on."""
         if not self.goal or any(getattr(self, one.method)(sim) for one in self.invariants if one.kind == "liveness"):
             return ""
         return self.goal
 
     def is_enough(self, sim: Simulation) -> bool:
-        """Whether the run has all that it is to have, though it may not be over yet; agents ask it by their context."""
+        """Whether the run has reached its target, even if it is not over yet; agents read `ctx.is_enough`."""
         return False
 
     # What to show
@@ -222,6 +222,6 @@ class Scenario:
 
 
 def _with(before: tuple[S, ...], declared: Iterator[S]) -> tuple[S, ...]:
-    """Declarations with further ones, which take the place of those that are called the same."""
+    """Merge declarations; a later one replaces an earlier one of the same name."""
     own: dict[str, Any] = {one.name: one for one in declared}  # type: ignore[attr-defined]
     return (*(one for one in before if getattr(one, "name", "") not in own), *own.values()) if own else before

@@ -11,10 +11,10 @@ from engine.errors import SwarmscopeError
 from engine.hunt.faults import KINDS
 from engine.hunt.ground import Ground
 from engine.hunt.hunter import Hunter
-from engine.hunt.portfolio import ROOMY, WAYS, Plan, attempt
+from engine.hunt.portfolio import ROOMY, WAYS, TrialPlan, attempt
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.shrinking import Shrinker
-from engine.hunt.trial import RAISED, Outcome, begin, remedies
+from engine.hunt.trial import RAISED, TrialResult, begin, remedies
 from engine.streams import Stream
 from scenarios.launch import launch
 from scenarios.registry import find, names
@@ -23,6 +23,7 @@ from tests.planted.generals import WantsAll
 from tests.planted.gossip import CountsAnswers, ForgetsFacts
 from tests.planted.paxos import ForgetsPromises
 from tests.planted.pbft import ForgetsHowFarItWas
+from tests.planted.raft import CommitsAtOnce
 
 
 def hunted(ground: Ground, runs: int, ways: tuple[str, ...] = WAYS) -> Hunter:
@@ -33,7 +34,7 @@ def hunted(ground: Ground, runs: int, ways: tuple[str, ...] = WAYS) -> Hunter:
     return hunter
 
 
-def shrunk(ground: Ground, runs: int) -> Outcome:
+def shrunk(ground: Ground, runs: int) -> TrialResult:
     hunter = hunted(ground, runs)
     assert hunter.found is not None
     return Shrinker(ground, hunter.found).shrink()
@@ -136,13 +137,13 @@ def test_every_fault_that_is_drawn_is_a_command(scenario: str) -> None:
 
 def test_some_trials_are_of_the_usual_size_and_progress_is_seen_in_each() -> None:
     ground = Ground(find("gossip"), {"rumours": 1})
-    roomy = attempt(ground, Plan("plain", ROOMY - 1))[0].schedule
+    roomy = attempt(ground, TrialPlan("plain", ROOMY - 1))[0].schedule
     assert roomy.params == {"rumours": 1}
     seen = ground.progress()
-    small = attempt(ground, Plan("plain", 0))[0].schedule
+    small = attempt(ground, TrialPlan("plain", 0))[0].schedule
     assert small.params == {"agents": 6, "rumours": 1}
     assert ground.progress() != seen
-    attempt(ground, Plan("plain", ROOMY - 1))
+    attempt(ground, TrialPlan("plain", ROOMY - 1))
     seen = ground.progress()
     ground.home.run(small)
     assert ground.progress() != seen
@@ -150,7 +151,7 @@ def test_some_trials_are_of_the_usual_size_and_progress_is_seen_in_each() -> Non
 
 def test_no_trial_is_of_a_usual_size_that_promises_nothing() -> None:
     ground = Ground(find("generals"), {"generals": 4})
-    assert attempt(ground, Plan("plain", ROOMY - 1))[0].schedule.params["m"] == 1
+    assert attempt(ground, TrialPlan("plain", ROOMY - 1))[0].schedule.params["m"] == 1
 
 
 def variants(ground: Ground, name: str) -> set[object]:
@@ -279,3 +280,13 @@ def test_planted_faults_are_told_apart_by_what_is_wrong(scenario: str) -> None:
         == len(found)
         >= (10 if scenario in ("pbft", "pow", "auction", "scaling", "gossip", "raft") else 5)
     )
+
+
+@pytest.mark.slow
+def test_of_the_remedies_before_a_break_only_those_stay_that_it_needs() -> None:
+    params = {"servers": 4, "clients": 3, "rate": 20.0, "keys": 1, "batch": 1, "membership": "joint"}
+    ground = Ground(with_fault(Planted("raft", CommitsAtOnce)), {**params, "election_timeout": "60ms-120ms"})
+    faults = {0: "skew s4 +20%", 95_000: "add-server", 180_000: "partition s2 | *", 354_000: "slow * 4x"}
+    found = ground.home.run(Schedule(13, ground.asked, tuple(Fault(*one) for one in faults.items()), 1_626_000))
+    assert "at 1.626s skew * +0%" in found.script
+    assert len(Shrinker(ground, found).shrink().script) <= 6 < len(found.script)

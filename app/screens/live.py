@@ -13,7 +13,7 @@ from textual import on
 from textual.app import ComposeResult
 from textual.content import Content
 
-from app.faults import Fault, Faults
+from app.bugs import Bug, Bugs
 from app.files import in_shell
 from app.framed import METHODS, framed
 from app.keys import BY_ID, CHANGING, LIVE, bindings
@@ -33,7 +33,7 @@ from app.screens.explaining import Explaining
 from app.screens.exporting import ask_export
 from app.screens.filtering import Filtering
 from app.screens.help import HelpScreen
-from app.screens.keyline import key_of
+from app.screens.key_hints import key_of
 from app.screens.layouts import MESSAGES, STAGE
 from app.screens.lesson import lesson_for
 from app.screens.pasting import Pasting
@@ -60,6 +60,8 @@ TURNS = {
 }  # fmt: skip
 """How many frames apart each part is drawn while the run goes on, and in which of these: not all in the same one, so
 that no frame takes much longer than others. Where there are fewer frames a second than usual, each of them has more."""
+CROWD = 500
+"""With so many agents each part has its turn half as often, but for the network."""
 BEHIND = 10
 """How many frames apart all are drawn behind a dialog."""
 
@@ -75,6 +77,7 @@ class LiveScreen(
     def __init__(self, driver: Driver, session: Session, framer: Framer | None = None) -> None:
         super().__init__(driver, session, framer)
         self._frames = 0
+        self._wanted: frozenset[str] = frozenset()  # the parts that were in sight in the last frame
         self._wide = True  # whether the stage wants the whole width
         self._stage_height: StageHeight = "usual"
         self._whole_stages = False  # whether several of them have room for all that they show
@@ -131,7 +134,7 @@ class LiveScreen(
 
     def _run_broke(self, error: BaseException) -> None:
         """The scenario's own code raised outside of any agent: the run stands still where it is."""
-        fault = self._note_fault(error)
+        fault = self._note_bug(error)
         self.tell(f"the run cannot go on from here; {fault}", title="Not done", timeout=20)
         self.draw(everything=True)
 
@@ -163,11 +166,13 @@ class LiveScreen(
             return
         stands = self.driver.is_searching and not everything  # there is nothing new but how far it has looked
         everything = everything or self.driver.paused or behind
-        share = min(1.0, FRAME / self.driver.frame)
+        share = min(1.0, FRAME / self.driver.frame) * (2 if len(self.sim.agents) >= CROWD else 1)
         turns = {part: (max(1, round(every * share)), turn) for part, (every, turn) in TURNS.items()}
+        turns["network"] = TURNS["network"]
         due = {part for part, (every, turn) in turns.items() if everything or self._frames % every == turn % every}
         self._framer.in_a_hurry = "promises" not in due
-        parts = {part for part in due - {"promises"} if self._is_wanted(part) and not stands}
+        before, self._wanted = self._wanted, frozenset(filter(self._is_wanted, TURNS.keys() - {"promises"}))
+        parts = {part for part in self._wanted if part not in before or (part in due and not stands)}
         self._framer.watched = self._selected
         self._metrics.put_first(self._lesson.guide.figures if self._lesson else ())
         self._framer.is_led = self._lesson is not None
@@ -175,7 +180,7 @@ class LiveScreen(
         self._show("", self._timeline, lambda: self._timeline.show(self._with_odds(self.branch_shown.view())))
         frame, failed = framed(self._framer, parts, self._stage.selected, self._last_status)
         self._look_for_faults()
-        self._last_status = status = frame.status
+        self._last_status = status = self._with_find(frame.status)
         if "status" in failed:
             self._status.fail(self._reason("status", failed["status"]))
         else:
@@ -211,10 +216,10 @@ class LiveScreen(
         raised = [*self._framer.raised.values(), self.driver.history.raised, *(run.sample_error for run in self.runs)]
         for error in raised:
             if error is not None:
-                faults: Faults = self.app.faults  # type: ignore[attr-defined]
-                fault, is_new = faults.add(error)
+                bugs: Bugs = self.app.bugs  # type: ignore[attr-defined]
+                bug, is_new = bugs.add(error)
                 if is_new:
-                    self.tell(f"the scenario raised {fault}; the run goes on", title="Not done", timeout=10)
+                    self.tell(f"the scenario raised {bug}; the run goes on", title="Not done", timeout=10)
 
     def _failed(self) -> tuple[str, ...]:
         """Whose own code has raised, in the order in which it did."""
@@ -247,12 +252,12 @@ class LiveScreen(
     def _reason(self, part: str, error: BaseException) -> str:
         """Why a part cannot be drawn, in a sentence."""
         method = METHODS.get(part, "")
-        fault = self._note_fault(error)
-        return f"{method} cannot be shown; {fault}" if method else f"this cannot be shown; {fault}"
+        bug = self._note_bug(error)
+        return f"{method} cannot be shown; {bug}" if method else f"this cannot be shown; {bug}"
 
-    def _note_fault(self, error: BaseException) -> Fault:
-        faults: Faults = self.app.faults  # type: ignore[attr-defined]
-        return faults.add(error)[0]
+    def _note_bug(self, error: BaseException) -> Bug:
+        bugs: Bugs = self.app.bugs  # type: ignore[attr-defined]
+        return bugs.add(error)[0]
 
     def _tell_story(self, lines: tuple[NarrationLine, ...]) -> None:
         self._story.show(lines)
@@ -374,7 +379,7 @@ class LiveScreen(
         if after:
             after[0].focus()
         if self._in_sight != before:
-            self.draw(everything=True)
+            self.draw()
         else:  # all is there already, but for what is selected in this pane
             self.show_selection()
 
@@ -479,16 +484,12 @@ class LiveScreen(
 
     def compare(self, number: int) -> None:
         """See this branch and the one with this number side by side. Raises CommandError where that cannot be done."""
-        from app.screens.comparing import open_comparison
-
         self.driver.paused = True
-        self.app.push_screen(open_comparison(self, number), lambda _: self.draw(everything=True))
+        self.app.show_comparison(self, number)  # type: ignore[attr-defined]
 
     def action_same(self) -> None:
         """Ask what shall be different in the same run, and see both side by side."""
-        from app.screens.varying import ask_what_differs
-
-        ask_what_differs(self)
+        self.app.show_variation(self)  # type: ignore[attr-defined]
 
     def action_new_seed(self) -> None:
         """The same with another seed."""

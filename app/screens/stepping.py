@@ -12,10 +12,10 @@ from app.live.sides_frames import RunsFramer
 from app.live.steps import Steps
 from app.screens.run import RunScreen
 from app.travel.lookout import Lookout
-from engine.history.strides import Noted, OfAgent, Phases, Stride
+from engine.history.strides import OfAgent, Phases, Stride, WithNotes
 from engine.views.framing import Framer
 from engine.views.headline import overdue
-from engine.views.panes import Headline
+from engine.views.panes import Headline, StatusView
 from widgets.kit.text import seconds
 from widgets.timeline.timeline import Timeline
 
@@ -36,6 +36,14 @@ class Stepping(RunScreen):
         if self.sim.events == self._found_at:
             headline = overdue(self.sim, self.session.found) or headline
         return told or headline
+
+    def _with_find(self, status: StatusView) -> StatusView:
+        """Where a hunt has given up waiting for something to come true, it is broken; the run cannot know that."""
+        found = self.session.found
+        if self.sim.events != self._found_at or found not in status.waiting:
+            return status
+        waiting = tuple(name for name in status.waiting if name != found)
+        return replace(status, broken=(*status.broken, found), waiting=waiting)
 
     def interrupt(self) -> bool:
         """A key was pressed: a look ahead ends with it, and it does nothing else. Says whether that was so."""
@@ -77,7 +85,7 @@ class Stepping(RunScreen):
     def _stride(self, by: str) -> tuple[Stride | None, str]:
         """What to step by, and how to say that there is no such event; or why one cannot step so."""
         if by == "noted":
-            return Noted(), "nothing is noted"
+            return WithNotes(), "nothing is noted"
         if by == "agent":
             return OfAgent(self.selected), f"nothing happens to {self._name_of(self.selected)}"
         phases = self.sim.scenario.phases

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from engine.authoring import check_state, check_told
 from engine.errors import StateError, SwarmscopeError
-from engine.events import Kind
+from engine.events import KIND, MESSAGE, SOURCE, Kind
 from engine.history.checkpoints import Checkpoint, columns, gather, rows, spread, without_collection, write
 from engine.reseeding import take_luck
 
@@ -64,7 +64,7 @@ def _told(sim: Simulation) -> Iterator[tuple[str, str, Any]]:
         yield names.get(note.agent, ""), f"the note {note.kind!r}", note.data
     for event in (*sim.trace.ring, *sim.calendar):
         if event is not None:
-            yield names.get(event[3], ""), "a timer" if event[4] == Kind.TIMER else "a message", event[5]
+            yield names.get(event[SOURCE], ""), "a timer" if event[KIND] == Kind.TIMER else "a message", event[MESSAGE]
 
 
 def _state(sim: Simulation) -> dict[str, Any]:
@@ -90,28 +90,17 @@ def _load(sim: Simulation, state: dict[str, Any]) -> None:
     del sim.names[len(names) :]
     del sim.handlers[len(names) :]
     sim.lifecycle.forget_all_but(len(names))
-    calendar, *_ = state["parts"]
-    sim.calendar.load(calendar)  # before agents come back, whose start is looked for there
     take_luck(sim, state["luck"])
     sim.ids = {name: place for place, name in enumerate(names[: len(sim.agents)])}
     for name, role in islice(zip(names, roles, strict=True), len(sim.agents), None):
-        _revive(sim, name, role)  # it joined after this run was set up, and before the checkpoint
+        sim.lifecycle.add(name, role)  # it joined before the checkpoint; loading the calendar discards this start
     spread(sim.agents, state["agents"])
     for agent, position, context in zip(sim.agents, state["draws"], rows(state["contexts"]), strict=True):
         agent.rng.position = position
         agent.ctx.load(*context)
     sim.topology.load_state(state["topology"])
-    for part, own in list(zip(sim.parts, state["parts"], strict=True))[1:]:
+    for part, own in zip(sim.parts, state["parts"], strict=True):
         part.load(own)
     sim.commands[:] = state["commands"]
     sim.disturbed = state["disturbed"]
-    sim.network.connect_all()
-
-
-def _revive(sim: Simulation, name: str, role: str) -> None:
-    numbers = (sim.calendar.number, sim.network.not_sent)
-    sim.lifecycle.add(name, role)
-    start = sim.calendar.find(sim.calendar.number)
-    assert start is not None
-    sim.calendar.remove(start)
-    sim.calendar.number, sim.network.not_sent = numbers
+    sim.network.refresh_all()

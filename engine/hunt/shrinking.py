@@ -12,7 +12,7 @@ from engine.duration import MILLISECOND, SECOND, at_least
 from engine.errors import ParameterError
 from engine.hunt.ground import Ground
 from engine.hunt.schedule import Fault, Schedule
-from engine.hunt.trial import Outcome
+from engine.hunt.trial import TrialResult
 from engine.params import read_params, specs
 
 GRIDS = (SECOND, 100 * MILLISECOND, 10 * MILLISECOND, MILLISECOND)
@@ -26,7 +26,7 @@ _NAMES = re.compile(r"[^\s,]+(?:,[^\s,]+)+")
 class Shrinker:
     """Shrinks one find. `found` is the shortest so far, at any time."""
 
-    def __init__(self, ground: Ground, found: Outcome, go_on: Callable[[], object] = lambda: True) -> None:
+    def __init__(self, ground: Ground, found: TrialResult, go_on: Callable[[], object] = lambda: True) -> None:
         assert found.broken is not None
         self._ground, self._broken, self._may_go_on = ground, found.broken, go_on
         self.found = found
@@ -35,7 +35,7 @@ class Shrinker:
         self._events = 0
         self._tried: set[tuple[int, tuple[Fault, ...], int, str]] = set()
 
-    def shrink(self) -> Outcome:
+    def shrink(self) -> TrialResult:
         """The shortest that was found, when nothing makes it any shorter."""
         before = None
         while before != self.found.schedule and self._is_worth_it():
@@ -86,7 +86,10 @@ class Shrinker:
             self._try(self.found.schedule.having(early))
         if self.found.schedule.calm <= last and len(self.found.script) > len(self._faults):
             later = at_least(last + 1, SECOND) * SECOND
-            self._try(replace(self.found.schedule, calm=later), must_be_shorter=True)  # nothing has to be mended then
+            late = replace(self.found.schedule, calm=later)
+            if not self._try(late, must_be_shorter=True):  # nothing has to be mended then
+                # It needs some of the remedies: as faults like the others, the rest of them can be dropped.
+                self._try(late.having([*self._faults, *self.found.remedies]))
 
     def _drop_faults(self) -> None:
         """Delta debugging: leave out half of the faults, then quarters, and so on down to single ones."""
