@@ -59,6 +59,13 @@ class PendingHeaders(dict[bytes, PendingHeader]):
         """The header with the most work; of several the one that came first."""
         return max((one.record for one in self.values()), key=lambda one: one.work, default=None)
 
+    def give_up(self, name: bytes) -> list[bytes]:
+        """Expect a block no more, nor those that follow it; returns their ids."""
+        gone = subtree(name, [one.record for one in self.values()]) if name in self else []
+        for each in gone:
+            del self[each]
+        return gone
+
 
 class HeadersFirst(Peer):
     """Holds a tree of blocks, and learns what it lacks of others'."""
@@ -185,10 +192,8 @@ class HeadersFirst(Peer):
 
     def give_up(self, name: bytes) -> None:
         """Nobody has a block, or it is invalid: those that would follow it are expected no more."""
-        if name in self.pending_headers:
-            for gone in subtree(name, [one.record for one in self.pending_headers.values()]):
-                del self.pending_headers[gone]
-                self.wanted.forget(gone)
+        for gone in self.pending_headers.give_up(name):
+            self.wanted.forget(gone)
 
     def retry(self) -> None:
         """What did not come is asked of somebody else."""
