@@ -138,6 +138,8 @@ class BranchTree:
 
     def __init__(self) -> None:
         self.branches: dict[int, Branch] = {1: Branch(1, 0, Position(0, 0, 0), [], [])}
+        self._usable: Sequence[SavedCheckpoint] = ()
+        self._usable_for: object = None
         self.saved: list[SavedCheckpoint] = []  # in the order in which they were taken
         self._lineage: dict[int, Position] = {}  # of the branch that was asked for last, oldest first
         self._landmarks: dict[int, tuple[tuple[Landmark, ...], tuple[Landmark, ...]]] = {}
@@ -200,9 +202,14 @@ class BranchTree:
             lineage[shared] = ENDLESS
         return lineage
 
-    def usable(self, branch: Branch) -> list[SavedCheckpoint]:
+    def usable(self, branch: Branch) -> Sequence[SavedCheckpoint]:
         """The checkpoints that lie on a branch's course, earliest first."""
         lineage = self.lineage(branch)
+        if self._usable_for != (lineage, self.saved):  # a long run has thousands, and each seek asks
+            self._usable_for, self._usable = (lineage, self.saved.copy()), self._lying_on(lineage)
+        return self._usable
+
+    def _lying_on(self, lineage: Mapping[int, Position]) -> list[SavedCheckpoint]:
         nowhere = Position(-1, -1, -1)
         found = [
             one

@@ -282,10 +282,9 @@ class History:
             self.branch = branch
             self.tree.inherit_landmarks(branch)
         most = NEVER if given is None else given
-        start, *others = self.tree.usable(self.branch)
-        for one in others:
-            if one.checkpoint.index < index and one.checkpoint.time <= now and one.given <= most:
-                start = one
+        usable = self.tree.usable(self.branch)
+        earlier = usable[: bisect_left(usable, index, key=lambda one: one.checkpoint.index)]
+        start = next((one for one in reversed(earlier) if one.checkpoint.time <= now and one.given <= most), usable[0])
         here = position.events <= index and position.now <= now and position.given <= most
         if stays and here and position.events >= start.checkpoint.index:
             return

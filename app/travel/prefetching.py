@@ -7,6 +7,7 @@ oldest, and leaves a packed checkpoint wherever the way from the last one would 
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
@@ -77,8 +78,11 @@ class CheckpointPrefetcher:
         tree = self._history.tree
         walker = self._walker = self._walker or self._history.clone()
         gaps = _gaps([one.checkpoint for one in tree.usable(branch)], branch.events)
-        while gaps := [gap for gap in gaps if gap.parts(self._closest) > 1]:
-            spacing, gap = self._spacing(gaps), gaps.pop()
+        spacing = self._spacing(gaps)
+        while gaps:
+            if gaps[-1].parts(spacing) > 1:
+                spacing = self._spacing(gaps)  # by now more is known of their size
+            gap = gaps.pop()
             before, parts = gap.first, gap.parts(spacing)
             for part in range(1, parts):
                 index = gap.first.index + (gap.last - gap.first.index) * part // parts
@@ -102,10 +106,15 @@ class CheckpointPrefetcher:
 
     def _spacing(self, gaps: Sequence[_Gap]) -> int:
         """How close checkpoints can lie in all these gaps, with the memory that is left."""
-        room, spacing = max(0, MEMORY - self._history.tree.memory), self._closest
-        while MARGIN * self._share * sum((gap.parts(spacing) - 1) * gap.size for gap in gaps) > room:
-            spacing += spacing // 16 + 1
-        return spacing
+        room = max(0, MEMORY - self._history.tree.memory) / (MARGIN * self._share)
+
+        def fits(spacing: int) -> bool:
+            return sum((gap.parts(spacing) - 1) * gap.size for gap in gaps) <= room
+
+        closest = self._closest
+        gaps = [gap for gap in gaps if gap.parts(closest) > 1]
+        longest = max((gap.last - gap.first.index for gap in gaps), default=closest)
+        return bisect_left(range(longest), True, closest, key=fits)
 
 
 def _gaps(saved: Sequence[Checkpoint], end: int) -> list[_Gap]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from math import isqrt, sqrt
+from string import digits
 
 from engine.topology.graph import Topology
 from engine.topology.topology import BalancedTree, Grid, Hybrid, RandomRegular, Star
@@ -21,8 +22,10 @@ Cluster = Sequence[int]
 Centres = Callable[[float], Sequence[Point]]
 
 
-def clustered(topology: Topology) -> tuple[list[tuple[str, tuple[int, ...]]], dict[int, Point]]:
-    """The clusters, each with its lowest and highest id as its label and its members ascending, and where
+def clustered(
+    topology: Topology, name_of: Callable[[int], str]
+) -> tuple[list[tuple[str, tuple[int, ...]]], dict[int, Point]]:
+    """The clusters, each with its first and last agent as its label and its members ascending, and where
     every agent stands.
     """
     clusters, centres = _arrange(topology)
@@ -33,11 +36,17 @@ def clustered(topology: Topology) -> tuple[list[tuple[str, tuple[int, ...]]], di
         # Every disc is as dense as the others.
         reach = radius * sqrt(len(cluster) / largest)
         positions.update(zip(cluster, disc(centre, reach, len(cluster)), strict=True))
-    return [(_label(cluster), tuple(cluster)) for cluster in clusters], positions
+    return [(_label(name_of(cluster[0]), name_of(cluster[-1])), tuple(cluster)) for cluster in clusters], positions
 
 
-def _label(cluster: Cluster) -> str:
-    return f"{cluster[0]}…{cluster[-1]}" if len(cluster) > 1 else f"{cluster[0]}"
+def _label(first: str, last: str) -> str:
+    """`1…41` for a-0001 to a-0041; the names in full where they differ in more than their numbers."""
+    stem = first.rstrip(digits)
+    if first == last:
+        return first
+    if stem != last.rstrip(digits) or stem in (first, last):
+        return f"{first}…{last}"
+    return f"{int(first.removeprefix(stem))}…{int(last.removeprefix(stem))}"
 
 
 def _arrange(topology: Topology) -> tuple[list[Cluster], Centres]:

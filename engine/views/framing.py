@@ -49,7 +49,7 @@ from engine.views.rows import plain_row
 from engine.views.sequence import sequence
 from engine.views.stage import Ledgers, MessageKind, Plot, SpaceTime, StageView, Words
 from engine.views.state import event_in_words, state_of
-from engine.views.story import Story, cannot_tell, is_silent, plain_story, tell
+from engine.views.story import Story, cannot_tell, is_silent, never_tells, plain_story, tell
 from engine.views.tearing import MOST_SIDES, torn
 from engine.views.tone import Health, Tone
 from engine.views.traffic import kinds_of, recent, spacetime
@@ -170,7 +170,7 @@ class Framer:
         present, cuts = tuple(sim.present()), tuple(sim.network.cuts)
         if self._layout is None or self._layout_of != (present, cuts):
             self._layout_version += 1
-            self._layout = make_layout(sim.topology, self._layout_version)
+            self._layout = make_layout(sim.topology, self._layout_version, sim.names.__getitem__)
             self._layout_of = present, cuts
             groups = reachability(present, sim.topology, cuts).groups if cuts else []
             if len(groups) > MOST_SIDES and (alone := [group[0] for group in groups if len(group) == 1]):
@@ -293,8 +293,10 @@ class Framer:
             self._restores, self._told = sim.restores, 0
             self._story.clear()
         by_notes = type(sim.scenario).narrate is Scenario.narrate
-        for note in trace.notes:
-            if note.serial > self._told and not (by_notes and is_silent(note.data)):
+        news = list(islice(reversed(trace.notes), max(0, trace.note_count - self._told)))
+        mute = set(filter(never_tells, {type(note.data) for note in news}))
+        for note in reversed(news):
+            if not (by_notes and (type(note.data) in mute or is_silent(note.data))):
                 self._tell(trace.describe_note(note))
         self._told = trace.note_count
         return self._story.lines()

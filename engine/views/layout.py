@@ -5,6 +5,8 @@ Made only when a pane asks. The same topology always has the same layout.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from engine.topology.graph import Topology
 from engine.topology.topology import BalancedTree, Grid, Hybrid, RandomRegular, Star
 from engine.views.clusters import clustered
@@ -20,7 +22,7 @@ MOST_LINKED = 12
 """Links an agent may have on average for them to be drawn: more would hide what moves along them."""
 
 
-def make_layout(topology: Topology, version: int) -> Layout:
+def make_layout(topology: Topology, version: int, name_of: Callable[[int], str] = str) -> Layout:
     """Where everybody stands, and the links to draw.
 
     Star: a centre and a circle. Mesh, ring, small world: a circle. Tree: layers. Hybrid: small circles on a
@@ -28,7 +30,7 @@ def make_layout(topology: Topology, version: int) -> Layout:
     """
     clusters: list[tuple[str, tuple[int, ...]]] = []
     if topology.size > MOST_APART:
-        clusters, positions = clustered(topology)
+        clusters, positions = clustered(topology, name_of)
     else:
         positions = _apart(topology)
     total = topology.edge_count

@@ -62,6 +62,11 @@ class Story:
         return tuple([told.line for told in self._told])
 
 
+def never_tells(kind: type) -> bool:
+    """Whether no note of this type has a sentence."""
+    return issubclass(kind, Note) and kind.says is Note.says and not kind.tells
+
+
 def is_silent(said: object) -> bool:
     """Whether it is a note without a sentence. Most are, and need not be put into words for the story."""
     try:

@@ -77,9 +77,8 @@ def table(scenarios: Sequence[str]) -> Iterator[str]:
     yield f"| planted fault | lines | all | {' | '.join(WAYS)} |"
     yield "| --- |" + " ---: |" * (2 + len(WAYS))
     for fault in (one for name in scenarios for one in planted_in(name)):
-        seeds = 1 if fault.is_hard else SEEDS  # each miss takes the whole limit
-        together, lines = time_to_find(fault, seeds, LIMIT)
-        times = [together, *(time_to_find(fault, seeds, ALONE, (way,))[0] for way in WAYS)]
+        together, lines = time_to_find(fault, SEEDS, LIMIT)
+        times = [together, *(time_to_find(fault, SEEDS, ALONE, (way,))[0] for way in WAYS)]
         cells = [
             str(lines) if together < math.inf else "–",
             *(f"{one:.2f}" if one < math.inf else "–" for one in times),
