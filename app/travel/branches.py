@@ -206,7 +206,7 @@ class BranchTree:
         """The checkpoints that lie on a branch's course, earliest first."""
         lineage = self.lineage(branch)
         if self._usable_for != (lineage, self.saved):  # a long run has thousands, and each seek asks
-            self._usable_for, self._usable = (lineage, self.saved.copy()), self._lying_on(lineage)
+            self._usable_for, self._usable = (dict(lineage), self.saved.copy()), self._lying_on(lineage)
         return self._usable
 
     def _lying_on(self, lineage: Mapping[int, Position]) -> list[SavedCheckpoint]:
