@@ -112,7 +112,7 @@ class Branch(Struct):
         return NEVER, last.now
 
     def add_landmarks(self, found: Sequence[Landmark]) -> None:
-        """Remember landmarks that come after all others. Of too many, every other one of the commonest kind goes."""
+        """Append landmarks. If there are too many, those of the most frequent kind are thinned to half."""
         self.landmarks += tuple(found)
         if len(self.landmarks) > MOST_LANDMARKS:
             commonest = Counter(one.kind for one in self.landmarks).most_common(1)[0][0]
@@ -138,6 +138,8 @@ class BranchTree:
 
     def __init__(self) -> None:
         self.branches: dict[int, Branch] = {1: Branch(1, 0, Position(0, 0, 0), [], [])}
+        self._usable: Sequence[SavedCheckpoint] = ()
+        self._usable_for: object = None
         self.saved: list[SavedCheckpoint] = []  # in the order in which they were taken
         self._lineage: dict[int, Position] = {}  # of the branch that was asked for last, oldest first
         self._landmarks: dict[int, tuple[tuple[Landmark, ...], tuple[Landmark, ...]]] = {}
@@ -200,9 +202,14 @@ class BranchTree:
             lineage[shared] = ENDLESS
         return lineage
 
-    def usable(self, branch: Branch) -> list[SavedCheckpoint]:
+    def usable(self, branch: Branch) -> Sequence[SavedCheckpoint]:
         """The checkpoints that lie on a branch's course, earliest first."""
         lineage = self.lineage(branch)
+        if self._usable_for != (lineage, self.saved):  # a long run has thousands, and each seek asks
+            self._usable_for, self._usable = (dict(lineage), self.saved.copy()), self._lying_on(lineage)
+        return self._usable
+
+    def _lying_on(self, lineage: Mapping[int, Position]) -> list[SavedCheckpoint]:
         nowhere = Position(-1, -1, -1)
         found = [
             one
@@ -217,8 +224,8 @@ class BranchTree:
         self.saved.append(saved)
         while self.memory > BUDGET and self.pack():
             pass
-        while len(self.saved) > 2 and self.memory > BUDGET:
-            self.saved.remove(self._least_missed())
+        while self.memory > BUDGET and (spare := self._least_missed()):
+            self.saved.remove(spare)
 
     def pack(self) -> bool:
         """Pack the oldest checkpoint that is not; False where all are."""
@@ -234,9 +241,10 @@ class BranchTree:
         """Bytes that the checkpoints take."""
         return sum(one.checkpoint.size for one in self.saved)
 
-    def _least_missed(self) -> SavedCheckpoint:
-        """The checkpoint, never the first or the newest, without which the way to any moment grows least; the older it
-        is, the less it is missed."""
+    def _least_missed(self) -> SavedCheckpoint | None:
+        """The checkpoint without which the way to any moment grows least; the older it is, the less it is missed. Never
+        the first or the newest, nor another's base, which would stay in memory all the same."""
+        bases = {id(one.checkpoint.base) for one in self.saved}
         ordered = sorted(self.saved[:-1], key=lambda one: (one.branch, one.checkpoint.index))
         newest = max(1, *(one.checkpoint.index for one in self.saved))
 
@@ -247,7 +255,8 @@ class BranchTree:
             gap = end - ordered[at - 1].checkpoint.index
             return gap * (2 - (newest - one.checkpoint.index) / newest)
 
-        return ordered[min(range(1, len(ordered)), key=missed)]
+        spare = [at for at in range(1, len(ordered)) if id(ordered[at].checkpoint) not in bases]
+        return ordered[min(spare, key=missed)] if spare else None
 
     def view(self, current: int, now: int) -> TimelineView:
         """The tree as the timeline draws it."""

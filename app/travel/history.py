@@ -17,7 +17,7 @@ from engine.commands.vocabulary import Cancel, ScheduledCommand, Stop
 from engine.duration import NEVER
 from engine.errors import CommandError
 from engine.failures import AUTHORS_FAULTS
-from engine.history.checkpoints import without_collection
+from engine.history.checkpoints import Checkpoint, without_collection
 from engine.history.landmarks import plain_landmark, teller
 from engine.history.trace import Noted, TraceEvent
 from engine.simulation import Simulation
@@ -282,10 +282,9 @@ class History:
             self.branch = branch
             self.tree.inherit_landmarks(branch)
         most = NEVER if given is None else given
-        start, *others = self.tree.usable(self.branch)
-        for one in others:
-            if one.checkpoint.index < index and one.checkpoint.time <= now and one.given <= most:
-                start = one
+        usable = self.tree.usable(self.branch)
+        earlier = usable[: bisect_left(usable, index, key=lambda one: one.checkpoint.index)]
+        start = next((one for one in reversed(earlier) if one.checkpoint.time <= now and one.given <= most), usable[0])
         here = position.events <= index and position.now <= now and position.given <= most
         if stays and here and position.events >= start.checkpoint.index:
             return
@@ -409,15 +408,17 @@ class History:
             self.rate = (sim.events - self._near) / self._ran
             self.take_checkpoint()
 
-    def take_checkpoint(self, *, packed: bool = False) -> None:
-        """Take a checkpoint."""
+    def take_checkpoint(self, *, after: Checkpoint | None = None) -> Checkpoint:
+        """Take a checkpoint; packed, if it comes soon `after` one of the tree's."""
         began = self.clock()
         checkpoint = self._sim.checkpoint()
-        if packed:
-            checkpoint = checkpoint.packed()
+        if after:
+            is_kept = any(one.checkpoint is after for one in reversed(self.tree.saved))
+            checkpoint = checkpoint.packed(after if is_kept else None)
         self._near = checkpoint.index
         self.tree.add_checkpoint(SavedCheckpoint(checkpoint, self.branch.number, self._given))
         self.spent, self._ran = self.clock() - began, 0.0
+        return checkpoint
 
 
 def _index(mark: Landmark) -> int:
