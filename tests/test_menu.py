@@ -224,7 +224,7 @@ async def test_what_the_fields_say_is_played() -> None:
 
 async def test_without_a_seed_each_run_has_its_own(monkeypatch: pytest.MonkeyPatch) -> None:
     seeds = iter((11, 12))
-    monkeypatch.setattr("app.live.session.secrets.randbelow", lambda _: next(seeds))
+    monkeypatch.setattr("random.SystemRandom.randrange", lambda *_: next(seeds))
     async with choosing() as (menu, pilot):
         played = []
         for _ in range(2):
