@@ -39,9 +39,11 @@ if TYPE_CHECKING:
         Title,
         arg,
         command,
+        counter,
         hears,
         liveness,
         metric,
+        percentile,
         safety,
         sometimes,
     )
@@ -242,6 +244,7 @@ __all__ = [
     "__version__",
     "arg",
     "command",
+    "counter",
     "hears",
     "hunt",
     "lifelines",
@@ -252,6 +255,7 @@ __all__ = [
     "monotonic_reads",
     "monotonic_writes",
     "param",
+    "percentile",
     "read_trace",
     "read_your_writes",
     "safety",
@@ -280,7 +284,8 @@ _PUBLIC = {
     ),
     "engine.params": "NetworkParams SwarmParams param",
     "engine.declarations": (
-        "Experiment InvariantSpec MetricSpec Role Title arg command hears liveness metric safety sometimes"
+        "Experiment InvariantSpec MetricSpec Role Title arg command counter hears liveness metric percentile"
+        " safety sometimes"
     ),
     "engine.messages": "Message",
     "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour",

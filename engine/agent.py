@@ -101,6 +101,13 @@ class Agent:
 _NOT_FOR_MESSAGES = frozenset(name for name in vars(Agent) if name.startswith("on_"))
 
 
+def dispatch_timer(self: Agent, name: Any) -> None:
+    """An `on_timer` for agents whose timers are named after the method to call, followed by its arguments: with
+    `on_timer = dispatch_timer`, the timer `("send again", 3)` calls `send_again(3)`, and `"renew"` calls `renew()`."""
+    method, *arguments = (name,) if isinstance(name, str) else name
+    getattr(self, method.replace(" ", "_"))(*arguments)
+
+
 def handler_of(message: type[Any]) -> str:
     """What the method is called that takes messages of a type."""
     return f"on_{kind_of_type(message).replace('-', '_')}"

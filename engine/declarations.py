@@ -57,6 +57,7 @@ class MetricSpec(Struct, frozen=True):
     is_share: bool = False  # shown as a percentage
     of: str = ""  # the distribution in `sim.meters` whose percentile it is
     is_name: bool = False  # it is a word, not a number
+    counts: str = ""  # the kind of notes whose number it is
 
 
 class InvariantSpec(Struct, frozen=True):
@@ -152,6 +153,21 @@ def metric(
     return _marked(lambda method: MetricSpec(method.__name__, help_of(method), unit, theory, is_share, of, is_name))
 
 
+def counter(of: type[Note] | str, help: str, *, unit: str = "", theory: str = "") -> Callable[[Any, Simulation], int]:
+    """A metric that is the number of notes of a type, or the counter of that name in `sim.meters`:
+    `commits = counter(Committed, "transactions that were committed")`."""
+    name = _kinds([of])
+    spec = MetricSpec("", help, unit, theory, counts="" if isinstance(of, str) else name)
+    return _marked(lambda _: spec)(lambda self, sim: sim.meters.value(name))
+
+
+def percentile(of: str, share: float, help: str, *, unit: str = "s") -> Callable[[Any, Simulation], float | None]:
+    """A metric that is the value below which `share` (0 to 1) of a distribution in `sim.meters` lies:
+    `latency_p95 = percentile("latency", 0.95, "time that 19 of 20 requests take at most")`."""
+    spec = MetricSpec("", help, unit, of=of)
+    return _marked(lambda _: spec)(lambda self, sim: sim.meters.percentile(of, share))
+
+
 def safety(*notes: NoteKind, of_correct: bool = False) -> Callable[[M], M]:
     """Marks a method `(sim, noted, memory)` that says what is wrong about a note of one of these types, or with none
     `(sim, event, memory)` about any event. An empty text means that all is well; `memory` is a dict that is kept. With
@@ -224,10 +240,10 @@ def _label(method: Callable[..., Any]) -> str:
 
 def declared(scenario: type[Any], kind: type[S]) -> Iterator[S]:
     """What the methods of a class declare of one kind, `MetricSpec` for instance, in their order."""
-    for method in vars(scenario).values():
+    for name, method in vars(scenario).items():
         found = getattr(method, _DECLARED, None)
         if isinstance(found, kind):
-            yield found
+            yield found if getattr(found, "name", "") else replace(found, name=name)
 
 
 def is_declared(method: object) -> TypeGuard[Callable[..., Any]]:

@@ -73,6 +73,8 @@ class Scenario:
             cls.metrics = tuple(sorted(cls.metrics, key=lambda one: one.name not in cls.foremost))
         cls.invariants = _with(cls.invariants, declared(cls, InvariantSpec))
         cls.commands = _with(cls.commands, declared(cls, CommandSpec))
+        if counted := dict.fromkeys([one.counts for one in cls.metrics if isinstance(one, MetricSpec) and one.counts]):
+            cls.observers = _with(cls.observers, iter([ObserverSpec("_count_note", "|".join(counted))]))
         cls.observers = _with(cls.observers, declared(cls, ObserverSpec))
         cls.teaches = vars(cls).get("teaches") or " ".join((cls.__doc__ or "").split()) or cls.teaches
         cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.teaches, maxsplit=1)[0]
@@ -142,6 +144,9 @@ class Scenario:
         return False
 
     # What to show
+
+    def _count_note(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count(noted.kind)
 
     def measure(self, sim: Simulation) -> dict[str, Any]:
         """The value of each of `metrics`, by name; plain numbers, or None where there is none yet."""

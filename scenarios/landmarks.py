@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from engine.notes import Note
+
 USUAL = 20  # times after which a thing is no news any more
 
 
@@ -19,3 +21,12 @@ def is_news(count: int) -> bool:
     """Whether the so-manieth time (from 1) that a thing happens is worth going back to: the first ones are, and then
     one now and again, so that what has become usual does not bury all else. 0 stands for not at all."""
     return 0 < count <= USUAL or is_milestone(count)
+
+
+class Recurring(Note, kw_only=True):
+    """A note that can come many `times`, and is a landmark only while that is news."""
+
+    times: int = 0
+
+    def marks(self) -> str:
+        return self.landmark if is_news(self.times) else ""

@@ -450,3 +450,27 @@ def test_the_kind_of_a_landmark_is_said_in_words() -> None:
 
 def test_an_agent_knows_the_seed_for_its_keys() -> None:
     assert Simulation(Marked(), 3).agents[0].ctx.seed == 3
+
+
+def test_counters_and_percentiles_are_declared_in_one_line() -> None:
+    class Counting(Scenario):
+        name = title = "counting"
+        roles = (Role("w{}", Walker, 2),)
+        pings = swarmscope.counter(Heard, "pings that came", unit="pings")
+        total = swarmscope.counter("total", "the sum of their numbers")
+        highest = swarmscope.percentile("number", 1.0, "the highest of them")
+
+        @hears(Heard)
+        def add(self, sim: Simulation, noted: Noted) -> None:
+            sim.meters.count("total", noted.data.number)
+            sim.meters.observe("number", noted.data.number)
+
+    class Derived(Counting):
+        again = swarmscope.counter(Heard, "the same notes, which are still counted once")
+
+    sim = Simulation(Derived(), 1)
+    assert sim.metrics() == {"pings": 0, "total": 0, "highest": None, "again": 0}
+    for number in (1, 8, 3):
+        sim.note(1, Heard(number))
+    assert sim.metrics() == {"pings": 3, "total": 12, "highest": 8, "again": 3}
+    assert [(one.unit, one.of) for one in Counting.metrics] == [("pings", ""), ("", ""), ("s", "number")]

@@ -94,9 +94,9 @@ def test_a_broken_promise_is_seen() -> None:
     sim = play(5)
     letter = noted(sim, mail.Delivered)[0].letter
     sim.scenario.params = type(sim.params)(delivery="exactly-once")
-    sim.note(1, mail.Delivered(letter, 1, "a-01"))
+    sim.note(1, mail.Delivered(letter, 1, 0))
     sim.note(1, mail.Duplicate(letter.id, 1, acted=True))
-    sim.note(1, mail.Delivered(letter.but(id=(0, 99, 0)), 1, "a-01"))
+    sim.note(1, mail.Delivered(letter.but(id=(0, 99, 0)), 1, 0))
     assert [line.partition(":")[0] for line in kept(sim)] == ["nothing-twice", "nothing-from-nowhere"]
 
 
@@ -225,7 +225,7 @@ def test_what_cannot_be_done_is_refused_in_a_sentence(command: str, words: str) 
 
 def test_misbehaviours() -> None:
     ungrateful = play(20, script="at 0s byzantine a-01 ungrateful", retries=2)
-    assert {one.name for one in noted(ungrateful, mail.GivenUp)} == {"a-01"}
+    assert {ungrateful.names[one.peer] for one in noted(ungrateful, mail.GivenUp)} == {"a-01"}
     assert play(20, script="at 0s byzantine a-01 stammerer").metrics()["duplicates"] > 10
     flooded = play(10, script="at 0s byzantine a-01 flooder")
     assert Counter(one.id[0] for one in noted(flooded, mail.Sent)).most_common(1)[0][0] == 0

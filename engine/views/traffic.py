@@ -32,7 +32,7 @@ _LOOKS: tuple[tuple[str, Tone], ...] = (
     ("▣", "accent"),
 )
 _SIGNS: dict[str, tuple[str, Tone]] = {"crash": ("✕", "bad"), "failed": ("✕", "bad"), "restart": ("●", "good")}
-_ENDS: dict[int, Fate] = {
+FATES: dict[int, Fate] = {
     Kind.DELIVER: "arrived",
     Kind.ENVELOPE: "arrived",
     Kind.LOST: "lost",
@@ -45,10 +45,10 @@ _ENDS: dict[int, Fate] = {
 def recent(sim: Simulation, since: int, most: int = CAPACITY) -> list[Passage]:
     """The messages that ended after the time `since` (µs), oldest first, as far as the trace remembers them."""
     found: list[Passage] = []
-    for index, event in _backwards(sim, most):
+    for index, event in latest_events(sim, most):
         if event[0] < since:
             break
-        if event[4] in _ENDS and event[3] != NOBODY and 0 <= event[2] < len(sim.names):
+        if event[4] in FATES and event[3] != NOBODY and 0 <= event[2] < len(sim.names):
             found.append(_passage(event, index))
     return found[::-1]
 
@@ -61,13 +61,13 @@ def under_way(sim: Simulation, most: int) -> list[Passage]:
 
 def _passage(event: Event, index: int = 0) -> Passage:
     due, number, target, source, kind, message, cause, sent = event
-    fate = _ENDS[kind]
+    fate = FATES[kind]
     if fate == "arrived" and not index:
         fate = "moving"
     return Passage(sent, due, source, target, kind_of(message), fate, index, cause, number)
 
 
-def _backwards(sim: Simulation, most: int = CAPACITY) -> Iterator[tuple[int, Event]]:
+def latest_events(sim: Simulation, most: int = CAPACITY) -> Iterator[tuple[int, Event]]:
     """The last events with their indices, the newest first."""
     ring = sim.trace.ring
     for index in range(sim.events, max(0, sim.events - min(most, CAPACITY)), -1):
@@ -82,8 +82,8 @@ def _lately(sim: Simulation, lanes: Collection[int], quiet: Collection[str], win
     Silence counts as less than what the diagram makes of it when it folds it."""
     found: list[Passage] = []
     left, last = window, sim.now
-    for index, event in _backwards(sim):
-        if event[4] not in _ENDS or event[2] not in lanes or event[3] not in lanes:
+    for index, event in latest_events(sim):
+        if event[4] not in FATES or event[2] not in lanes or event[3] not in lanes:
             continue
         one = _passage(event, index)
         found.append(one)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from fnmatch import fnmatchcase
-from typing import Any, ClassVar
+from typing import ClassVar
 
 from engine.duration import SECOND
 from engine.protocols.bounded import Recent
@@ -25,7 +25,7 @@ class Broker(Courier):
     def __init__(self, params: MessagingParams) -> None:
         super().__init__(params)
         self.queue: dict[mail.Id, tuple[mail.Letter, int]] = {}  # what waits, and how often it was given out
-        self.given_out: dict[mail.Id, tuple[mail.Letter, int, int]] = {}  # to whom, and for the how-manieth time
+        self.given_out: dict[mail.Id, tuple[mail.Letter, int, int]] = {}  # to whom, and how often so far
         self.subscribers: dict[int, tuple[int, tuple[str, ...]]] = {}  # number and topics of what each said last
         self.slow: dict[int, None] = {}  # workers that have missed their time, until they are heard again
         self.refuses = 0
@@ -36,15 +36,8 @@ class Broker(Courier):
     def on_start(self) -> None:
         super().on_start()
         for id in self.given_out:
-            self.ctx.set_timer(("due", id), self.due)
+            self.ctx.set_timer(("take back", id), self.due)
         self.give_out()
-
-    def on_timer(self, name: Any) -> None:
-        match name:
-            case "due", id:
-                self.take_back(id)
-            case _:
-                super().on_timer(name)
 
     def has_room(self, letter: mail.Letter) -> bool:
         if letter.topic or letter.id in self.taken or len(self.queue) < ROOM:
@@ -54,7 +47,7 @@ class Broker(Courier):
             self.ctx.note(mail.Full(len(self.queue)))
         return False
 
-    def act(self, sender: int, letter: mail.Letter) -> None:
+    def forward(self, letter: mail.Letter) -> None:
         if letter.topic:
             self.pass_on(letter)
         else:
@@ -68,15 +61,13 @@ class Broker(Courier):
             self.subscribers[sender] = wanted.number, wanted.topics
 
     def pass_on(self, letter: mail.Letter) -> None:
-        """Send a letter to each who has subscribed to its topic, or to a pattern that it fits."""
+        """Publish-Subscribe Channel (chapter 4): a copy for each subscriber to the topic, or to a matching pattern."""
         for to, (_, topics) in sorted(self.subscribers.items()):
-            if to == letter.id[0] or not any(fnmatchcase(letter.topic, topic) for topic in topics):
-                continue
-            self.ctx.note(mail.Sent(letter.id, to))
-            self.post(to, letter.but(to=to))
+            if to != letter.id[0] and any(fnmatchcase(letter.topic, topic) for topic in topics):
+                self.address(to, letter)
 
     def give_up(self, to: int, letter: mail.Letter, tries: int) -> None:
-        """Whoever does not take what it has subscribed to is no more; if it is, it will say so again."""
+        """Drop a subscriber that does not answer; if it is alive, it will renew its subscriptions."""
         super().give_up(to, letter, tries)
         self.subscribers.pop(to, None)
 
@@ -89,15 +80,15 @@ class Broker(Courier):
         while self.queue and workers:
             id = next(iter(self.queue))
             letter, times = self.queue.pop(id)
-            if letter.expires and self.ctx.now > letter.expires:
-                self.ctx.note(mail.Expired(id, -1))
+            if letter.has_expired(self.ctx.now):
+                self.ctx.note(mail.Expired(id, mail.ANYBODY))
                 continue
             worker = min(workers, key=lambda one: (one in self.slow, one <= self.last, one))
             self.last = worker
             self.given_out[id] = letter, worker, times + 1
-            self.ctx.set_timer(("due", id), self.due)
+            self.ctx.set_timer(("take back", id), self.due)
             self.ctx.note(mail.Transmission(worker, 1))
-            self.ctx.send(worker, mail.as_a(mail.Task, letter))
+            self.ctx.send(worker, letter.as_a(mail.Task))
             busy[worker] += 1
             if busy[worker] >= self.given.prefetch:
                 workers.remove(worker)
@@ -108,34 +99,34 @@ class Broker(Courier):
         letter, _, _ = self.given_out.pop(done.id, (None, 0, 0))
         if letter is None:
             return
-        self.ctx.cancel_timer(("due", done.id))
+        self.ctx.cancel_timer(("take back", done.id))
         if self.given.delivery == "exactly-once":
-            self.ctx.note(mail.Delivered(letter, sender, self.ctx.name_of(letter.id[0])))
+            self.ctx.note(mail.Delivered(letter, sender, letter.id[0]))
         self.give_out()
 
     def take_back(self, id: mail.Id) -> None:
-        """A worker has not done its task in time, or is no more: another has to do it, unless many have tried."""
+        """A worker has not done its task in time: another has to, unless too many have tried."""
         letter, worker, times = self.given_out.pop(id)
         self.slow[worker] = None
         if self.given.delivery == "at-most-once":
             pass
         elif times > self.given.retries:
             self.given_up += 1
-            self.ctx.note(mail.GivenUp(id, -1, self.ctx.name_of(worker), times, self.given_up))
+            self.ctx.note(mail.GivenUp(id, mail.ANYBODY, worker, times, times=self.given_up))
         else:
             self.redelivered += 1
-            self.ctx.note(mail.Redelivered(id, self.ctx.name_of(worker), self.redelivered))
+            self.ctx.note(mail.Redelivered(id, worker, times=self.redelivered))
             self.queue = {id: (letter, times), **self.queue}
         self.give_out()
 
 
-# --- an order's way: the composed message processor of Hohpe & Woolf, chapter 8 -------------------
+# --- an order's way: the composed message processor of Hohpe & Woolf, chapter 7 -------------------
 
 
 class Splitter(Courier):
     """Makes each line of an order a letter of its own."""
 
-    def act(self, sender: int, letter: mail.Letter) -> None:
+    def forward(self, letter: mail.Letter) -> None:
         lines = letter.text.split(", ")
         origin, number, _ = letter.id
         for place, line in enumerate(lines, 1):
@@ -143,16 +134,16 @@ class Splitter(Courier):
 
 
 class Router(Courier):
-    """Sends each line to who understands it, by what is in it."""
+    """Content-Based Router: sends each line to the translator that understands it."""
 
-    def act(self, sender: int, letter: mail.Letter) -> None:
+    def forward(self, letter: mail.Letter) -> None:
         self.post_to_a("translator", letter, which=int("coffee" in letter.text))
 
 
 class Translator(Courier):
     """Says the same in the words of the other side."""
 
-    def act(self, sender: int, letter: mail.Letter) -> None:
+    def forward(self, letter: mail.Letter) -> None:
         many, _, what = letter.text.partition(" ")
         self.post_to_a("aggregator", letter.but(text=f"{what} x{many}"))
 
@@ -166,7 +157,7 @@ class Aggregator(Courier):
         super().__init__(params)
         self.lines: Recent[tuple[int, int], dict[int, str]] = Recent(1000)  # some may never be complete
 
-    def act(self, sender: int, letter: mail.Letter) -> None:
+    def forward(self, letter: mail.Letter) -> None:
         origin, number, place = letter.id
         lines = {**self.lines.get((origin, number), {}), place: letter.text}
         self.lines.put((origin, number), lines)

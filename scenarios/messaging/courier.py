@@ -1,7 +1,7 @@
-"""What whoever sends and takes letters has in common: what a delivery promises, and what saves traffic.
+"""What all senders and receivers share: the delivery guarantees, batching, and the pool of connections.
 
-Guaranteed delivery, message expiration and the idempotent receiver are those of Hohpe & Woolf 2003, chapters 3, 4 and
-10. Whoever sends keeps a letter until there is a receipt, also over a crash; whoever takes one remembers that it has.
+Guaranteed delivery, message expiration and the idempotent receiver are those of Hohpe & Woolf 2003, chapters 4, 5 and
+10. A sender keeps a letter until there is a receipt, even across a crash; a receiver remembers which ones it has had.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.agent import Agent
+from engine.agent import Agent, dispatch_timer
 from engine.duration import MILLISECOND, SECOND
 from engine.mail import Request
 from engine.protocols.bounded import Recent
@@ -21,7 +21,7 @@ GATHERING = 50 * MILLISECOND  # for which a letter waits for others to travel wi
 
 
 class Courier(Agent):
-    """Sends letters, and takes them; `act` says what it does with one that is for others."""
+    """Sends letters, and takes them; `forward` says what it does with one that is for others."""
 
     durable: ClassVar[tuple[str, ...]] = ("count", "unconfirmed", "taken")
     shown_as: ClassVar[Mapping[str, str]] = {
@@ -48,14 +48,9 @@ class Courier(Agent):
 
     def on_start(self) -> None:
         for to, id in self.unconfirmed:  # from before a crash
-            self.ctx.set_timer(("again", to, id), self.patience)
+            self.ctx.set_timer(("send again", to, id), self.patience)
 
-    def on_timer(self, name: Any) -> None:
-        match name:
-            case "again", to, id:
-                self.send_again(to, id)
-            case "bundle", to:
-                self.send_off(to)
+    on_timer = dispatch_timer
 
     # Sending
 
@@ -66,41 +61,43 @@ class Courier(Agent):
         born, expires = self.ctx.calendar.now, self.ctx.now + ttl if ttl else 0
         return mail.Letter((self.id, self.count, 0), to, text, born, expires, topic, told=told or self.count == 1)
 
-    def post(self, to: int, letter: mail.Letter) -> None:
-        """Send a letter as the delivery promises: once, or until there is a receipt."""
+    def address(self, to: int, letter: mail.Letter) -> None:
+        """Send a letter straight to one of its final receivers."""
+        self.ctx.note(mail.Sent(letter.id, to))
+        self.post(to, letter.but(to=to))
+
+    def post(self, to: int, letter: mail.Letter, tries: int = 0) -> None:
+        """Guaranteed Delivery (chapter 4): unless once is enough, wait for a receipt, longer after each try."""
         if self.given.delivery != "at-most-once":
-            self.unconfirmed[to, letter.id] = letter, 1
-            self.ctx.set_timer(("again", to, letter.id), self.patience)
+            self.unconfirmed[to, letter.id] = letter, tries + 1
+            self.ctx.set_timer(("send again", to, letter.id), round(self.patience * self.given.backoff**tries))
         self.transmit(to, letter)
 
     def send_again(self, to: int, id: mail.Id) -> None:
-        """There was no receipt in time: try again, later each time, or give up."""
+        """There was no receipt in time."""
         letter, tries = self.unconfirmed.pop((to, id))
-        if letter.expires and self.ctx.now > letter.expires:
+        if letter.has_expired(self.ctx.now):
             self.ctx.note(mail.Expired(id, to))
         elif tries > self.given.retries:
             self.connected.pop(to, None)
             self.give_up(to, letter, tries)
         else:
-            self.unconfirmed[to, id] = letter, tries + 1
-            self.ctx.set_timer(("again", to, id), round(self.patience * self.given.backoff**tries))
-            self.transmit(to, letter)
+            self.post(to, letter, tries)
 
     def give_up(self, to: int, letter: mail.Letter, tries: int) -> None:
-        """A letter is among the dead ones. Who only passes it on tells whoever wrote it (the end-to-end argument)."""
+        """Dead Letter Channel (chapter 4). An intermediary returns it to its writer: the end-to-end argument."""
         writer = letter.id[0]
-        if writer != self.id and letter.to not in (to, -1) and not isinstance(letter, mail.Returned):
-            self.post(writer, mail.as_a(mail.Returned, letter))
+        if writer != self.id and letter.to not in (to, mail.ANYBODY) and not isinstance(letter, mail.Returned):
+            self.post(writer, letter.as_a(mail.Returned))
             return
         self.given_up += 1
         whole = (writer, letter.id[1], 0)  # without one of its lines an order never comes
-        self.ctx.note(mail.GivenUp(whole, letter.to, self.ctx.name_of(to), tries, self.given_up))
+        self.ctx.note(mail.GivenUp(whole, letter.to, to, tries, times=self.given_up))
 
     def post_to_a(self, role: str, letter: mail.Letter, which: int = 0) -> None:
         """Send a letter to one of those with a role, always the same for the same number; where there is none, it is
         given up at once."""
-        there = self.ctx.peers(role)
-        if there:
+        if there := self.ctx.peers(role):
             self.post(there[which % len(there)], letter)
         else:
             self.give_up(-1, letter, 0)
@@ -113,7 +110,7 @@ class Courier(Agent):
         if len(waiting) >= self.given.batch:
             self.send_off(to)
         elif len(waiting) == 1:
-            self.ctx.set_timer(("bundle", to), GATHERING)
+            self.ctx.set_timer(("send off", to), GATHERING)
 
     def send_off(self, to: int) -> None:
         """Send what waits for `to`; over a connection, if there have to be any."""
@@ -122,9 +119,8 @@ class Courier(Agent):
                 asked = self.ctx.request(to, mail.Connect(), timeout=self.patience, retries=self.given.retries)
                 self.dialled[asked] = to
             return
-        self.ctx.cancel_timer(("bundle", to))
-        letters = self.gathering.pop(to, [])
-        if letters:
+        self.ctx.cancel_timer(("send off", to))
+        if letters := self.gathering.pop(to, []):
             self.ctx.note(mail.Transmission(to, len(letters)))
             self.ctx.send(to, letters[0] if len(letters) == 1 else mail.Bundle(tuple(letters)))
 
@@ -133,7 +129,7 @@ class Courier(Agent):
         self.ctx.reply(request, mail.Connect())
 
     def on_reply(self, correlation: int, sender: int, message: Any) -> None:
-        """A connection is open; of too many, the one longest unused is closed."""
+        """A connection is open; if the pool is full, the least recently used one is closed."""
         if self.dialled.pop(correlation, None) is not None:
             self.connected.put(sender, True)
             self.ctx.note(mail.Connected(sender))
@@ -147,7 +143,6 @@ class Courier(Agent):
     # Taking
 
     def on_bundle(self, sender: int, bundle: mail.Bundle) -> None:
-        """Letters that travelled as one."""
         for letter in bundle.letters:
             self.on_message(sender, letter)
 
@@ -158,14 +153,13 @@ class Courier(Agent):
         if self.given.delivery != "at-most-once":
             self.ctx.send(sender, mail.Receipt(letter.id))
         if self.takes(letter) and letter.to != self.id:
-            self.act(sender, letter)
+            self.forward(letter)
 
     def is_fit(self, letter: mail.Letter) -> bool:
-        """Whether a letter can be true, and has not expired on its way: else it is as if it had not come. Whoever waits
-        for a receipt will find out."""
+        """Whether a letter is plausible and has not expired on its way; any other is ignored, and gets no receipt."""
         if not letter.is_sound(self.ctx.calendar.now, self.ctx.agents_so_far):
             return False
-        if not letter.expires or self.ctx.now <= letter.expires:
+        if not letter.has_expired(self.ctx.now):
             return True
         if self.given.delivery == "at-most-once":
             self.ctx.note(mail.Expired(letter.id, self.id))
@@ -176,19 +170,21 @@ class Courier(Agent):
         return True
 
     def takes(self, letter: mail.Letter) -> bool:
-        """Whether to act on a letter, which may have come before; one that is for others is only passed on."""
+        """Idempotent Receiver (chapter 10): whether to act on a letter. One that is for others is passed on once."""
         is_new = self.taken.is_new(letter.id, None)
+        if letter.to != self.id:
+            return is_new
         acts = is_new or self.given.delivery == "at-least-once"
-        if letter.to == self.id and is_new:
-            self.ctx.note(mail.Delivered(letter, self.id, self.ctx.name_of(letter.id[0])))
-        elif letter.to == self.id:
+        if is_new:
+            self.ctx.note(mail.Delivered(letter, self.id, letter.id[0]))
+        else:
             self.ctx.note(mail.Duplicate(letter.id, self.id, acts))
-        return acts if letter.to == self.id else is_new
+        return acts
 
-    def act(self, sender: int, letter: mail.Letter) -> None:
-        """What there is to do about a letter that is for others."""
+    def forward(self, letter: mail.Letter) -> None:
+        """Pass on a letter that is for others."""
 
-    def on_receipt(self, sender: int, receipt: mail.Receipt) -> None:
+    def on_receipt(self, sender: int, receipt: mail.Receipt | mail.Answer) -> None:
         """A letter has come: forget it."""
         if self.unconfirmed.pop((sender, receipt.id), None) is not None:
-            self.ctx.cancel_timer(("again", sender, receipt.id))
+            self.ctx.cancel_timer(("send again", sender, receipt.id))

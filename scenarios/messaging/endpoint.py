@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, ClassVar
+from typing import ClassVar
 
 from engine.duration import SECOND
 from engine.protocols.bounded import Recent
@@ -23,9 +23,9 @@ class Endpoint(Courier):
     def __init__(self, params: MessagingParams) -> None:
         super().__init__(params)
         self.wanted: dict[str, None] = {}  # topics and patterns that it has subscribed to
-        self.changes = 0  # how often that was another one
-        self.answers: Recent[mail.Id, str] = Recent(1000)  # that it has given: who asks again gets the same one
-        self.learned: Recent[str, str] = Recent(max(1, params.cache))  # that it was given
+        self.changes = 0  # how often these have changed
+        self.answers: Recent[mail.Id, str] = Recent(1000)  # its own: a repeated question gets the same one
+        self.learned: Recent[str, str] = Recent(max(1, params.cache))  # the cache of others' answers
         self.known: dict[str, int] = {}  # topic → who knows about it
         self.curious: dict[str, list[mail.Question]] = {}  # by topic, those for which nobody has been found yet
         self.asked: dict[mail.Id, mail.Question] = {}  # those without an answer
@@ -43,21 +43,11 @@ class Endpoint(Courier):
     def think(self) -> None:
         """It has something to say at random moments."""
         if self.given.rate:
-            self.ctx.set_timer("speak", max(1, round(self.rng.exponential(SECOND / self.given.rate))))
+            self.ctx.set_timer("wake", max(1, round(self.rng.exponential(SECOND / self.given.rate))))
 
-    def on_timer(self, name: Any) -> None:
-        match name:
-            case "speak":
-                self.speak()
-                self.think()
-            case "work":
-                self.finish_task()
-            case "renew":
-                self.renew()
-            case "who knows", topic:
-                self.look_for(topic)
-            case _:
-                super().on_timer(name)
+    def wake(self) -> None:
+        self.speak()
+        self.think()
 
     def speak(self) -> None:
         """Begin a letter."""
@@ -74,13 +64,12 @@ class Endpoint(Courier):
             case "pubsub":
                 self.publish(self.rng.choice(TOPICS), "there is news")
             case "broadcast":
-                letter = self.begin(-1, "hear, all of you")
+                letter = self.begin(mail.ANYBODY, "hear, all of you")
                 for other in others:
-                    self.ctx.note(mail.Sent(letter.id, other))
-                    self.post(other, letter.but(to=other))
+                    self.address(other, letter)
             case "queue":
-                letter = self.begin(-1, "something to be done")
-                self.ctx.note(mail.Sent(letter.id, -1))
+                letter = self.begin(mail.ANYBODY, "something to be done")
+                self.ctx.note(mail.Sent(letter.id, mail.ANYBODY))
                 self.post_to_a("broker", letter, self.count)
 
     # Direct mail
@@ -98,9 +87,7 @@ class Endpoint(Courier):
 
     def ask(self, topic: str, to: int | None = None, *, told: bool = False) -> None:
         """Ask somebody, or whoever knows about it; or remember what the answer was."""
-        question = mail.as_a(
-            mail.Question, self.begin(-1 if to is None else to, f"what about {topic}?", topic, told=told)
-        )
+        question = self.begin(mail.ANYBODY, f"what about {topic}?", topic, told=told).as_a(mail.Question)
         if to is None and self.given.cache and (found := self.learned.use(topic)):
             self.ctx.note(mail.Answered(question.id, question.born, True, found, told))
             return
@@ -111,7 +98,7 @@ class Endpoint(Courier):
         self.asked[question.id] = question
         holder = self.known.get(topic) if to is None else to
         if holder is not None:
-            self.send_question(holder, question)
+            self.address(holder, question)
         else:
             self.curious.setdefault(topic, []).append(question)
             self.look_for(topic)
@@ -121,27 +108,22 @@ class Endpoint(Courier):
         if topic in self.curious:
             for other in self.ctx.peers("endpoint"):
                 self.ctx.send(other, mail.WhoKnows(topic))
-            self.ctx.set_timer(("who knows", topic), self.patience)
+            self.ctx.set_timer(("look for", topic), self.patience)
 
     def on_who_knows(self, sender: int, asked: mail.WhoKnows) -> None:
-        """Every other agent knows about a topic."""
+        """Every second agent knows about a topic."""
         if (self.id + len(asked.topic)) % 2:
             self.ctx.send(sender, mail.IKnow(asked.topic))
 
     def on_i_know(self, sender: int, found: mail.IKnow) -> None:
         if found.topic in self.curious:
             self.known[found.topic] = sender
-            self.ctx.note(mail.Discovered(found.topic, self.ctx.name_of(sender)))
+            self.ctx.note(mail.Discovered(found.topic, sender))
             for question in self.curious.pop(found.topic):
-                self.send_question(sender, question)
-
-    def send_question(self, to: int, question: mail.Question) -> None:
-        """Put a question to somebody."""
-        self.ctx.note(mail.Sent(question.id, to))
-        self.post(to, question.but(to=to))
+                self.address(sender, question)
 
     def on_question(self, sender: int, question: mail.Question) -> None:
-        """Answer. What came before gets the same answer again, without any work where nothing is to be done twice."""
+        """Request-Reply (chapter 5). An idempotent receiver answers a repeated question from memory."""
         if not self.is_fit(question):
             return
         if self.takes(question) or question.id not in self.answers:
@@ -149,10 +131,8 @@ class Endpoint(Courier):
         self.ctx.send(sender, mail.Answer(question.id, self.answers[question.id]))
 
     def on_answer(self, sender: int, answer: mail.Answer) -> None:
-        question = self.asked.pop(answer.id, None)
-        if self.unconfirmed.pop((sender, answer.id), None) is not None:
-            self.ctx.cancel_timer(("again", sender, answer.id))
-        if question is not None:
+        self.on_receipt(sender, answer)
+        if question := self.asked.pop(answer.id, None):
             self.ctx.note(mail.Answered(question.id, question.born, False, answer.text, question.told))
             if self.given.cache:
                 self.learned.put(question.topic, answer.text)
@@ -175,7 +155,7 @@ class Endpoint(Courier):
 
     def publish(self, topic: str, text: str, *, told: bool = False) -> None:
         """Tell all who have subscribed to a topic."""
-        self.post_to_a("broker", self.begin(-1, text, topic, told=told))
+        self.post_to_a("broker", self.begin(mail.ANYBODY, text, topic, told=told))
 
     def subscribe(self, topic: str, *, wanted: bool = True) -> None:
         """Hear of a topic from now on, or no longer."""
@@ -201,7 +181,7 @@ class Endpoint(Courier):
             return
         if self.given.delivery != "at-least-once":
             if task.id in self.taken:
-                self.ctx.send(sender, mail.Done(task.id))  # who asks again has not heard it
+                self.ctx.send(sender, mail.Done(task.id))  # the broker has not heard it
             if task.id in self.taken or any(task.id == other.id for _, other in self.tasks):
                 return
         self.tasks.append((sender, task))
@@ -210,7 +190,7 @@ class Endpoint(Courier):
 
     def begin_task(self) -> None:
         """It takes from half to one and a half times as long as usual."""
-        self.ctx.work("work", max(1, round(self.given.work * SECOND * (0.5 + self.rng.uniform()))))
+        self.ctx.work("finish task", max(1, round(self.given.work * SECOND * (0.5 + self.rng.uniform()))))
 
     def finish_task(self) -> None:
         """The task is done. Where nothing may be done twice, it counts only once its broker has heard of it."""
@@ -219,7 +199,7 @@ class Endpoint(Courier):
         if self.given.delivery == "exactly-once":
             pass
         elif is_new:
-            self.ctx.note(mail.Delivered(task, self.id, self.ctx.name_of(task.id[0])))
+            self.ctx.note(mail.Delivered(task, self.id, task.id[0]))
         else:
             self.ctx.note(mail.Duplicate(task.id, self.id, acted=True))
         self.ctx.send(broker, mail.Done(task.id))

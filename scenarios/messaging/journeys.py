@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import NamedTuple
+from collections.abc import Iterator
+from itertools import takewhile
 
 from engine.duration import SECOND
 from engine.events import IN_FLIGHT, Event, Kind
 from engine.history.describe import kind_of
-from engine.history.trace import MASK
+from engine.history.trace import MASK, Noted
 from engine.simulation import Simulation
-from engine.views.passages import Fate, Passage
+from engine.views.passages import Passage
 from engine.views.stage import Journey, Journeys, Share, Stay, Words
 from engine.views.tone import Tone
+from engine.views.traffic import FATES, latest_events
 from scenarios.messaging import mail
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.courier import Courier
@@ -20,7 +22,7 @@ from scenarios.messaging.endpoint import Endpoint
 from scenarios.messaging.params import MessagingParams
 
 SHOWN = 16
-SAMPLED = 12  # of the letters of late, where there are many: each is shown from its beginning on
+SAMPLED = 12  # of the recent letters, where there are many: each is shown from its beginning on
 FEWEST = 5  # that are shown, if there are so many
 ROUGHER = 3  # times as many of those in trouble
 MOST = 1_500  # events that are looked at
@@ -30,19 +32,10 @@ QUEUED = 32  # timeouts for which a task is followed
 SLOW = 5  # times longer than usual a task takes that is worth seeing
 TRIES = frozenset({mail.Letter, mail.Question, mail.Returned})
 RECEIPTS = frozenset({mail.Receipt, mail.Answer})
-OTHERS = frozenset({mail.Bundle, mail.Task, mail.Done})
-ENDS = frozenset({mail.GivenUp, mail.Expired, mail.Duplicate})
-WANTED = TRIES | RECEIPTS | OTHERS
+WANTED = TRIES | RECEIPTS | {mail.Bundle, mail.Task, mail.Done}
 CUT = "╱╱ cut"
 BEGINS, OVER = ("crash", "failed"), "restart"  # of a time in which a broker is down
 GONE = frozenset({"lost", "cut", "dropped"})
-_ENDS: dict[int, Fate] = {
-    Kind.DELIVER: "arrived",
-    Kind.LOST: "lost",
-    Kind.CUT: "cut",
-    Kind.DROPPED: "dropped",
-    Kind.HELD: "held",
-}
 
 Hop = tuple[int, int, mail.Id]
 """Who sends a letter, to whom, and which one."""
@@ -50,33 +43,50 @@ Went = tuple[int, Event]
 """A message at its end, with that event's index; 0 while it is on its way."""
 
 
-class Traffic(NamedTuple):
-    """All that went over the links of late, by hop, oldest first; and of tasks who was given them, and said they are
-    done. `rough` are the hops on which something did not arrive, or was sent again."""
+class Traffic:
+    """What went over the links since a moment (µs), and what the agents noted about it."""
 
-    hops: defaultdict[Hop, list[Went]]
-    letters: dict[mail.Id, mail.Letter]
-    tasks: defaultdict[mail.Id, list[Went]]
-    rough: set[Hop]
+    def __init__(self, sim: Simulation, since: int) -> None:
+        self.letters: dict[mail.Id, mail.Letter] = {}
+        self.hops: defaultdict[Hop, list[Went]] = defaultdict(list)  # tries and receipts, oldest first
+        self.tasks: defaultdict[mail.Id, list[Went]] = defaultdict(list)  # given to workers, and reported done
+        self.rough: set[Hop] = set()  # where something did not arrive, or was sent again
+        self.dead: dict[Hop, tuple[int, mail.GivenUp | mail.Expired]] = {}  # and when
+        self.again: set[tuple[int, mail.Id]] = set()  # who acted twice on which letter
+        latest = takewhile(lambda went: went[1][0] >= since, latest_events(sim, MOST))
+        ended = [(index, event) for index, event in latest if type(event[5]) in WANTED and event[4] in FATES]
+        for went in (*reversed(ended), *_under_way(sim)):
+            self._add(went)
+        for note in _notes(sim, since):
+            match note.data:
+                case mail.GivenUp(id=id, peer=peer) | mail.Expired(id=id, to=peer):
+                    self.dead[note.agent, peer, id] = note.time, note.data
+                case mail.Duplicate(id=id, to=to, acted=True):
+                    self.again.add((to, id))
 
-
-class Ends(NamedTuple):
-    """What agents have said of late: who gave a letter up or threw it away, and who acted on one again."""
-
-    dead: dict[Hop, tuple[int, mail.GivenUp | mail.Expired]]
-    again: set[tuple[int, mail.Id]]
+    def _add(self, went: Went) -> None:
+        index, (_, _, target, source, kind, message, _, _) = went
+        for one in message.letters if type(message) is mail.Bundle else (message,):
+            if is_try := type(one) in TRIES:
+                self.letters[one.id] = one
+            elif type(one) not in RECEIPTS:
+                self.tasks[one.id].append(went)
+                continue
+            hop = (source, target, one.id) if is_try else (target, source, one.id)
+            if (is_try and hop in self.hops) or (index and kind != Kind.DELIVER):
+                self.rough.add(hop)
+            self.hops[hop].append(went)
 
 
 def journeys(sim: Simulation) -> Journeys:
-    """Letters of late: those that a person has sent or that were given up, then some of the others, two in trouble for
+    """Recent letters: those that a person has sent or that were given up, then some of the others, two in trouble for
     each one that was not. Where these are few, the oldest of the rest, which go one by one."""
     given = sim.params
     window, lately = _window(given), sim.now - round(LATELY * given.timeout * SECOND)
     since = lately - window
     if sim.events > MOST and (oldest := sim.trace.ring[(sim.events - MOST) & MASK]) is not None:
         since = max(since, oldest[0])
-    traffic, ends = _traffic(sim, since), _ends(sim, since)
-    every = _every(given)
+    traffic, every = Traffic(sim, since), _every(given)
     special, rough, smooth, rest = [list[tuple[int, Hop]]() for _ in range(4)]
     for hop, went in traffic.hops.items():
         source, target, id = hop
@@ -87,7 +97,7 @@ def journeys(sim: Simulation) -> Journeys:
             continue  # it began before, or ended
         is_slow = bool(tasks) and min(last[0], sim.now) - first[7] > SLOW * given.work * SECOND
         is_rough = is_slow or hop in traffic.rough
-        if (letter.told and (id[1] > 1 or not given.rate)) or hop in ends.dead:
+        if (letter.told and (id[1] > 1 or not given.rate)) or hop in traffic.dead:
             special.append((first[7], hop))
         elif not (31 * source + 17 * target + id[1]) % (max(1, every // ROUGHER) if is_rough else every):
             (rough if is_rough else smooth).append((first[7], hop))
@@ -98,13 +108,13 @@ def journeys(sim: Simulation) -> Journeys:
     ranked += [(3.0 * place + 2, *one) for place, one in enumerate(sorted(smooth, reverse=True))]
     ranked += [(SAMPLED * 3.0 + place, *one) for place, one in enumerate(sorted(rest)[: max(0, FEWEST - len(ranked))])]
     ranked.sort(key=lambda entry: (entry[0], -entry[1], entry[2]))
-    shown = tuple([_journey(sim, hop, traffic, ends) for _, _, hop in ranked[:SHOWN]])
+    shown = tuple([_journey(sim, hop, traffic) for _, _, hop in ranked[:SHOWN]])
     return Journeys("letters", shown, _shares(sim), sim.now, window, _outages(sim, since))
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
     """The course of a letter, by the key of its journey."""
-    traffic = _traffic(sim, 0)
+    traffic = Traffic(sim, 0)
     hop = next((hop for hop in traffic.hops if hop[2] in traffic.letters and _key(sim, hop) == key), None)
     if hop is None:
         return None
@@ -138,94 +148,44 @@ def _window(given: MessagingParams) -> int:
     return round((QUEUED if given.pattern == "queue" else 1.1 * tries) * given.timeout * SECOND)
 
 
-# --- what there was -------------------------------------------------------------------------------
-
-
-def _traffic(sim: Simulation, since: int) -> Traffic:
-    found = Traffic(defaultdict(list), {}, defaultdict(list), set())
-    for went in reversed([*_under_way(sim), *_ended(sim, since)]):
-        event = went[1]
-        for one in event[5].letters if type(event[5]) is mail.Bundle else (event[5],):
-            kind = type(one)
-            if kind in TRIES:
-                hop = event[3], event[2], one.id
-                found.letters[one.id] = one
-            elif kind in RECEIPTS:
-                hop = event[2], event[3], one.id
-            else:
-                found.tasks[one.id].append(went)
-                continue
-            found.hops[hop].append(went)
-            is_again = kind in TRIES and len(found.hops[hop]) > 1
-            if is_again or (went[0] and event[4] != Kind.DELIVER):
-                found.rough.add(hop)
-    return found
-
-
 def _under_way(sim: Simulation) -> list[Went]:
-    """The letters and receipts that have been sent and not arrived, the last to arrive first."""
-    return [(0, event) for event in sim.calendar if type(event[5]) in WANTED and event[4] in IN_FLIGHT][::-1]
+    """The letters and receipts that have been sent and have not arrived, the soonest first."""
+    return [(0, event) for event in sim.calendar if type(event[5]) in WANTED and event[4] in IN_FLIGHT]
 
 
-def _ended(sim: Simulation, since: int) -> list[Went]:
-    """Those that arrived or were lost after a moment, the latest first."""
-    ring, found = sim.trace.ring, []
-    for index in range(sim.events, max(0, sim.events - MOST), -1):
-        event = ring[index & MASK]
-        if event is None or event[0] < since:
-            break
-        if type(event[5]) in WANTED and event[4] in _ENDS:
-            found.append((index, event))
-    return found
+def _notes(sim: Simulation, since: int) -> Iterator[Noted]:
+    """The latest first."""
+    return takewhile(lambda note: note.time >= since, reversed(sim.trace.notes))
 
 
 def _passage(index: int, event: Event) -> Passage:
     due, _, target, source, kind, message, cause, sent = event
-    return Passage(sent, due, source, target, kind_of(message), _ENDS[kind] if index else "moving", index, cause)
-
-
-def _ends(sim: Simulation, since: int) -> Ends:
-    found = Ends({}, set())
-    for note in reversed(sim.trace.notes):
-        if note.time < since:
-            break
-        data = note.data
-        if type(data) not in ENDS:
-            continue
-        if isinstance(data, mail.GivenUp):
-            found.dead[note.agent, sim.ids.get(data.name, -1), data.id] = note.time, data
-        elif isinstance(data, mail.Expired):
-            found.dead[note.agent, data.to, data.id] = note.time, data
-        elif data.acted:
-            found.again.add((data.to, data.id))
-    return found
+    return Passage(sent, due, source, target, kind_of(message), FATES[kind] if index else "moving", index, cause)
 
 
 # --- what became of one ---------------------------------------------------------------------------
 
 
-def _journey(sim: Simulation, hop: Hop, traffic: Traffic, ends: Ends) -> Journey:
+def _journey(sim: Simulation, hop: Hop, traffic: Traffic) -> Journey:
     source, target, id = hop
     letter, passages = traffic.letters[id], [_passage(*went) for went in traffic.hops[hop]]
     tasks = [_passage(*went) for went in traffic.tasks.get(id, ())]
     holder = sim.agents[source]
     assert isinstance(holder, Courier)
     receipt = next((one.due for one in passages if one.source == target and one.fate == "arrived"), None)
-    died = ends.dead.get(hop)
+    died = traffic.dead.get(hop)
     kept = None
     if sim.params.delivery != "at-most-once":
         still = (target, id) in holder.unconfirmed
         end = -1 if still else died[0] if died else passages[-1].due if receipt is None else receipt
         kept = Stay(passages[0].sent, end, tone="warn" if still else "dim")
     stays = _stays(sim, hop, letter, passages, tasks)
-    outcome, why, tone = _handled(sim, letter, stays) if stays else _outcome(sim, hop, letter, passages, ends)
+    outcome, why, tone = _handled(sim, letter, stays) if stays else _outcome(sim, hop, passages, traffic)
     names, begun = (sim.names[source], sim.names[target]), passages[0].sent
     return Journey(_key(sim, hop), source, *names, begun, tuple(passages), outcome, why, tone, kept, stays)
 
 
-def _outcome(
-    sim: Simulation, hop: Hop, letter: mail.Letter, passages: list[Passage], ends: Ends
-) -> tuple[str, str, Tone]:
+def _outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Traffic) -> tuple[str, str, Tone]:
     """What there is to say of a letter that is for its receiver: in two or three words, and why."""
     source, target, id = hop
     sender, receiver = sim.names[source], sim.names[target]
@@ -234,7 +194,7 @@ def _outcome(
     came = sum([one.fate == "arrived" for one in tries])
     lost, unsure = tries[-1].fate in GONE, sim.params.delivery == "at-most-once"
     missing = any(one.fate in GONE for one in receipts)
-    match ends.dead.get(hop):
+    match traffic.dead.get(hop):
         case _, mail.GivenUp() if came:
             return "came, yet given up", f"{sender} cannot know", "warn"
         case _, mail.GivenUp(tries=number):
@@ -245,10 +205,10 @@ def _outcome(
         why = "receipt late" if receipts else "no receipt"
         why = "receipt lost" if missing else why if len(tries) > 1 else "doubled"
         times = "twice" if came == 2 else f"{came} times"
-        acted = (target, id) in ends.again
+        acted = (target, id) in traffic.again
         return f"came {times}", f"{why}: done {times if acted else 'once'}", "warn" if acted else "good"
     if came:
-        is_question = isinstance(letter, mail.Question)
+        is_question = isinstance(traffic.letters[id], mail.Question)
         if any(one.fate == "arrived" for one in receipts):
             return "answered" if is_question else "came", f"at try {len(tries)}" if len(tries) > 1 else "", "good"
         if missing:
@@ -330,9 +290,7 @@ def _outages(sim: Simulation, since: int) -> tuple[Stay, ...]:
     cuts = [Stay(max(since, one.start), one.end, CUT, "bad") for one in sim.network.outages if not 0 <= one.end < since]
     ends = {one.name: -1 for one in sim.agents if isinstance(one, Broker) and sim.lifecycle.is_down(one.id)}
     found: list[tuple[int, int, str]] = []
-    for note in reversed(sim.trace.notes):
-        if note.time < since:
-            break
+    for note in _notes(sim, since):
         if note.kind not in (*BEGINS, OVER) or not isinstance(sim.agents[note.agent], Broker):
             continue
         name = sim.names[note.agent]

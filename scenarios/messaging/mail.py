@@ -8,17 +8,19 @@ from msgspec.structs import asdict
 
 from engine.messages import Message
 from engine.notes import AgentId, Note
-from scenarios.landmarks import is_news
+from scenarios.landmarks import Recurring
 
 LONGEST_TEXT = 1000  # characters that a letter says
 MOST_PARTS = 1000  # of an order
+ANYBODY = -1  # the receiver of what is for whichever worker is free, or for all subscribers
+L = TypeVar("L", bound="Letter")
 Id = tuple[int, int, int]
 """Who began a letter, its number there, and which part of it this is: the correlation identifier."""
 
 
 class Letter(Message):
-    """What one agent has to tell, under the same `id` however often it is sent. It is for `to`, or for whoever is free
-    (-1); on its way it may pass others. Times are in µs, `born` by the true clock and `expires` by the sender's."""
+    """What one agent has to tell, under the same `id` however often it is sent. `to` is its final receiver; on its way
+    it may pass others. Times are in µs, `born` by the true clock and `expires` by the sender's."""
 
     id: Id
     to: int
@@ -29,11 +31,18 @@ class Letter(Message):
     parts: int = 1  # of which this is one, where it was split
     told: bool = False  # whether it is worth telling: what a person has said, and what each agent says first
 
+    def as_a(self, kind: type[L]) -> L:
+        """The same letter as one of another kind."""
+        return kind(**asdict(self))
+
+    def has_expired(self, now: int) -> bool:
+        return self.expires != 0 and now > self.expires
+
     def is_sound(self, now: int, agents: int) -> bool:
         """Whether somebody may have written it by `now` (µs), where there have been so many agents."""
         return (
             0 <= self.id[0] < agents
-            and -1 <= self.to < agents
+            and ANYBODY <= self.to < agents
             and 0 <= self.born <= now
             and 0 < self.parts <= MOST_PARTS
             and len(self.text) + len(self.topic) <= 3 * LONGEST_TEXT
@@ -101,19 +110,11 @@ class Subscriptions(Message):
     topics: tuple[str, ...]
 
 
-L = TypeVar("L", bound=Letter)
-
-
-def as_a(kind: type[L], letter: Letter) -> L:
-    """The same letter as one of another kind."""
-    return kind(**asdict(letter))
-
-
 # --- notes ----------------------------------------------------------------------------------------
 
 
 class Sent(Note):
-    """A letter begins its way to one receiver, or to whoever is free (-1)."""
+    """A letter begins its way to one receiver, or to whoever is free."""
 
     id: Id
     to: int
@@ -127,23 +128,25 @@ class Transmission(Note):
 
 
 class Delivered(Note):
-    """A letter has come to its receiver, or a task is done, for the first time. `name` is who wrote it."""
+    """A letter has reached its receiver, or a task is done, for the first time."""
 
     letter: Letter
-    to: int
-    name: str
+    to: AgentId
+    writer: AgentId
     tone = "good"
 
+    @property
+    def id(self) -> Id:
+        return self.letter.id
+
     def says(self) -> str:
-        """Only what is worth telling."""
-        if self.letter.told and self.letter.to == -1:
-            return "{who} has done what {name} had put into the queue."
+        if self.letter.told and self.letter.to == ANYBODY:
+            return "{to} has done what {writer} had put into the queue."
         topic = "" if isinstance(self.letter, Question) or not self.letter.topic else " about {letter.topic}"
-        return f"{{who}} hears from {{name}}{topic}: “{{letter.text}}”." if self.letter.told else ""
+        return f"{{to}} hears from {{writer}}{topic}: “{{letter.text}}”." if self.letter.told else ""
 
     def marks(self) -> str:
-        """The same."""
-        return "✉ {who} hears from {name}" if self.letter.told else ""
+        return "✉ {to} hears from {writer}" if self.letter.told else ""
 
 
 class Duplicate(Note):
@@ -164,7 +167,6 @@ class Answered(Note):
     told: bool
 
     def says(self) -> str:
-        """Only what is worth telling."""
         return "{who} learns that {text}." if self.told else ""
 
 
@@ -175,41 +177,27 @@ class Expired(Note):
     to: int
 
 
-class GivenUp(Note):
-    """The dead letters: after the last try there was no receipt."""
+class GivenUp(Recurring):
+    """A dead letter: after the last try there was no receipt from `peer`, the next on its way."""
 
     id: Id
     to: int
-    name: str
+    peer: AgentId
     tries: int
-    times: int  # that this agent gave one up
-    tells = "{who} gives up on {name}: {tries} tries and no receipt. Whether its letter came, it cannot know."
-    landmark = "✉ no receipt from {name}"
+    tells = "{who} gives up on {peer}: {tries} tries and no receipt. Whether its letter came, it cannot know."
+    landmark = "✉ no receipt from {peer}"
     tone = "warn"
 
-    def marks(self) -> str:
-        """Of many, a few."""
-        return self.landmark if is_news(self.times) else ""
 
-
-class Redelivered(Note):
-    """A task goes back into its queue."""
-
+class Redelivered(Recurring):
     id: Id
-    name: str
-    times: int
-    tells = "{who} has not heard in time that {name} has done its task, and gives it out again."
-    landmark = "↺ {name}'s task goes out again"
+    worker: AgentId
+    tells = "{who} has not heard in time that {worker} has done its task, and gives it out again."
+    landmark = "↺ {worker}'s task goes out again"
     tone = "warn"
-
-    def marks(self) -> str:
-        """Of many, a few."""
-        return self.landmark if is_news(self.times) else ""
 
 
 class Full(Note):
-    """A broker is full, and takes nothing more until it has room."""
-
     waiting: int
     tells = "{who} is full, with {waiting} tasks waiting: who has more has to keep it, and try again later."
     landmark = "▣ {who} is full"
@@ -223,8 +211,6 @@ class Connected(Note):
 
 
 class Discovered(Note):
-    """Somebody who can answer was found."""
-
     topic: str
-    name: str
-    tells = "{who} finds out that {name} knows about {topic}."
+    peer: AgentId
+    tells = "{who} finds out that {peer} knows about {topic}."

@@ -3,21 +3,21 @@ Addison-Wesley 2003."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.agent import Agent
-from engine.declarations import Role, arg, command, hears, liveness, metric, safety
+from engine.declarations import Role, arg, command, counter, hears, liveness, metric, percentile, safety
 from engine.duration import SECOND, seconds
 from engine.errors import CommandError
 from engine.history.trace import Noted
 from engine.misbehaviour import Misbehaviour
 from engine.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.panes import Column, Headline
-from engine.views.stage import MessageKind, StageView, Words
+from engine.views.panes import Column
+from engine.views.stage import MessageKind
 from engine.views.tone import Tone
-from scenarios.messaging import headlines, mail, views
+from scenarios.messaging import mail, views
 from scenarios.messaging.broker import Aggregator, Broker, Router, Splitter, Translator
 from scenarios.messaging.endpoint import Endpoint
 from scenarios.messaging.params import MessagingParams
@@ -47,8 +47,9 @@ class Flooder(Misbehaviour):
         self.wake(agent, EVERY)
 
     def on_wake(self, agent: Agent) -> None:
-        for _ in range(FLOOD if isinstance(agent, Endpoint) else 0):
-            agent.speak()  # type: ignore[attr-defined]
+        if isinstance(agent, Endpoint):
+            for _ in range(FLOOD):
+                agent.speak()
         self.wake(agent, EVERY)
 
 
@@ -89,13 +90,9 @@ class Messaging(Scenario):
 
     # What it counts
 
-    @hears(mail.Sent, mail.Transmission, mail.Duplicate, mail.Expired, mail.GivenUp, mail.Redelivered, mail.Connected)
-    def count(self, sim: Simulation, noted: Noted) -> None:
-        sim.meters.count(noted.kind)
-
     @hears(mail.Delivered)
     def time_delivery(self, sim: Simulation, noted: Noted) -> None:
-        if noted.data.letter.to == -1 and sim.meters.count(f"done {noted.data.letter.id}") > 1:
+        if noted.data.letter.to == mail.ANYBODY and sim.meters.count(f"done {noted.data.letter.id}") > 1:
             sim.meters.count("duplicate")  # another worker has done it before
             return
         sim.meters.count("delivered")
@@ -107,50 +104,19 @@ class Messaging(Scenario):
         sim.meters.count("remembered" if noted.data.remembered else "asked")
         sim.meters.observe("latency", seconds(noted.time - noted.data.born))
 
-    @metric(unit="letters")
-    def sent(self, sim: Simulation) -> int:
-        """different letters, each counted once for each who is to have it"""
-        return sim.meters.value("sent")
-
-    @metric(theory="1/(1−p)² a letter until one gets through, where letter and receipt are lost with p each")
-    def transmissions(self, sim: Simulation) -> int:
-        """how often something was put on the wire, new or again"""
-        return sim.meters.value("transmission")
-
-    @metric(unit="letters")
-    def delivered(self, sim: Simulation) -> int:
-        """letters that have come, each counted once"""
-        return sim.meters.value("delivered")
-
-    @metric(theory="p/(1−p) a letter")
-    def duplicates(self, sim: Simulation) -> int:
-        """further copies that have come"""
-        return sim.meters.value("duplicate")
-
-    @metric()
-    def expired(self, sim: Simulation) -> int:
-        """letters that were too old to be tried again or passed on; some of them may have come all the same"""
-        return sim.meters.value("expired")
-
-    @metric()
-    def dead_lettered(self, sim: Simulation) -> int:
-        """letters given up after the last try; some of them may have come all the same"""
-        return sim.meters.value("given-up")
-
-    @metric()
-    def redelivered(self, sim: Simulation) -> int:
-        """tasks that were given out again, because nobody had said in time that they are done"""
-        return sim.meters.value("redelivered")
-
-    @metric(unit="s", of="latency")
-    def latency_p50(self, sim: Simulation) -> float | None:
-        """time until a letter has come, a question is answered, or a task is done: half of them take no longer"""
-        return self._latency(sim, 0.5)
-
-    @metric(unit="s", of="latency")
-    def latency_p95(self, sim: Simulation) -> float | None:
-        """time that 19 of 20 letters, questions or tasks take at most"""
-        return self._latency(sim, 0.95)
+    sent = counter(mail.Sent, "different letters, each counted once for each who is to have it", unit="letters")
+    transmissions = counter(
+        mail.Transmission,
+        "how often something was put on the wire, new or again",
+        theory="1/(1−p)² a letter until one gets through, where letter and receipt are lost with p each",
+    )
+    delivered = counter("delivered", "letters that have come, each counted once", unit="letters")
+    duplicates = counter(mail.Duplicate, "further copies that have come", theory="p/(1−p) a letter")
+    expired = counter(mail.Expired, "letters too old to be tried again or passed on; some may have come all the same")
+    dead_lettered = counter(mail.GivenUp, "letters given up after the last try; some may have come all the same")
+    redelivered = counter(mail.Redelivered, "tasks given out again, because nobody had said in time that they are done")
+    latency_p50 = percentile("latency", 0.5, "median time until a letter has come, is answered, or a task is done")
+    latency_p95 = percentile("latency", 0.95, "time that 19 of 20 letters, questions or tasks take at most")
 
     @metric(is_share=True)
     def hit_rate(self, sim: Simulation) -> float | None:
@@ -158,14 +124,7 @@ class Messaging(Scenario):
         hits = sim.meters.value("remembered")
         return hits / (hits + sim.meters.value("asked")) if self.params.cache and hits else None
 
-    @metric()
-    def connections(self, sim: Simulation) -> int:
-        """connections that were opened"""
-        return sim.meters.value("connected")
-
-    def _latency(self, sim: Simulation, share: float) -> float | None:
-        found = sim.meters.distributions.get("latency")
-        return None if found is None else found.percentile(share)
+    connections = counter(mail.Connected, "connections that were opened")
 
     # What is promised
 
@@ -174,7 +133,7 @@ class Messaging(Scenario):
         """unless they are to come at least once, nobody acts on a letter twice, and no task's result is taken twice"""
         if self.params.delivery == "at-least-once" or not getattr(noted.data, "acted", True):
             return ""
-        id = _id(noted)
+        id = noted.data.id
         whose = (id, None if self.params.pattern == "queue" else noted.data.to)
         first = memory.setdefault(whose, noted.serial)
         return "" if first == noted.serial else f"{sim.names[noted.data.to]} acts on letter {id} once more"
@@ -184,7 +143,7 @@ class Messaging(Scenario):
         """whatever comes was sent"""
         if isinstance(noted.data, mail.Sent):
             memory[noted.data.id] = None
-        return "" if _id(noted) in memory else f"nobody has sent letter {_id(noted)}"
+        return "" if noted.data.id in memory else f"nobody has sent letter {noted.data.id}"
 
     @liveness
     def nothing_forgotten(self, sim: Simulation) -> str:
@@ -246,29 +205,15 @@ class Messaging(Scenario):
 
     # What is shown
 
-    def agent_row(self, sim: Simulation, agent: Agent) -> Any:
-        return views.agent_row(sim, agent)
-
     message_kinds = MessageKind("letter", "◆"), MessageKind("receipt", "◇", "good")
-
-    def node_style(self, sim: Simulation, agent: Agent) -> tuple[Tone, str]:
-        return ("accent", agent.role[0].upper()) if not isinstance(agent, Endpoint) else ("plain", "")
-
-    def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
-
-    def detail(self, sim: Simulation, key: str) -> Words | None:
-        return views.detail(sim, key)
-
-    def headlines(self, sim: Simulation) -> Iterator[Headline]:
-        return headlines.headlines(sim)
-
+    agent_row = staticmethod(views.agent_row)
+    stage = staticmethod(views.stage)
+    detail = staticmethod(views.detail)
+    headlines = staticmethod(views.headlines)
     experiments = EXPERIMENTS
 
-
-def _id(noted: Noted) -> mail.Id:
-    data = noted.data
-    return data.letter.id if isinstance(data, mail.Delivered) else data.id
+    def node_style(self, sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+        return ("plain", "") if isinstance(agent, Endpoint) else ("accent", agent.role[0].upper())
 
 
 def _speaker(sim: Simulation, agent: int, text: str) -> Endpoint:

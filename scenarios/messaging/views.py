@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Iterator
+
 from engine.agent import Agent
+from engine.history.describe import plural
 from engine.simulation import Simulation
-from engine.views.panes import AgentRow
+from engine.views.panes import AgentRow, Headline
+from engine.views.rows import row_of
 from engine.views.stage import Matrix, MatrixCell, Pool, PoolWorker, StageView, Words
 from engine.views.tone import Tone
 from scenarios.messaging import journeys, mail
@@ -22,6 +27,10 @@ LEGEND = (
     MatrixCell("✕", "given up, or too old", "bad"),
 )
 NOTHING, WRITTEN, UNDER_WAY, HAS, AGAIN, DEAD = range(len(LEGEND))
+CELLS = {"sent": UNDER_WAY, "delivered": HAS, "duplicate": AGAIN, "expired": DEAD, "given-up": DEAD}
+UNHEARD, QUEUED = 50, 45  # ranks of headlines
+SEVERAL, IN_VAIN = 3, 3  # letters pile up once so many were each sent so often
+MANY = 3  # waiting tasks per worker, above which the queue is long
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
@@ -36,8 +45,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     elif waiting:  # for a receipt
         state = "waits"
     tone: Tone = "warn" if agent.given_up else "accent" if state == "works" else "plain"
-    cells = (str(agent.count), str(waiting or ""), str(len(agent.taken)), str(agent.given_up or ""))
-    return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, cells, tone=tone)
+    return row_of(sim, agent, state, agent.count, waiting or "", len(agent.taken), agent.given_up or "", tone=tone)
 
 
 def stage(sim: Simulation) -> StageView:
@@ -78,29 +86,40 @@ def letters(sim: Simulation) -> Matrix:
     """The newest letters, and what has become of them at each agent."""
     found: dict[mail.Id, dict[int, int]] = {}
     for note in reversed(sim.trace.notes):
-        data = note.data
-        if not isinstance(data, (mail.Sent, mail.Delivered, mail.Duplicate, mail.Expired, mail.GivenUp)):
+        state = CELLS.get(note.kind)
+        if state is None:
             continue
-        id = data.letter.id if isinstance(data, mail.Delivered) else data.id
+        id, to = note.data.id, note.data.to
         if id not in found and len(found) == SHOWN:
             break
         became = found.setdefault(id, {})
-        state = _BECAME[type(data)]
-        became[data.to] = max(state, became.get(data.to, 0)) if state != DEAD else became.get(data.to, DEAD)
-    columns = list(found)[::-1]
+        became[to] = max(state, became.get(to, NOTHING)) if state != DEAD else became.get(to, DEAD)
+    columns = {id: {id[0]: WRITTEN, **found[id]} for id in reversed(found)}
     people = [sim.agents[agent] for agent in sim.present() if isinstance(sim.agents[agent], Endpoint)]
     return Matrix(
         title="who has which letter",
         rows=tuple([one.name for one in people]),
         columns=tuple([f"{number}" for _, number, _ in columns]),
-        cells=tuple([bytes([_cell(id, one.id, found[id]) for id in columns]) for one in people]),
+        cells=tuple([bytes([column.get(one.id, NOTHING) for column in columns.values()]) for one in people]),
         legend=LEGEND,
         row_ids=tuple([one.id for one in people]),
     )
 
 
-_BECAME = {mail.Sent: UNDER_WAY, mail.Delivered: HAS, mail.Duplicate: AGAIN, mail.Expired: DEAD, mail.GivenUp: DEAD}
-
-
-def _cell(id: mail.Id, agent: int, became: dict[int, int]) -> int:
-    return became.get(agent, WRITTEN if id[0] == agent else NOTHING)
+def headlines(sim: Simulation) -> Iterator[Headline]:
+    """That letters for somebody are sent again and again, or that the workers do not keep up with a queue."""
+    tried = Counter(
+        [to for one in sim.alive(Courier) for (to, _), (_, tries) in one.unconfirmed.items() if tries >= IN_VAIN]
+    )
+    if tried.total() >= SEVERAL:
+        to, most = min(tried.items(), key=lambda item: (-item[1], item[0]))
+        brief = f"{tried.total():,} letters pile up: no receipt, though sent {IN_VAIN} times or more"
+        whose = ": all" if len(tried) == 1 else f"; {most:,}" if 2 * most > tried.total() else ""
+        whose += f" for {sim.name_of(to)}{', which is down' if sim.lifecycle.is_down(to) else ''}" if whose else ""
+        given_up = sim.meters.value("given-up")
+        gone = f"; {plural(given_up, 'letter')} given up" if given_up else ""
+        texts = dict.fromkeys((f"{brief}{whose}{gone}", f"{brief}{whose}", brief, f"{tried.total():,} letters pile up"))
+        yield Headline(tuple(texts), "warn", UNHEARD, "heal" if sim.network.cuts else "")
+    waiting, workers = sum([len(one.queue) for one in sim.alive(Broker)]), len(sim.alive(Endpoint))
+    if waiting > MANY * max(1, workers):
+        yield Headline((f"{waiting:,} tasks wait for {plural(workers, 'worker')}",), "warn", QUEUED)
