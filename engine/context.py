@@ -63,7 +63,7 @@ class Context:
 
     @property
     def steady(self) -> int:
-        """The agent's own clock, had nobody ever set it: it runs fast or slow, and never jumps. Leases, mandates and
+        """The agent's own clock, had nobody ever set it: it runs fast or slow, and never jumps. Leases and
         whatever else lasts for a while are measured by it, as by the monotonic clock of a machine."""
         return self.now - self.set_by
 

@@ -67,10 +67,10 @@ def test_no_field_of_any_message_makes_an_agent_fail(which: int, seed: int) -> N
 
 def test_a_beat_for_a_house_that_is_not_there_is_ignored() -> None:
     sim = launch("auction", {"topology": "grid"}, 328)
-    from scenarios.auction.messages import Beat
+    from scenarios.auction.messages import Heartbeat
 
     witness = sim.agents[sim.ids["w-1"]]
     sim.run(until=1)
-    for beat in (Beat(2, -(1 << 53), 0), Beat(0, -(1 << 53), 0), Beat(-1, 5, 0)):
+    for beat in (Heartbeat(2, -(1 << 53), 0), Heartbeat(0, -(1 << 53), 0), Heartbeat(-1, 5, 0)):
         witness.on_message(sim.ids["m-1"], beat)
     assert witness.state()["promised"] in ({}, {0: 1})

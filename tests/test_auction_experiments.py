@@ -104,7 +104,7 @@ def test_two_managers(seed: int) -> None:
     sim = start("two-managers", seed)
     sim.run(until=15.9)
     old, new = manager(sim, "m-1"), manager(sim, "s-1")
-    assert old.acting and old.ctx.now >= old.until, "it runs on, without a mandate"
+    assert old.acting and old.ctx.now >= old.until, "it runs on, without a lease"
     assert new.acting and new.ctx.now < new.until
     late = [note for note in notes(sim, "awarded") if note.time > 4e6 + 2e6 and note.agent == old.id]
     assert late == []

@@ -12,7 +12,7 @@ from scenarios.auction.contractor import Contractor, Job
 from scenarios.auction.manager import Manager
 from scenarios.auction.messages import Grant, Payment, Result
 from scenarios.auction.params import AuctionParams, orders
-from scenarios.auction.trader import Held, Trader
+from scenarios.auction.trader import HeldTask, Trader
 from scenarios.launch import launch
 from swarmscope import simulate
 
@@ -110,14 +110,14 @@ def test_a_liar_that_mends_its_ways_is_trusted_again() -> None:
 def test_the_standby_takes_over_and_knows_the_open_tasks(fault: str) -> None:
     sim = launch("auction", {"tasks": 20}, 2)
     sim.run(until=3.0)
-    open_ = {name for name, record in manager(sim, "m-1").book.items() if record.state == "awarded"}
+    open_ = {name for name, record in manager(sim, "m-1").tasks.items() if record.state == "awarded"}
     assert open_
     sim.apply(f"{fault} m-1")
     sim.finish()
     [taken] = notes(sim, "took-over")
     assert sim.names[taken.agent] == "s-1" and taken.time < 6e6
     assert sim.metrics()["tasks_done"] == 20
-    assert open_ <= manager(sim, "s-1").book.keys()
+    assert open_ <= manager(sim, "s-1").tasks.keys()
     again = [note for note in notes(sim, "awarded") if note.data["task"] in open_ and note.data.times > 1]
     assert len(again) <= len(open_) // 2, "most go on where they are"
     assert broken(sim) == []
@@ -154,7 +154,7 @@ def test_a_task_that_only_a_crashed_manager_knew_is_not_forgotten() -> None:
     script = "at 5s crash s-1\nat 5.1s announce m-1 4\nat 5.11s crash m-1\nat 5.2s restart s-1\nat 12s restart m-1"
     sim = play(tasks=3, script=script)
     assert sim.metrics()["tasks_done"] == 4
-    assert "t-04" in manager(sim, "s-1").book
+    assert "t-04" in manager(sim, "s-1").tasks
 
 
 def test_the_witness_grants_nothing_while_it_hears_the_manager() -> None:
@@ -242,7 +242,7 @@ def test_trades_help_breaks_where_a_trade_does_not() -> None:
     sim.run(until=0.01)
     traders.sort(key=lambda one: one.cost(task))
     cheap, dear = traders[0], traders[-1]
-    cheap.held[task.id] = Held(task, 1.0, 1.0)
+    cheap.held[task.id] = HeldTask(task, 1.0, 1.0)
     dear.ctx.note(notes_of.Traded(task.id, cheap.id, dear.id, 1.0))
     assert "trades-help" in broken(sim)
 

@@ -70,7 +70,7 @@ def test_efficiency_of_a_few_tasks_is_that_of_trying_every_assignment(mode: str)
         sim = play(seed, mode=mode, tasks=5, contractors=3, capacity=1, gap=0.1)
         done = measures.done(sim)
         who = [setting.profile(sim.params, seed, name) for name in sim.names[:3]]
-        costs = [[setting.cost(sim.params, task, one) for one in who] for task, _ in done]
+        costs = [[sim.params.cost(task, one) for one in who] for task, _ in done]
         real = [by for _, by in done]
         most = [max(2, real.count(agent)) for agent in range(3)]  # five tasks among three slots: two rounds
         best = min(
@@ -97,7 +97,7 @@ def test_utilisation_is_the_work_done_over_the_slots_there_were() -> None:
     sim = play(tasks=12, contractors=3, capacity=2)
     work = 0
     for task, by in measures.done(sim):
-        work += setting.work_time(task, setting.profile(sim.params, 1, sim.names[by]))
+        work += setting.profile(sim.params, 1, sim.names[by]).work_time(task)
     assert sim.metrics()["utilisation"] == pytest.approx(work / (3 * 2 * sim.now))
     half = launch("auction", {"tasks": 12, "contractors": 3}, 1)
     half.run(until=2)
@@ -132,8 +132,7 @@ def test_money_adds_up() -> None:
     assert math.fsum(sim.metrics()["profit"].values()) >= 0.0
     sold = play(mode="single-item", tasks=20)
     worth = math.fsum(
-        setting.cost(sold.params, task, setting.profile(sold.params, 1, sold.names[by]))
-        for task, by in measures.done(sold)
+        sold.params.cost(task, setting.profile(sold.params, 1, sold.names[by])) for task, by in measures.done(sold)
     )
     paid = sold.meters.distributions["payment"].total
     assert math.fsum(sold.metrics()["profit"].values()) == pytest.approx(worth - paid)
@@ -241,5 +240,5 @@ def test_efficiency_counts_those_who_are_there_whenever_it_was_asked_for_before(
     busy = {who for _, who in measures.done(sim)}
     sim.lifecycle.left |= {agent.id for agent in measures.workers(sim)} - busy
     after = sim.metrics()["efficiency"]
-    measures._known.clear()
+    sim.kept.clear()
     assert after == sim.metrics()["efficiency"] != before

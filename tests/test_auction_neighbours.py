@@ -11,7 +11,7 @@ import pytest
 from engine.simulation import Simulation
 from scenarios.auction import params as setting
 from scenarios.auction.messages import Transfer
-from scenarios.auction.trader import Held, Order, Trader
+from scenarios.auction.trader import HeldTask, Order, Trader
 from scenarios.launch import launch
 from swarmscope import simulate
 
@@ -140,15 +140,15 @@ def test_the_news_of_who_has_a_task_is_repeated_until_it_arrives() -> None:
     taker, maker = sim.agents[0], sim.agents[1]
     assert isinstance(taker, Trader) and isinstance(maker, Trader)
     task = setting.make_task(sim.params, 1, 1, maker.id, 0)
-    maker.book[task.id] = Order(task)
+    maker.tasks[task.id] = Order(task)
     sim.apply("partition c-01 | c-02")
-    taker.held[task.id] = Held(task, 1.0, 1.0, "working", path=(1,), round=3)
+    taker.held[task.id] = HeldTask(task, 1.0, 1.0, "working", path=(1,), round=3)
     taker._say_holds(task, 3)
     sim.run(until=30)
-    assert maker.book[task.id].holder == -1
+    assert maker.tasks[task.id].holder == -1
     sim.apply("heal")
     sim.run(until=40)
-    assert maker.book[task.id].holder == taker.id
+    assert maker.tasks[task.id].holder == taker.id
 
 
 @pytest.mark.parametrize("round", [0, 10**12])

@@ -68,7 +68,7 @@ def test_after_all_faults_have_healed_every_task_ends_and_each_is_paid_for_once(
         check(sim)
 
 
-def test_who_delivered_while_nobody_had_a_mandate_asks_until_it_is_paid() -> None:
+def test_who_delivered_while_nobody_had_a_lease_asks_until_it_is_paid() -> None:
     sim = launch("auction", {"tasks": 8}, 2, "at 2s crash m-1,s-1\nat 200s restart m-1,s-1")
     sim.run(until=199)
     owed = [name for one in sim.agents if isinstance(one, Contractor) for name in one.owed]
@@ -128,11 +128,11 @@ def test_who_claims_to_hold_a_task_from_this_very_term_is_not_believed() -> None
     sim.run(until=7)
     standby = sim.agent(sim.ids["s-1"])
     assert isinstance(standby, Manager) and standby.acting and standby.ctx.now < standby.until
-    name = next(one for one, record in standby.book.items() if record.state == "waiting")
+    name = next(one for one, record in standby.tasks.items() if record.state == "waiting")
     for term, state in ((standby.term, "waiting"), (standby.term - 1, "awarded")):
         round = term * ROUNDS + 1
         sim.guarded(standby.id, partial(standby.on_message, 0, Holding(0, standby.term, ((name, round, 1.0),), ())))
-        assert standby.book[name].state == state
+        assert standby.tasks[name].state == state
 
 
 def test_who_claims_to_have_been_paid_is_believed_only_with_the_seal_of_the_payment() -> None:
@@ -140,9 +140,9 @@ def test_who_claims_to_have_been_paid_is_believed_only_with_the_seal_of_the_paym
     sim.run(until=7)
     standby = sim.agent(sim.ids["s-1"])
     assert isinstance(standby, Manager) and standby.acting and standby.ctx.now < standby.until
-    name = next(one for one, record in standby.book.items() if record.state == "waiting")
+    name = next(one for one, record in standby.tasks.items() if record.state == "waiting")
     round = (standby.term - 1) * ROUNDS + 1
     for seal, state in (("", "waiting"), ("0" * 20, "waiting"), (standby._seal(name, 0, round, 1.0), "done")):
         claim = Holding(0, standby.term, (), (), ((name, round, 1.0, seal),))
         sim.guarded(standby.id, partial(standby.on_message, 0, claim))
-        assert standby.book[name].state == state
+        assert standby.tasks[name].state == state

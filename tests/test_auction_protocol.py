@@ -83,7 +83,7 @@ def test_the_cheapest_able_contractor_wins_and_is_paid_by_the_rule() -> None:
         sim = play(3, contractors=6, tasks=1, rule=rule)
         [task] = setting.orders(sim.params, 3)
         costs = sorted(
-            (setting.cost(sim.params, task, setting.profile(sim.params, 3, name)), name)
+            (sim.params.cost(task, setting.profile(sim.params, 3, name)), name)
             for name in sim.names
             if name.startswith("c-")
         )
@@ -97,7 +97,7 @@ def test_a_single_bidder_gets_the_reserve_price_in_procurement_and_pays_nothing_
     for rule in ("second-price", "english"):
         [paid] = notes(play(contractors=1, tasks=1, rule=rule), "paid")
         [task] = setting.orders(setting.AuctionParams(contractors=1, tasks=1, rule=rule), 1)
-        assert paid.data["amount"] == setting.ceiling(setting.AuctionParams(), task)
+        assert paid.data["amount"] == setting.AuctionParams().ceiling(task)
         [sold] = notes(play(mode="single-item", contractors=1, tasks=1, rule=rule), "paid")
         assert sold.data["amount"] == 0.0
 
@@ -126,15 +126,13 @@ def test_a_task_whose_deadline_passes_while_all_are_busy_expires() -> None:
 def test_the_clock_rises_and_ends_within_a_step_of_the_second_highest_value(increment: float) -> None:
     sim = play(5, mode="single-item", contractors=5, tasks=40, rule="english", increment=increment)
     who = [setting.profile(sim.params, 5, f"c-{number:02}") for number in range(1, 6)]
-    values = {
-        task.id: sorted(setting.cost(sim.params, task, one) for one in who) for task in setting.orders(sim.params, 5)
-    }
+    values = {task.id: sorted(sim.params.cost(task, one) for one in who) for task in setting.orders(sim.params, 5)}
     for note in notes(sim, "awarded"):
         *_, second, first = values[note.data["task"]]
         assert abs(note.data["price"] - second) <= increment
         winner = setting.profile(sim.params, 5, sim.names[note.data["to"]])
         task = next(task for task in setting.orders(sim.params, 5) if task.id == note.data["task"])
-        assert setting.cost(sim.params, task, winner) >= first - increment
+        assert sim.params.cost(task, winner) >= first - increment
     prices = [event.message for event in sim.trace.events() if isinstance(event.message, Price)]
     assert len(prices) > 40 * 2
     assert sim.metrics()["tasks_done"] == 40
@@ -245,7 +243,7 @@ def test_several_managers_share_the_tasks_and_compete_for_the_contractors() -> N
 def test_announce_adds_a_task() -> None:
     sim = play(tasks=2, script="at 3s announce m-1 5 weld\nat 3.1s announce m-1")
     assert sim.metrics()["tasks_done"] == 4
-    task = manager(sim).book["t-03"].task
+    task = manager(sim).tasks["t-03"].task
     assert (task.size, task.needs) == (5, "weld")
     bid = play(mode="single-item", tasks=1, script="at 3s announce m-1")
     assert bid.metrics()["tasks_done"] == 2

@@ -77,7 +77,9 @@ def edit_next(sim: Simulation, kind: str, change: str, to: str = "") -> None:
 
 
 @pytest.mark.parametrize("term", [10**12, (1 << 60) - 1, 250])
-@pytest.mark.parametrize(("kind", "to"), [("Beat", "w"), ("Beat", "s"), ("Claim", ""), ("Takeover", ""), ("Call", "c")])
+@pytest.mark.parametrize(
+    ("kind", "to"), [("Heartbeat", "w"), ("Heartbeat", "s"), ("Claim", ""), ("Takeover", ""), ("Call", "c")]
+)
 def test_a_message_with_a_term_from_nowhere_stops_nobody_for_long(kind: str, to: str, term: int) -> None:
     sim = launch("auction", {"tasks": 14, "gap": 0.8}, 2, "at 4s crash m-1\nat 12s restart m-1")
     sim.run(until=3.0)
@@ -117,8 +119,8 @@ def test_a_manager_believes_contractors_only_about_awards_of_its_predecessors(te
         sim.step()
     assert isinstance(manager, Manager) and manager.term == 2
     contractor, round = sim.ids["c-01"], term * ROUNDS + 1
-    at_work, done, late = manager.book.values()
-    assert {record.state for record in manager.book.values()} == {"waiting"}
+    at_work, done, late = manager.tasks.values()
+    assert {record.state for record in manager.tasks.values()} == {"waiting"}
     manager.on_holding(contractor, Holding(0, 2, ((at_work.task.id, round, 1.0),), ((done.task.id, round, 1.0),)))
     assert (at_work.state, done.state) == (("awarded", "done") if is_believed else ("waiting", "waiting"))
     number = sim.calendar.number

@@ -187,7 +187,7 @@ STORIES = (
     Story(
         "auction", {**TASKS, "loss": 0.1}, crashes("m-1 c-01 s-1 w-1 c-02 m-1 c-03", 2, 2.1, 1, 28), 100,
         {"Worker": "delivered=paid-for-results profit=profit worked=utilisation",
-         "Manager": "book=every-task-ends trust=tasks_reawarded barred=tasks_reawarded finished=efficiency "
+         "Manager": "tasks=every-task-ends trust=tasks_reawarded barred=tasks_reawarded finished=efficiency "
                     "uncopied=tasks_reawarded",
          "Contractor": "owed=tasks_reawarded chiefs=raises"},
     ),
@@ -213,7 +213,7 @@ STORIES = (
     Story(
         "auction", {**TASKS, "mode": "neighbours", "loss": 0.1, "skills": 2},
         crashes("c-01 c-02 c-03 c-04 c-05 c-06", 2, 1.5, 1, 24), 100,
-        {"Trader": "held=tasks_done closed=tasks_done book=every-task-ends answered=one-award finished=efficiency"},
+        {"Trader": "held=tasks_done closed=tasks_done tasks=every-task-ends answered=one-award finished=efficiency"},
     ),
     Story(
         "auction", {**TASKS, "mode": "neighbours", "skills": 2, "deadline": 60.0},

@@ -15,19 +15,18 @@ from msgspec import Struct
 from engine.protocols.bandits import Bandit
 from scenarios.auction import messages as said
 from scenarios.auction import notes
-from scenarios.auction import params as setting
 from scenarios.auction.bids import MARGINS, equilibrium, with_margin
 from scenarios.auction.params import AuctionParams, Task
 from scenarios.auction.party import Worker
 
 REPORTS = 3  # progress reports in the time of one lease
-RESENDS = 12  # of a result, after which the time between them grows no more; it doubles every third time
+RESENDS = 12  # of a result, after which the back-off stops growing; it doubles every third time
 KEPT_PAID = 100  # of the latest payments, which a new manager is told at once; of others when it calls for bids
 SAME = 3  # tries with one manager before the other one is tried
 OUT = "the price has gone too far"
 
 
-class Standing(Struct):
+class StandingBid(Struct):
     """A bid that the contractor stands by: until when, and (in an open auction) up to which price."""
 
     task: Task
@@ -60,7 +59,7 @@ class Contractor(Worker):
     def __init__(self, params: AuctionParams) -> None:
         super().__init__(params)
         self.jobs: dict[str, Job] = {}
-        self.standing: dict[str, Standing] = {}
+        self.standing: dict[str, StandingBid] = {}
         self.owed: dict[str, Job] = {}  # those that it has done
         self.paid: dict[str, tuple[int, int, float, str]] = {}  # task → market, round, price, seal
         self.terms: dict[int, int] = {}  # market → the highest term heard of
@@ -126,20 +125,19 @@ class Contractor(Worker):
         amount = self._amount(task, call.called, arm)
         if call.price is not None and not self._stays(amount, call.price):
             return said.Refusal(*on, OUT, exit=amount)
-        self.standing[task.id] = Standing(task, call.round, now + self._lease + self._window, amount, arm)
-        return said.Bid(*on, amount if call.price is None else call.price, setting.work_time(task, self.profile), now)
+        self.standing[task.id] = StandingBid(task, call.round, now + self._lease + self._window, amount, arm)
+        return said.Bid(*on, amount if call.price is None else call.price, self.profile.work_time(task), now)
 
     def _is_full(self) -> bool:
         """Whether all slots are taken, those that standing bids may need included."""
         if len(self.standing) + len(self.jobs) >= self.slots:
-            now = self.ctx.steady
-            self.standing = {name: bid for name, bid in self.standing.items() if bid.until > now}
+            self.standing = {name: bid for name, bid in self.standing.items() if bid.until > self.ctx.steady}
         return len(self.standing) + len(self.jobs) >= self.slots
 
     def _amount(self, task: Task, called: int, arm: int) -> float:
         """What the contractor bids for the task."""
         given, rising = self.given, self.given.sells
-        worth, highest = setting.cost(given, task, self.profile), setting.ceiling(given, task)
+        worth, highest = given.cost(task, self.profile), given.ceiling(task)
         if self.policy == "equilibrium":
             worth = equilibrium(worth, max(1, called), highest, given.rule, rising=rising, reserve=given.reserve)
         elif self.policy != "truthful":
@@ -158,7 +156,7 @@ class Contractor(Worker):
         on = clock.task, clock.market, clock.round
         if self._stays(standing.limit, clock.price):
             standing.until = self.ctx.steady + self._lease + self._window
-            lasts = setting.work_time(standing.task, self.profile)
+            lasts = self.profile.work_time(standing.task)
             self.say(sender, said.Bid(*on, clock.price, lasts, self.ctx.steady, clock.step))
         else:  # whoever goes out last may still win, with its exit bid; so it stands until it is rejected
             self.say(sender, said.Refusal(*on, OUT, step=clock.step, exit=standing.limit))
@@ -170,7 +168,7 @@ class Contractor(Worker):
             del self.standing[rejection.task]
             self._learn(standing, 0.0)
 
-    def _learn(self, bid: Standing, reward: float) -> None:
+    def _learn(self, bid: StandingBid, reward: float) -> None:
         if bid.arm >= 0:
             self.bandit.learn(bid.arm, reward)
 
@@ -191,7 +189,7 @@ class Contractor(Worker):
         else:
             del self.standing[name]
             gain = self._gain(standing.task, award.price)
-            self._learn(standing, max(0.0, gain) / setting.ceiling(self.given, standing.task))
+            self._learn(standing, max(0.0, gain) / self.given.ceiling(standing.task))
             if name in self.jobs:
                 self.drop(self.jobs[name], "it was awarded anew")
             if len(self.jobs) >= self.slots and not self.given.sells:
@@ -199,10 +197,10 @@ class Contractor(Worker):
             else:
                 self.begin(standing, award.price)
 
-    def begin(self, bid: Standing, price: float) -> None:
+    def begin(self, bid: StandingBid, price: float) -> None:
         """Work on a task; what was bought is there at once."""
         task, sold = bid.task, self.given.sells
-        lasts = 0 if sold else setting.work_time(task, self.profile)
+        lasts = 0 if sold else self.profile.work_time(task)
         job = self.jobs[task.id] = Job(task, bid.round, price, bid.until, lasts, self.ctx.calendar.now)
         self.ctx.note(notes.Began(task.id, job.round, len(self.jobs), lasts))
         if sold:
@@ -235,7 +233,7 @@ class Contractor(Worker):
         """The work is done: deliver the result, or say that it could not be done."""
         task = job.task
         self.end(job)
-        if not self.is_able(task):
+        if not self.profile.can_do(task):
             why = f"cannot {task.needs} after all"
             self.ctx.note(notes.GaveUp(task.id, f"it {why}"))
             self.say(self.chiefs[task.market][0], said.Result(task.id, task.market, job.round, why))
@@ -286,13 +284,13 @@ class Contractor(Worker):
             self.profit += self._gain(owed.task, payment.amount)
 
     def _gain(self, task: Task, price: float) -> float:
-        worth = setting.cost(self.given, task, self.profile)
+        worth = self.given.cost(task, self.profile)
         return worth - price if self.given.sells else price - worth
 
     # Managers that come and go
 
     def on_takeover(self, sender: int, takeover: said.Takeover) -> None:
-        """Another manager acts for a market: tell it what this one has to do with that."""
+        """Another manager acts for a market: tell it which of its tasks this contractor holds."""
         market = takeover.market
         if not self.obeys(sender, market, takeover.term):
             return
@@ -310,15 +308,15 @@ class Contractor(Worker):
         """What a manager of the market has to know of this contractor; of one task, or of all."""
 
         def told(of: dict[str, Job]) -> tuple[tuple[str, int, float], ...]:
-            mine = [(name, job) for name, job in of.items() if job.task.market == market and only in ("", name)]
-            return tuple([(name, job.round, job.price) for name, job in mine])
+            mine = [job for name, job in of.items() if job.task.market == market and only in ("", name)]
+            return tuple([(job.task.id, job.round, job.price) for job in mine])
 
         latest = [only] if only in self.paid else list(self.paid)[-KEPT_PAID:]
         paid = [(name, *self.paid[name][1:]) for name in latest if self.paid[name][0] == market and only in ("", name)]
         return said.Holding(market, term, told(self.jobs), told(self.owed), tuple(paid))
 
     def obeys(self, sender: int, market: int, term: int) -> bool:
-        """Whether nobody has been heard of who acts for the market in a later term; if so, the sender is told."""
+        """Whether this is the latest term heard of for the market; if it is not, the sender is told."""
         if term < self.terms.get(market, 0):
             self.say(sender, said.Later(market, self.terms[market]))
             return False

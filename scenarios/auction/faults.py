@@ -49,8 +49,8 @@ class Undercutter(Deceiver):
         if not isinstance(message, said.Bid) or message.step:
             return message
         bid, given = agent.standing[message.task], agent.given
-        truth = setting.cost(given, bid.task, agent.profile)
-        bid.limit = setting.ceiling(given, bid.task) if given.sells else truth * UNDERCUT
+        truth = given.cost(bid.task, agent.profile)
+        bid.limit = given.ceiling(bid.task) if given.sells else truth * UNDERCUT
         return message if given.rule == "english" else message.but(amount=bid.limit)
 
 
@@ -97,7 +97,7 @@ class Greedy(Deceiver):
         return message
 
 
-class Late(Deceiver):
+class Latecomer(Deceiver):
     """contractor: bids when the time for bids is over"""
 
     def hear(self, agent: Any, sender: int, message: Any) -> Any:
@@ -106,9 +106,7 @@ class Late(Deceiver):
         if agent.minds(sender, message):
             answer = agent.answer(message)
             if isinstance(answer, said.Bid):
-                agent.ctx.set_timer(
-                    ("late", (sender, answer)), agent.given.time_for_answers + agent.given.time_for_answers // 2
-                )
+                agent.ctx.set_timer(("late", (sender, answer)), 3 * agent.given.time_for_answers // 2)
             else:
                 agent.say(sender, answer)
         return None
@@ -135,9 +133,9 @@ class Shill(Misbehaviour):
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
         if not isinstance(message, said.Award) or agent.given.rule != "second-price":
             return message
-        record = agent.book[message.task]
+        record = agent.tasks[message.task]
         record.price = record.bids[to].amount
         return message.but(price=record.price)
 
 
-MISBEHAVIOURS = (Silent(), Overbidder(), Defaulter(), Pretender(), Greedy(), Late(), Doubler(), Shill())
+MISBEHAVIOURS = (Silent(), Overbidder(), Defaulter(), Pretender(), Greedy(), Latecomer("late"), Doubler(), Shill())

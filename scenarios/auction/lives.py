@@ -16,7 +16,7 @@ from engine.simulation import Simulation
 from engine.views.stage import Lifeline, Lifelines, LifeState, Stretch
 from engine.views.tone import Tone
 from scenarios.auction import measures
-from scenarios.auction.manager import Manager, Record
+from scenarios.auction.manager import Manager, TaskRecord
 from scenarios.auction.party import Worker
 
 WINDOW = 20 * SECOND
@@ -29,7 +29,7 @@ STATES = (
     LifeState("▁", "free", "dim"),
     LifeState("─", "manages", "dim"),
 )
-OF_TASKS = {"announced": ("◇", "accent"), "lease-lost": ("↯", "bad"), "given-back": ("↶", "warn")}
+GLYPHS = {"announced": "◇", "lease-lost": "↯", "given-back": "↶"}
 PRICES = {
     "first-price": "its own price",
     "second-price": "the next best price",
@@ -77,8 +77,8 @@ class Past:
         self._sim = sim
         self._since = max(0, sim.now - WINDOW)
         self._begun: dict[tuple[int, str], int] = {}
-        self._again: dict[tuple[int, str], None] = {}  # tasks that somebody had begun before
-        self._known: dict[str, None] = {}
+        self._again: set[tuple[int, str]] = set()  # tasks that somebody had begun before
+        self._known: set[str] = set()
         self._acts = {one.id: 0 for one in measures.managers(sim) if one.name.startswith("m")}
         self._fell: dict[int, int] = {}
         for note in sim.trace.notes:
@@ -98,19 +98,19 @@ class Past:
     def _take(self, note: Noted) -> None:
         agent, time, kind = note.agent, note.time, note.kind
         if kind == "began":
-            name = note.data["task"]
+            name = note.data.task
             self._begun[agent, name] = time
             if name in self._known:
-                self._again[agent, name] = None
-            self._known[name] = None
+                self._again.add((agent, name))
+            self._known.add(name)
         elif kind in ("delivered", "gave-up"):
-            self._end(agent, note.data["task"], time, "✓" if kind == "delivered" else "↶")
+            self._end(agent, note.data.task, time, "✓" if kind == "delivered" else "↶")
         elif kind == "paid":
-            self._pay(note.data["to"], note.data["task"], note.data["amount"])
-        elif kind in OF_TASKS:
-            glyph, tone = OF_TASKS[kind]
-            glyph = "↻" if kind == "announced" and note.data["times"] > 1 else glyph
-            self.calls[agent].append(Stretch(time, time, CALLS, outcome=f"{glyph} {note.data['task']}", tone=tone))  # type: ignore[arg-type]
+            self._pay(note.data.to, note.data.task, note.data.amount)
+        elif kind in GLYPHS:
+            glyph = "↻" if kind == "announced" and note.data.times > 1 else GLYPHS[kind]
+            tone: Tone = "accent" if kind == "announced" else note.data.tone
+            self.calls[agent].append(Stretch(time, time, CALLS, outcome=f"{glyph} {note.data.task}", tone=tone))
         elif kind in GOES_DOWN:
             self._fell.setdefault(agent, time)
             for who, task in [one for one in self._begun if one[0] == agent]:
@@ -142,7 +142,7 @@ class Past:
 
     def _about(self, agent: int, name: str) -> str:
         """A task in a word, `weld-3`; before it, that somebody else had it before."""
-        task = next((one.book[name].task for one in measures.markets(self._sim) if name in one.book), None)
+        task = next((one.tasks[name].task for one in measures.markets(self._sim) if name in one.tasks), None)
         words = f"{task.needs}-{task.size}" if task is not None and task.needs else ""
         return f"again {words}" if (agent, name) in self._again else words
 
@@ -172,19 +172,19 @@ def _side_by_side(works: list[Stretch]) -> list[list[Stretch]]:
 # --- the latest call ------------------------------------------------------------------------------
 
 
-def _latest(sim: Simulation) -> Record | None:
+def _latest(sim: Simulation) -> TaskRecord | None:
     """What the managers know of the task that was called last; of one before that while nobody has answered."""
     first = None
     for note in reversed(sim.trace.notes):
         manager = sim.agents[note.agent] if note.kind == "announced" else None
-        record = manager.book.get(note.data["task"]) if isinstance(manager, Manager) else None
+        record = manager.tasks.get(note.data.task) if isinstance(manager, Manager) else None
         if record is not None and (record.bids or record.refusals):
             return record
         first = first or record
     return first
 
 
-def _bids(sim: Simulation, record: Record) -> dict[int, tuple[str, Tone]]:
+def _bids(sim: Simulation, record: TaskRecord) -> dict[int, tuple[str, Tone]]:
     """What each contractor says to it, and what comes of that."""
     found: dict[int, tuple[str, Tone]] = dict.fromkeys(record.within, ("…", "dim"))
     found |= {who: ("down", "bad") for who in record.within if sim.lifecycle.is_down(who)}
@@ -196,14 +196,14 @@ def _bids(sim: Simulation, record: Record) -> dict[int, tuple[str, Tone]]:
     return found
 
 
-def _headline(sim: Simulation, record: Record | None) -> str:
+def _headline(sim: Simulation, record: TaskRecord | None) -> str:
     """What the latest call asks; once it is answered, by what rule. Who won is said above the stage, and beside it."""
     if sim.params.trades:
         trade = next((note for note in reversed(sim.trace.notes) if note.kind == "traded"), None)
         if trade is None:
             return "Nothing has changed hands yet"
-        giver, taker = sim.name_of(trade.data["by"]), sim.name_of(trade.data["to"])
-        return f"{giver} hands {trade.data['task']} to {taker}, which does it for less"
+        giver, taker = sim.name_of(trade.data.by), sim.name_of(trade.data.to)
+        return f"{giver} hands {trade.data.task} to {taker}, which does it for less"
     if record is None:
         return "No task yet"
     name, sold = record.task.id, sim.params.sells

@@ -3,9 +3,9 @@
 R. G. Smith, The contract net protocol, IEEE Trans. Computers C-29, 1980; FIPA Contract Net SC00029H. Each task goes
 through rounds of bidding until it is done, or its deadline is past, or everybody has said that they never can.
 
-A manager only announces, awards, renews and accepts while its mandate lasts (`succession.py`). Who takes over asks all
-contractors what they hold, and leaves the old tasks alone until every lease that its predecessor may have granted has
-run out.
+A manager only announces, awards, renews and accepts while it holds the leadership lease (`succession.py`). A successor
+asks all contractors what they hold, and leaves the old tasks alone until every lease that its predecessor may have
+granted has run out.
 """
 
 from __future__ import annotations
@@ -19,11 +19,10 @@ from engine.protocols.leases import Leases
 from engine.protocols.signing import mac, shared_key
 from scenarios.auction import messages as said
 from scenarios.auction import notes
-from scenarios.auction import params as setting
 from scenarios.auction.bids import clear
 from scenarios.auction.params import AuctionParams, Task
 from scenarios.auction.party import Market
-from scenarios.auction.succession import BEATS, WATCH, LeaderCandidate
+from scenarios.auction.succession import HEARTBEATS, WATCH, LeaderCandidate
 
 ROUNDS = 10_000  # rounds of bidding in one term, at most; the number of a round begins with its term
 KEPT_BIDS = 6  # of a task that has ended, for the board
@@ -35,10 +34,10 @@ BARRED_BELOW = 0.3
 BARRED_FOR = 10  # leases
 ENDED = ("done", "expired", "refused")
 COPY, ASK, LEASE = ("copy", ""), ("ask contractors", ""), ("end leases", "")  # timers
-ALONE = 2  # mandates after which a manager whose standby does not answer pays without it
+ALONE = 2  # leadership leases after which a manager whose standby does not answer pays without it
 
 
-class Record(Struct):
+class TaskRecord(Struct):
     """What a manager knows of one task."""
 
     task: Task
@@ -75,19 +74,19 @@ class Record(Struct):
 
 
 class Manager(LeaderCandidate, Market):
-    """One of the two managers of a market; one acts, the other stands by and keeps a copy of the book."""
+    """One of the two managers of a market; one acts, the other stands by and keeps a copy of its records."""
 
     durable: ClassVar[tuple[str, ...]] = (
-        "promised", "book", "trust", "barred", "finished", "uncopied", "copies",
+        "promised", "tasks", "trust", "barred", "finished", "uncopied", "copies",
     )  # fmt: skip
 
     def __init__(self, params: AuctionParams, market: int, first: bool) -> None:
         super().__init__(params, market, first)
-        self.book: dict[str, Record] = {}
+        self.tasks: dict[str, TaskRecord] = {}
         self.leases: Leases[str] = Leases(self._lease)
         self.trust: dict[int, float] = {}
         self.barred: dict[int, int] = {}  # contractor → until when
-        self.postponed: dict[str, None] = {}  # tasks that wait for a mandate, first come first
+        self.postponed: dict[str, None] = {}  # tasks that wait for the leadership lease, oldest first
         self.uncopied: dict[str, int] = {}  # tasks whose latest news the other has not confirmed → number of the update
         self.copies = 0  # updates so far
         self.unheard: dict[int, None] = {}  # contractors that have not said yet what they hold
@@ -119,9 +118,9 @@ class Manager(LeaderCandidate, Market):
             self.copy_again()
         elif self.acting:
             act = getattr(self, what.replace(" ", "_"))
-            act(self.book[task]) if task else act()
+            act(self.tasks[task]) if task else act()
 
-    def about(self, record: Record, round: int = 0) -> tuple[str, int, int, int]:
+    def about(self, record: TaskRecord, round: int = 0) -> tuple[str, int, int, int]:
         """What each message to a contractor begins with: the task, its market, the round and the term."""
         return record.task.id, self.market, round or record.round, self.term
 
@@ -129,18 +128,18 @@ class Manager(LeaderCandidate, Market):
 
     def take(self, task: Task, again: int = 0) -> None:
         """A task has come, not to be announced before the moment `again`."""
-        if task.id not in self.book:
-            self.book[task.id] = record = Record(task, again=again)
+        if task.id not in self.tasks:
+            self.tasks[task.id] = record = TaskRecord(task, again=again)
             if self.acting:
                 self.announce(record)
 
     def take_orders(self) -> None:
         """Take the tasks that have come by now, the urgent ones first."""
-        for task in setting.by_urgency(self.arrivals()):
+        for task in sorted(self.arrivals(), key=Task.urgency):
             self.take(task)
         self.await_orders()
 
-    def announce(self, record: Record) -> None:
+    def announce(self, record: TaskRecord) -> None:
         """Call for bids, unless it is too late or too soon."""
         now, task = self.ctx.steady, record.task
         left = task.deadline - self.ctx.calendar.now
@@ -153,10 +152,10 @@ class Manager(LeaderCandidate, Market):
         elif now >= record.again and (contractors := self.ctx.peers("contractor")):
             self.call(record, contractors)
         else:
-            wait = record.again - now if now < record.again else self._mandate // BEATS
+            wait = record.again - now if now < record.again else self._leadership_lease // HEARTBEATS
             self.ctx.set_timer(("announce", task.id), max(1, min(wait, left + 1)))
 
-    def call(self, record: Record, contractors: list[int]) -> None:
+    def call(self, record: TaskRecord, contractors: list[int]) -> None:
         """Begin a round of bidding."""
         task = record.task
         record.state, record.tries = "bidding", record.tries + 1
@@ -166,7 +165,7 @@ class Manager(LeaderCandidate, Market):
         record.step, record.clock = 0, self.clock(task, 0)
         price = record.clock if self.given.rule == "english" else None
         call = said.Call(task, record.round, self.term, record.called, (self.id, self.other), price)
-        self.tell(notes.Announced(task.id, setting.about(task), self.market, record.called))
+        self.tell(notes.Announced(task.id, task.about(), self.market, record.called))
         for contractor in contractors:
             self.ctx.send(contractor, call)
         self.ctx.set_timer(("close", task.id), self._window)
@@ -175,7 +174,7 @@ class Manager(LeaderCandidate, Market):
 
     def on_bid(self, sender: int, answer: said.Bid | said.Refusal) -> None:
         """Remember the first answer of each; once all are there, the bidding is over."""
-        record = self.book.get(answer.task)
+        record = self.tasks.get(answer.task)
         if record is None or not self.acting:
             return
         if record.state != "bidding" or (answer.round, answer.step) != (record.round, record.step):
@@ -197,7 +196,7 @@ class Manager(LeaderCandidate, Market):
 
     on_refusal = on_bid
 
-    def close(self, record: Record) -> None:
+    def close(self, record: TaskRecord) -> None:
         """All have answered, or the time for bids is over."""
         if record.state != "bidding":
             return
@@ -206,8 +205,8 @@ class Manager(LeaderCandidate, Market):
             outbid = [refusal for refusal in record.refusals.values() if refusal.exit is not None]
             record.missing = record.called - len(record.bids) - len(outbid)
         usable = {who: bid.amount for who, bid in record.bids.items() if self.may_win(who, bid, record.task)}
-        if not self.has_mandate:  # without one it may decide nothing
-            self.retry(record, "the manager has no mandate")
+        if not self.is_leader:  # so it may decide nothing
+            self.retry(record, "the manager's lease has run out")
         elif not usable:
             self.find_nobody(record)
         elif self.given.rule == "english":
@@ -226,7 +225,7 @@ class Manager(LeaderCandidate, Market):
             self.trust[who] = BLAME
         return who not in self.barred
 
-    def turn(self, record: Record, before: list[int]) -> None:
+    def turn(self, record: TaskRecord, before: list[int]) -> None:
         """Open auction: the clock goes on while two are in. Those who go out name the price at which they do, so the
         last one in pays what the second best could; if nobody is left, the best of the last to go has it."""
         stay = [who for who in before if who not in record.refusals and record.bids[who].step == record.step]
@@ -253,18 +252,18 @@ class Manager(LeaderCandidate, Market):
 
     def clock(self, task: Task, steps: int) -> float:
         """The price after so many steps; after none, the worst at which somebody may win."""
-        highest = setting.ceiling(self.given, task)
+        highest = self.given.ceiling(task)
         way = steps * (self.given.increment * highest)
         return self.given.reserve + way if self.given.sells else max(0.0, highest - way)
 
-    def exit(self, record: Record, who: int) -> float:
+    def exit(self, record: TaskRecord, who: int) -> float:
         """At which price a bidder went out: as it said, if that lies between the last two of the clock."""
         before, refusal = self.clock(record.task, record.step - 1), record.refusals.get(who)
         if refusal is None or refusal.exit is None:
             return before
         return sorted((before, refusal.exit, record.clock))[1]
 
-    def find_nobody(self, record: Record) -> None:
+    def find_nobody(self, record: TaskRecord) -> None:
         """Nobody who may have it wants it."""
         name, refusals = record.task.id, record.refusals.values()
         self.reject(record)
@@ -276,13 +275,13 @@ class Manager(LeaderCandidate, Market):
             busy = len([1 for refusal in refusals if not refusal.never])
             self.retry(record, f"{busy} of {record.called} are busy" if busy else "no bid came")
 
-    def reject(self, record: Record, winner: int = -1) -> None:
+    def reject(self, record: TaskRecord, winner: int = -1) -> None:
         """Tell those who wait for an answer to their bids, but for the winner, that they do not get the task."""
         for who in record.bids:
             if record.state == "bidding" and who != winner:
                 self.say(who, said.Rejection(*self.about(record)))
 
-    def retry(self, record: Record, why: str) -> None:
+    def retry(self, record: TaskRecord, why: str) -> None:
         """Another round, after a pause that grows."""
         record.state, record.why = "waiting", why
         pause = self._window * min(LONGEST_PAUSE, 1 << min(record.tries - 1, 10))
@@ -293,14 +292,13 @@ class Manager(LeaderCandidate, Market):
 
     # Award: accept-proposal and reject-proposal; and the lease that it is
 
-    def award(self, record: Record, winner: int, price: float) -> None:
+    def award(self, record: TaskRecord, winner: int, price: float) -> None:
         """The task is the winner's, if it says soon that it has begun."""
-        task, now = record.task, self.ctx.steady
-        self.leases.grant(task.id, winner, now + self._window)
-        self.watch_leases()
+        task = record.task
+        self.grant_lease(task.id, winner)
         self.reject(record, winner)
         record.state, record.winner, record.price = "awarded", winner, price
-        record.awarded, record.accepted, record.overdue, record.progress = now, False, False, 0.0
+        record.awarded, record.accepted, record.overdue, record.progress = self.ctx.steady, False, False, 0.0
         self.send_award(record)
         best = (max if self.given.sells else min)([bid.amount for bid in record.bids.values()])
         how = self.given.rule, self.given.sells
@@ -308,17 +306,17 @@ class Manager(LeaderCandidate, Market):
         self.tell(notes.Awarded(task.id, winner, record.round, record.price, bids, best, record.missing, *how))
         self.tell_other(record)
 
-    def send_award(self, record: Record) -> None:
+    def send_award(self, record: TaskRecord) -> None:
         """Send the award, until the contractor's first report or its result comes."""
-        if record.state == "awarded" and not record.accepted and self.has_mandate:
+        if record.state == "awarded" and not record.accepted and self.is_leader:
             bid = record.bids.get(record.winner)
             self.say(record.winner, said.Award(*self.about(record), record.price, bid.sent if bid else 0))
             self.ctx.set_timer(("send award", record.task.id), self._window)
 
     def on_progress(self, sender: int, report: said.Progress) -> None:
         """The winner is at work: its lease is renewed, unless it takes far too long."""
-        record, now = self.book.get(report.task), self.ctx.steady
-        if record is None or not self.has_mandate:
+        record, now = self.tasks.get(report.task), self.ctx.steady
+        if record is None or not self.is_leader:
             return
         if record.state in ("waiting", "bidding") and record.round < report.round and record.winner < 0:
             return  # awarded by a predecessor, of which nothing else is known: it may finish, and is not helped
@@ -327,7 +325,7 @@ class Manager(LeaderCandidate, Market):
             return
         record.progress, record.accepted = report.share, True
         self.ctx.cancel_timer(("send award", report.task))
-        bid, longest = record.bids.get(sender), setting.longest_work(record.task)
+        bid, longest = record.bids.get(sender), record.task.longest_work()
         promised = min(bid.lasts, longest) if bid else longest
         if now > record.awarded + OVERDUE * promised + self._lease:
             record.overdue = True  # the lease is left to run out, since the contractor may not hear this
@@ -338,6 +336,11 @@ class Manager(LeaderCandidate, Market):
             self.watch_leases()
             self.say(sender, said.Renewed(*self.about(record), report.sent))
 
+    def grant_lease(self, name: str, to: int) -> None:
+        """The first lease is a window longer than the others, as the bid stands a window longer."""
+        self.leases.grant(name, to, self.ctx.steady + self._window)
+        self.watch_leases()
+
     def watch_leases(self) -> None:
         """See to it that a timer runs for the lease that ends first."""
         first = self.leases.next_expiry()
@@ -347,14 +350,14 @@ class Manager(LeaderCandidate, Market):
     def end_leases(self) -> None:
         """The holders of leases that have run out lose their tasks, and some trust."""
         for name, lease in self.leases.end_expired(self.ctx.steady):
-            record = self.book[name]
+            record = self.tasks[name]
             if record.state == "awarded":
                 late = "took far too long" if record.overdue else "was not heard of again"
                 self.tell(notes.LeaseLost(name, lease.holder, late if record.accepted else "never began"))
                 self.fail(record, "its lease ran out")
         self.watch_leases()
 
-    def fail(self, record: Record, why: str) -> None:
+    def fail(self, record: TaskRecord, why: str) -> None:
         """An award came to nothing: trust its winner less, and announce the task again."""
         who = record.winner
         self.leases.release(record.task.id, who)
@@ -371,7 +374,7 @@ class Manager(LeaderCandidate, Market):
 
     def on_result(self, sender: int, result: said.Result) -> None:
         """A task is done, or given back."""
-        record = self.book.get(result.task)
+        record = self.tasks.get(result.task)
         if record is None or not self.acting:
             return
         won = record.is_with(sender, result.round)
@@ -381,28 +384,28 @@ class Manager(LeaderCandidate, Market):
             if won and record.state == "awarded":
                 self.tell(notes.GivenBack(result.task, sender, result.why))
                 self.fail(record, result.why)
-        elif not self.has_mandate:
+        elif not self.is_leader:
             return
         elif won and record.state == "awarded":
-            self.finish(record)
+            self.finish(record, sender, record.round, record.price)
         elif record.has_ended:
             self.say(sender, said.Payment(*self.about(record, result.round), 0.0, due=False))  # too late
         elif record.state != "awarded" and record.before and record.before[:2] == (sender, result.round):
-            self.reject(record)  # it comes after its lease ran out, and before anybody else has the task
-            record.winner, record.round, record.price = record.before
-            self.finish(record)
+            self.finish(record, *record.before)  # after its lease ran out, but before anybody else has the task
         elif record.state != "awarded" and result.round // ROUNDS < self.term:  # awarded by a predecessor
             self.say(sender, said.Takeover(self.market, self.term))
 
-    def finish(self, record: Record) -> None:
+    def finish(self, record: TaskRecord, by: int, round: int, price: float) -> None:
         """A result has come: decide to pay for it. It is paid for once the other manager knows of it too, so that
         whoever takes over does not give the task to somebody else (commit before payment)."""
-        self.leases.release(record.task.id, record.winner)
-        self.trust[record.winner] = min(1.0, self.trust.get(record.winner, 1.0) * REDEMPTION)
+        self.reject(record)
+        record.winner, record.round, record.price = by, round, price
+        self.leases.release(record.task.id, by)
+        self.trust[by] = min(1.0, self.trust.get(by, 1.0) * REDEMPTION)
         self.end(record)
         self.pay(record)
 
-    def end(self, record: Record, became: notes.Expired | notes.Untaken | None = None) -> None:
+    def end(self, record: TaskRecord, became: notes.Expired | notes.Untaken | None = None) -> None:
         """Nobody is to do the task any more: it is done, unless it `became` something else."""
         name = record.task.id
         if became is None:
@@ -420,23 +423,20 @@ class Manager(LeaderCandidate, Market):
             record.bids, record.refusals = dict(ladder[:KEPT_BIDS]), {}
         self.tell_other(record)
 
-    def pay(self, record: Record, *, again: bool = False) -> None:
-        """Pay for a task if it is done; it needs a mandate, and that the other manager knows of it, or is not there to
-        know of anything. What was paid for is only said `again`."""
+    def pay(self, record: TaskRecord, *, again: bool = False) -> None:
+        """Pay for a finished task, as leader, once the other manager knows of it or is gone; or repeat it `again`."""
         name, to, amount = record.task.id, record.winner, record.price
-        if record.state == "done" and (again if record.paid else self._may_pay(record)):
+        may_pay = self.is_leader and (name not in self.uncopied or self._is_alone())
+        if record.state == "done" and (again if record.paid else may_pay):
             if not record.paid:
                 self.ctx.note(notes.Paid(name, to, amount, alone=name in self.uncopied))
             record.paid = True
             self.say(to, said.Payment(*self.about(record), amount, seal=self._seal(name, to, record.round, amount)))
 
-    def _may_pay(self, record: Record) -> bool:
-        return self.has_mandate and (record.task.id not in self.uncopied or self._is_alone())
-
     def _is_alone(self) -> bool:
         """Whether the other manager is gone, or has been silent for so long that only the witness keeps this one in
-        its mandate. What is paid then is known to the contractors alone if this one crashes too."""
-        return self.is_single or self.ctx.steady - self.answered > ALONE * self._mandate
+        office. What is paid then is known to the contractors alone if this one crashes too."""
+        return self.is_single or self.ctx.steady - self.answered > ALONE * self._leadership_lease
 
     def _seal(self, name: str, to: int, round: int, amount: float) -> str:
         """What shows either manager that the other one paid, since only the two know the key. A contractor's mere word
@@ -444,7 +444,7 @@ class Manager(LeaderCandidate, Market):
         key = shared_key(self.ctx.seed, f"m-{self.market + 1}", f"s-{self.market + 1}")
         return mac(key, f"{name} {to} {round} {amount!r}".encode()).hex()
 
-    def was_paid(self, record: Record, by: int, round: int, price: float) -> None:
+    def was_paid(self, record: TaskRecord, by: int, round: int, price: float) -> None:
         """It turns out that a predecessor paid for the task: it is done."""
         self.reject(record)
         if record.state == "awarded":
@@ -453,22 +453,19 @@ class Manager(LeaderCandidate, Market):
         record.winner, record.round, record.price, record.paid = by, round, price, True
         self.end(record)
 
-    # To act, and to act no more
+    # Taking over, and standing down
 
-    def on_beat_ack(self, sender: int, ack: said.BeatAck) -> bool:
-        """With its mandate renewed, announce what had to wait for one; and let the other one have the whole book if it
-        has missed something."""
-        renewed = super().on_beat_ack(sender, ack)
-        if renewed and self.has_mandate:
+    def renewed(self, *, other_is_stale: bool) -> None:
+        """Announce what had to wait for the lease; and send the other one all records if it has missed something."""
+        if self.is_leader:
             waiting, self.postponed = self.postponed, {}
             for name in waiting:
-                self.announce(self.book[name])
-        if renewed and ack.stale:
-            self.send_copies(*self.book.values(), full=True)
-        return renewed
+                self.announce(self.tasks[name])
+        if other_is_stale:
+            self.send_copies(*self.tasks.values(), full=True)
 
     def stood_down(self) -> None:
-        """Another manager acts: drop all that only who acts may do."""
+        """Another manager acts: stop all that only the leader may do."""
         self.ctx.note(notes.SteppedDown(self.market, self.term))
         self.postponed = {}
         self.leases = Leases(self._lease)
@@ -478,38 +475,35 @@ class Manager(LeaderCandidate, Market):
         self.drop_bidding()
 
     def drop_bidding(self) -> None:
-        """The answers to its calls will be nobody's."""
-        for record in self.book.values():
+        """Nobody will read the answers to its open calls."""
+        for record in self.tasks.values():
             if record.state == "bidding":
                 record.state = "waiting"
 
     def took_over(self) -> None:
         """Act for the market: the old tasks wait until no lease that the predecessor granted can last."""
         now = self.ctx.steady
-        self.leases = Leases(self._lease)
         self.settled = now + self._lease + self._window
         for task in self.arrivals():
-            self.book.setdefault(task.id, Record(task))
-        waiting = []
-        for record in self.book.values():
+            self.tasks.setdefault(task.id, TaskRecord(task))
+        for record in self.open:
             if record.state == "awarded":
                 self.leases.grant(record.task.id, record.winner, now + self._window)
                 record.accepted = True
-            elif not record.has_ended:
+            else:
                 record.state, record.again = "waiting", self.settled
-                waiting.append(record.task)
         self.ctx.note(notes.TookOver(self.market, self.term, len(self.open), seconds(self._lease + self._window)))
         self.unheard = dict.fromkeys(self.ctx.peers("contractor"))
         self.ask_contractors()
         self.watch_leases()
-        for task in setting.by_urgency(waiting):
-            self.announce(self.book[task.id])
+        for record in sorted(self.open, key=lambda record: record.task.urgency()):
+            self.announce(record)
         self.take_orders()
 
     @property
-    def open(self) -> list[Record]:
+    def open(self) -> list[TaskRecord]:
         """The tasks that have not ended."""
-        return [record for record in self.book.values() if not record.has_ended]
+        return [record for record in self.tasks.values() if not record.has_ended]
 
     def ask_contractors(self) -> None:
         """Ask those that have not said yet what they hold, until the old leases have run out."""
@@ -519,46 +513,43 @@ class Manager(LeaderCandidate, Market):
             self.ctx.set_timer(ASK, self._window)
 
     def on_holding(self, sender: int, holding: said.Holding) -> None:
-        """A contractor says what it holds: believe it, where the book does not know better."""
-        if holding.term != self.term or not self.has_mandate:
+        """A contractor says what it holds: believe it, unless its own records know better."""
+        if holding.term != self.term or not self.is_leader:
             return
         self.unheard.pop(sender, None)
         for name, round, price, seal in holding.paid:
-            record = self.book.get(name)
+            record = self.tasks.get(name)
             if record and not record.has_ended and seal == self._seal(name, sender, round, price):
                 self.was_paid(record, sender, round, price)
         for name, round, price in holding.works:
-            record = self.book.get(name)
+            record = self.tasks.get(name)
             if record and record.state == "waiting" and round // ROUNDS < self.term:
                 record.winner, record.round, record.price = sender, round, price
                 record.state, record.accepted, record.awarded = "awarded", True, self.ctx.steady
-                self.leases.grant(name, sender, self.ctx.steady + self._window)
-                self.watch_leases()
+                self.grant_lease(name, sender)
                 self.ctx.cancel_timer(("announce", name))
         for name, round, price in holding.did:
-            record = self.book.get(name)
+            record = self.tasks.get(name)
             if record and (record.state == "awarded" or record.has_ended):
                 self.on_result(sender, said.Result(name, self.market, round))
             elif record and round // ROUNDS < self.term:
-                self.reject(record)
-                record.winner, record.round, record.price = sender, round, price
-                self.finish(record)
+                self.finish(record, sender, round, price)
 
-    # The other manager has the same book
+    # Replication to the other manager
 
     @property
     def is_single(self) -> bool:
-        """Whether there is no other one, or no more."""
+        """Whether the other manager has left, or there never was one."""
         return self.other == self.id or self.ctx.has_left(self.other)
 
-    def tell_other(self, *records: Record) -> None:
+    def tell_other(self, *records: TaskRecord) -> None:
         """Let the other manager know, again and again until it says that it does."""
         if not self.is_single:
             self.send_copies(*records)
             if COPY not in self.ctx.timers:
                 self.ctx.set_timer(COPY, self._window)
 
-    def send_copies(self, *records: Record, full: bool = False) -> None:
+    def send_copies(self, *records: TaskRecord, full: bool = False) -> None:
         """Send what it knows of some tasks, or of all."""
         self.copies += 1
         for record in records:
@@ -572,13 +563,13 @@ class Manager(LeaderCandidate, Market):
 
     def copy_again(self) -> None:
         """Repeat what the other one has not confirmed, if it is there to hear it; if it is not, pay without it."""
-        records = [self.book[name] for name in self.uncopied]
+        records = [self.tasks[name] for name in self.uncopied]
         if not records or self.other == self.id:
             return
         if self.acting and self._is_alone():
             for record in records:
                 self.pay(record)
-        elif (self.ctx.steady - self.answered if self.acting else self.quiet(self.market)) < self._mandate:
+        elif (self.ctx.steady - self.answered if self.acting else self.quiet(self.market)) < self._leadership_lease:
             self.send_copies(*records)
         self.ctx.set_timer(COPY, self._window)
 
@@ -587,7 +578,7 @@ class Manager(LeaderCandidate, Market):
         if sender == self.other:
             for name in [name for name, number in self.uncopied.items() if number == copied.number]:
                 del self.uncopied[name]
-                self.pay(self.book[name])
+                self.pay(self.tasks[name])
             if not self.uncopied:
                 self.ctx.cancel_timer(COPY)
 
@@ -602,25 +593,25 @@ class Manager(LeaderCandidate, Market):
                 self.copy(entry)
                 continue
             self.take(entry.task, self.settled)  # which the predecessor may have awarded
-            record = self.book[entry.task.id]
+            record = self.tasks[entry.task.id]
             if entry.state == "done" and entry.paid and not record.has_ended:
                 self.was_paid(record, entry.winner, entry.round, entry.price)
         if update.full and not self.acting:
             self.stale = False
             told = {entry.task.id for entry in update.entries}
             rest = [record for record in self.open if record.task.id not in told]
-            rest += [self.book[name] for name in self.uncopied if self.book[name].paid]
+            rest += [self.tasks[name] for name in self.uncopied if self.tasks[name].paid]
             if rest:
                 self.tell_other(*rest)
 
     def _is_sound(self, entry: said.Entry) -> bool:
         """Whether an entry is of a task of this market, and of a contractor that there is, if it has to be of one."""
         is_free = entry.winner == -1 and entry.state not in ("awarded", "done") and not entry.paid
-        return entry.task.market == self.market and (is_free or self.ctx.name_of(entry.winner).startswith("c-"))
+        return entry.task.market == self.market and (is_free or self.ctx.role_of(entry.winner) == "contractor")
 
     def copy(self, entry: said.Entry) -> None:
         """Write down what the acting manager knows of a task, but for what this one knows better."""
-        name, record = entry.task.id, self.book.setdefault(entry.task.id, Record(entry.task))
+        name, record = entry.task.id, self.tasks.setdefault(entry.task.id, TaskRecord(entry.task))
         its_own = record.state == "done" == entry.state and not record.paid  # its own decision, and nobody knew of it
         if (record.paid and not entry.paid) or (record.has_ended and not its_own):
             return

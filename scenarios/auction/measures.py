@@ -1,13 +1,12 @@
-"""Figures that take a walk over agents or tasks. What agents notes say is counted as they are made (`scenario.py`)."""
+"""Figures that take a walk over agents or tasks. Notes are counted as they are made (`scenario.py`)."""
 
 from __future__ import annotations
 
 import math
-from typing import Any
-from weakref import WeakKeyDictionary
 
 from engine.protocols.assignment import least_cost_workers
 from engine.simulation import Simulation
+from engine.views.kept import kept_while
 from scenarios.auction import params as setting
 from scenarios.auction.manager import Manager
 from scenarios.auction.params import AuctionParams, Task
@@ -17,8 +16,6 @@ WINDOW = KEPT_DONE  # tasks whose assignment is measured, at most
 CELLS = 10_000  # so many costs of a task to a contractor at most, which takes a tenth of a second
 IMPOSSIBLE = 1e9  # the cost of a task to a contractor that cannot do it
 
-_known: WeakKeyDictionary[Simulation, tuple[tuple[Any, ...], float]] = WeakKeyDictionary()
-
 
 def workers(sim: Simulation) -> list[Worker]:
     """All contractors there ever were."""
@@ -26,7 +23,7 @@ def workers(sim: Simulation) -> list[Worker]:
 
 
 def markets(sim: Simulation) -> list[Market]:
-    """All whom tasks could ever come to: managers and standbys, or neighbours."""
+    """All at which tasks could ever arrive: managers and standbys, or neighbours."""
     return [agent for agent in sim.agents if isinstance(agent, Market)]
 
 
@@ -49,7 +46,7 @@ def waiting(sim: Simulation) -> list[str]:
     gone: set[str] = set()
     for agent in markets(sim):
         if agent.market not in here:
-            gone |= {task.id for task in setting.orders_of(sim.params, sim.seed, agent.market)} | agent.book.keys()
+            gone |= {task.id for task in setting.orders_of(sim.params, sim.seed, agent.market)} | agent.tasks.keys()
     names = [setting.task_name(number, sim.params.tasks) for number in range(1, total(sim) + 1)]
     return [name for name in names if name not in gone and not sim.meters.value(f"ended {name}")]
 
@@ -63,6 +60,7 @@ def done(sim: Simulation) -> list[tuple[Task, int]]:
     return latest[-max(1, min(WINDOW, CELLS // max(1, len(sim.agents)))) :]
 
 
+@kept_while(lambda sim: (len(sim.agents), frozenset(sim.lifecycle.left), done(sim)))
 def efficiency(sim: Simulation) -> float | None:
     """Optimal total cost over achieved, for the latest 400 tasks done (fewer with more than 25 agents); in
     single-item, achieved value over the highest.
@@ -75,25 +73,11 @@ def efficiency(sim: Simulation) -> float | None:
     assigned = done(sim)
     if not assigned:
         return None
-    key = (len(sim.agents), frozenset(sim.lifecycle.left), tuple([(task.number, who) for task, who in assigned]))
-    known = _known.get(sim)
-    if known is None or known[0] != key:
-        _known[sim] = known = (key, _efficiency(sim, assigned))
-    return known[1]
-
-
-def _efficiency(sim: Simulation, assigned: list[tuple[Task, int]]) -> float:
     given: AuctionParams = sim.params
     by = [who for _, who in assigned]
     pool = [agent for agent in workers(sim) if agent.id not in sim.lifecycle.left or agent.id in by]
     profiles = [setting.profile(given, sim.seed, agent.name) for agent in pool]
-    costs = [
-        [
-            setting.cost(given, task, who) if not task.needs or task.needs in who.skills else IMPOSSIBLE
-            for who in profiles
-        ]
-        for task, _ in assigned
-    ]
+    costs = [[given.cost(task, who) if who.can_do(task) else IMPOSSIBLE for who in profiles] for task, _ in assigned]
     column = {agent.id: at for at, agent in enumerate(pool)}
     achieved = math.fsum([row[column[who]] for row, who in zip(costs, by, strict=True)])
     if given.sells:

@@ -41,44 +41,42 @@ class Call(Message):
         return self.task.market
 
 
-class Order(Message):
-    """What a manager tells a contractor of one task."""
-
+class ToContractor(Message):
     task: Name
     market: Number
     round: Number
     term: Number
 
 
-class Price(Order):
+class Price(ToContractor):
     """The clock of an open auction has moved on: still in?"""
 
     step: Number
     price: Amount
 
 
-class Award(Order):
+class Award(ToContractor):
     """The task is yours at this price, until the lease runs out. `sent` is when you bid."""
 
     price: Amount
     sent: Number
 
 
-class Rejection(Order):
+class Rejection(ToContractor):
     """The task is not yours."""
 
 
-class Renewed(Order):
+class Renewed(ToContractor):
     """The lease lasts its full length again, from `sent`."""
 
     sent: Number
 
 
-class Cancel(Order):
+class Cancel(ToContractor):
     """The task is taken away."""
 
 
-class Payment(Order):
+class Payment(ToContractor):
     """The result has arrived, and this is for it; if nothing is `due`, it came too late to be paid for."""
 
     amount: Amount
@@ -86,15 +84,13 @@ class Payment(Order):
     seal: Seal = ""  # by which both managers know that one of them paid
 
 
-class Answer(Message):
-    """What a contractor tells a manager of one task."""
-
+class ToManager(Message):
     task: Name
     market: Number
     round: Number
 
 
-class Bid(Answer):
+class Bid(ToManager):
     """A sealed bid; in an open auction, that the bidder is still in at this step's price."""
 
     amount: Amount
@@ -103,8 +99,8 @@ class Bid(Answer):
     step: Number = 0
 
 
-class Refusal(Answer):
-    """No bid (any more), and why. `never` says that asking again is no use. Who leaves an open auction names the last
+class Refusal(ToManager):
+    """No bid (any more), and why. `never` says that asking again is no use. A bidder that drops out names the last
     price at which it was in (an exit bid: Ausubel & Cramton, Auctioning many divisible goods, 2004)."""
 
     why: Why
@@ -113,13 +109,13 @@ class Refusal(Answer):
     exit: Amount | None = None
 
 
-class Result(Answer):
+class Result(ToManager):
     """The task is done; or the contractor gives it back, and `why`."""
 
     why: Why = ""
 
 
-class Progress(Answer):
+class Progress(ToManager):
     """Progress report, with which a contractor asks for its lease to be renewed. The first accepts an award."""
 
     share: Share
@@ -129,35 +125,35 @@ class Progress(Answer):
 # --- who acts for a market -------------------------------------------------------------------------
 
 
-class Termed(Message):
+class InTerm(Message):
     """What is said of a market in some term."""
 
     market: Number
     term: Number
 
 
-class Beat(Termed):
+class Heartbeat(InTerm):
     """I act for this market in this term."""
 
     sent: Number
 
 
-class BeatAck(Termed):
+class HeartbeatAck(InTerm):
     """So you do. `stale` asks for all that the other does not know yet."""
 
     sent: Number
     stale: bool = False
 
 
-class Claim(Termed):
+class Claim(InTerm):
     """Nobody acts for this market: let me, in this term."""
 
 
-class Grant(Termed):
+class Grant(InTerm):
     """Do so; I follow no earlier term from now on."""
 
 
-class Later(Termed):
+class Later(InTerm):
     """I follow this later term of the market: yours is over."""
 
 
@@ -173,8 +169,8 @@ class Entry(Message):
     paid: bool = False
 
 
-class Update(Termed):
-    """News of the book; the whole of it if `full`. Repeated until `Copied` comes."""
+class Update(InTerm):
+    """News of some tasks; of all if `full`. Repeated until `Copied` comes."""
 
     entries: tuple[Entry, ...]
     full: bool = False
@@ -182,17 +178,17 @@ class Update(Termed):
 
 
 class Copied(Message):
-    """The update of that number is in my book too, on disk."""
+    """The update of that number is on my disk too."""
 
     market: Number
     number: Number
 
 
-class Takeover(Termed):
+class Takeover(InTerm):
     """I act for this market from now on: what do you hold of its tasks? Repeated until `Holding` comes."""
 
 
-class Holding(Termed):
+class Holding(InTerm):
     """What a contractor works on, what it did and was not paid for, and what it was paid for: task, round, price."""
 
     works: tuple[tuple[Name, Number, Amount], ...]
@@ -238,14 +234,14 @@ class Taken(Message):
 
 
 class Holds(Message):
-    """To whom the task arrived at: I have it now."""
+    """To the task's owner: I have it now."""
 
     task: Name
     round: Number
 
 
 class Delivery(Message):
-    """To whom the task arrived at: it is done, or given up."""
+    """To the task's owner: it is done, or given up."""
 
     task: Task
     price: Amount

@@ -7,18 +7,13 @@ from typing import ClassVar
 from engine.duration import brief_duration
 from engine.history.describe import plural
 from engine.notes import AgentId, Note
-from scenarios.landmarks import is_news
+from scenarios.landmarks import Recurring
 
 
-class Repeated(Note, kw_only=True):
-    """One that can come many times. `Party.tell` says how often it has, in all or for each value of the field `per`."""
+class Repeated(Recurring):
+    """`Party.tell` fills in how often it has come: in all, or for each value of the field `per`."""
 
-    times: int = 0
     per: ClassVar[str] = ""
-
-    def marks(self) -> str:
-        """Of many, a few."""
-        return self.landmark if is_news(self.times) else ""
 
 
 # --- tasks, bids and awards -----------------------------------------------------------------------
@@ -99,7 +94,7 @@ class AwardedAgain(Note):
 
 
 class Began(Note):
-    """A task is worked on, for so many µs; with it the agent is at so many."""
+    """Work on a task begins, and `lasts` so many µs; `load` is how many tasks the agent now works on."""
 
     task: str
     round: int
@@ -108,7 +103,7 @@ class Began(Note):
 
 
 class Delivered(Note):
-    """A task is done, or an item bought; from its coming until the work began, so many µs have passed."""
+    """A task is done, or an item bought; it `waited` so many µs from its arrival until the work began."""
 
     task: str
     round: int
@@ -150,14 +145,12 @@ class Barred(Repeated):
     contractor: AgentId
     trust: float
     lasts: int  # µs
-    tells = "{who} trusts {contractor} no more after what it did, and gives it no task for {long}."
     landmark = "⊘ {who} bars {contractor}"
     tone = "warn"
 
-    @property
-    def long(self) -> str:
-        """For how long, in words."""
-        return brief_duration(self.lasts)
+    def says(self) -> str:
+        long = brief_duration(self.lasts)
+        return f"{{who}} trusts {{contractor}} no more after what it did, and gives it no task for {long}."
 
 
 class Paid(Note):
@@ -191,7 +184,6 @@ class Done(Note):
     many: int
 
     def marks(self) -> str:
-        """One, or many."""
         return "✓ the first task is done" if self.many == 1 else "✓ {many} tasks are done"
 
 
@@ -248,7 +240,6 @@ class Distrusts(Repeated):
     tone = "warn"
 
     def marks(self) -> str:
-        """The first one."""
         return "⊘ {other} is distrusted" if self.times == 1 else ""
 
 

@@ -6,7 +6,6 @@ contractor without asking an agent, and two runs of one seed have the same tasks
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from functools import lru_cache
 from typing import Annotated, Literal
 
@@ -29,8 +28,9 @@ DEAREST = RATES[1] * 1.5  # cost of a unit that no contractor exceeds: what a ma
 LARGEST = 100  # units of work that a command may announce
 LATENCIES_IN_WINDOW = 16  # a question and its answer take at most 13 with the long tail of `lognormal`
 LEAST_WINDOW = 50 * MILLISECOND
-LEAST_MANDATE = 2 * SECOND
+LEAST_LEADERSHIP_LEASE = 2 * SECOND
 
+Mode = Literal["contract-net", "single-item", "neighbours"]
 Rule = Literal["first-price", "second-price", "english"]
 Policy = Literal["truthful", "equilibrium", "shaded", "adaptive"]
 
@@ -39,28 +39,20 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
     """What a run of the auction can be given."""
 
     mode: Annotated[
-        Literal["contract-net", "single-item", "neighbours"],
-        param("managers let contractors bid for tasks, a seller sells one thing after another, or agents trade tasks "
-              "with their neighbours"),
-    ] = "contract-net"  # fmt: skip
+        Mode, param("contractors bid for managers' tasks, a seller sells item after item, or neighbours trade tasks")
+    ] = "contract-net"
     contractors: Annotated[int, param("how many contractors; in single-item, bidders", low=1, high=10_000)] = 8
-    managers: Annotated[
-        int, param("how many managers (or sellers) share the tasks; each has a standby", low=1, high=100)
-    ] = 1
+    managers: Annotated[int, param("managers or sellers who share the tasks; each has a standby", low=1, high=100)] = 1
     tasks: Annotated[int, param("how many tasks there are; in single-item, auctions", low=0, high=100_000)] = 24
     rule: Annotated[
         Rule, param("the price: the winner's own bid, the best bid of the others, or rounds of an open clock")
     ] = "second-price"
     bids: Annotated[
-        Policy,
-        param("how contractors bid: their cost or value, what is best against such bidders, a fixed margin off it, or "
-              "a margin that they learn"),
-    ] = "truthful"  # fmt: skip
+        Policy, param("what is bid: cost or value, the best reply to like bidders, a fixed margin, or a learned one")
+    ] = "truthful"
     lease: Annotated[
-        float,
-        param("how long an award lasts if it is not renewed; longer than a round trip, or none lasts",
-              unit="s", low=0.1, high=3600.0),
-    ] = 3.0  # fmt: skip
+        float, param("how long an award lasts unless renewed; must exceed a round trip", unit="s", low=0.1, high=3600.0)
+    ] = 3.0
     shade: Annotated[float, param("bids=shaded: the margin, as a share of cost or value", low=0.0, high=1.0)] = 0.2
     increment: Annotated[
         float, param("rule=english: a step of the clock, as a share of the highest price", low=0.001, high=0.5)
@@ -110,9 +102,18 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
         return max(1, round(self.window * SECOND)) if self.window else latency + LEAST_WINDOW
 
     @property
-    def mandate(self) -> int:
+    def leadership_lease(self) -> int:
         """How long a manager may act without hearing from its standby or the witness, in µs."""
-        return max(LEAST_MANDATE, 2 * self.time_for_answers)
+        return max(LEAST_LEADERSHIP_LEASE, 2 * self.time_for_answers)
+
+    def cost(self, task: Task, who: Profile) -> float:
+        """What the task costs this contractor; in single-item, what the item is worth to this bidder."""
+        share = private(task, who.salt)
+        return share if self.sells or self.costs == "uniform" else task.size * who.rate * (0.5 + share)
+
+    def ceiling(self, task: Task) -> float:
+        """The highest possible price: what a manager pays at most, or a bidder's highest value."""
+        return 1.0 if self.sells or self.costs == "uniform" else task.size * DEAREST
 
 
 Name = Annotated[str, Meta(min_length=1, max_length=64)]
@@ -131,6 +132,17 @@ class Task(Struct, frozen=True):
     deadline: Number
     salt: Annotated[int, Meta(ge=0)]
 
+    def about(self) -> str:
+        return f"{self.needs}, size {self.size}" if self.needs else "one item"
+
+    def longest_work(self) -> int:
+        """How long the slowest possible contractor works on it, in µs."""
+        return round(self.size / PACES[0] * SECOND)
+
+    def urgency(self) -> tuple[int, int]:
+        """Sorts tasks into the order in which they are to be announced."""
+        return -self.priority, self.number
+
 
 class Profile(Struct, frozen=True):
     """What a contractor can do."""
@@ -139,6 +151,13 @@ class Profile(Struct, frozen=True):
     pace: float = 1.0  # units of work a second
     rate: float = 1.0  # cost of a unit of work
     salt: int = 0
+
+    def can_do(self, task: Task) -> bool:
+        return not task.needs or task.needs in self.skills
+
+    def work_time(self, task: Task) -> int:
+        """How long it works on the task, in µs; at least 1."""
+        return max(1, round(task.size / self.pace * SECOND))
 
 
 def task_name(number: int, tasks: int) -> str:
@@ -200,34 +219,3 @@ def private(task: Task, salt: int) -> float:
     mixed = ((mixed ^ mixed >> 30) * 0xBF58476D1CE4E5B9) & _ALL
     mixed = ((mixed ^ mixed >> 27) * 0x94D049BB133111EB) & _ALL
     return ((mixed ^ mixed >> 31) >> 11) / 9007199254740992.0
-
-
-def cost(params: AuctionParams, task: Task, who: Profile) -> float:
-    """What the task costs this contractor; in single-item, what the thing is worth to this bidder."""
-    share = private(task, who.salt)
-    return share if params.sells or params.costs == "uniform" else task.size * who.rate * (0.5 + share)
-
-
-def ceiling(params: AuctionParams, task: Task) -> float:
-    """The highest price that there can be: what a manager pays at most, or a bidder's highest value."""
-    return 1.0 if params.sells or params.costs == "uniform" else task.size * DEAREST
-
-
-def work_time(task: Task, who: Profile) -> int:
-    """How long the contractor works on the task, in µs; at least 1."""
-    return max(1, round(task.size / who.pace * SECOND))
-
-
-def longest_work(task: Task) -> int:
-    """How long the slowest contractor there can be works on the task, in µs."""
-    return round(task.size / PACES[0] * SECOND)
-
-
-def about(task: Task) -> str:
-    """The task in words."""
-    return f"{task.needs}, size {task.size}" if task.needs else "one item"
-
-
-def by_urgency(tasks: Iterable[Task]) -> list[Task]:
-    """Tasks in the order in which they are to be announced."""
-    return sorted(tasks, key=lambda task: (-task.priority, task.number))

@@ -1,4 +1,4 @@
-"""What those who take part in an auction have in common: any agent, whom tasks come to, and who does them."""
+"""What the parties to an auction share: all of them, the markets at which tasks arrive, and the workers."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ KEPT_DONE = 400  # tasks whose assignment is measured
 
 
 class Party(Agent):
-    """Anybody in an auction. Timers are called by what is to be done, and the task that it is for."""
+    """Anybody in an auction. A timer is named after what is to be done, and for which task."""
 
     shown_as: ClassVar[Mapping[str, str]] = {
         "agent": "winner by holder to chiefs within unheard path",
@@ -47,9 +47,8 @@ class Party(Agent):
             self.ctx.count("ill-formed")
 
     def is_right(self, sender: int, message: Any) -> bool:
-        """Whether a message can be looked at: all in it is within its bounds, and the sender may say it. There cannot
-        have been more terms than there was time for; or after one with the highest number there is, nobody could ever
-        claim the next."""
+        """Whether a message is well formed, and its sender may send it. Terms are bounded by the time that has passed,
+        or a forged highest term could never be succeeded."""
         if not is_well_formed(message) or not self.heeds(sender, message):
             return False
         term = getattr(message, "term", 1)
@@ -60,7 +59,7 @@ class Party(Agent):
         return self.leads(sender, message.market)
 
     def leads(self, agent: int, market: int) -> bool:
-        """Whether an agent is one of the two managers of a market, as the directory of the place knows them."""
+        """Whether an agent is one of the two managers of a market."""
         role, _, number = self.ctx.name_of(agent).partition("-")
         return role in ("m", "s") and number == str(market + 1)
 
@@ -77,13 +76,13 @@ class Party(Agent):
 
 
 class Market(Party):
-    """Whom tasks come to. They come from outside, and so do their deadlines: by true time, whatever its clock shows."""
+    """Where tasks arrive. They and their deadlines come from outside: by true time, whatever its clock shows."""
 
     market = -1
 
     def __init__(self, params: AuctionParams) -> None:
         super().__init__(params)
-        self.book: dict[str, Any] = {}  # what it knows of each task that has come
+        self.tasks: dict[str, Any] = {}  # what it knows of each task that has come
         self.next_order = 0  # the next task to come
         self.finished: Recent[str, tuple[Task, int]] = Recent(KEPT_DONE)  # the latest that were done, and by whom
 
@@ -112,7 +111,7 @@ class Market(Party):
 
 
 class Worker(Party):
-    """Who does tasks."""
+    """Does tasks: a contractor, or a trader."""
 
     durable: ClassVar[tuple[str, ...]] = ("delivered", "earned", "profit", "worked")
 
@@ -124,8 +123,8 @@ class Worker(Party):
         self.delivered: dict[str, int] = {}  # task → the round in which it was done
         self.earned = 0.0
         self.profit = 0.0  # what was paid less what it cost; what things were worth less what was paid
-        self.worked = 0  # µs in all its slots, without what it is at
-        self.stopped = False  # it has crashed, and what it was at is counted
+        self.worked = 0  # µs in all its slots, not counting work in progress
+        self.stopped = False  # it has crashed, and its work in progress is counted
 
     def on_start(self) -> None:
         self.profile = setting.profile(self.given, self.ctx.seed, self.name)
@@ -148,9 +147,5 @@ class Worker(Party):
         return name in self.works()
 
     def at_work(self, until: int) -> int:
-        """For how long it has worked on what it is at, until some moment of true time, in all its slots."""
+        """The µs spent on its work in progress up to a moment of true time, in all its slots."""
         return 0 if self.stopped else sum([until - since for since in self.works().values()])
-
-    def is_able(self, task: Task) -> bool:
-        """Whether it has the skill that the task needs."""
-        return not task.needs or task.needs in self.profile.skills

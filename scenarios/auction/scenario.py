@@ -10,7 +10,7 @@ from typing import Any, ClassVar, get_args
 from msgspec.structs import replace
 
 from engine.agent import Agent
-from engine.declarations import Title, arg, command, hears, liveness, metric, safety
+from engine.declarations import Title, arg, command, counter, hears, liveness, metric, safety
 from engine.duration import brief_duration, seconds
 from engine.errors import CommandError, ParameterError
 from engine.history.describe import some
@@ -19,7 +19,7 @@ from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Column
 from engine.views.stage import MessageKind
-from scenarios.auction import headlines, measures, notes, theory, views
+from scenarios.auction import measures, notes, theory, views
 from scenarios.auction import params as setting
 from scenarios.auction.contractor import RESENDS, Contractor
 from scenarios.auction.faults import MISBEHAVIOURS
@@ -35,8 +35,8 @@ POLICIES: tuple[str, ...] = get_args(Policy)
 
 
 def is_leader(sim: Simulation, agent: Agent) -> bool:
-    """Whether an agent is a manager that acts, with a mandate that has not run out."""
-    return isinstance(agent, Manager) and agent.has_mandate and sim.lifecycle.is_alive(agent.id)
+    """Whether an agent is a manager that acts, with a lease that has not run out."""
+    return isinstance(agent, Manager) and agent.is_leader and sim.lifecycle.is_alive(agent.id)
 
 
 class Auction(Scenario):
@@ -104,9 +104,9 @@ class Auction(Scenario):
 
     # What is counted. Agents count their messages themselves, as `protocol` or `upkeep`, and bids that come in time
 
-    @hears(notes.Late, notes.Duplicate, notes.Nobody, notes.TookOver, notes.Traded)
-    def count(self, sim: Simulation, noted: Noted) -> None:
-        sim.meters.count(noted.kind)
+    @hears(notes.Nobody)
+    def count_unanswered(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count("missing")
 
     @hears(notes.Announced)
     def count_rounds(self, sim: Simulation, noted: Noted) -> None:
@@ -142,25 +142,10 @@ class Auction(Scenario):
 
     # Figures
 
-    @metric()
-    def tasks_announced(self, sim: Simulation) -> int:
-        """tasks offered so far"""
-        return sim.meters.value("tasks_announced")
-
-    @metric()
-    def tasks_done(self, sim: Simulation) -> int:
-        """tasks that were done; in single-item, items sold and paid for"""
-        return sim.meters.value("tasks_done")
-
-    @metric()
-    def tasks_reawarded(self, sim: Simulation) -> int:
-        """awards of a task that had been awarded before, and was lost"""
-        return sim.meters.value("tasks_reawarded")
-
-    @metric()
-    def tasks_expired(self, sim: Simulation) -> int:
-        """tasks given up because nobody had begun with them by their deadline"""
-        return sim.meters.value("tasks_expired")
+    tasks_announced = counter("tasks_announced", "tasks offered so far")
+    tasks_done = counter("tasks_done", "tasks that were done; in single-item, items sold and paid for")
+    tasks_reawarded = counter("tasks_reawarded", "awards of a task that had been awarded before, and was lost")
+    tasks_expired = counter("tasks_expired", "tasks given up because nobody had begun with them by their deadline")
 
     @metric(theory="2n + b + 1 with n called and b bidding, where nothing is lost or repeated: Smith 1980")
     def messages_per_task(self, sim: Simulation) -> float | None:
@@ -190,10 +175,7 @@ class Auction(Scenario):
         """mean time from a task's coming until the work that finished it began"""
         return self._mean(sim, "wait")
 
-    @metric()
-    def tasks_refused(self, sim: Simulation) -> int:
-        """tasks that nobody is able to do"""
-        return sim.meters.value("tasks_refused")
+    tasks_refused = counter("tasks_refused", "tasks that nobody is able to do")
 
     @metric()
     def bids_per_task(self, sim: Simulation) -> float | None:
@@ -202,7 +184,7 @@ class Auction(Scenario):
 
     @metric()
     def upkeep_per_task(self, sim: Simulation) -> float | None:
-        """all other messages for each task: progress, leases, payments, beats, copies"""
+        """all other messages for each task: progress, leases, payments, heartbeats, copies"""
         return self._per_task(sim, "upkeep")
 
     @metric(theory="second price √(2(n−1)/((n+1)²(n+2))): Vickrey 1961")
@@ -214,10 +196,7 @@ class Auction(Scenario):
         variance = (squares.total - paid.total * (paid.total / paid.count)) / (paid.count - 1)
         return math.sqrt(max(0.0, variance))
 
-    @metric()
-    def payments(self, sim: Simulation) -> int:
-        """payments that managers made; one that is repeated since it may be lost counts once"""
-        return sim.meters.value("paid")
+    payments = counter("paid", "payments that managers made; one that is repeated since it may be lost counts once")
 
     @metric()
     def paid_twice(self, sim: Simulation) -> int:
@@ -228,39 +207,20 @@ class Auction(Scenario):
         booked = [name for agent in sim.agents if isinstance(agent, Contractor) for name in agent.paid]
         return len(booked) - len(set(booked))
 
-    @metric()
-    def leases_lost(self, sim: Simulation) -> int:
-        """awards whose lease ran out"""
-        return sim.meters.value("lease-lost")
-
-    @metric()
-    def late_bids(self, sim: Simulation) -> int:
-        """bids that came when the time for them was over"""
-        return sim.meters.value("late")
-
-    @metric()
-    def duplicate_bids(self, sim: Simulation) -> int:
-        """bids of somebody who had answered already"""
-        return sim.meters.value("duplicate")
-
-    @metric()
-    def takeovers(self, sim: Simulation) -> int:
-        """how often a standby, or a manager that came back, took over"""
-        return sim.meters.value("took-over")
-
-    @metric()
-    def trades(self, sim: Simulation) -> int:
-        """tasks that changed hands between neighbours"""
-        return sim.meters.value("traded")
+    leases_lost = counter("lease-lost", "awards whose lease ran out")
+    late_bids = counter(notes.Late, "bids that came when the time for them was over")
+    duplicate_bids = counter(notes.Duplicate, "bids of somebody who had answered already")
+    takeovers = counter(notes.TookOver, "how often a standby, or a manager that came back, took over")
+    trades = counter(notes.Traded, "tasks that changed hands between neighbours")
 
     @metric()
     def profit(self, sim: Simulation) -> dict[str, float]:
         """for each contractor, what it was paid less what that cost it"""
         return {agent.name: agent.profit for agent in measures.workers(sim)}
 
-    def _per_task(self, sim: Simulation, counter: str) -> float | None:
+    def _per_task(self, sim: Simulation, name: str) -> float | None:
         announced = sim.meters.value("tasks_announced")
-        return sim.meters.value(counter) / announced if announced else None
+        return sim.meters.value(name) / announced if announced else None
 
     def _mean(self, sim: Simulation, name: str) -> float | None:
         found = sim.meters.distributions.get(name)
@@ -313,11 +273,11 @@ class Auction(Scenario):
 
     @safety(notes.TookOver)
     def one_manager(self, sim: Simulation, noted: Noted, memory: dict[Any, Any]) -> str:
-        """no manager takes over while the mandate of the other lasts by its own clock; mandates promise that only while
+        """no manager takes over while the lease of the other lasts by its own clock; leases promise that only while
         all clocks run at one pace"""
         for agent in measures.managers(sim):
             if agent.id != noted.agent and agent.market == noted.data.market and is_leader(sim, agent):
-                return f"{sim.names[noted.agent]} takes over while {agent.name} has a mandate{_clocks(sim)}"
+                return f"{sim.names[noted.agent]} takes over while {agent.name} still has its lease{_clocks(sim)}"
         return ""
 
     @safety(notes.Traded)
@@ -416,12 +376,12 @@ class Auction(Scenario):
         MessageKind("result", "●", "good"),
         MessageKind("payment", "○", "violet"),
         *(MessageKind(kind, "·", "dim", quiet=True) for kind in ("rejection", "refusal", "progress", "renewed")),
-        *(MessageKind(kind, "·", "dim", quiet=True) for kind in ("beat", "beat-ack", "update", "copied")),
+        *(MessageKind(kind, "·", "dim", quiet=True) for kind in ("heartbeat", "heartbeat-ack", "update", "copied")),
     )
     phases = "call", "bid", "award", "result", "payment"
     stage = staticmethod(views.stage)
     detail = staticmethod(views.detail)
-    headlines = staticmethod(headlines.headlines)
+    headlines = staticmethod(views.headlines)
 
 
 def _bidders(sim: Simulation, who: Sequence[int]) -> list[Contractor]:

@@ -1,10 +1,10 @@
 """Who acts for a market: two managers and a witness, of whom two have to agree.
 
-One manager acts and sends beats to the other and to the witness. Its mandate lasts as long as one of them answered not
-long ago, counted from when it sent the beat. The other one, when it hears no beats, claims the next term; the witness
-grants that only when it has heard no beat for a whole mandate itself, and follows the old term no more. So the old
-manager's mandate has always ended before the new one's begins, in a partition as well: leases (Gray & Cheriton 1989)
-with a voter that keeps no data (J.-F. Pâris, Voting with witnesses, ICDCS 1986).
+The leader sends heartbeats to its standby and to the witness. Either's answer renews its leadership lease, counted
+from when the heartbeat was sent. A standby that hears none claims the next term; the witness grants that only after a
+whole lease without a heartbeat, and then follows the old term no more. So the old leader's lease always ends before
+the new one's begins, even in a partition: leases (Gray & Cheriton 1989) with a voter that keeps no data (J.-F. Pâris,
+Voting with witnesses, ICDCS 1986).
 """
 
 from __future__ import annotations
@@ -12,23 +12,22 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
+from engine.duration import NEVER
 from scenarios.auction import messages as said
 from scenarios.auction.params import AuctionParams
 from scenarios.auction.party import Party
 
-BEATS = 4  # in one mandate
+HEARTBEATS = 4  # in one lease
 BEAT, WATCH = ("beat", ""), ("watch", "")  # timers
-FOR_EVER = 1 << 62
-PATIENCE = (9, 8)  # mandates without a beat after which a manager claims; more than one, or the witness would refuse
+PATIENCE = (9, 8)  # leases of silence after which a standby claims; more than one, or the witness would refuse
 WIDEST = 1 << 32  # µs, for latencies of minutes; a stream draws no larger numbers
-SPREAD = 4  # the part of a mandate by which the patience of two claimants may differ
+SPREAD = 4  # the part of a lease by which the patience of two claimants may differ
 
 
 class Witness(Party):
-    """Answers beats, and grants terms: so it sees to it, knowing nothing of tasks, that at most one manager of each
-    market acts. So does a manager that does not act.
+    """Answers heartbeats and grants terms, so that each market has at most one leader; a standby does the same.
 
-    What was promised survives a crash. When it last heard a beat does not, so it takes the moment of its start for one.
+    Its promises survive a crash. The time of the last heartbeat does not, so its own start counts as one.
     """
 
     durable: ClassVar[tuple[str, ...]] = ("promised",)
@@ -37,9 +36,9 @@ class Witness(Party):
     def __init__(self, params: AuctionParams) -> None:
         super().__init__(params)
         self.promised: dict[int, int] = {}  # market → the term followed
-        self.heard: dict[int, int] = {}  # market → when its beat came last
+        self.heard: dict[int, int] = {}  # market → when its heartbeat came last
         self.started = 0
-        self._mandate = params.mandate
+        self._leadership_lease = params.leadership_lease
 
     def on_start(self) -> None:
         self.started = self.ctx.steady
@@ -49,21 +48,21 @@ class Witness(Party):
         return self.promised.get(market, 1)
 
     def quiet(self, market: int) -> int:
-        """How long no beat has come, in µs of this agent's clock."""
+        """How long no heartbeat has come, in µs of this agent's clock."""
         return self.ctx.steady - self.heard.get(market, self.started)
 
-    def on_beat(self, sender: int, beat: said.Beat) -> bool:
-        """Answer a beat; False if its term is over."""
+    def on_heartbeat(self, sender: int, beat: said.Heartbeat) -> bool:
+        """Answer a heartbeat; False if its term is over."""
         if beat.term < self.follows(beat.market):
             self.say(sender, said.Later(beat.market, self.follows(beat.market)))
             return False
         self._promise(beat.market, beat.term)
-        self.say(sender, said.BeatAck(beat.market, beat.term, beat.sent, self.stale))
+        self.say(sender, said.HeartbeatAck(beat.market, beat.term, beat.sent, self.stale))
         return True
 
     def on_claim(self, sender: int, claim: said.Claim) -> bool:
-        """Grant a claim if nobody has acted for a mandate. Whoever is granted it has a mandate's time to begin."""
-        if claim.term <= self.follows(claim.market) or self.quiet(claim.market) < self._mandate:
+        """Grant a claim if nobody has acted for a lease. Whoever is granted it has a lease's time to begin."""
+        if claim.term <= self.follows(claim.market) or self.quiet(claim.market) < self._leadership_lease:
             return False
         self._promise(claim.market, claim.term)
         self.say(sender, said.Grant(claim.market, claim.term))
@@ -88,13 +87,16 @@ class LeaderCandidate(Witness):
         self.market = market
         self.acting = first
         self.term = 1
-        self.until = self._mandate if first else 0  # when its mandate ends, by its own clock
+        self.until = self._leadership_lease if first else 0  # when its lease ends, by its own clock
         self.claimed = 0  # the term that it last asked for
         self.asked = 0  # and when
-        self.answered = 0  # when the other one answered a beat last
-        self.patience = 0  # how long it waits for a beat; drawn anew for each claim
+        self.answered = 0  # when the other one answered a heartbeat last
+        self.patience = 0  # how long it waits for a heartbeat; drawn anew for each claim
         self.other = -1  # the other one of the market; itself where there is none
         self.voters: list[int] = []
+
+    def renewed(self, *, other_is_stale: bool) -> None:
+        """Its leadership lease was renewed."""
 
     def stood_down(self) -> None:
         """It acts no more, since the other one does."""
@@ -103,8 +105,8 @@ class LeaderCandidate(Witness):
         """It acts from now on."""
 
     @property
-    def has_mandate(self) -> bool:
-        """Whether it acts, and may."""
+    def is_leader(self) -> bool:
+        """Whether it acts, and its leadership lease has not run out."""
         return self.acting and self.ctx.steady < self.until
 
     def on_start(self) -> None:
@@ -113,9 +115,9 @@ class LeaderCandidate(Witness):
         self.other = others[0] if others else self.id
         self.voters = others + [one for one in self.ctx.peers() if self.ctx.name_of(one) == "w-1"]
         if not others:  # it joined alone, so nobody could ever take over
-            self.acting, self.until = True, FOR_EVER
+            self.acting, self.until = True, NEVER
         else:
-            self.until = self.ctx.steady + self._mandate if self.acting else 0
+            self.until = self.ctx.steady + self._leadership_lease if self.acting else 0
         self._draw_patience()
         self.answered = self.ctx.steady
         self.watch()
@@ -125,21 +127,20 @@ class LeaderCandidate(Witness):
     # Acting
 
     def beat(self) -> None:
-        """Show that it acts, and have its mandate renewed."""
-        if self.until >= FOR_EVER:
+        """Show that it acts, and have its lease renewed."""
+        if self.until >= NEVER:
             return
         for voter in self.voters:
-            self.say(voter, said.Beat(self.market, self.term, self.ctx.steady))
-        self.ctx.set_timer(BEAT, self._mandate // BEATS)
+            self.say(voter, said.Heartbeat(self.market, self.term, self.ctx.steady))
+        self.ctx.set_timer(BEAT, self._leadership_lease // HEARTBEATS)
 
-    def on_beat_ack(self, sender: int, ack: said.BeatAck) -> bool:
-        """Its mandate lasts as long again, from when it sent the beat; False if that was another one's."""
-        if not self.acting or ack.term != self.term or ack.sent > self.ctx.steady:
-            return False
-        if sender == self.other:
-            self.answered = self.ctx.steady
-        self.until = max(self.until, ack.sent + self._mandate)
-        return True
+    def on_heartbeat_ack(self, sender: int, ack: said.HeartbeatAck) -> None:
+        """Renew the lease, from when the heartbeat was sent."""
+        if self.acting and ack.term == self.term and ack.sent <= self.ctx.steady:
+            if sender == self.other:
+                self.answered = self.ctx.steady
+            self.until = max(self.until, ack.sent + self._leadership_lease)
+            self.renewed(other_is_stale=ack.stale)
 
     def on_later(self, sender: int, later: said.Later) -> None:
         """Somebody does not obey it, having heard of a later term: whoever acts has to do so in one that all follow."""
@@ -159,14 +160,14 @@ class LeaderCandidate(Witness):
             self.acting = False
             self.stood_down()
 
-    # Standing by
+    # StandingBid by
 
-    def on_beat(self, sender: int, beat: said.Beat) -> bool:
+    def on_heartbeat(self, sender: int, beat: said.Heartbeat) -> bool:
         """Follow whoever acts, unless that is itself."""
         if self.acting and beat.term <= self.term:
             return False
         self.stale = self.stale or beat.term > self.term
-        follows = super().on_beat(sender, beat)
+        follows = super().on_heartbeat(sender, beat)
         if follows:
             self._follow(beat.term)
         return follows
@@ -174,8 +175,8 @@ class LeaderCandidate(Witness):
     def _draw_patience(self) -> None:
         """A random election timeout, or two that restart together would claim the same terms in step for ever (Ongaro
         & Ousterhout, In search of an understandable consensus algorithm, 2014, section 5.2)."""
-        spread = max(1, min(self._mandate // SPREAD, WIDEST))
-        self.patience = self._mandate * PATIENCE[0] // PATIENCE[1] + self.rng.below(spread)
+        spread = max(1, min(self._leadership_lease // SPREAD, WIDEST))
+        self.patience = self._leadership_lease * PATIENCE[0] // PATIENCE[1] + self.rng.below(spread)
 
     def watch(self) -> None:
         """Claim the next term when nobody has acted for too long."""
@@ -191,25 +192,30 @@ class LeaderCandidate(Witness):
         self.ctx.set_timer(WATCH, self.patience // 2)  # the votes come sooner, and another claim would undo them
 
     def on_claim(self, sender: int, claim: said.Claim) -> bool:
-        """Grant it as the witness does; whoever acts, only once its own mandate has long ended."""
+        """Grant it as the witness does; whoever acts, only once its own lease has long ended."""
         if sender != self.other:
             return False
         if self.acting:
-            if self.ctx.steady < self.until + self._mandate // BEATS:
+            if self.ctx.steady < self.until + self._leadership_lease // HEARTBEATS:
                 return False
-            self.heard[self.market] = self.until - self._mandate  # it had no other news
+            self.heard[self.market] = self.until - self._leadership_lease  # it had no other news
         granted = super().on_claim(sender, claim)
         if granted:
             self._follow(claim.term)
         return granted
 
     def on_grant(self, sender: int, grant: said.Grant) -> None:
-        """Take over, if its own vote is free as well: it has heard no beat, and granted no claim, since it claimed."""
-        free = self.follows(self.market) < grant.term and self.quiet(self.market) >= self._mandate
-        if self.acting or grant.term != self.claimed or not free or self.ctx.steady >= self.asked + self._mandate:
+        """Take over, if its own vote is free as well: since it claimed, no heartbeat came and it granted nothing."""
+        free = self.follows(self.market) < grant.term and self.quiet(self.market) >= self._leadership_lease
+        if (
+            self.acting
+            or grant.term != self.claimed
+            or not free
+            or self.ctx.steady >= self.asked + self._leadership_lease
+        ):
             return
         self.term = self.promised[self.market] = grant.term
         self.acting, self.stale, self.answered = True, False, self.ctx.steady
-        self.until = self.asked + self._mandate  # the other's vote was given after it was asked for
+        self.until = self.asked + self._leadership_lease  # the other's vote was given after it was asked for
         self.beat()
         self.took_over()

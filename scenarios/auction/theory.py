@@ -52,7 +52,7 @@ def _no_payment(sim: Simulation) -> str:
         (unknown, "none is known in closed form for these bids"),
         (given.loss, "bids are lost"),
         (True, broken_premise(sim.disturbed, allows=HARMLESS_TO_PRICES)),
-        (sim.meters.value("missing") or sim.meters.value("nobody"), "somebody was too busy to bid, or too late"),
+        (sim.meters.value("missing"), "somebody was too busy to bid, or too late"),
     )
 
 

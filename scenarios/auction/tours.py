@@ -115,12 +115,12 @@ TWO_MANAGERS = Experiment(
     "two-managers",
     "A partition with a manager on each side",
     "From second 4 the manager is cut off with three contractors. It goes on running, but neither its standby nor the "
-    "witness answers its beats: its mandate ends, and it awards nothing more. The standby takes over on the other "
+    "witness answers its beats: its lease ends, and it awards nothing more. The standby takes over on the other "
     "side. So there are two managers, and never two that act: no task is with two contractors at a time. After the "
     "heal at second 16 the old manager hears of the later term, and stands by.",
     {"tasks": 40, "deadline": 90.0},
     "at 4s partition m-1,c-01,c-02,c-03 | s-1,w-1,c-04,c-05,c-06,c-07,c-08\nat 16s heal",
-    "the agents pane shows who acts and who has no mandate; h heals it earlier",
+    "the agents pane shows who acts and who has no lease; h heals it earlier",
     steps=(
         Step(
             "the manager works",

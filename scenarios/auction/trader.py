@@ -7,7 +7,8 @@ cost, and trading ends, in a local optimum that depends on who is linked with wh
 
 A task changes hands in two phases. From the moment the giver sends `Transfer` until it hears whether the taker took
 it, it does not touch the task and repeats itself; so no loss of messages and no crash that ends in a restart can lose
-a task or double it. If the taker has left for good, the giver takes the task back.
+a task or double it. If the taker has left for good, the giver takes the task back. The agent at which a task arrived
+stays its owner: it is told who holds the task and how it ends, and pays for it.
 """
 
 from __future__ import annotations
@@ -20,7 +21,6 @@ from msgspec import Struct
 
 from scenarios.auction import messages as said
 from scenarios.auction import notes
-from scenarios.auction import params as setting
 from scenarios.auction.params import AuctionParams, Task
 from scenarios.auction.party import Market, Worker
 
@@ -28,17 +28,17 @@ QUEUE = 2  # tasks that an agent holds for each that it can work on; beyond that
 RETRIES = 6  # doublings of the time between two tries
 LEAST_GAIN = 1e-9
 FAULTS = 2  # after which an agent is no longer traded with
-GRACE = 3  # times the longest work, after which whom a task came to gives it up for lost
+GRACE = 3  # times the longest work, after which its owner gives a task up for lost
 
 End = Literal["done", "expired", "refused"]
 WHILE = {"decide": "asking", "give": "giving", "ask": "settled", "work": "working"}  # what is done by a timer, and when
 
 
-class Held(Struct):
+class HeldTask(Struct):
     """A task that an agent holds."""
 
     task: Task
-    price: float  # what its maker gets for it: the price of the last trade, or the cost of whom it came to
+    price: float  # what its maker gets for it: the price of the last trade, or the cost to its owner
     cost: float  # to the holder; infinite if it cannot do it
     state: Literal["asking", "settled", "working", "giving"] = "asking"
     round: int = 0
@@ -49,6 +49,10 @@ class Held(Struct):
     tries: int = 0
     path: tuple[int, ...] = ()
     began: int = 0
+
+    def too_late(self) -> End:
+        """How it ends if its deadline passes."""
+        return "expired" if self.cost < math.inf else "refused"
 
 
 class Order(Struct):
@@ -66,15 +70,15 @@ class Trader(Worker, Market):
     """One agent that works, and trades what others can do for less. All that it holds is on its disk."""
 
     durable: ClassVar[tuple[str, ...]] = (
-        *Worker.durable, "held", "closed", "book", "answered", "finished", "faults",
+        *Worker.durable, "held", "closed", "tasks", "answered", "finished", "faults",
     )  # fmt: skip
     shown_as: ClassVar[Mapping[str, str]] = {"agent": "market asked", "agent, :": "answered"}
 
     def __init__(self, params: AuctionParams) -> None:
         super().__init__(params)
-        self.held: dict[str, Held] = {}
-        self.closed: dict[str, tuple[said.Delivery, int]] = {}  # what whom it came to has not confirmed yet, and tries
-        self.book: dict[str, Order] = {}  # the tasks that came to it
+        self.held: dict[str, HeldTask] = {}
+        self.closed: dict[str, tuple[said.Delivery, int]] = {}  # what the owner has not confirmed yet, and tries
+        self.tasks: dict[str, Order] = {}  # the tasks that came to it
         self.answered: dict[tuple[int, str], tuple[int, bool]] = {}  # transfers: from whom, task → round, whether taken
         self.faults: dict[int, int] = {}  # who took tasks and did not do them; how many more than it did since
 
@@ -89,11 +93,10 @@ class Trader(Worker, Market):
             if held.state == "giving":
                 self.give(held)
             else:
-                self._mind_deadline(held)
-                self.ask(held)
+                self._hold(held)
         for name in list(self.closed):
             self.deliver(name)
-        for order in self.book.values():
+        for order in self.tasks.values():
             if order.state == "open":
                 self._watch(order.task)
         self.take_orders()
@@ -104,7 +107,7 @@ class Trader(Worker, Market):
             self.held[name].state = "settled"
 
     def heeds(self, sender: int, message: Any) -> bool:
-        """Whether whom a task came to is there."""
+        """Whether the task's owner exists."""
         return not isinstance(message.task, Task) or message.task.market < self.ctx.agents_so_far
 
     def on_timer(self, name: Any) -> None:
@@ -115,13 +118,13 @@ class Trader(Worker, Market):
         elif what == "deliver":
             self.deliver(key)
         elif what == "overdue":
-            self.give_up_waiting(self.book[key])
+            self.give_up_waiting(self.tasks[key])
         elif held is None:
             return
         elif what == "deadline" and self.ctx.calendar.now < held.task.deadline:  # its clock runs fast
             self._mind_deadline(held)
         elif what == "deadline" and held.state in ("asking", "settled"):
-            self.close(held, self._too_late(held))
+            self.close(held, held.too_late())
         elif held.state == WHILE.get(what):
             getattr(self, what)(held)
 
@@ -132,12 +135,12 @@ class Trader(Worker, Market):
 
     def take(self, task: Task) -> None:
         """A task has come to this agent."""
-        if task.id not in self.book and task.id not in self.held:
-            self.book[task.id] = Order(task)
-            self.tell(notes.Announced(task.id, setting.about(task), self.id))
+        if task.id not in self.tasks and task.id not in self.held:
+            self.tasks[task.id] = Order(task)
+            self.tell(notes.Announced(task.id, task.about(), self.id))
             self._watch(task)
             cost = self.cost(task)
-            self._hold(Held(task, min(cost, setting.ceiling(self.given, task)), cost))
+            self._hold(HeldTask(task, min(cost, self.given.ceiling(task)), cost))
 
     def take_orders(self) -> None:
         """Take the tasks that have come by now."""
@@ -145,35 +148,31 @@ class Trader(Worker, Market):
             self.take(task)
         self.await_orders()
 
-    def _hold(self, held: Held) -> None:
+    def _hold(self, held: HeldTask) -> None:
         self.held[held.task.id] = held
         self._mind_deadline(held)
         self.ask(held)
 
-    def _mind_deadline(self, held: Held) -> None:
+    def _mind_deadline(self, held: HeldTask) -> None:
         self.ctx.set_timer(("deadline", held.task.id), max(1, held.task.deadline - self.ctx.calendar.now))
-
-    def _too_late(self, held: Held) -> End:
-        return "expired" if held.cost < math.inf else "refused"
 
     def _watch(self, task: Task) -> None:
         self.ctx.set_timer(("overdue", task.id), max(1, self._patience(task)))
 
     def _patience(self, task: Task) -> int:
         """How much longer it takes, in µs, until a task that nothing is heard of counts as lost."""
-        return task.deadline + GRACE * setting.longest_work(task) + self._window - self.ctx.calendar.now
+        return task.deadline + GRACE * task.longest_work() + self._window - self.ctx.calendar.now
 
     # Trade (Sandholm 1993)
 
-    def ask(self, held: Held) -> None:
+    def ask(self, held: HeldTask) -> None:
         """Offer a task to all neighbours."""
-        neighbours = tuple(self.ctx.neighbours)
         held.state, held.round, held.quotes = "asking", held.round + 1, {}
-        held.asked = tuple([to for to in neighbours if to not in held.path and not self.distrusts(to)])
+        held.asked = tuple([to for to in self.ctx.neighbours if to not in held.path and not self.distrusts(to)])
         if not held.asked:
             self.decide(held)
             return
-        offer = said.Offer(held.task, min(held.cost, setting.ceiling(self.given, held.task) + 1.0), held.round)
+        offer = said.Offer(held.task, min(held.cost, self.given.ceiling(held.task) + 1.0), held.round)
         for to in held.asked:
             self.say(to, offer)
         self.ctx.set_timer(("decide", held.task.id), self._window)
@@ -203,15 +202,15 @@ class Trader(Worker, Market):
             if len(held.quotes) == len(held.asked):
                 self.decide(held)
 
-    def decide(self, held: Held) -> None:
-        """Hand the task to whom it costs least, or keep it."""
+    def decide(self, held: HeldTask) -> None:
+        """Hand the task to the cheapest neighbour, or keep it."""
         name, quotes = held.task.id, held.quotes
         self.ctx.cancel_timer(("decide", name))
         costs = [(quote.cost, who) for who, quote in quotes.items() if quote.cost is not None]
         cost, who = min(costs, default=(math.inf, -1))
         if cost < held.cost - LEAST_GAIN:
             held.state, held.to, held.tries, held.round = "giving", who, 0, held.round + 1
-            held.offer = (cost + min(held.cost, setting.ceiling(self.given, held.task))) / 2
+            held.offer = (cost + min(held.cost, self.given.ceiling(held.task))) / 2
             self.give(held)
             return
         full, silent = any(quote.why == "is full" for quote in quotes.values()), len(quotes) < len(held.asked)
@@ -223,7 +222,7 @@ class Trader(Worker, Market):
             self.ctx.set_timer(("ask", name), 2 * self._window)
         self.begin()
 
-    def give(self, held: Held) -> None:
+    def give(self, held: HeldTask) -> None:
         """Send the task over, again and again until the other says whether it has it."""
         if self.ctx.has_left(held.to):
             self._take_back(held)
@@ -242,24 +241,24 @@ class Trader(Worker, Market):
             self.answered[key] = transfer.round, yes
             if yes:
                 self.ctx.note(notes.Traded(task.id, sender, self.id, transfer.price))
-                self._hold(Held(task, transfer.price, self.cost(task), path=transfer.path, round=transfer.round))
+                self._hold(HeldTask(task, transfer.price, self.cost(task), path=transfer.path, round=transfer.round))
                 self._say_holds(task, transfer.round)
         self.say(sender, said.Taken(task.id, transfer.round, yes))
 
     def _say_holds(self, task: Task, round: int) -> None:
-        """Let whom a task came to know that it is here now."""
+        """Let the task's owner know that it is here now."""
         if task.market != self.id and not self.ctx.has_left(task.market):
             self.ctx.count("upkeep")
             self.ctx.send_acknowledged(task.market, said.Holds(task.id, round), timeout=self._window)
 
     def on_unacknowledged(self, correlation: int, to: int, message: Any) -> None:
-        """Whom a task came to was not reached: tell it again as long as the task is here."""
+        """The task's owner was not reached: tell it again as long as the task is here."""
         if isinstance(message, said.Holds) and (held := self.held.get(message.task)) is not None:
             self._say_holds(held.task, message.round)
 
     def on_holds(self, sender: int, holds: said.Holds) -> None:
         """A task that came to this agent is there now."""
-        order = self.book.get(holds.task)
+        order = self.tasks.get(holds.task)
         if order is not None and holds.round > order.round:
             order.holder, order.round = sender, holds.round
 
@@ -275,10 +274,10 @@ class Trader(Worker, Market):
         else:
             self._take_back(held)
 
-    def _take_back(self, held: Held) -> None:
+    def _take_back(self, held: HeldTask) -> None:
         held.state, held.to = "settled", -1
         if self.ctx.calendar.now > held.task.deadline:
-            self.close(held, self._too_late(held))
+            self.close(held, held.too_late())
             return
         self._mind_deadline(held)
         self.ctx.set_timer(("ask", held.task.id), 2 * self._window)
@@ -290,16 +289,16 @@ class Trader(Worker, Market):
         """Begin with settled tasks, the most urgent first, while there is room."""
         busy = len(self.works())
         ready = [held.task for held in self.held.values() if held.state == "settled" and held.cost < math.inf]
-        for load, task in enumerate(setting.by_urgency(ready)[: max(0, self.given.capacity - busy)], busy + 1):
+        for load, task in enumerate(sorted(ready, key=Task.urgency)[: max(0, self.given.capacity - busy)], busy + 1):
             held = self.held[task.id]
             held.state, held.began = "working", self.ctx.calendar.now
             self.ctx.cancel_timer(("ask", task.id))
             self.ctx.cancel_timer(("deadline", task.id))
-            lasts = setting.work_time(task, self.profile)
+            lasts = self.profile.work_time(task)
             self.ctx.note(notes.Began(task.id, held.round, load, lasts))
             self.ctx.work(("work", task.id), lasts)
 
-    def work(self, held: Held) -> None:
+    def work(self, held: HeldTask) -> None:
         """The task is done."""
         name = held.task.id
         self.worked += self.ctx.calendar.now - held.began
@@ -307,22 +306,22 @@ class Trader(Worker, Market):
         self.ctx.note(notes.Delivered(name, held.round, held.began - held.task.released))
         self.close(held, "done")
 
-    def _let_go(self, held: Held) -> None:
+    def _let_go(self, held: HeldTask) -> None:
         del self.held[held.task.id]
         for name in ("decide", "give", "ask", "deadline", "work"):
             self.ctx.cancel_timer((name, held.task.id))
 
     # What becomes of a task
 
-    def close(self, held: Held, state: End) -> None:
-        """The task's story ends here: tell whom it came to."""
+    def close(self, held: HeldTask, state: End) -> None:
+        """The task's story ends here: tell its owner."""
         self._let_go(held)
         self.closed[held.task.id] = said.Delivery(held.task, held.price, state), 0
         self.deliver(held.task.id)
         self.begin()
 
     def deliver(self, name: str) -> None:
-        """Tell whom a task came to what became of it, again and again until there is a receipt."""
+        """Tell a task's owner what became of it, again and again until there is a receipt."""
         if name not in self.closed:
             return
         delivery, tries = self.closed[name]
@@ -339,8 +338,8 @@ class Trader(Worker, Market):
             self.ctx.set_timer(("deliver", name), self._window << min(tries, RETRIES))
 
     def on_delivery(self, sender: int, delivery: said.Delivery) -> None:
-        """Whom a task came to hears what became of it, and pays."""
-        task, order = delivery.task, self.book.get(delivery.task.id)
+        """A task's owner hears what became of it, and pays."""
+        task, order = delivery.task, self.tasks.get(delivery.task.id)
         if order is not None and order.state == "open":
             order.state, order.by = delivery.state, sender
             order.price = delivery.price if delivery.state == "done" else 0.0
@@ -361,7 +360,7 @@ class Trader(Worker, Market):
             self._earn(delivery, amount)
 
     def on_receipt(self, sender: int, receipt: said.Receipt) -> None:
-        """Whom the task came to knows, and has paid if it is done."""
+        """The owner knows, and has paid if it is done."""
         delivery, _ = self.closed.pop(receipt.task, (None, 0))
         if delivery is not None:
             self.ctx.cancel_timer(("deliver", receipt.task))
@@ -400,5 +399,5 @@ class Trader(Worker, Market):
                 self.tell(notes.Distrusts(name, other))
 
     def cost(self, task: Task) -> float:
-        """What the task costs this agent; endless if it cannot do it."""
-        return setting.cost(self.given, task, self.profile) if self.is_able(task) else math.inf
+        """What the task costs this agent; infinite if it cannot do it."""
+        return self.given.cost(task, self.profile) if self.profile.can_do(task) else math.inf

@@ -12,25 +12,25 @@ from engine.agent import Agent
 from engine.duration import SECOND, brief_duration, seconds
 from engine.history.describe import plural
 from engine.simulation import Simulation
-from engine.views.panes import AgentRow
+from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.stage import Bid, BidStatus, Board, BoardTask, Curve, Plot, StageView, Words
 from engine.views.tone import Tone
 from scenarios.auction import measures, theory
-from scenarios.auction import params as setting
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.lives import lives
-from scenarios.auction.manager import ENDED, Manager, Record
+from scenarios.auction.manager import ENDED, Manager, TaskRecord
 from scenarios.auction.params import AuctionParams, Task
 from scenarios.auction.party import Worker
-from scenarios.auction.trader import Held, Order, Trader
+from scenarios.auction.trader import HeldTask, Order, Trader
 
 SHOWN_TASKS = 24
 SHOWN_ENDED = 20
 SHOWN_BIDS = 12
+NOBODY_ACTS, LOST = 50, 45  # ranks of headlines
 TITLES = {"contract-net": "Tasks and bids", "single-item": "Items and bids", "neighbours": "Tasks and offers"}
 TONES: dict[str, Tone] = {
-    "works": "good", "bids": "accent", "trades": "accent", "barred": "warn", "acts": "accent", "has no mandate": "warn",
+    "works": "good", "bids": "accent", "trades": "accent", "barred": "warn", "acts": "accent", "has no lease": "warn",
     "done": "good", "expired": "bad", "refused": "warn", "bidding": "accent", "asking": "accent",
     "won": "good", "best": "good", "late": "dim",
 }  # fmt: skip
@@ -47,9 +47,9 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     cells: tuple[object, ...] = ("",) * 5
     load, state = None, "watches"
     if isinstance(agent, Manager):
-        state = "acts" if agent.has_mandate else "has no mandate" if agent.acting else "stands by"
+        state = "acts" if agent.is_leader else "has no lease" if agent.acting else "stands by"
         state = state if sim.lifecycle.is_alive(agent.id) else "down"
-        done = len([1 for record in agent.book.values() if record.state == "done"])
+        done = len([1 for record in agent.tasks.values() if record.state == "done"])
         cells = f"{len(agent.open)} open", "", done, "", ""
     elif isinstance(agent, Worker):
         is_up, trust = sim.lifecycle.is_alive(agent.id), 1.0
@@ -124,7 +124,7 @@ def board(sim: Simulation) -> Board:
 def _known(sim: Simulation) -> Iterator[Known]:
     """What is known of the tasks that are open, and at least of the latest that ended."""
     for manager in _acting(sim):
-        ended = [record for record in manager.book.values() if record.has_ended]
+        ended = [record for record in manager.tasks.values() if record.has_ended]
         for record in manager.open + ended[-SHOWN_ENDED:]:
             yield record.task, record.state, partial(_recorded, sim, manager, record)
     for agent in sim.agents:
@@ -133,25 +133,25 @@ def _known(sim: Simulation) -> Iterator[Known]:
                 taker = sim.agents[held.to] if held.state == "giving" else None
                 if not (isinstance(taker, Trader) and held.task.id in taker.held):  # else the taker shows it
                     yield held.task, held.state, partial(_held, sim, agent, held)
-            for order in list(agent.book.values())[-SHOWN_ENDED:]:
+            for order in list(agent.tasks.values())[-SHOWN_ENDED:]:
                 if order.state != "open":
                     yield order.task, order.state, partial(_ordered, sim, order)
 
 
 def _ordered(sim: Simulation, order: Order) -> BoardTask:
     task, state, came = order.task, order.state, f"from {sim.name_of(order.task.market)}"
-    row = BoardTask(task.id, setting.about(task), state, tone=TONES[state], note=came)
+    row = BoardTask(task.id, task.about(), state, tone=TONES[state], note=came)
     if state != "done":
         return row
     return replace(row, winner=order.by, winner_name=sim.name_of(order.by), note=f"at {order.price:.2f}, {came}")
 
 
-def _held(sim: Simulation, who: Trader, held: Held) -> BoardTask:
-    task, state, lasts = held.task, held.state, setting.work_time(held.task, who.profile)
+def _held(sim: Simulation, who: Trader, held: HeldTask) -> BoardTask:
+    task, state, lasts = held.task, held.state, who.profile.work_time(held.task)
     holder = held.to if state == "giving" else who.id
     return BoardTask(
         id=task.id,
-        about=setting.about(task),
+        about=task.about(),
         state=STATES[state],
         bids=_quotes(sim, who, held),
         tone=TONES.get(state, "plain"),
@@ -162,10 +162,10 @@ def _held(sim: Simulation, who: Trader, held: Held) -> BoardTask:
     )
 
 
-def _recorded(sim: Simulation, manager: Manager, record: Record) -> BoardTask:
+def _recorded(sim: Simulation, manager: Manager, record: TaskRecord) -> BoardTask:
     task, state, now = record.task, record.state, manager.ctx.steady
     left = manager.leases.held.get(task.id) if state == "awarded" else None
-    about = setting.about(task)
+    about = task.about()
     if state in ("waiting", "bidding"):
         about += f", deadline {seconds(max(0, task.deadline - sim.now)):.0f}s"
     winner = record.winner if state in ("awarded", "done") else -1
@@ -187,7 +187,7 @@ def _recorded(sim: Simulation, manager: Manager, record: Record) -> BoardTask:
     )
 
 
-def _ladder(sim: Simulation, manager: Manager, record: Record) -> tuple[Bid, ...]:
+def _ladder(sim: Simulation, manager: Manager, record: TaskRecord) -> tuple[Bid, ...]:
     """The bids for a task, best first; then who came late, and who refused."""
     given, rows = record.state in ("awarded", "done"), list[Bid]()
     for bidder, bid in sorted(record.bids.items(), key=lambda one: (one[1].amount, one[0]), reverse=sim.params.sells):
@@ -207,7 +207,7 @@ def _ladder(sim: Simulation, manager: Manager, record: Record) -> tuple[Bid, ...
     return tuple((rows + late + refused)[:SHOWN_BIDS])
 
 
-def _quotes(sim: Simulation, who: Trader, held: Held) -> tuple[Bid, ...]:
+def _quotes(sim: Simulation, who: Trader, held: HeldTask) -> tuple[Bid, ...]:
     """What a task costs its holder, and the neighbours that it has asked; the least first."""
     own = held.cost < math.inf
     rows = [
@@ -244,12 +244,12 @@ def _revenue(sim: Simulation) -> Plot:
 def detail(sim: Simulation, key: str) -> Words | None:
     """All there is to say of a task."""
     for manager in _acting(sim):
-        if record := manager.book.get(key):
+        if record := manager.tasks.get(key):
             return Words(key, tuple(_record_lines(sim, manager, record)))
     lines: list[Line] = []
     for agent in sim.agents:
         if isinstance(agent, Trader):
-            if order := agent.book.get(key):
+            if order := agent.tasks.get(key):
                 lines[:0] = _order_lines(sim, order)
             if held := agent.held.get(key):
                 lines.append((f"{agent.name} has it: {STATES[held.state]}", "accent"))
@@ -257,7 +257,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     return Words(key, tuple(lines)) if lines else None
 
 
-def _record_lines(sim: Simulation, manager: Manager, record: Record) -> Iterator[Line]:
+def _record_lines(sim: Simulation, manager: Manager, record: TaskRecord) -> Iterator[Line]:
     task, state, sold = record.task, record.state, sim.params.sells
     yield from _about(task, f"m-{task.market + 1}")
     yield f"{state}; {plural(record.tries, 'round')} of bidding", TONES.get(state, "plain")
@@ -267,7 +267,7 @@ def _record_lines(sim: Simulation, manager: Manager, record: Record) -> Iterator
         yield f"{sim.name_of(record.winner)} for {record.price:.3f}", "good"
         worker = sim.agent(record.winner)
         if isinstance(worker, Contractor):
-            cost = setting.cost(sim.params, task, worker.profile)
+            cost = sim.params.cost(task, worker.profile)
             yield f"{'worth' if sold else 'costs'} it {cost:.3f}", "dim"
     if state == "awarded":
         left = manager.leases.left(task.id, manager.ctx.steady)
@@ -285,9 +285,43 @@ def _order_lines(sim: Simulation, order: Order) -> Iterator[Line]:
 
 
 def _about(task: Task, market: str) -> Iterator[Line]:
-    yield f"{setting.about(task)}, priority {task.priority}", "accent"
+    yield f"{task.about()}, priority {task.priority}", "accent"
     yield f"came {brief_duration(task.released)} to {market}, deadline {brief_duration(task.deadline)}", "plain"
 
 
 def _bid(bid: Bid) -> str:
     return bid.name if bid.amount is None else f"{bid.name} {bid.amount:.3f}"
+
+
+# --- headlines ------------------------------------------------------------------------------------
+
+
+def headlines(sim: Simulation) -> Iterator[Headline]:
+    """That a market has no manager that may act, or that tasks come back from those who had won them."""
+    markets: dict[int, list[Manager]] = {}
+    for one in measures.managers(sim):
+        markets.setdefault(one.market, []).append(one)
+    answer = "heal" if sim.network.cuts else ""
+    for managers in markets.values():
+        chief = next((one for one in managers if sim.lifecycle.is_alive(one.id) and one.is_leader), None)
+        if chief is None:
+            waits = max([len(one.open) for one in managers])
+            brief = f"no manager may award anything: {plural(waits, 'open task')} {'waits' if waits == 1 else 'wait'}"
+            yield Headline((brief, "no manager may act"), "warn", NOBODY_ACTS, answer)
+        else:
+            yield from _lost(sim, chief, answer)
+
+
+def _lost(sim: Simulation, manager: Manager, answer: str) -> Iterator[Headline]:
+    """Tasks whose winner has not done them: they are offered again, and go to somebody else."""
+    lost = [(one, one.before) for one in manager.open if one.before is not None]
+    if not lost:
+        return
+    waiting = [(one, before) for one, before in lost if one.state != "awarded"]
+    record, before = (waiting or lost)[-1]
+    name, loser = record.task.id, sim.name_of(before[0])
+    brief = f"{loser} has lost {name}"
+    goes_on = "it is offered again" if waiting else f"{sim.name_of(record.winner)} does it now"
+    more = f"; so it is with {plural(len(lost) - 1, 'more task')}" if len(lost) > 1 else ""
+    texts = dict.fromkeys((f"{brief}: {goes_on}{more}", f"{brief}: {goes_on}", brief))
+    yield Headline(tuple(texts), "warn" if waiting else "accent", LOST, answer if waiting else "")

@@ -6,8 +6,8 @@ from typing import Any
 
 from engine.duration import SECOND
 from scenarios.auction import messages as said
-from scenarios.auction.contractor import Contractor, Standing
-from scenarios.auction.manager import Manager, Record
+from scenarios.auction.contractor import Contractor, StandingBid
+from scenarios.auction.manager import Manager, TaskRecord
 from tests.planted import without
 
 
@@ -40,7 +40,7 @@ class CountsTasksInHandOnly(Contractor):
 class HoldsForEver(Contractor):
     """a contractor works on although its lease has run out"""
 
-    def begin(self, bid: Standing, price: float) -> None:
+    def begin(self, bid: StandingBid, price: float) -> None:
         super().begin(bid, price)
         if bid.task.id in self.jobs:
             self.jobs[bid.task.id].until += 3600 * SECOND
@@ -53,11 +53,11 @@ class PaysForFailures(Manager):
         super().on_result(sender, result.but(why=""))
 
 
-class IgnoresItsMandate(Manager):
-    """a manager acts on although its mandate has run out"""
+class IgnoresItsLease(Manager):
+    """a manager acts on although its lease has run out"""
 
     @property
-    def has_mandate(self) -> bool:
+    def is_leader(self) -> bool:
         return self.acting
 
 
@@ -68,16 +68,16 @@ class ForgetsLeases(Manager):
         pass
 
 
-class ForgetsItsBook(Manager):
-    """a manager's book is not written to disk"""
+class ForgetsItsTasks(Manager):
+    """a manager's tasks are not written to disk"""
 
-    durable = without(Manager, "book")
+    durable = without(Manager, "tasks")
 
 
 class TriesOnce(Manager):
     """a manager announces a task no more for which nobody has bid"""
 
-    def retry(self, record: Record, why: str) -> None:
+    def retry(self, record: TaskRecord, why: str) -> None:
         record.state, record.why = "waiting", why
 
 
@@ -85,12 +85,12 @@ class KnowsItsWinners(Manager):
     """a report of a contractor that has not won makes a manager fail"""
 
     def on_progress(self, sender: int, report: said.Progress) -> None:
-        record: Any = self.book[report.task]
+        record: Any = self.tasks[report.task]
         assert record.winner == sender
         super().on_progress(sender, report)
 
 
 FAULTY = (
-    ForgetsWhatItDid, StandsByOldBids, CountsTasksInHandOnly, HoldsForEver, PaysForFailures, IgnoresItsMandate,
-    ForgetsLeases, ForgetsItsBook, TriesOnce, KnowsItsWinners,
+    ForgetsWhatItDid, StandsByOldBids, CountsTasksInHandOnly, HoldsForEver, PaysForFailures, IgnoresItsLease,
+    ForgetsLeases, ForgetsItsTasks, TriesOnce, KnowsItsWinners,
 )  # fmt: skip
