@@ -225,7 +225,8 @@ STORIES = (
         "scaling", {**POOL, "policy": "fixed", "workers": 4, "loss": 0.1},
         crashes("coordinator clients w-1", 2, 2.1, 1, 30), 300,
         {"Client": "load=raises sizes=raises arrived=none-lost pending=none-lost closed=told",
-         "Dispatcher": "open=none-lost queues=all-tasks-end slots=all-tasks-end paid=cost occupancy=idle_probability",
+         "Dispatcher": "open=none-lost queues=all-tasks-end records=all-tasks-end paid=cost "
+                       "occupancy=idle_probability",
          "Worker": "session=wait_mean finished=executions",
          "Coordinator": "accepted=none-lost"},
     ),

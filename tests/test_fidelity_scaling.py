@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from fractions import Fraction
 from typing import Any
 
 import pytest
@@ -156,7 +157,7 @@ def exact(figure: str, expected: int, measured: int) -> Row:
 @fidelity
 def test_the_rule_of_kubernetes(request: pytest.FixtureRequest) -> None:
     rows = [
-        exact(f"{current} at {metric} of {target}", wanted, desired(current, metric, target))
+        exact(f"{current} at {metric} of {target}", wanted, desired(current, 0, Fraction(metric), Fraction(target)))
         for current, metric, target, wanted in ((3, 200, 100, 6), (4, 50, 100, 2), (50, 90, 75, 60), (10, 105, 100, 10))
     ]
     agree(request, "autoscaler, desired", rows, source=KUBERNETES)

@@ -106,7 +106,7 @@ def test_choices_keeps_queues_short(seed: int) -> None:
     for second in range(20, 190, 5):
         sim.run(until=second)
         root = measures.coordinator(sim)
-        lengths += [slot.load_shown(sim.now, root.slack) for slot in root.slots.values()]
+        lengths += [record.load_shown(sim.now, root.slack) for record in root.records.values()]
     assert sum(length > 5 for length in lengths) < 0.02 * len(lengths), "hardly any"
 
 

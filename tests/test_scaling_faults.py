@@ -163,7 +163,7 @@ def test_whoever_joins_unasked_is_taken_if_there_is_room() -> None:
     sim.run(until=8.5)
     assert [one.role for one in new] == ["worker", "worker"]
     assert all(isinstance(one, Worker) and one.status == "ready" for one in new)
-    assert all(one.id in measures.coordinator(sim).slots for one in new)
+    assert all(one.id in measures.coordinator(sim).records for one in new)
 
 
 def test_a_drained_worker_finishes_first() -> None:
@@ -203,7 +203,7 @@ def test_teams_keep_their_share_of_the_bounds() -> None:
         ("lead-2", 1, 3),
         ("lead-3", 1, 3),
     ]
-    assert [len(lead.slots) for lead in leads] == [3, 2, 2]
+    assert [len(lead.records) for lead in leads] == [3, 2, 2]
     sim.apply("spike x20 for 20s")
     for second in range(2, 30):
         sim.run(until=second)
@@ -271,11 +271,11 @@ class Twice(Coordinator):
 class Credulous(Coordinator):
     """Takes a task for done as soon as it has been given out."""
 
-    def assign(self, slot: Any, task: Any) -> None:
-        super().assign(slot, task)
+    def assign(self, record: Any, task: Any) -> None:
+        super().assign(record, task)
         if task.id % 10 == 0:
             self.close(task)
-            self.end(task, 0, 0, slot.id)
+            self.end(task, 0, 0, record.id)
 
 
 class Greedy(Coordinator):
@@ -289,8 +289,8 @@ class Greedy(Coordinator):
 class Ruthless(Coordinator):
     """Sends workers away in the middle of their work."""
 
-    def drain(self, slot: Any) -> None:
-        self.let_go(slot)
+    def drain(self, record: Any) -> None:
+        self.let_go(record)
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine.duration import SECOND
-from scenarios.scaling.policies import Autoscaler, Behaviour, RatePolicy, Select, desired_with_starting
+from scenarios.scaling.policies import Autoscaler, Behaviour, RatePolicy, Select, desired
 
 TARGETS = (Fraction(1, 2), Fraction(7, 10), Fraction(1), Fraction(3, 2))
 LOADS = tuple([Fraction(tenth, 20) for tenth in range(0, 41, 2)])
@@ -54,7 +54,7 @@ def test_the_rule_pod_by_pod() -> None:
     for ready, starting, missing in itertools.product(range(7), range(5), range(4)):
         for load, target in itertools.product(LOADS, TARGETS):
             for current in {ready + starting + missing, ready + missing, ready + starting + missing + 3}:
-                found = desired_with_starting(ready, starting, load, target, missing=missing, current=current)
+                found = desired(ready, starting, load, target, missing=missing, current=current)
                 expected = by_the_book(ready, starting, missing, load, target, current)
                 assert found == expected, (ready, starting, missing, load, target, current)
                 compared += 1
@@ -74,16 +74,16 @@ def test_the_rule_pod_by_pod() -> None:
 def test_of_those_that_are_ready_also_where_it_asks_for_just_them(
     ready: int, starting: int, load: Fraction, wanted: int
 ) -> None:
-    assert desired_with_starting(ready, starting, load, Fraction(7, 10)) == wanted
+    assert desired(ready, starting, load, Fraction(7, 10)) == wanted
 
 
 def test_those_that_say_nothing_speak_against_a_change() -> None:
     target = Fraction(1, 2)
-    assert desired_with_starting(4, 0, Fraction(1), target) == 8
-    assert desired_with_starting(4, 0, Fraction(1), target, missing=2) == 8, "idle, in a pool of six"
-    assert desired_with_starting(4, 0, Fraction(1), target, missing=4) == 8, "now the load is just right"
-    assert desired_with_starting(6, 0, Fraction(1, 10), target) == 2
-    assert desired_with_starting(4, 0, Fraction(1, 10), target, missing=2) == 5, "busy all the time"
+    assert desired(4, 0, Fraction(1), target) == 8
+    assert desired(4, 0, Fraction(1), target, missing=2) == 8, "idle, in a pool of six"
+    assert desired(4, 0, Fraction(1), target, missing=4) == 8, "now the load is just right"
+    assert desired(6, 0, Fraction(1, 10), target) == 2
+    assert desired(4, 0, Fraction(1, 10), target, missing=2) == 5, "busy all the time"
 
 
 class ByTheBook:

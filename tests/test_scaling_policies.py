@@ -19,7 +19,6 @@ from scenarios.scaling.policies import (
     Stabiliser,
     affordable,
     desired,
-    desired_with_starting,
     for_queue,
     for_rate,
 )
@@ -44,19 +43,19 @@ SHRINK = (RatePolicy("pods", 4, MINUTE), RatePolicy("percent", 10, MINUTE))
     ],
 )
 def test_the_ratio_with_its_tolerance(current: int, metric: int, target: int, wanted: int) -> None:
-    assert desired(current, metric, target) == wanted
+    assert desired(current, 0, Fraction(metric), Fraction(target)) == wanted
 
 
 def test_those_that_start_count_as_idle() -> None:
     target = Fraction(7, 10)
-    assert desired_with_starting(4, 0, Fraction(1), target) == 6
-    assert desired_with_starting(4, 2, Fraction(1), target) == 6, "those two are enough"
-    assert desired_with_starting(4, 4, Fraction(1), target) == 8, "no fewer, before they have begun"
-    assert desired_with_starting(10, 1, Fraction(1), target) == 15
-    assert desired_with_starting(4, 2, Fraction(7, 10), target) == 6, "within the tolerance nothing changes"
-    assert desired_with_starting(4, 2, Fraction(3, 10), target) == 2
-    assert desired_with_starting(0, 3, Fraction(0), target) == 3
-    assert desired_with_starting(0, 0, Fraction(0), target) == 1
+    assert desired(4, 0, Fraction(1), target) == 6
+    assert desired(4, 2, Fraction(1), target) == 6, "those two are enough"
+    assert desired(4, 4, Fraction(1), target) == 8, "no fewer, before they have begun"
+    assert desired(10, 1, Fraction(1), target) == 15
+    assert desired(4, 2, Fraction(7, 10), target) == 6, "within the tolerance nothing changes"
+    assert desired(4, 2, Fraction(3, 10), target) == 2
+    assert desired(0, 3, Fraction(0), target) == 3
+    assert desired(0, 0, Fraction(0), target) == 1
 
 
 def test_shrinking_by_four_or_by_a_tenth_each_minute() -> None:

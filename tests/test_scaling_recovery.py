@@ -29,20 +29,20 @@ def dispatchers(sim: Simulation) -> list[Dispatcher]:
 
 def wrong_tables(one: Dispatcher) -> list[str]:
     """Which of the tables that a dispatcher derives from its books are not as these say."""
-    ready = [slot for slot in one.slots.values() if slot.state == "ready"]
+    ready = [record for record in one.records.values() if record.state == "ready"]
     free = set(one._free)
     wrong = []
     if one._ready != ready:
         wrong.append("ready")
-    if [slot for group in one._by_kind for slot in group] != sorted(ready, key=lambda slot: slot.kind):
+    if [record for group in one._by_kind for record in group] != sorted(ready, key=lambda record: record.kind):
         wrong.append("kinds")
     if one.waiting != sum(task.queued for task in one.open.values()):
         wrong.append("waiting")
-    if one._central and any((slot.free_at, slot.id) not in free for slot in ready if not slot.stalled):
+    if one._central and any((record.free_at, record.id) not in free for record in ready if not record.stalled):
         wrong.append("free")
     if one.waiting and ready and not one._central:
         wrong.append("a task waits beside the ready")
-    may_have_one = any(not slot.stalled for slot in ready)
+    may_have_one = any(not record.stalled for record in ready)
     if one.waiting and one._central and may_have_one and ("free",) not in one.ctx.timers:
         wrong.append("a task waits, and nobody wakes")
     return wrong
@@ -80,7 +80,7 @@ def test_who_left_while_starting_is_not_paid_for_ever(seed: int) -> None:
 def settled(sim: Simulation) -> None:
     """Those who are in the books are those who are there."""
     there = {one.id for one in measures.workers(sim) if sim.lifecycle.is_alive(one.id)}
-    books = {slot.id for one in measures.managers(sim) for slot in one.slots.values()}
+    books = {record.id for one in measures.managers(sim) for record in one.records.values()}
     starting = {one.id for one in measures.workers(sim) if one.status == "starting"}
     assert books - starting == there - starting
 
@@ -179,7 +179,7 @@ VALUES: dict[type, tuple[Any, ...]] = {
     bool: (False, True),
     tuple: ((), (0,), (-1, 10**30), tuple(range(500))),
 }
-KINDS = ("Submit", "Accepted", "Ended", "Assign", "Result", "Refused", "Hello", "Beat", "Retire")
+KINDS = ("Submit", "Accepted", "Ended", "Assign", "Result", "Refused", "Hello", "Heartbeat", "Retire")
 
 
 def edited(message: Any, draws: Stream) -> Any:

@@ -8,10 +8,10 @@ from engine.duration import MILLISECOND
 from engine.protocols.bounded import Recent
 from engine.protocols.sequences import Numbers
 from scenarios.scaling import messages, notes
-from scenarios.scaling.books import Task
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR, LOW, NOBODY, NORMAL
 from scenarios.scaling.params import ScalingParams
+from scenarios.scaling.records import Task
 
 SHED_NORMAL = 3  # times the threshold of `shed`, from which on normal priorities are turned away, too
 ANSWERS_TOGETHER = 50 * MILLISECOND  # tasks that come within this time are answered together
@@ -78,22 +78,22 @@ class Coordinator(Manager):
         super().check()
         if not self.leads:
             return
-        leads = self.slots.values()
-        if self.degraded != all(slot.saturated for slot in leads):
+        leads = self.records.values()
+        if self.degraded != all(lead.saturated for lead in leads):
             self.degraded = not self.degraded
-            waiting = sum(max(0, len(slot.tasks) - slot.capacity) for slot in leads)
-            workers = sum(slot.capacity for slot in leads)
+            waiting = sum(max(0, len(lead.tasks) - lead.capacity) for lead in leads)
+            workers = sum(lead.capacity for lead in leads)
             self.ctx.note(notes.Degraded(waiting, workers) if self.degraded else notes.Relieved(waiting, self.shed))
 
-    def on_beat(self, sender: int, beat: messages.Beat) -> None:
+    def on_heartbeat(self, sender: int, beat: messages.Heartbeat) -> None:
         """What a lead was given a while ago and does not have was lost on the way, or its result was."""
-        super().on_beat(sender, beat)
-        slot = self.slots.get(sender) if self.leads else None
-        if slot is not None:
+        super().on_heartbeat(sender, beat)
+        lead = self.records.get(sender) if self.leads else None
+        if lead is not None:
             holds = set(beat.holds)
-            for task in list(slot.tasks.values()):
+            for task in list(lead.tasks.values()):
                 if task.id not in holds and self.now - task.sent > self.leases.length:
-                    self.take_back(slot, task, "its team knows nothing of it")
+                    self.take_back(lead, task, "its team knows nothing of it")
 
 
 class Lead(Manager):
@@ -112,8 +112,8 @@ class Lead(Manager):
     def beat(self) -> None:
         """Say that it lives, and what its team can do."""
         ready = len(self._ready)
-        busy = sum(slot.busy or 0 for slot in self._ready) // max(1, ready)
-        self.ctx.send(COORDINATOR, messages.Beat(busy, ready, self.degraded, tuple(self.open)))
+        busy = sum(worker.busy or 0 for worker in self._ready) // max(1, ready)
+        self.ctx.send(COORDINATOR, messages.Heartbeat(busy, ready, self.degraded, tuple(self.open)))
         self.ctx.set_timer(("beat",), self._heartbeat)
 
     def on_assign(self, sender: int, task: messages.Assign) -> None:

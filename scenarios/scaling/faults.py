@@ -6,7 +6,7 @@ from typing import Any
 
 from engine.agent import Agent
 from engine.misbehaviour import Misbehaviour
-from scenarios.scaling.messages import Beat, Result
+from scenarios.scaling.messages import Heartbeat, Result
 from scenarios.scaling.worker import Worker
 
 SLOW_BY = 8  # how many times longer a slow worker takes
@@ -38,7 +38,7 @@ class Liar(Misbehaviour):
     """says that it is always busy, so that the pool grows for nothing"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
-        return message.but(busy=1000) if isinstance(message, Beat) else message
+        return message.but(busy=1000) if isinstance(message, Heartbeat) else message
 
 
 class Duplicator(Misbehaviour):

@@ -6,14 +6,14 @@ from collections import deque
 from fractions import Fraction
 from typing import ClassVar
 
-from engine.duration import SECOND, format_duration
+from engine.duration import SECOND, at_least, format_duration
 from scenarios.scaling import notes, policies
-from scenarios.scaling.books import Slot, Task
 from scenarios.scaling.dispatcher import Dispatcher
 from scenarios.scaling.forecast import Forecast
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.params import ScalingParams
 from scenarios.scaling.policies import Autoscaler, Behaviour, Counted, RatePolicy
+from scenarios.scaling.records import Task, WorkerRecord
 
 SERVING = frozenset({"ready", "suspected", "starting"})  # states that count as part of the pool
 BACKLOG_OVER = 4  # intervals in which a forecast means to work off what waits already
@@ -65,7 +65,7 @@ class Manager(Dispatcher):
 
     def accept(self, task: Task) -> None:
         if self.now >= self._warm > self.occupancy.since:
-            self.occupancy.begin(self.now, () if self._central else [slot.ends for slot in self.slots.values()])
+            self.occupancy.begin(self.now, () if self._central else [worker.ends for worker in self.records.values()])
         self.came += 1
         self.came_work += task.work
         super().accept(task)
@@ -74,7 +74,7 @@ class Manager(Dispatcher):
 
     def size(self) -> int:
         """Workers that are part of the pool: those that drain or leave are not."""
-        return sum(slot.state in SERVING for slot in self.slots.values())
+        return sum(worker.state in SERVING for worker in self.records.values())
 
     def scale(self) -> None:
         """Decide, and act."""
@@ -127,20 +127,18 @@ class Manager(Dispatcher):
             return policies.for_queue(many, self._target), "one task is here" if many == 1 else f"{many} tasks are here"
         if self.policy == "predictive":
             return self.foresee()
-        states = [slot.state for slot in self.slots.values() if slot.state != "ready" or slot.busy is None]
-        busy = [slot.busy for slot in self.slots.values() if slot.state == "ready" and slot.busy is not None]
+        busy = [worker.busy for worker in self.records.values() if worker.state == "ready" and worker.busy is not None]
         if not busy:
             return self.wanted, "no worker has said how busy it is"
         share = Fraction(sum(busy), 1000 * len(busy))
-        missing = states.count("suspected") + states.count("ready")
-        wanted = policies.desired_with_starting(
-            len(busy), states.count("starting"), share, self._target, missing=missing, current=self.wanted
-        )
+        starting = sum(worker.state == "starting" for worker in self.records.values())
+        missing = self.size() - len(busy) - starting
+        wanted = policies.desired(len(busy), starting, share, self._target, missing=missing, current=self.wanted)
         return wanted, f"the workers are busy for {round(100 * share)}% of their time"
 
     def foresee(self) -> tuple[int, str]:
         """Enough for the highest rate until a worker that is asked for now would be ready, and for what waits."""
-        steps = 1 + policies.ceiling(round(self.given.startup * SECOND), self._interval)
+        steps = 1 + at_least(round(self.given.startup * SECOND), self._interval)
         service = Fraction(self.came_work, self.came * SECOND) if self.came else 1 / Fraction(self.given.service_rate)
         rate = Fraction(max(self.forecast.ahead(steps))).limit_denominator(1000)
         wanted = policies.for_rate(rate, service, self._target)
@@ -163,24 +161,24 @@ class Manager(Dispatcher):
         self.scaler.begin(self.ctx.steady, self.wanted)
         self.pressed, self.held = False, -1
 
-    # Making it so
+    # Starting and draining workers
 
     def resize(self) -> None:
         """Start or let go as many workers as it takes."""
         missing = self.wanted - self.size()
         if missing > 0:
-            back = [slot for slot in self.slots.values() if slot.state == "draining" and slot.pace < 2000]
-            for slot in back[:missing]:
-                self.turn_to("ready", slot)  # cheaper than a new one
+            back = [worker for worker in self.records.values() if worker.state == "draining" and worker.pace < 2000]
+            for worker in back[:missing]:
+                self.turn_to("ready", worker)  # cheaper than a new one
             for _ in range(missing - len(back)):
                 self.start_worker()
         elif missing < 0:
-            may_go = [slot for slot in self.slots.values() if slot.state in ("ready", "starting")]
-            for slot in sorted(may_go, key=self.dispensable)[:-missing]:
-                if slot.state == "starting":
-                    self.let_go(slot)
+            may_go = [worker for worker in self.records.values() if worker.state in ("ready", "starting")]
+            for worker in sorted(may_go, key=self.dispensable)[:-missing]:
+                if worker.state == "starting":
+                    self.let_go(worker)
                 else:
-                    self.drain(slot)
+                    self.drain(worker)
 
     def start_worker(self) -> None:
         """One more, of the kind of which there are fewest."""
@@ -189,12 +187,12 @@ class Manager(Dispatcher):
 
     def many_of(self, kind: int) -> int:
         """How many workers of a kind there are."""
-        return sum(slot.kind == kind and slot.state in SERVING for slot in self.slots.values())
+        return sum(worker.kind == kind and worker.state in SERVING for worker in self.records.values())
 
-    def dispensable(self, slot: Slot) -> tuple[bool, int, int, int]:
-        """Who goes first: those that have not begun, of the commonest kind, with the least to do, the youngest."""
-        same = self.many_of(slot.kind) if self.given.kinds > 1 else 0
-        return slot.state != "starting", -same, len(slot.tasks), -slot.id
+    def dispensable(self, worker: WorkerRecord) -> tuple[bool, int, int, int]:
+        """The order in which workers go: still starting, of the commonest kind, with the fewest tasks, youngest."""
+        same = self.many_of(worker.kind) if self.given.kinds > 1 else 0
+        return worker.state != "starting", -same, len(worker.tasks), -worker.id
 
     def has_room(self) -> bool:
         return self.size() < (self.wanted if self.policy == "fixed" else self.high)
@@ -207,7 +205,7 @@ class Manager(Dispatcher):
 
     def mind_saturation(self) -> None:
         """Turn low priorities away while the pool is as large as it may be, and too much waits all the same."""
-        waiting = self.waiting + sum(max(0, len(slot.tasks) - 1) for slot in self.slots.values())
+        waiting = self.waiting + sum(max(0, len(worker.tasks) - 1) for worker in self.records.values())
         threshold = self.given.shed * max(1, self.size())
         if self.degraded and waiting <= RELIEF * threshold:
             self.degraded = False
@@ -221,9 +219,8 @@ def _behaviour(params: ScalingParams) -> Behaviour:
     """The rule's defaults in Kubernetes, with the times of the parameters."""
     period = max(1, round(params.scale_period * SECOND))
     double = RatePolicy("percent", 100, period)
-    return Behaviour(
-        (RatePolicy("pods", 4, period), double), (double,), down_window=round(params.stabilisation * SECOND)
-    )
+    up, down = (RatePolicy("pods", 4, period), double), (double,)
+    return Behaviour(up, down, down_window=round(params.stabilisation * SECOND))
 
 
 def _season(params: ScalingParams) -> int:

@@ -1,4 +1,4 @@
-"""Who is who in a run of scaling, and what the books of several of them say together."""
+"""Who is who in a run of scaling, and what the records of several of them say together."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import cast
 from engine.duration import SECOND
 from engine.simulation import Simulation
 from engine.views.kept import kept_while
-from scenarios.scaling.books import Slot
 from scenarios.scaling.client import Client
 from scenarios.scaling.coordinator import Coordinator
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.records import WorkerRecord
 from scenarios.scaling.worker import Worker
 
 ON_THE_WAY = 1 * SECOND  # most that a task may take without a word
@@ -20,8 +20,7 @@ ON_THE_WAY = 1 * SECOND  # most that a task may take without a word
 
 def coordinator(sim: Simulation) -> Coordinator:
     """The coordinator, up or down."""
-    found: Coordinator = sim.agents[COORDINATOR]  # type: ignore[assignment]
-    return found
+    return cast("Coordinator", sim.agents[COORDINATOR])
 
 
 def managers(sim: Simulation) -> Sequence[Manager]:
@@ -30,9 +29,9 @@ def managers(sim: Simulation) -> Sequence[Manager]:
     return cast("Sequence[Manager]", sim.agents[1 : leads + 1] if leads else sim.agents[:1])
 
 
-def slots(sim: Simulation) -> list[tuple[Manager, Slot]]:
-    """All that is in the books on workers, and who keeps them."""
-    return [(one, slot) for one in managers(sim) for slot in one.slots.values()]
+def records(sim: Simulation) -> list[tuple[Manager, WorkerRecord]]:
+    """The record of each worker, and the manager that keeps it."""
+    return [(one, record) for one in managers(sim) for record in one.records.values()]
 
 
 def workers(sim: Simulation) -> list[Worker]:
@@ -78,10 +77,19 @@ def size(sim: Simulation) -> int:
     return sum(one.size() for one in managers(sim))
 
 
+def wanted(sim: Simulation) -> int:
+    """Workers that the policies ask for."""
+    return sum(one.wanted for one in managers(sim))
+
+
+def in_state(sim: Simulation, state: str) -> list[WorkerRecord]:
+    return [record for one in managers(sim) for record in one.records.values() if record.state == state]
+
+
 @kept_while()
 def in_use(sim: Simulation) -> tuple[int, int]:
     """Tasks that are worked on now, by the plan, and tasks that wait."""
     now = sim.now
-    loads = [slot.load_shown(now, one.slack) for one, slot in slots(sim)]
+    loads = [record.load_shown(now, one.slack) for one, record in records(sim)]
     waiting = sum(one.waiting for one in {*managers(sim), coordinator(sim)})
     return sum(load > 0 for load in loads), waiting + sum(load - 1 for load in loads if load)

@@ -84,8 +84,8 @@ class Unknown(Message):
     """I do not know you: say hello."""
 
 
-class Beat(Message):
-    """A heartbeat: the busy share of the time since the last one (thousandths), and what a lead has to offer."""
+class Heartbeat(Message):
+    """The busy share of the time since the last one (thousandths), and what a lead has to offer."""
 
     busy: Annotated[int, Meta(ge=0, le=1000)]
     capacity: Annotated[int, Meta(ge=0, le=100_000)] = 1  # workers
@@ -104,7 +104,7 @@ class Gone(Message):
 
 
 class Member(Agent):
-    """Hears what is well formed and meant for its like; all else is as if it had not come."""
+    """Ignores messages that are ill formed, or meant for another role."""
 
     shown_as: ClassVar[Mapping[str, str]] = {
         "agent": "worker boss",

@@ -29,8 +29,6 @@ class Done(Note):
 
 
 class Retry(Note):
-    """A task will be given out again after a while."""
-
     task: int
     worker: str
     attempt: int
@@ -44,8 +42,6 @@ class Retry(Note):
 
 
 class DeadLetter(Note):
-    """A task was given out too often."""
-
     task: int
     attempts: int
     why: str
@@ -62,8 +58,6 @@ class Shed(Note):
 
 
 class Degraded(Note):
-    """Too much waits, and there may be no more workers."""
-
     waiting: int
     workers: int
     tells = (
@@ -75,8 +69,6 @@ class Degraded(Note):
 
 
 class Relieved(Note):
-    """All are welcome again."""
-
     waiting: int
     shed: int
     tells = "{who} takes all priorities again; {shed} tasks were turned away so far."
@@ -89,24 +81,16 @@ class Spike(Note):
 
     factor: int
     length: int
-    tells = "{who} send {times} times as many tasks for {span}."
-    landmark = "∆ {times} times as many tasks"
     tone = "warn"
 
-    @property
-    def times(self) -> str:
-        """How many times as many."""
-        return f"{self.factor / 1000:g}"
+    def says(self) -> str:
+        return f"{{who}} send {self.factor / 1000:g} times as many tasks for {format_duration(self.length)}."
 
-    @property
-    def span(self) -> str:
-        """For how long."""
-        return format_duration(self.length)
+    def marks(self) -> str:
+        return f"∆ {self.factor / 1000:g} times as many tasks"
 
 
 class Closed(Note):
-    """Nothing more comes."""
-
     arrived: int
     tells = "{who} send no more tasks: {arrived:,} came, and the last ones are being done."
     landmark = "■ no more tasks come"
@@ -130,16 +114,12 @@ class Scaled(Note):
 
 
 class Grows(Scaled):
-    """More than before."""
-
     tells = "{who} wants more workers, {wanted} instead of {before}: {why}."
     landmark = "↑ {who} wants more: {before} → {wanted}"
     tone = "accent"
 
 
 class Shrinks(Scaled):
-    """Fewer than before."""
-
     tells = "{who} wants fewer workers, {wanted} instead of {before}: {why}."
     landmark = "↓ {who} wants fewer: {before} → {wanted}"
 
@@ -151,12 +131,9 @@ class Held(Note):
     recommended: int
     made: int
     why: str
-    tells = "{who} keeps {many}: {why}."
 
-    @property
-    def many(self) -> str:
-        """So many workers."""
-        return plural(self.at, "worker")
+    def says(self) -> str:
+        return f"{{who}} keeps {plural(self.at, 'worker')}: {{why}}."
 
 
 class Pool(Note):
@@ -169,8 +146,6 @@ class Pool(Note):
 
 
 class Policy(Note):
-    """A person has changed the rule."""
-
     name: str
     tells = "{who} decides on the number of workers by another rule: {name}."
     landmark = "◆ policy {name}"
@@ -178,8 +153,6 @@ class Policy(Note):
 
 
 class Routing(Note):
-    """A person has changed how tasks find their workers."""
-
     name: str
     tells = "{who} chooses workers for tasks by another rule: {name}."
     landmark = "◆ routing {name}"
@@ -187,8 +160,6 @@ class Routing(Note):
 
 
 class Detector(Note):
-    """A person has changed how it is told who is down."""
-
     name: str
     tells = "{who} tells by another detector who is down: {name}."
     landmark = "◆ detector {name}"
@@ -199,37 +170,26 @@ class Detector(Note):
 
 
 class Ready(Note):
-    """A worker has said hello, and may have tasks."""
-
     worker: str
     tells = "{who} has a new worker ready: {worker}."
     tone = "good"
 
 
 class Unwanted(Note):
-    """Somebody comes, and there is no place."""
-
     worker: str
     tells = "{who} sends {worker} away: there are enough workers."
 
 
 class Suspected(Note):
-    """A worker is silent for unusually long."""
-
     worker: str
     silence: int
-    tells = "{who} suspects {worker}, silent for {span}: no new tasks for it."
     tone = "warn"
 
-    @property
-    def span(self) -> str:
-        """For how long."""
-        return rounded(self.silence)
+    def says(self) -> str:
+        return f"{{who}} suspects {{worker}}, silent for {rounded(self.silence)}: no new tasks for it."
 
 
 class Trusted(Note):
-    """It is heard again."""
-
     worker: str
     tells = "{who} hears from {worker} again, and trusts it."
     tone = "good"
@@ -244,7 +204,6 @@ class Dead(Note):
     tone = "bad"
 
     def says(self) -> str:
-        """With what becomes of its tasks."""
         goes = ("it had nothing to do", "its task goes to others", "its tasks go to others")[min(2, self.tasks)]
         return f"{{who}} gives up on {{worker}}, whose lease has run out; {goes}."
 
@@ -259,7 +218,6 @@ class Ejected(Note):
     tone = "warn"
 
     def says(self) -> str:
-        """With what is wrong about it."""
         if self.why == "hoards":
             return "{who} replaces {worker}, which takes tasks and never gets any done."
         pace = f"{self.pace / 1000:.1f}"

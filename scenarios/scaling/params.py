@@ -60,9 +60,7 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     spread: Annotated[float, param("how many times as fast as the slowest the fastest workers are, by design",
                                    low=1.0, high=16.0)] = 1.0  # fmt: skip
     teams: Annotated[int, param("teams, each with a lead and one worker at least; 1: no leads", low=1, high=64)] = 1
-    detector: Annotated[Detector, param("who decides that a worker is down: a fixed limit, or what is unusual (φ)")] = (
-        "phi"
-    )
+    detector: Annotated[Detector, param("which silence is suspicious: a fixed time, or an unusual one (φ)")] = "phi"
     heartbeat: Annotated[float, param("time between a worker's heartbeats", unit="s", low=0.01, high=3600.0)] = 1.0
     timeout: Annotated[float, param("timeout: the silence after which a worker is suspected", unit="s", low=0.01,
                                     high=3600.0)] = 3.0  # fmt: skip
@@ -77,9 +75,7 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     eject: Annotated[float, param("a worker that takes so many times longer than expected is replaced; 0: never",
                                   low=0.0, high=1e6)] = 4.0  # fmt: skip
     budget: Annotated[float, param("budget: worker-seconds to be spent until the horizon", low=1.0, high=1e9)] = 1200.0
-    topology: Annotated[str, param("who is linked to whom in the drawing; messages go to anybody all the same")] = (
-        "mesh"
-    )
+    topology: Annotated[str, param("who is linked to whom in the drawing; messages reach anybody")] = "mesh"
 
     @property
     def leads(self) -> int:
@@ -107,6 +103,11 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     def speed_of(self, worker: int) -> int:
         """A worker's speed in thousandths: four grades from 1 to `spread`."""
         return round(1000 + (self.spread - 1.0) * 1000 * ((worker - 1) % 4) / 3)
+
+    def work_time(self, work: int, speed: int, *, is_specialist: bool) -> int:
+        """The µs that so much work takes a worker whose speed is so many thousandths."""
+        time = work * 1000 // speed
+        return time if is_specialist else time * round(self.mismatch * 1000) // 1000
 
     def bounds(self, manager: int) -> tuple[int, int]:
         """The fewest and the most workers of the coordinator, or of a lead."""

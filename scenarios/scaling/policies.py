@@ -9,38 +9,21 @@ from __future__ import annotations
 
 from collections import deque
 from fractions import Fraction
+from math import ceil
 from typing import Literal
 
 from msgspec import Struct
 
-from engine.duration import SECOND
+from engine.duration import SECOND, at_least
 
 TOLERANCE = Fraction(1, 10)
 
 
-def ceiling(numerator: int, denominator: int) -> int:
-    """⌈numerator / denominator⌉, exactly."""
-    return -(-numerator // denominator)
-
-
-def desired(current: int, metric: int | Fraction, target: int | Fraction, tolerance: Fraction = TOLERANCE) -> int:
-    """⌈current · metric / target⌉, or `current` where the metric is within the tolerance of its target."""
-    ratio = Fraction(metric) / Fraction(target)
-    return current if _within(ratio, tolerance) else _ceil(current * ratio)
-
-
-def desired_with_starting(
-    ready: int,
-    starting: int,
-    metric: Fraction,
-    target: Fraction,
-    tolerance: Fraction = TOLERANCE,
-    *,
-    missing: int = 0,
-    current: int | None = None,
+def desired(
+    ready: int, starting: int, metric: Fraction, target: Fraction, *, missing: int = 0, current: int | None = None
 ) -> int:
-    """`desired` for `ready` workers whose mean is `metric`, while others are starting, or are there and have not said
-    how busy they are (`missing`); `current` is how many there should be now, by default all of these.
+    """⌈ready · metric / target⌉, or `current` (by default all workers) where the mean `metric` of the `ready` ones is
+    within the tolerance of its target. Others may be `starting`, or not have said how busy they are (`missing`).
 
     As in Kubernetes, what is not known is taken for what speaks against a change: where the rule would grow the pool,
     those that start and those that are missing count as idle; where it would shrink it, those that are missing count as
@@ -50,31 +33,15 @@ def desired_with_starting(
         current = ready + starting + missing
     if ready == 0:
         return max(current, 1)
-    target = Fraction(target)
-    ratio = Fraction(metric) / target
-    grows_while_starting = starting > 0 and ratio > 1
-    if not grows_while_starting and not missing:
-        return current if _within(ratio, tolerance) else _ceil(ratio * ready)
-    total, count = metric * ready, ready
-    if missing and ratio != 1:
-        total += missing * max(Fraction(1), target) if ratio < 1 else 0
-        count += missing
-    if grows_while_starting:
+    ratio = metric / target
+    total, count = metric * ready, ready + missing
+    if ratio < 1:
+        total += missing * max(Fraction(1), target)
+    else:
         count += starting
-    damped = total / count / target
-    wanted = _ceil(damped * count)
-    turned = (ratio < 1 < damped) or (damped < 1 < ratio)
-    if _within(damped, tolerance) or turned or (damped < 1 and wanted > current) or (damped > 1 and wanted < current):
-        return current
-    return wanted
-
-
-def _within(ratio: Fraction, tolerance: Fraction) -> bool:
-    return abs(ratio - 1) <= tolerance
-
-
-def _ceil(number: Fraction) -> int:
-    return ceiling(number.numerator, number.denominator)
+    damped, wanted = total / count / target, ceil(total / target)
+    reverses = (ratio <= 1 or wanted < current) if damped > 1 else (ratio >= 1 or wanted > current)
+    return current if abs(damped - 1) <= TOLERANCE or (count > ready and reverses) else wanted
 
 
 class RatePolicy(Struct, frozen=True):
@@ -162,7 +129,7 @@ class RateLimiter:
         start = current - sum(by for when, by in self.changes if when > now - policy.period)
         if policy.kind == "pods":
             return start + sign * policy.value
-        return sign * ceiling(sign * start * (100 + sign * policy.value), 100)
+        return sign * at_least(sign * start * (100 + sign * policy.value), 100)
 
     def changed(self, now: int, by: int) -> None:
         """The pool was told to change by so many."""
@@ -196,13 +163,13 @@ class Autoscaler:
 
 def for_queue(in_system: int, target: Fraction) -> int:
     """Enough workers that each has `target` of the tasks that wait and run."""
-    return _ceil(Fraction(in_system) / target)
+    return ceil(Fraction(in_system) / target)
 
 
 def for_rate(rate: Fraction, service: Fraction, target: Fraction) -> int:
     """Enough workers that tasks which come at `rate` (a second) and take `service` (seconds) keep them busy for the
     share `target` of their time."""
-    return _ceil(rate * service / target)
+    return ceil(rate * service / target)
 
 
 def affordable(left: Fraction, time_left: Fraction, ahead: Fraction, low: int) -> int:

@@ -15,20 +15,18 @@ from typing import Any, ClassVar
 from msgspec.structs import replace
 
 from engine.agent import Agent
-from engine.declarations import arg, command, hears, liveness, metric, safety
+from engine.declarations import arg, command, counter, hears, liveness, metric, percentile, safety
 from engine.duration import MILLISECOND, SECOND, seconds
 from engine.errors import CommandError, ParameterError
 from engine.history.trace import Noted, TraceEvent
-from engine.premises import Theory
 from engine.protocols.sequences import Numbers
 from engine.protocols.workload import Load
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.streams import Stream
-from engine.views.panes import AgentRow, Column, NarrationLine
-from engine.views.stage import MessageKind, StageView, Words
-from engine.views.tone import Tone
-from scenarios.scaling import headlines, measures, notes, theory, views
+from engine.views.panes import Column, NarrationLine
+from engine.views.stage import MessageKind
+from scenarios.scaling import measures, notes, theory, views
 from scenarios.scaling.client import Client
 from scenarios.scaling.coordinator import Coordinator, Lead
 from scenarios.scaling.faults import Duplicator, Hoarder, Liar, Slow
@@ -80,7 +78,6 @@ class Scaling(Scenario):
     def __init__(self, params: Any = None) -> None:
         super().__init__(params)
         given = self.params
-        # A run ends when its tasks have; one whose tasks never end is stopped all the same.
         self._warm = given.warm
         self.horizon = DRAIN_LIMIT * given.horizon + 600.0
         if given.min_workers > given.max_workers:
@@ -163,11 +160,13 @@ class Scaling(Scenario):
 
     # What it counts
 
-    @hears(notes.Grows, notes.Shrinks, notes.Retry, notes.Suspected, notes.Draining, notes.Dead, notes.Ejected,
-           notes.DeadLetter)  # fmt: skip
+    @hears(notes.Grows, notes.Shrinks, notes.Suspected, notes.Draining, notes.Dead, notes.Ejected)
     def count(self, sim: Simulation, noted: Noted) -> None:
         sim.meters.count(noted.kind)
-        sim.meters.count(f"{noted.kind} by {noted.agent}")
+
+    @hears(notes.Retry)
+    def count_retry(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count(f"retry by {noted.agent}")
 
     @hears(notes.Done, notes.DeadLetter)
     def end_task(self, sim: Simulation, noted: Noted) -> None:
@@ -223,15 +222,8 @@ class Scaling(Scenario):
         """tasks whose result came"""
         return measures.done(sim)
 
-    @metric(unit="tasks")
-    def lost(self, sim: Simulation) -> int:
-        """tasks given up after too many tries: dead letters"""
-        return sim.meters.value("dead-letter")
-
-    @metric(unit="tasks")
-    def retried(self, sim: Simulation) -> int:
-        """times that a task was given out again"""
-        return sim.meters.value("retry")
+    lost = counter(notes.DeadLetter, "tasks given up after too many tries: dead letters", unit="tasks")
+    retried = counter(notes.Retry, "times that a task was given out again", unit="tasks")
 
     @metric(unit="tasks")
     def shed(self, sim: Simulation) -> int:
@@ -246,7 +238,7 @@ class Scaling(Scenario):
     @metric(unit="workers")
     def workers_wanted(self, sim: Simulation) -> int:
         """workers that the policy asks for"""
-        return sum(one.wanted for one in measures.managers(sim))
+        return measures.wanted(sim)
 
     @metric(theory="λ/(cμ) for a fixed pool", is_share=True)
     def utilisation(self, sim: Simulation) -> float | None:
@@ -274,20 +266,9 @@ class Scaling(Scenario):
         """mean time from arrival to completion, transport left out"""
         return self._mean(sim, "wait", "service", unit=SECOND)
 
-    @metric(unit="s", of="latency")
-    def latency_p50(self, sim: Simulation) -> float | None:
-        """time to result that half of the tasks stay below, transport included"""
-        return sim.meters.percentile("latency", 0.50)
-
-    @metric(unit="s", of="latency")
-    def latency_p95(self, sim: Simulation) -> float | None:
-        """time to result that 95 in 100 tasks stay below"""
-        return sim.meters.percentile("latency", 0.95)
-
-    @metric(unit="s", of="latency")
-    def latency_p99(self, sim: Simulation) -> float | None:
-        """time to result that 99 in 100 tasks stay below"""
-        return sim.meters.percentile("latency", 0.99)
+    latency_p50 = percentile("latency", 0.50, "time to result that half of the tasks stay below, transport included")
+    latency_p95 = percentile("latency", 0.95, "time to result that 95 in 100 tasks stay below")
+    latency_p99 = percentile("latency", 0.99, "time to result that 99 in 100 tasks stay below")
 
     @metric(unit="worker-seconds")
     def cost(self, sim: Simulation) -> float:
@@ -318,20 +299,18 @@ class Scaling(Scenario):
         elapsed, _ = self._span(sim)
         return spent / elapsed if elapsed else None
 
-    @metric(unit="results")
-    def duplicates(self, sim: Simulation) -> int:
-        """results of tasks that had ended already"""
-        return sim.meters.value("duplicates")
+    duplicates = counter("duplicates", "results of tasks that had ended already", unit="results")
 
     @metric(unit="s")
     def elapsed(self, sim: Simulation) -> float:
         """time since the start, or until the last task had ended"""
         return self._span(sim)[0] / SECOND
 
-    @metric(unit="tasks")
-    def executions(self, sim: Simulation) -> int:
-        """times that a worker did a task: more than `done` where work was done again, its result being lost or late"""
-        return sim.meters.value("executions")
+    executions = counter(
+        "executions",
+        "times that a worker did a task: more than `done` where work was done again, its result being lost or late",
+        unit="tasks",
+    )
 
     @metric(theory="P(W > t) = C·exp(−(cμ − λ)t), with Erlang's C, for a fixed pool with a central queue",
             is_share=True)  # fmt: skip
@@ -363,8 +342,8 @@ class Scaling(Scenario):
     def _workers_with(self, sim: Simulation, many: int) -> float | None:
         time = busy = 0
         for one in measures.managers(sim):
-            time += one.occupancy.span(sim.now) * max(1, len(one.slots))
-            busy += one.occupancy.busy_with(many, sim.now, [slot.ends for slot in one.slots.values()])
+            time += one.occupancy.span(sim.now) * max(1, len(one.records))
+            busy += one.occupancy.busy_with(many, sim.now, [record.ends for record in one.records.values()])
         return max(0.0, busy / time) if time > 0 else None
 
     # What must hold
@@ -413,8 +392,8 @@ class Scaling(Scenario):
         """a worker that was drained has nothing left that anybody waits for"""
         for one in measures.managers(sim):
             waits = {task for task in noted.data.held if task in one.open and one.open[task].worker == noted.agent}
-            if noted.agent in one.slots:
-                waits |= one.slots[noted.agent].tasks.keys()
+            if noted.agent in one.records:
+                waits |= one.records[noted.agent].tasks.keys()
             if waits:
                 return f"{sim.names[noted.agent]} leaves, and has {len(waits)} tasks that {one.name} waits for"
         return ""
@@ -442,33 +421,20 @@ class Scaling(Scenario):
     def sample(self, sim: Simulation) -> Mapping[str, float]:
         return {name: float(getattr(self, name)(sim) or 0.0) for name in SAMPLED} | views.sample(sim)
 
-    def states(self, sim: Simulation) -> bytes:
-        return views.states(sim)
-
-    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
-        return views.agent_row(sim, agent)
-
     message_kinds = (
         MessageKind("submit", "▸"),
         MessageKind("assign", "◆", "blue"),
         MessageKind("result", "●", "good"),
         MessageKind("accepted", "·", "dim", quiet=True),
-        MessageKind("beat", "·", "dim", quiet=True),
+        MessageKind("heartbeat", "·", "dim", quiet=True),
     )
-
-    def node_style(self, sim: Simulation, agent: Agent) -> tuple[Tone, str]:
-        return views.node_style(sim, agent)
-
-    def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
-
-    def detail(self, sim: Simulation, key: str) -> Words | None:
-        return views.detail(sim, key)
-
-    headlines = staticmethod(headlines.headlines)
-
-    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
-        return theory.theories(sim)
+    states = staticmethod(views.states)
+    agent_row = staticmethod(views.agent_row)
+    node_style = staticmethod(views.node_style)
+    stage = staticmethod(views.stage)
+    detail = staticmethod(views.detail)
+    headlines = staticmethod(views.headlines)
+    theories = staticmethod(theory.theories)
 
     def narrate(self, sim: Simulation, event: TraceEvent) -> NarrationLine | str | None:
         """Those who are one of a kind are told of as such; and workers join because the pool has them started."""

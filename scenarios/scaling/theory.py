@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping
 
 from engine.premises import Theory, broken_premise
 from engine.simulation import Simulation
@@ -24,7 +25,7 @@ def erlang_c(servers: int, load: float) -> float:
 
 
 def mean_wait(servers: int, arrival_rate: float, service_rate: float, variation: float = 1.0) -> float:
-    """The mean wait in M/M/c, in seconds; endless for a load that is too high. With a squared coefficient of variation
+    """The mean wait in M/M/c, in seconds; infinite for a load that is too high. With a squared coefficient of variation
     of the work other than 1 it is exact for one server (Pollaczek 1930, Khinchine 1932), and close for more."""
     spare = servers * service_rate - arrival_rate
     if spare <= 0 or math.isinf(variation):
@@ -33,15 +34,10 @@ def mean_wait(servers: int, arrival_rate: float, service_rate: float, variation:
 
 
 def variation(service: str, tail: float) -> float:
-    """The squared coefficient of variation of the work; endless for a Pareto tail of 2 and below."""
-    match service:
-        case "deterministic":
-            return 0.0
-        case "uniform":
-            return 1.0 / 3.0
-        case "pareto":
-            return 1.0 / (tail * (tail - 2.0)) if tail > 2.0 else math.inf
-    return 1.0
+    """The squared coefficient of variation of the work; infinite for a Pareto tail of 2 and below."""
+    if service == "pareto":
+        return 1.0 / (tail * (tail - 2.0)) if tail > 2.0 else math.inf
+    return {"deterministic": 0.0, "uniform": 1.0 / 3.0}.get(service, 1.0)
 
 
 def time_with_choices(choices: int, load: float) -> float:
@@ -103,7 +99,7 @@ def share_with(tasks: int, choices: int, load: float) -> float:
 # --- of a run -------------------------------------------------------------------------------------
 
 
-def theories(sim: Simulation) -> dict[str, Theory]:
+def theories(sim: Simulation, measured: Mapping[str, object]) -> dict[str, Theory]:
     """What theory says of the figures; where its premises do not hold any more, why it says nothing."""
     expected = expectations(sim)
     broken = broken_premise(sim.disturbed)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import groupby
 
 from msgspec.structs import replace
@@ -11,15 +12,15 @@ from engine.duration import SECOND, brief_duration
 from engine.history.describe import plural, some
 from engine.simulation import Simulation
 from engine.views.lifelines import lifelines
-from engine.views.panes import AgentRow
+from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.stage import Curve, Lifelines, LifeState, Period, Plot, Pool, PoolWorker, StagePart, StageView, Words
 from engine.views.tone import Health, Tone
 from scenarios.scaling import measures
-from scenarios.scaling.books import Slot, Task
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.notes import rounded
+from scenarios.scaling.records import Task, WorkerRecord
 from scenarios.scaling.worker import Worker
 from scenarios.traces import PRIORITIES
 
@@ -28,6 +29,8 @@ MOST = 8  # tasks that are told of one by one
 WINDOW = 60 * SECOND  # of the lifelines
 LINES = 60  # workers that have one, at most
 RUSH = 1.5  # times the usual load is worth a word
+MANY = 3  # waiting tasks per worker, above which the pool is behind
+BEHIND = 45  # the rank of that headline
 IDLE, BUSY, STARTING, LEAVES, SUSPECTED, DOWN = range(1, 7)
 STATES = (
     LifeState("▁", "idle", "dim"),
@@ -37,15 +40,15 @@ STATES = (
     LifeState("?", "suspected", "warn"),
     LifeState("✕", "down", "bad", once=True),
 )
-OF_SLOT = {"starting": STARTING, "draining": LEAVES, "leaving": LEAVES, "suspected": SUSPECTED}
+OF_RECORD = {"starting": STARTING, "draining": LEAVES, "leaving": LEAVES, "suspected": SUSPECTED}
 
 
 def sample(sim: Simulation) -> dict[str, float]:
     """Values over time that are no figures."""
-    slots, load = measures.slots(sim), measures.clients(sim)
+    records, load = measures.records(sim), measures.clients(sim)
     return {
-        "ready": float(sum(slot.state == "ready" for _, slot in slots)),
-        "utilisation": measures.in_use(sim)[0] / max(1, len(slots)),
+        "ready": float(sum(record.state == "ready" for _, record in records)),
+        "utilisation": measures.in_use(sim)[0] / max(1, len(records)),
         "offered": 0.0 if load.closed else load.load.rate(sim.now) / sim.params.service_rate,
     }
 
@@ -54,47 +57,57 @@ def states(sim: Simulation) -> bytes:
     """What each worker of the pool is at."""
     found, agents, is_alive = bytearray(len(sim.agents)), sim.agents, sim.lifecycle.is_alive
     for boss in measures.managers(sim):
-        for worker, slot in boss.slots.items():
+        for worker, record in boss.records.items():
             if not is_alive(worker):
                 found[worker] = DOWN
-            elif slot.state != "ready":
-                found[worker] = OF_SLOT[slot.state]
+            elif record.state != "ready":
+                found[worker] = OF_RECORD[record.state]
             else:
                 found[worker] = BUSY if vars(agents[worker])["task"] is not None else IDLE
     return bytes(found)
 
 
+def headlines(sim: Simulation) -> Iterator[Headline]:
+    """That tasks pile up, and how many workers are still to come."""
+    ready, starting = len(measures.in_state(sim, "ready")), len(measures.in_state(sim, "starting"))
+    waiting = measures.in_use(sim)[1]
+    if waiting > MANY * max(1, ready):
+        brief = f"{plural(waiting, 'task')} wait for {plural(ready, 'worker')}"
+        more = f"; {starting} more still start{'s' * (starting == 1)}" if starting else "; nobody else is on the way"
+        yield Headline((f"{brief}{more}", brief), "warn", BEHIND)
+
+
 # --- agents ---------------------------------------------------------------------------------------
 
 
-def _books_on(sim: Simulation, worker: int) -> tuple[Manager, Slot] | None:
-    """Who keeps books on a worker, and what they say."""
-    return next(((one, one.slots[worker]) for one in measures.managers(sim) if worker in one.slots), None)
+def _record_of(sim: Simulation, worker: int) -> tuple[Manager, WorkerRecord] | None:
+    """A worker's manager, and its record there."""
+    return next(((one, one.records[worker]) for one in measures.managers(sim) if worker in one.records), None)
 
 
 def _look(sim: Simulation, worker: Worker) -> tuple[Health, str, Tone]:
     """A worker's health as people see it, starting and draining included, and its state."""
-    health, found = sim.health(worker.id), _books_on(sim, worker.id)
+    health, found = sim.health(worker.id), _record_of(sim, worker.id)
     if found is None:
         down = not sim.lifecycle.is_alive(worker.id)
         return health, "given up" if down else "starting" if worker.status == "starting" else "not in the pool", "dim"
-    boss, slot = found
+    boss, record = found
     is_well = health in (Health.UP, Health.SLOW)
-    if slot.state == "starting":
+    if record.state == "starting":
         left = rounded(worker.ready_at - sim.now)
         text = f"starts in {left}" if worker.ready_at > sim.now else "starting"
         return Health.STARTING if is_well else health, text, "dim"
-    if slot.state in ("draining", "leaving"):
-        text = f"drains, {len(slot.tasks)} left" if slot.tasks else "leaves"
-        return Health.DRAINING if is_well else health, text, "warn" if slot.stalled else "dim"
-    if slot.state == "suspected" or slot.stalled:
-        return health, "suspected" if slot.state == "suspected" else "behind its plan", "warn"
-    load = slot.load_shown(sim.now, boss.slack)
+    if record.state in ("draining", "leaving"):
+        text = f"drains, {len(record.tasks)} left" if record.tasks else "leaves"
+        return Health.DRAINING if is_well else health, text, "warn" if record.stalled else "dim"
+    if record.state == "suspected" or record.stalled:
+        return health, "suspected" if record.state == "suspected" else "behind its plan", "warn"
+    load = record.load_shown(sim.now, boss.slack)
     return health, "idle" if not load else "works" if load == 1 else f"works, {load - 1} wait", "good"
 
 
-def _suspicion(boss: Manager, slot: Slot) -> float | None:
-    return None if slot.state == "starting" else slot.detector.suspicion(boss.ctx.steady)
+def _suspicion(boss: Manager, record: WorkerRecord) -> float | None:
+    return None if record.state == "starting" else record.detector.suspicion(boss.ctx.steady)
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
@@ -102,10 +115,10 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Worker):
         health, state, tone = _look(sim, agent)
         team, cells, load = sim.names[agent.boss] if sim.params.leads else "", ("", "", ""), 0.0
-        if found := _books_on(sim, agent.id):
-            boss, slot = found
-            suspicion, load = _suspicion(boss, slot), (slot.busy or 0) / 1000
-            pace = "" if slot.pace == 1000 else f"{slot.pace / 1000:.1f}x"
+        if found := _record_of(sim, agent.id):
+            boss, record = found
+            suspicion, load = _suspicion(boss, record), (record.busy or 0) / 1000
+            pace = "" if record.pace == 1000 else f"{record.pace / 1000:.1f}x"
             cells = f"{100 * load:.0f}%", "" if suspicion is None else f"{suspicion:.1f}", pace
         row = row_of(sim, agent, state, len(agent.held), agent.done, *cells, team, tone=tone)
         return replace(row, health=health, load=load)
@@ -113,15 +126,14 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         return row_of(sim, agent, "", *[""] * 6, tone="accent")
     state = "saturated" if agent.degraded else f"{agent.waiting} wait" if agent.waiting else "no queue"
     done = measures.done(sim) if agent.id == COORDINATOR else 0
-    return row_of(
-        sim, agent, state, len(agent.open), done or "", *[""] * 4, tone="warn" if agent.degraded else "accent"
-    )
+    tone = "warn" if agent.degraded else "accent"
+    return row_of(sim, agent, state, len(agent.open), done or "", *[""] * 4, tone=tone)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """An agent in the network drawing."""
     if isinstance(agent, Worker):
-        found = _books_on(sim, agent.id)
+        found = _record_of(sim, agent.id)
         return _look(sim, agent)[2], str(len(found[1].tasks) or "") if found else ""
     return "accent", ""
 
@@ -144,10 +156,10 @@ def lives(sim: Simulation) -> Lifelines:
     """The lifelines of the workers, with the queue and the size of the pool above them."""
     now, since = states(sim), max(0, sim.now - WINDOW)
     came, left = sim.lifecycle.joined, sim.lifecycle.departures
-    # Those stay longest with whom something is the matter, then those who came of late. Who was given up, or left, is
-    # in nobody's books.
+    # Where rows are scarce, workers in trouble keep theirs, then newcomers. The dead and the departed have no record.
     weights = {
-        slot.id: 2 * (now[slot.id] > STARTING) + (came.get(slot.id, 0) > since) for _, slot in measures.slots(sim)
+        record.id: 2 * (now[record.id] > STARTING) + (came.get(record.id, 0) > since)
+        for _, record in measures.records(sim)
     }
     gone = [agent for agent, time in left.items() if time > since and isinstance(sim.agents[agent], Worker)]
     dead = [one.id for one in measures.workers(sim) if not sim.lifecycle.is_alive(one.id)]
@@ -169,7 +181,7 @@ def lives(sim: Simulation) -> Lifelines:
 def _headline(sim: Simulation) -> str:
     """How many tasks come, and how many the workers that are ready can do."""
     them, given = measures.clients(sim), sim.params
-    speeds = [vars(sim.agents[slot.id])["speed"] for _, slot in measures.slots(sim) if slot.state == "ready"]
+    speeds = [vars(sim.agents[record.id])["speed"] for record in measures.in_state(sim, "ready")]
     able = f"{plural(len(speeds), 'worker')} can do up to {_rate(sum(speeds) / 1000 * given.service_rate)}"
     if them.closed:
         return f"No more tasks come; {able} a second"
@@ -184,27 +196,26 @@ def _rate(tasks: float) -> str:
 
 def _note(sim: Simulation, agent: int) -> tuple[str, Tone]:
     """How a worker is, or what it has."""
-    worker, found = sim.agents[agent], _books_on(sim, agent)
+    worker, found = sim.agents[agent], _record_of(sim, agent)
     assert isinstance(worker, Worker) and found is not None
-    boss, slot = found
+    boss, record = found
     _, text, tone = _look(sim, worker)
-    if tone == "good" and sim.params.routing == "central" and slot.tasks:
-        text = f"task {next(iter(slot.tasks))}"
-    if slot.state == "suspected" or sim.health(agent) == Health.CRASHED:
-        suspicion = _suspicion(boss, slot)
+    if tone == "good" and sim.params.routing == "central" and record.tasks:
+        text = f"task {next(iter(record.tasks))}"
+    if record.state == "suspected" or sim.health(agent) == Health.CRASHED:
+        suspicion = _suspicion(boss, record)
         text = text if suspicion is None else f"silent, suspicion {suspicion:.1f}"
     return text, "dim" if tone == "good" else tone
 
 
 def _levels(sim: Simulation) -> tuple[Curve, ...]:
     """What waits, and how many workers are there and wanted, over time."""
-    times, ready = sim.series.times, sum(slot.state == "ready" for _, slot in measures.slots(sim))
-    wanted = sum(one.wanted for one in measures.managers(sim))
+    times = sim.series.times
     xs = tuple([time / SECOND for time in (*times, sim.now)])
     now = {
         "queue": ("waiting", measures.in_use(sim)[1]),
-        "ready": ("ready", ready),
-        "workers_wanted": ("wanted", wanted),
+        "ready": ("ready", len(measures.in_state(sim, "ready"))),
+        "workers_wanted": ("wanted", measures.wanted(sim)),
     }
     known = {name: sim.series[name] or (0.0,) * len(times) for name in now}
     return tuple([Curve(label, xs, (*known[name], float(last))) for name, (label, last) in now.items()])
@@ -224,7 +235,7 @@ def _rushes(sim: Simulation) -> tuple[Period, ...]:
 
 def pool(sim: Simulation) -> Pool:
     """Workers as tiles, team by team, and the queue before them."""
-    tiles = [_tile(sim, worker) for worker in measures.workers(sim) if _books_on(sim, worker.id)]
+    tiles = [_tile(sim, worker, *found) for worker in measures.workers(sim) if (found := _record_of(sim, worker.id))]
     size = measures.size(sim)
     return Pool(
         title=f"{measures.managers(sim)[0].routing} routing, {measures.managers(sim)[0].policy} policy",
@@ -232,25 +243,22 @@ def pool(sim: Simulation) -> Pool:
         queue=measures.in_use(sim)[1],
         queue_scale=max(20, 4 * size),
         actual=size,
-        wanted=sum(one.wanted for one in measures.managers(sim)),
+        wanted=measures.wanted(sim),
         notes=(*_spike(sim), *_notes(sim)),
     )
 
 
-def _tile(sim: Simulation, worker: Worker) -> PoolWorker:
-    found = _books_on(sim, worker.id)
-    assert found is not None
-    boss, slot = found
+def _tile(sim: Simulation, worker: Worker, boss: Manager, record: WorkerRecord) -> PoolWorker:
     health, text, _ = _look(sim, worker)
-    if slot.state == "starting":
+    if record.state == "starting":
         fill = _progress(worker.ready_at - round(sim.params.startup * SECOND), worker.ready_at, sim.now)
     elif sim.params.routing == "central":
-        fill = next((_progress(task.start, task.end, sim.now) for task in slot.tasks.values()), 0.0)
+        fill = next((_progress(task.start, task.end, sim.now) for task in record.tasks.values()), 0.0)
     else:
-        fill = min(1.0, slot.load_shown(sim.now, boss.slack) / FULL)
-    suspicion, group = _suspicion(boss, slot), boss.name if sim.params.leads else ""
+        fill = min(1.0, record.load_shown(sim.now, boss.slack) / FULL)
+    suspicion, group = _suspicion(boss, record), boss.name if sim.params.leads else ""
     suspicion = None if suspicion is None else round(suspicion, 2)
-    return PoolWorker(worker.id, worker.name, health, fill, text, suspicion, slot.state == "suspected", group)
+    return PoolWorker(worker.id, worker.name, health, fill, text, suspicion, record.state == "suspected", group)
 
 
 def _progress(start: int, end: int, now: int) -> float:
@@ -271,7 +279,7 @@ def _notes(sim: Simulation) -> list[tuple[str, Tone]]:
         notes.append((f"saturated: turns low priorities away, {root.shed:,} so far", "bad"))
     elif any(one.pressed for one in every):
         notes.append(("the policy would have more workers than it may", "warn"))
-    if suspected := [slot.name for _, slot in measures.slots(sim) if slot.state == "suspected"]:
+    if suspected := [record.name for record in measures.in_state(sim, "suspected")]:
         notes.append((f"suspected: {some(suspected)}", "warn"))
     if lost := sim.meters.value("dead-letter"):
         notes.append((f"{lost:,} dead letters", "bad"))
@@ -340,22 +348,22 @@ def _on_worker(sim: Simulation, worker: Worker) -> list[tuple[str, Tone]]:
         lines.append((f"a specialist for tasks of kind {worker.kind + 1}", "plain"))
     if worker.speed != 1000:
         lines.append((f"{worker.speed / 1000:.2g} times as fast as the slowest", "plain"))
-    found = _books_on(sim, worker.id)
+    found = _record_of(sim, worker.id)
     if found is None:
         return [*lines, ("nobody counts on it", "dim")]
-    boss, slot = found
-    if (suspicion := _suspicion(boss, slot)) is not None:
-        silence = brief_duration(max(0, boss.ctx.steady - slot.detector.last))
+    boss, record = found
+    if (suspicion := _suspicion(boss, record)) is not None:
+        silence = brief_duration(max(0, boss.ctx.steady - record.detector.last))
         what = "φ" if boss.detector == "phi" else "share of the timeout"
-        tone: Tone = "warn" if slot.state == "suspected" else "plain"
+        tone: Tone = "warn" if record.state == "suspected" else "plain"
         lines.append((f"last heartbeat {silence} ago; {what} {suspicion:.2f}", tone))
-        lines.append((f"{100 * boss.leases.left(slot.id, boss.ctx.steady):.0f}% of its lease is left", "plain"))
-    if slot.pace != 1000:
-        lines.append((f"takes {slot.pace / 1000:.1f} times as long as it should", "warn"))
-    for task in list(slot.tasks.values())[:MOST]:
+        lines.append((f"{100 * boss.leases.left(record.id, boss.ctx.steady):.0f}% of its lease is left", "plain"))
+    if record.pace != 1000:
+        lines.append((f"takes {record.pace / 1000:.1f} times as long as it should", "warn"))
+    for task in list(record.tasks.values())[:MOST]:
         lines.append((f"task {task.id}: {_work_left(task.start, task.end, sim.now)}, try {task.attempts}", "plain"))
-    if len(slot.tasks) > MOST:
-        lines.append((f"and {len(slot.tasks) - MOST} more", "dim"))
+    if len(record.tasks) > MOST:
+        lines.append((f"and {len(record.tasks) - MOST} more", "dim"))
     return lines
 
 

@@ -48,7 +48,7 @@ class Worker(messages.Member):
         self._patience = round(4 * params.latency * SECOND) + 1000  # for a task that was overtaken, and may be lost
         self._startup = round(params.startup * SECOND)
         self._heartbeat = max(1, round(params.heartbeat * SECOND))
-        self._mismatch = round(params.mismatch * 1000)
+        self._params = params
 
     def on_start(self) -> None:
         self.ready_at = self.ctx.calendar.now
@@ -103,7 +103,7 @@ class Worker(messages.Member):
         busy = self.busy + (now - max(self.began, self.beat_at) if self.task is not None else 0)
         share = min(1000, 1000 * busy // max(1, now - self.beat_at))
         self.busy, self.beat_at = 0, now
-        self.ctx.send(self.boss, messages.Beat(share))
+        self.ctx.send(self.boss, messages.Heartbeat(share))
         self.ctx.set_timer("beat", self._heartbeat)
 
     # Work
@@ -134,8 +134,7 @@ class Worker(messages.Member):
 
     def duration(self, task: messages.Assign) -> int:
         """How long a task takes it."""
-        work = task.work * 1000 // self.speed
-        return max(1, work if task.kind == self.kind else work * self._mismatch // 1000)
+        return max(1, self._params.work_time(task.work, self.speed, is_specialist=task.kind == self.kind))
 
     def finish(self) -> None:
         """The task is done."""

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from scenarios.scaling import messages
-from scenarios.scaling.books import Slot, Task
 from scenarios.scaling.client import Client
 from scenarios.scaling.coordinator import Coordinator
+from scenarios.scaling.records import Task, WorkerRecord
 from scenarios.scaling.worker import Worker
 from tests.planted import without
 
@@ -25,8 +25,8 @@ class ForgetsWhatIsOpen(Coordinator):
 class GivesOutOnce(Coordinator):
     """what a worker did not get done is given to nobody else"""
 
-    def take_back(self, slot: Slot, task: Task, why: str) -> None:
-        slot.tasks.pop(task.id, None)
+    def take_back(self, record: WorkerRecord, task: Task, why: str) -> None:
+        record.tasks.pop(task.id, None)
 
 
 class ExpectsOneResult(Coordinator):
@@ -54,8 +54,8 @@ class TakesAnybodyIn(Coordinator):
 class LetsGoTooSoon(Coordinator):
     """a worker that is not needed any more goes with the tasks that it has"""
 
-    def drain(self, slot: Slot) -> None:
-        self.let_go(slot)
+    def drain(self, record: WorkerRecord) -> None:
+        self.let_go(record)
 
 
 class SubmitsOnce(Client):

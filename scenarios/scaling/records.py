@@ -28,7 +28,7 @@ class Task(Struct):
     end: int = 0  # when it is done, by the plan
 
 
-class Slot(Struct):
+class WorkerRecord(Struct):
     """What a dispatcher knows of one worker, or of a lead.
 
     The dispatcher knows how much work each task is, and so plans when each will be done: `free_at` is the end of the
