@@ -426,12 +426,14 @@ class Manager(LeaderCandidate, Market):
     def pay(self, record: TaskRecord, *, again: bool = False) -> None:
         """Pay for a finished task, as leader, once the other manager knows of it or is gone; or repeat it `again`."""
         name, to, amount = record.task.id, record.winner, record.price
-        may_pay = self.is_leader and (name not in self.uncopied or self._is_alone())
-        if record.state == "done" and (again if record.paid else may_pay):
+        if record.state == "done" and (again if record.paid else self._may_pay(record)):
             if not record.paid:
                 self.ctx.note(notes.Paid(name, to, amount, alone=name in self.uncopied))
             record.paid = True
             self.say(to, said.Payment(*self.about(record), amount, seal=self._seal(name, to, record.round, amount)))
+
+    def _may_pay(self, record: TaskRecord) -> bool:
+        return self.is_leader and (record.task.id not in self.uncopied or self._is_alone())
 
     def _is_alone(self) -> bool:
         """Whether the other manager is gone, or has been silent for so long that only the witness keeps this one in

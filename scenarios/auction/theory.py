@@ -12,7 +12,7 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
-from engine.premises import Theory, broken_premise
+from engine.premises import Theory, broken_premise, first_broken
 from engine.simulation import Simulation
 from scenarios.auction.params import CAPABILITIES, AuctionParams
 
@@ -47,45 +47,40 @@ def _no_payment(sim: Simulation) -> str:
     given: AuctionParams = sim.params
     alike = given.sells or (given.costs == "uniform" and given.skills == len(CAPABILITIES) and not given.trades)
     unknown = given.bids == "adaptive" or (given.bids == "shaded" and not given.sells)
-    return _first(
-        (not alike, "costs are not uniform and alike for all"),
-        (unknown, "none is known in closed form for these bids"),
-        (given.loss, "bids are lost"),
-        (True, broken_premise(sim.disturbed, allows=HARMLESS_TO_PRICES)),
-        (sim.meters.value("missing"), "somebody was too busy to bid, or too late"),
-    )
+    premises = {
+        "costs are not uniform and alike for all": alike,
+        "none is known in closed form for these bids": not unknown,
+        "bids are lost": not given.loss,
+    }
+    missing = "somebody was too busy to bid, or too late" if sim.meters.value("missing") else ""
+    return first_broken(premises) or broken_premise(sim.disturbed, HARMLESS_TO_PRICES) or missing
 
 
 def _no_messages(sim: Simulation) -> str:
     """Why theory does not say how many messages a task takes; empty if it does."""
     given: AuctionParams = sim.params
     repeated = sim.meters.value("repeated rounds") or sim.meters.value("late")
-    return _first(
-        (given.trades, "neighbours have no contract net"),
-        (given.rule == "english", "an open auction takes as many messages as its clock takes steps"),
-        (given.loss, "messages are lost, and repeated"),
-        (given.reserve, "an item that stays unsold is awarded to nobody"),
-        (True, broken_premise(sim.disturbed, allows=(*HARMLESS_TO_PRICES, "deviate", "bidding"))),
-        (repeated, "tasks were announced more than once, or bids came too late"),
-    )
+    premises = {
+        "neighbours have no contract net": not given.trades,
+        "an open auction takes as many messages as its clock takes steps": given.rule != "english",
+        "messages are lost, and repeated": not given.loss,
+        "an item that stays unsold is awarded to nobody": not given.reserve,
+    }
+    again = "tasks were announced more than once, or bids came too late" if repeated else ""
+    return first_broken(premises) or broken_premise(sim.disturbed, (*HARMLESS_TO_PRICES, "deviate", "bidding")) or again
 
 
 def _no_best(sim: Simulation) -> str:
     """Why the best assignment is not what theory says of this run; empty if it is. Bids in order of the cost give an
     item to whom it is worth most, and a task to the cheapest of those that have room."""
     given: AuctionParams = sim.params
-    return _first(
-        (given.trades, "trade between neighbours ends in a local optimum"),
-        (given.bids == "adaptive", "bids that are learned need not be in the order of the costs"),
-        (given.loss, "bids are lost"),
-        (given.reserve, "an item may stay unsold below the reserve price"),
-        (True, broken_premise(sim.disturbed, allows=(*HARMLESS_TO_PRICES, "latency"))),
-    )
-
-
-def _first(*reasons: tuple[object, str]) -> str:
-    """The first reason that holds, and has words."""
-    return next((why for holds, why in reasons if holds and why), "")
+    premises = {
+        "trade between neighbours ends in a local optimum": not given.trades,
+        "bids that are learned need not be in the order of the costs": given.bids != "adaptive",
+        "bids are lost": not given.loss,
+        "an item may stay unsold below the reserve price": not given.reserve,
+    }
+    return first_broken(premises) or broken_premise(sim.disturbed, (*HARMLESS_TO_PRICES, "latency"))
 
 
 # --- formulas -------------------------------------------------------------------------------------

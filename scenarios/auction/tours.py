@@ -58,7 +58,7 @@ WINNERS_CRASH = Experiment(
 STANDBY = Experiment(
     "standby",
     "The manager crashes",
-    "At second 4 the manager is gone. Its standby hears no beats, asks the witness, and takes over two seconds later. "
+    "At second 4 the manager is gone. Its standby misses its heartbeats, asks the witness, and takes over 2 s later. "
     "It asks the contractors what they hold, renews their leases, and leaves the other old tasks alone until no lease "
     "of its predecessor can last; new tasks go out at once. All tasks are done. When the old manager comes back at "
     "second 14 it hears who acts now, and stands by.",
@@ -115,7 +115,7 @@ TWO_MANAGERS = Experiment(
     "two-managers",
     "A partition with a manager on each side",
     "From second 4 the manager is cut off with three contractors. It goes on running, but neither its standby nor the "
-    "witness answers its beats: its lease ends, and it awards nothing more. The standby takes over on the other "
+    "witness answers its heartbeats: its lease ends, and it awards nothing more. The standby takes over on the other "
     "side. So there are two managers, and never two that act: no task is with two contractors at a time. After the "
     "heal at second 16 the old manager hears of the later term, and stands by.",
     {"tasks": 40, "deadline": 90.0},

@@ -4,6 +4,14 @@ from engine.declarations import Experiment
 from engine.tours import Question, Step
 
 PLAN = 'tell a-01 a-02 "we attack at dawn"'
+LOSE_MORE = Step(
+    "lose more",
+    "Now lose half of all messages.",
+    "link",
+    "Half of the letters are lost, and half of the receipts.",
+    command="loss 50%",
+    look="messages",
+)
 
 
 def _hoarding(ahead: str, question: Question, seen: str, until: str) -> tuple[Step, ...]:
@@ -162,14 +170,7 @@ AT_LEAST_ONCE = Experiment(
             "duplicates >= 20",
             "{duplicates} came again. Their receipts were lost, not they: from outside, that looks the same.",
         ),
-        Step(
-            "lose more",
-            "Now lose half of all messages.",
-            "link",
-            "Half of the letters are lost, and half of the receipts.",
-            command="loss 50%",
-            look="messages",
-        ),
+        LOSE_MORE,
         Step(
             "it still comes",
             "Watch how much is sent for each letter that comes.",
@@ -205,14 +206,7 @@ EXACTLY_ONCE = Experiment(
             "duplicates >= 20",
             "{duplicates} came again: no network can prevent it. Whoever had them already threw them away.",
         ),
-        Step(
-            "lose more",
-            "Now lose half of all messages.",
-            "link",
-            "Half of the letters are lost, and half of the receipts.",
-            command="loss 50%",
-            look="messages",
-        ),
+        LOSE_MORE,
         Step(
             "it still holds",
             "Let a hundred copies more come.",
