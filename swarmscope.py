@@ -89,11 +89,11 @@ if TYPE_CHECKING:
     from engine.views.stage import (
         BarRow,
         Bars,
-        Bid,
-        Block,
         Board,
+        BoardBid,
         BoardTask,
         Chain,
+        ChainBlock,
         Curve,
         Election,
         Hearing,
@@ -123,8 +123,8 @@ if TYPE_CHECKING:
         SpaceTime,
         Spread,
         StageView,
+        StateSpan,
         Stay,
-        Stretch,
         Tip,
         Tree,
         TreeNode,
@@ -146,11 +146,11 @@ __all__ = [
     "Arrived",
     "BarRow",
     "Bars",
-    "Bid",
-    "Block",
     "Board",
+    "BoardBid",
     "BoardTask",
     "Chain",
+    "ChainBlock",
     "Claims",
     "Column",
     "CommandError",
@@ -223,9 +223,9 @@ __all__ = [
     "Spread",
     "StageView",
     "StateError",
+    "StateSpan",
     "Stay",
     "Step",
-    "Stretch",
     "SwarmParams",
     "SwarmscopeError",
     "SweepRows",
@@ -310,9 +310,9 @@ _PUBLIC = {
     "engine.views.panes": "AgentRow Column Headline Landmark MetricView NarrationLine News",
     "engine.views.passages": "Passage",
     "engine.views.stage": (
-        "BarRow Bars Bid Block Board BoardTask Chain Curve Hearing Journey Journeys Ledgers LifeState Lifeline "
-        "Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow Plot Poll Polls Pool "
-        "Election PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView Stay Stretch Tip "
+        "BarRow Bars Board BoardBid BoardTask Chain ChainBlock Curve Election Hearing Journey Journeys Ledgers "
+        "LifeState Lifeline Lifelines LogRow Logs Matrix MatrixCell MessageKind Period PhaseCell PhaseGrid PhaseRow "
+        "Plot Poll Polls Pool PoolWorker Reorganisation RuleRow Share SpaceTime Spread StageView StateSpan Stay Tip "
         "Tree TreeNode Words"
     ),
     "engine.views.traffic": "spacetime",

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from itertools import takewhile
 
 from engine.duration import SECOND
-from engine.events import IN_FLIGHT, Event, Kind
+from engine.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TIME, Event, Kind
 from engine.history.describe import kind_of
 from engine.history.trace import MASK, Noted
 from engine.simulation import Simulation
@@ -53,8 +53,8 @@ class Traffic:
         self.rough: set[Hop] = set()  # where something did not arrive, or was sent again
         self.dead: dict[Hop, tuple[int, mail.GivenUp | mail.Expired]] = {}  # and when
         self.again: set[tuple[int, mail.Id]] = set()  # who acted twice on which letter
-        latest = takewhile(lambda went: went[1][0] >= since, latest_events(sim, MOST))
-        ended = [(index, event) for index, event in latest if type(event[5]) in WANTED and event[4] in FATES]
+        latest = takewhile(lambda went: went[1][TIME] >= since, latest_events(sim, MOST))
+        ended = [(index, event) for index, event in latest if type(event[MESSAGE]) in WANTED and event[KIND] in FATES]
         for went in (*reversed(ended), *_under_way(sim)):
             self._add(went)
         for note in _notes(sim, since):
@@ -85,7 +85,7 @@ def journeys(sim: Simulation) -> Journeys:
     window, lately = _window(given), sim.now - round(LATELY * given.timeout * SECOND)
     since = lately - window
     if sim.events > MOST and (oldest := sim.trace.ring[(sim.events - MOST) & MASK]) is not None:
-        since = max(since, oldest[0])
+        since = max(since, oldest[TIME])
     traffic, every = Traffic(sim, since), _every(given)
     special, rough, smooth, rest = [list[tuple[int, Hop]]() for _ in range(4)]
     for hop, went in traffic.hops.items():
@@ -93,16 +93,16 @@ def journeys(sim: Simulation) -> Journeys:
         letter, first, last, tasks = traffic.letters.get(id), went[0][1], went[-1][1], traffic.tasks.get(id)
         if tasks:
             last = max(last, tasks[-1][1])
-        if letter is None or first[3] != source or last[0] < lately:
+        if letter is None or first[SOURCE] != source or last[TIME] < lately:
             continue  # it began before, or ended
-        is_slow = bool(tasks) and min(last[0], sim.now) - first[7] > SLOW * given.work * SECOND
+        is_slow = bool(tasks) and min(last[TIME], sim.now) - first[SENT] > SLOW * given.work * SECOND
         is_rough = is_slow or hop in traffic.rough
         if (letter.told and (id[1] > 1 or not given.rate)) or hop in traffic.dead:
-            special.append((first[7], hop))
+            special.append((first[SENT], hop))
         elif not (31 * source + 17 * target + id[1]) % (max(1, every // ROUGHER) if is_rough else every):
-            (rough if is_rough else smooth).append((first[7], hop))
+            (rough if is_rough else smooth).append((first[SENT], hop))
         else:
-            rest.append((first[7], hop))
+            rest.append((first[SENT], hop))
     ranked = [(-1.0, *one) for one in special]
     ranked += [(1.5 * place, *one) for place, one in enumerate(sorted(rough, reverse=True))]
     ranked += [(3.0 * place + 2, *one) for place, one in enumerate(sorted(smooth, reverse=True))]
@@ -150,7 +150,7 @@ def _window(given: MessagingParams) -> int:
 
 def _under_way(sim: Simulation) -> list[Went]:
     """The letters and receipts that have been sent and have not arrived, the soonest first."""
-    return [(0, event) for event in sim.calendar if type(event[5]) in WANTED and event[4] in IN_FLIGHT]
+    return [(0, event) for event in sim.calendar if type(event[MESSAGE]) in WANTED and event[KIND] in IN_FLIGHT]
 
 
 def _notes(sim: Simulation, since: int) -> Iterator[Noted]:
@@ -274,7 +274,7 @@ def _shares(sim: Simulation) -> tuple[Share, ...]:
 
 def _somewhere(sim: Simulation) -> set[mail.Id]:
     """The letters that are on their way, wait in a queue, or are being dealt with."""
-    found = {event[5].id for _, event in _under_way(sim) if isinstance(event[5], mail.Letter)}
+    found = {event[MESSAGE].id for _, event in _under_way(sim) if isinstance(event[MESSAGE], mail.Letter)}
     for agent in sim.agents:
         assert isinstance(agent, Courier)
         found |= {one.id for waiting in agent.gathering.values() for one in waiting}
