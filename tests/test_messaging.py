@@ -262,3 +262,9 @@ def test_a_broker_loses_nothing_over_a_crash() -> None:
     kept_all, lost = (experiment("broker-crash", **one).metrics() for one in ({}, {"delivery": "at-most-once"}))
     assert kept_all["delivered"] > 0.98 * kept_all["sent"]
     assert lost["delivered"] < 0.9 * lost["sent"]
+
+
+def test_the_story_credits_a_task_to_its_worker_although_the_broker_notes_it() -> None:
+    sim = play(5, pattern="queue", delivery="exactly-once")
+    done = next(one for one in noted(sim, mail.Delivered) if one.letter.told)
+    assert done.sentence("b-1", sim.name_of).startswith(f"{sim.names[done.to]} has done")

@@ -184,7 +184,10 @@ class Courier(Agent):
     def forward(self, letter: mail.Letter) -> None:
         """Pass on a letter that is for others."""
 
-    def on_receipt(self, sender: int, receipt: mail.Receipt | mail.Answer) -> None:
-        """A letter has come: forget it."""
-        if self.unconfirmed.pop((sender, receipt.id), None) is not None:
-            self.ctx.cancel_timer(("send again", sender, receipt.id))
+    def on_receipt(self, sender: int, receipt: mail.Receipt) -> None:
+        self.confirm(sender, receipt.id)
+
+    def confirm(self, to: int, id: mail.Id) -> None:
+        """A letter has come: stop sending it."""
+        if self.unconfirmed.pop((to, id), None) is not None:
+            self.ctx.cancel_timer(("send again", to, id))

@@ -131,7 +131,7 @@ class Endpoint(Courier):
         self.ctx.send(sender, mail.Answer(question.id, self.answers[question.id]))
 
     def on_answer(self, sender: int, answer: mail.Answer) -> None:
-        self.on_receipt(sender, answer)
+        self.confirm(sender, answer.id)
         if question := self.asked.pop(answer.id, None):
             self.ctx.note(mail.Answered(question.id, question.born, False, answer.text, question.told))
             if self.given.cache:

@@ -34,7 +34,6 @@ TRIES = frozenset({mail.Letter, mail.Question, mail.Returned})
 RECEIPTS = frozenset({mail.Receipt, mail.Answer})
 WANTED = TRIES | RECEIPTS | {mail.Bundle, mail.Task, mail.Done}
 CUT = "╱╱ cut"
-BEGINS, OVER = ("crash", "failed"), "restart"  # of a time in which a broker is down
 GONE = frozenset({"lost", "cut", "dropped"})
 
 Hop = tuple[int, int, mail.Id]
@@ -53,11 +52,15 @@ class Traffic:
         self.rough: set[Hop] = set()  # where something did not arrive, or was sent again
         self.dead: dict[Hop, tuple[int, mail.GivenUp | mail.Expired]] = {}  # and when
         self.again: set[tuple[int, mail.Id]] = set()  # who acted twice on which letter
-        latest = takewhile(lambda went: went[1][TIME] >= since, latest_events(sim, MOST))
-        ended = [(index, event) for index, event in latest if type(event[MESSAGE]) in WANTED and event[KIND] in FATES]
+        ended = []
+        for index, event in latest_events(sim, MOST):
+            if event[TIME] < since:
+                break
+            if type(event[MESSAGE]) in WANTED and event[KIND] in FATES:
+                ended.append((index, event))
         for went in (*reversed(ended), *_under_way(sim)):
             self._add(went)
-        for note in _notes(sim, since):
+        for note in _notes(sim, since, "given-up", "expired", "duplicate"):
             match note.data:
                 case mail.GivenUp(id=id, peer=peer) | mail.Expired(id=id, to=peer):
                     self.dead[note.agent, peer, id] = note.time, note.data
@@ -153,9 +156,13 @@ def _under_way(sim: Simulation) -> list[Went]:
     return [(0, event) for event in sim.calendar if type(event[MESSAGE]) in WANTED and event[KIND] in IN_FLIGHT]
 
 
-def _notes(sim: Simulation, since: int) -> Iterator[Noted]:
+def _notes(sim: Simulation, since: int, *kinds: str) -> Iterator[Noted]:
     """The latest first."""
-    return takewhile(lambda note: note.time >= since, reversed(sim.trace.notes))
+    for note in reversed(sim.trace.notes):
+        if note.time < since:
+            return
+        if note.kind in kinds:
+            yield note
 
 
 def _passage(index: int, event: Event) -> Passage:
@@ -290,11 +297,11 @@ def _outages(sim: Simulation, since: int) -> tuple[Stay, ...]:
     cuts = [Stay(max(since, one.start), one.end, CUT, "bad") for one in sim.network.outages if not 0 <= one.end < since]
     ends = {one.name: -1 for one in sim.agents if isinstance(one, Broker) and sim.lifecycle.is_down(one.id)}
     found: list[tuple[int, int, str]] = []
-    for note in _notes(sim, since):
-        if note.kind not in (*BEGINS, OVER) or not isinstance(sim.agents[note.agent], Broker):
+    for note in _notes(sim, since, "crash", "failed", "restart"):
+        if not isinstance(sim.agents[note.agent], Broker):
             continue
         name = sim.names[note.agent]
-        if note.kind == OVER:
+        if note.kind == "restart":
             ends[name] = note.time
         elif name in ends:
             found.append((note.time, ends.pop(name), name))
