@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from itertools import takewhile
 
 from engine.duration import SECOND
 from engine.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TIME, Event, Kind
