@@ -39,9 +39,11 @@ if TYPE_CHECKING:
         Title,
         arg,
         command,
+        counter,
         hears,
         liveness,
         metric,
+        percentile,
         safety,
         sometimes,
     )
@@ -80,7 +82,7 @@ if TYPE_CHECKING:
     from engine.protocols.workload import Load, LoadParams, ServiceParams, service_time
     from engine.scenario import Scenario
     from engine.simulation import Simulation
-    from engine.tours import Answer, Question, Step
+    from engine.tours import Question, Step
     from engine.views.lifelines import lifelines
     from engine.views.panes import AgentRow, Column, Headline, Landmark, MetricView, NarrationLine, News
     from engine.views.passages import Passage
@@ -140,7 +142,6 @@ __all__ = [
     "Agent",
     "AgentId",
     "AgentRow",
-    "Answer",
     "ArgSpec",
     "Arrived",
     "BarRow",
@@ -243,6 +244,7 @@ __all__ = [
     "__version__",
     "arg",
     "command",
+    "counter",
     "hears",
     "hunt",
     "lifelines",
@@ -253,6 +255,7 @@ __all__ = [
     "monotonic_reads",
     "monotonic_writes",
     "param",
+    "percentile",
     "read_trace",
     "read_your_writes",
     "safety",
@@ -281,7 +284,8 @@ _PUBLIC = {
     ),
     "engine.params": "NetworkParams SwarmParams param",
     "engine.declarations": (
-        "Experiment InvariantSpec MetricSpec Role Title arg command hears liveness metric safety sometimes"
+        "Experiment InvariantSpec MetricSpec Role Title arg command counter hears liveness metric percentile"
+        " safety sometimes"
     ),
     "engine.messages": "Message",
     "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour",
@@ -301,7 +305,7 @@ _PUBLIC = {
     "engine.scenario": "Scenario",
     "engine.simulation": "Simulation",
     "engine.history.trace": "Noted TraceEvent",
-    "engine.tours": "Answer Question Step",
+    "engine.tours": "Question Step",
     "engine.views.lifelines": "lifelines",
     "engine.views.panes": "AgentRow Column Headline Landmark MetricView NarrationLine News",
     "engine.views.passages": "Passage",
