@@ -69,7 +69,7 @@ if TYPE_CHECKING:
     )
     from engine.judge.models import Counter, Model, Queue, Register, Set
     from engine.messages import Message
-    from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour
+    from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour, world_of
     from engine.notes import AgentId, Note
     from engine.params import NetworkParams, SwarmParams, param
     from engine.premises import Theory
@@ -265,6 +265,7 @@ __all__ = [
     "sometimes",
     "spacetime",
     "sweep",
+    "world_of",
     "writes_follow_reads",
 ]
 
@@ -288,7 +289,7 @@ _PUBLIC = {
         " safety sometimes"
     ),
     "engine.messages": "Message",
-    "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour",
+    "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour world_of",
     "engine.notes": "AgentId Note",
     "engine.premises": "Theory",
     "engine.protocols.bounded": "Recent",

@@ -33,12 +33,12 @@ class Context:
     """
 
     __slots__ = (
-        "_faults", "ahead", "calendar", "delays", "drift", "id", "link", "requests", "set_by", "sim", "slowness",
+        "_faults", "_sim", "ahead", "calendar", "delays", "drift", "id", "link", "requests", "set_by", "slowness",
         "threshold", "timers", "words", "works",
     )  # fmt: skip
 
     def __init__(self, sim: Simulation, agent: int, name: str) -> None:
-        self.sim = sim
+        self._sim = sim
         self.calendar = sim.calendar
         self.id = agent
         self.link = Stream(sim.luck, f"link/{name}")  # decides the fate of each message that the agent sends
@@ -97,48 +97,48 @@ class Context:
     def faults(self) -> Stream:
         """Decides which messages are doubled or reordered, so that these faults shift nobody's luck on `link`."""
         if self._faults is None:
-            self._faults = Stream(self.sim.luck, f"fault/{self.sim.names[self.id]}")
+            self._faults = Stream(self._sim.luck, f"fault/{self._sim.names[self.id]}")
         return self._faults
 
     def take_luck(self) -> None:
         """Restart the link and fault streams from the run's current seed."""
-        self.link.begin(self.sim.luck, f"link/{self.sim.names[self.id]}")
+        self.link.begin(self._sim.luck, f"link/{self._sim.names[self.id]}")
         self._faults = None
 
     @property
     def neighbours(self) -> Sequence[int]:
         """Whom the topology links the agent with, ascending; agents that are down included."""
-        return self.sim.topology.neighbours(self.id)
+        return self._sim.topology.neighbours(self.id)
 
     @property
     def successor(self) -> int:
         """Who comes next where all agents present stand in a ring, ordered by their ids, whatever the topology."""
-        present = self.sim.present()
+        present = self._sim.present()
         return present[bisect(present, self.id) % len(present)]
 
     @property
     def seed(self) -> int:
         """The run's seed, from which keys are made (engine.protocols.signing). Chance comes from the agent's `rng`."""
-        return self.sim.seed
+        return self._sim.seed
 
     def has_left(self, agent: int) -> bool:
         """Whether an agent has left the run for good, so that nothing will ever reach it."""
-        return agent in self.sim.lifecycle.left
+        return agent in self._sim.lifecycle.left
 
     @property
     def is_enough(self) -> bool:
         """Whether the run has reached its target, so that the agent need not start anything new."""
-        return self.sim.scenario.is_enough(self.sim)
+        return self._sim.scenario.is_enough(self._sim)
 
     @property
     def agents_so_far(self) -> int:
         """How many agents there have ever been; their ids lie below it."""
-        return len(self.sim.agents)
+        return len(self._sim.agents)
 
     @property
     def changes(self) -> int:
         """How often somebody has joined or left so far; while that stays the same, so do everybody's neighbours."""
-        return len(self.sim.agents) + len(self.sim.lifecycle.left)
+        return len(self._sim.agents) + len(self._sim.lifecycle.left)
 
     def send(self, to: int, message: Any) -> int:
         """Send `message` to the agent `to`; returns the number that names it. A message must never change later."""
@@ -147,7 +147,7 @@ class Context:
         except IndexError:
             word = self.link.refill()
         if word < self.threshold:
-            return self.sim.network.send(self, to, message, Kind.DELIVER, word)
+            return self._sim.network.send(self, to, message, Kind.DELIVER, word)
         calendar = self.calendar
         calendar.number = number = calendar.number + 1
         now = calendar.now
@@ -166,7 +166,7 @@ class Context:
 
     def broadcast(self, message: Any) -> None:
         """Send `message` to every other agent that has not left."""
-        for agent in self.sim.present():
+        for agent in self._sim.present():
             if agent != self.id:
                 self.send(agent, message)
 
@@ -174,41 +174,41 @@ class Context:
         """Send a message that is dropped if it arrives more than `lifetime` µs from now."""
         if lifetime < 1:
             raise CommunicationError(f"a time to live is at least 1us; {lifetime} was given")
-        return self.sim.mail.send_expiring(self, to, message, lifetime)
+        return self._sim.mail.send_expiring(self, to, message, lifetime)
 
     def flood(self, message: Any, hops: int) -> None:
         """Send `message` to all agents within `hops` links; each passes it on once, and `on_message` hears of it from
         the agent that started it. A copy that came sooner by a longer way has fewer hops left, and goes less far."""
         if hops < 1:
             raise CommunicationError(f"a flood needs at least 1 hop to live; {hops} was given")
-        self.sim.mail.flood(self, message, hops)
+        self._sim.mail.flood(self, message, hops)
 
     def request(self, to: int, message: Any, *, timeout: int, retries: int = 0, backoff: float = 2.0) -> int:
         """Ask, and hear by `on_reply` or, after `retries` further tries, by `on_no_reply`; returns the correlation id.
         Each try waits `backoff` times longer than the one before."""
-        return self.sim.mail.ask(self, "request", to, message, timeout, retries, backoff)
+        return self._sim.mail.ask(self, "request", to, message, timeout, retries, backoff)
 
     def reply(self, request: IncomingRequest, message: Any) -> None:
         """Answer a request."""
-        self.sim.mail.reply(self, request, message)
+        self._sim.mail.reply(self, request, message)
 
     def send_acknowledged(self, to: int, message: Any, *, timeout: int, retries: int = 3, backoff: float = 2.0) -> int:
         """Send until the other side's engine says it arrived; it is handed to `on_message` there once, unless that
         agent crashes in between. Returns the correlation id."""
-        return self.sim.mail.ask(self, "acked", to, message, timeout, retries, backoff)
+        return self._sim.mail.ask(self, "acked", to, message, timeout, retries, backoff)
 
     def subscribe(self, topic: str, where: Mapping[str, Any] | None = None) -> None:
         """Join a topic, or all that match a pattern such as `sensor/*`; with `where`, only messages whose fields have
         the given values. Joining again replaces the filter."""
-        self.sim.mail.subscribe(self.id, topic, where)
+        self._sim.mail.subscribe(self.id, topic, where)
 
     def unsubscribe(self, topic: str) -> None:
         """Leave a topic or pattern; nothing happens if the agent had not joined it."""
-        self.sim.mail.unsubscribe(self.id, topic)
+        self._sim.mail.unsubscribe(self.id, topic)
 
     def publish(self, topic: str, message: Any) -> int:
         """Send `message` to every other agent whose subscription takes it; returns to how many."""
-        return self.sim.mail.publish(self, topic, message)
+        return self._sim.mail.publish(self, topic, message)
 
     def set_timer(self, name: Hashable, delay: int) -> None:
         """Have `on_timer(name)` called `delay` µs from now on the agent's own clock; a timer of that name that still
@@ -228,16 +228,16 @@ class Context:
         A slow machine takes longer, a frozen one goes on where it was once it thaws, and no clock has a say in it.
         Otherwise it is a timer like any other, and shares their names.
         """
-        border = self.sim.lifecycle.at_border.get(self.id)
+        border = self._sim.lifecycle.at_border.get(self.id)
         if border is not None:
-            takes = border.working(self.sim.agents[self.id], name, delay)
+            takes = border.working(self._sim.agents[self.id], name, delay)
             if takes is None:
                 self.cancel_timer(name)
                 return
             delay = takes
         self.set_timer(name, delay)
         self.works[name] = max(delay, 0)
-        held = self.sim.lifecycle.held.get(self.id)
+        held = self._sim.lifecycle.held.get(self.id)
         if self.drift or held is not None:
             event = self.timers[name]
             self.calendar.remove(event)
@@ -250,7 +250,7 @@ class Context:
         """How much of the work `name` is still to be done, in µs at usual speed; 0 if there is no such work."""
         if name not in self.works:
             return 0
-        if self.id in self.sim.lifecycle.held:
+        if self.id in self._sim.lifecycle.held:
             return self.works[name]
         return min(self.works[name], at_least((self.timers[name][TIME] - self.calendar.now) * 1000, self.slowness))
 
@@ -279,80 +279,80 @@ class Context:
         """Stop a timer; False if none of that name runs."""
         event = self.timers.pop(name, None)
         self.works.pop(name, None)
-        return event is not None and (self.calendar.remove(event) or self.sim.lifecycle.unhold(self.id, event))
+        return event is not None and (self.calendar.remove(event) or self._sim.lifecycle.unhold(self.id, event))
 
     def spawn(self, role: str, **given: Any) -> int:
         """Start a new agent; returns its id. It joins as by the command `join`, and finds `given` among its attributes
         when it starts, as a new process finds its arguments; those must be plain data that the class knows."""
-        return self.sim.lifecycle.spawn(self.id, role, given)
+        return self._sim.lifecycle.spawn(self.id, role, given)
 
     def retire(self) -> None:
         """Leave the run for good, as by the command `leave`, once the handler that runs has ended; timers and mail
         that are still to come reach nobody. The last agent stays."""
-        self.sim.lifecycle.retire(self.id)
+        self._sim.lifecycle.retire(self.id)
 
     def note(self, note: Note | str, **data: Any) -> None:
         """Put something worth saying into the trace: the narration, the invariants and the panes build on notes."""
-        self.sim.note(self.id, note, data)
+        self._sim.note(self.id, note, data)
 
     def note_once(self, note: Note, *fields: str) -> None:
         """Note something that every agent discovers independently, unless an equal note was made recently: equal in the
         given `fields`, or in all."""
-        if self.sim.trace.is_news(note, fields):
-            self.sim.note(self.id, note)
+        if self._sim.trace.is_news(note, fields):
+            self._sim.note(self.id, note)
 
     def invoked(self, call: str, key: str = "", argument: Any = None) -> int:
         """Tell the judges that a client begins an operation, `write` of the key `x` for instance; returns its number.
         See engine/judge/operations.py."""
-        return self.sim.operations.invoked(self.id, call, key, argument)
+        return self._sim.operations.invoked(self.id, call, key, argument)
 
     def returned(self, operation: int, result: Any = None, version: int | None = None) -> None:
         """Tell the judges the operation's result."""
-        self.sim.operations.returned(operation, result, version)
+        self._sim.operations.returned(operation, result, version)
 
     def failed(self, operation: int) -> None:
         """Tell the judges that the operation had no effect, and never will."""
-        self.sim.operations.failed(operation)
+        self._sim.operations.failed(operation)
 
     def gave_up(self, operation: int) -> None:
         """Tell the judges that the operation's outcome is unknown."""
-        self.sim.operations.gave_up(operation)
+        self._sim.operations.gave_up(operation)
 
     def name_of(self, agent: int) -> str:
         """What an agent is called; one that does not exist is nobody."""
-        return self.sim.name_of(agent)
+        return self._sim.name_of(agent)
 
     def role_of(self, agent: int) -> str:
         """The role of an agent, also of one that has left; empty for one that does not exist."""
-        roles = self.sim.lifecycle.roles
+        roles = self._sim.lifecycle.roles
         return roles[agent] if 0 <= agent < len(roles) else ""
 
     def choose(self, question: str, usual: T) -> T:
         """What the agent does where the protocol leaves it to itself: `usual`, unless its misbehaviour answers the
         question otherwise. So an attack that is another algorithm needs no branch in the agent's code."""
-        border = self.sim.lifecycle.at_border.get(self.id)
-        return usual if border is None else border.choose(self.sim.agents[self.id], question, usual)
+        border = self._sim.lifecycle.at_border.get(self.id)
+        return usual if border is None else border.choose(self._sim.agents[self.id], question, usual)
 
     def peers(self, role: str = "") -> list[int]:
         """Who else is there, of one role or of any, ascending; agents that are down included."""
-        roles = self.sim.lifecycle.roles
+        roles = self._sim.lifecycle.roles
         if role and role not in roles:
-            known = dict.fromkeys([*(one.name for one in self.sim.scenario.roles), *roles])
+            known = dict.fromkeys([*(one.name for one in self._sim.scenario.roles), *roles])
             if role not in known:
                 raise CommunicationError(f"there is no role {role!r}; there is {', '.join(known)}")
-        return [one for one in self.sim.present() if one != self.id and role in ("", roles[one])]
+        return [one for one in self._sim.present() if one != self.id and role in ("", roles[one])]
 
     def count(self, name: str, amount: int = 1) -> int:
         """Add to the run's counter `name`; returns where it stands."""
-        return self.sim.meters.count(name, amount)
+        return self._sim.meters.count(name, amount)
 
     def observe(self, name: str, value: float) -> None:
         """Add a value to the run's distribution `name`, for its percentiles; ≥ 0."""
-        self.sim.meters.observe(name, value)
+        self._sim.meters.observe(name, value)
 
     def gauge(self, name: str, value: float) -> None:
         """Set the run's gauge `name`."""
-        self.sim.meters.gauge(name, value)
+        self._sim.meters.gauge(name, value)
 
     def state(self) -> tuple[Any, ...]:
         """Plain data for a checkpoint: the timers, and apart from them what few agents have, if this one has any."""

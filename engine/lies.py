@@ -104,7 +104,7 @@ class Liar(Misbehaviour):
         told = [one for one in self.lies if one.kind == kind]
         if not told:
             return message
-        event = agent.ctx.sim.events
+        event = agent.ctx.calendar.index
         last, number = self.rounds.get(kind, (-1, 0))
         if event != last:
             number += 1

@@ -12,6 +12,13 @@ from engine.history.describe import help_of, kind_of_type
 
 if TYPE_CHECKING:
     from engine.agent import Agent
+    from engine.simulation import Simulation
+
+
+def world_of(agent: Agent) -> Simulation:
+    """The whole run, for a misbehaviour to read: the adversary of the papers is omniscient, and knows its accomplices.
+    A protocol's own code has only `ctx`."""
+    return agent.ctx._sim
 
 
 class Urge(Struct, frozen=True):
@@ -33,7 +40,7 @@ class Misbehaviour(Struct):
     not take. Where an agent plays its part itself, by `self.mode`, `Misbehaviour("deaf", "hears nothing")` will do.
 
     `Deaf(breaks=("agreement",))` says which invariants it can break; () says that it breaks none, None that this was
-    not looked into. `Deaf(role="replica")` says whom it is for, so that it is offered to nobody else.
+    not looked into. `Deaf(role="replica")` says whom it is for, and it is refused for anybody else.
     `Deaf(shows_with="reads=lease partition")` has the parameters and faults with which `hunt --faults deaf` tries it.
     """
 
@@ -85,7 +92,7 @@ class Misbehaviour(Struct):
 
     def say(self, agent: Agent, to: int, message: Any) -> None:
         """Send a message of one's own, of which `outgoing` is not asked."""
-        agent.ctx.sim.network.transmit(agent.ctx, to, message, Kind.DELIVER)
+        world_of(agent).network.transmit(agent.ctx, to, message, Kind.DELIVER)
 
     def wake(self, agent: Agent, delay: int) -> None:
         """Have `on_wake` called `delay` µs from now; one that still waits is set anew."""

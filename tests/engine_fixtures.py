@@ -238,7 +238,7 @@ class Bee(Agent):
             return
         self.ctx.set_timer("tick", self.rng.between(1, 20) * MS)
         ctx, action = self.ctx, self.rng.below(10)
-        other = self.rng.below(len(ctx.sim.agents))
+        other = self.rng.below(ctx.agents_so_far)
         if action == 0:
             ctx.request(other, "where?", timeout=15 * MS, retries=2)
         elif action == 1:

@@ -15,7 +15,7 @@ from engine.authoring import check_experiments
 from engine.commands.vocabulary import ArgSpec, CommandSpec
 from engine.declarations import Experiment, InvariantSpec, MetricSpec, Title
 from engine.errors import CommandError, ScenarioError, StateError
-from engine.misbehaviour import Misbehaviour
+from engine.misbehaviour import Misbehaviour, world_of
 from engine.params import NetworkParams
 from engine.scenario import Scenario
 from engine.simulation import Simulation
@@ -351,7 +351,7 @@ def test_what_is_said_and_cannot_be_saved_is_named_by_the_checkpoint(say: Callab
 )  # fmt: skip
 def test_neither_agents_nor_a_scenario_run_or_command_their_run(act: Callable[[Simulation], None]) -> None:
     def on_message(self: Agent, sender: int, message: Any) -> None:
-        act(self.ctx.sim)
+        act(world_of(self))
 
     own = {"commands": (CommandSpec("do"),), "run_command": lambda self, sim, name, args: act(sim)}
     sim = Simulation(scenario(make=agent(on_message=on_message), **own))

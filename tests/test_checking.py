@@ -17,7 +17,7 @@ SOUND = '''\
 
 from typing import Annotated
 
-from swarmscope import Agent, Experiment, InvariantSpec, MetricSpec, NetworkParams, Scenario, Step, param
+from swarmscope import Agent, Experiment, InvariantSpec, MetricSpec, NetworkParams, Scenario, Step, param, world_of
 
 SEEN = []
 
@@ -41,7 +41,7 @@ class Speaker(Agent):
 
     def say(self, words):
         self.ctx.note("said", loud=False)
-        self.ctx.send(self.rng.below(len(self.ctx.sim.agents)), words)
+        self.ctx.send(self.rng.below(self.ctx.agents_so_far), words)
 
 
 class Words(Scenario):
@@ -79,10 +79,10 @@ MISTAKES = {
                 "        return super().agent_row(sim, agent)\n\n    def too_loud",
                 "the metric heard is another when it is looked at"),
     "messages": (SAYS, f"        message.append('more')\n{SAYS}", "changes a list that was sent"),
-    "topologies": ("self.rng.below(len(self.ctx.sim.agents))", "self.ctx.neighbours[3]", "raises IndexError"),
-    "sizes": ("self.heard += 1", "self.heard += 1 // (self.ctx.sim.params.agents - 2)", "raises ZeroDivisionError"),
+    "topologies": ("self.rng.below(self.ctx.agents_so_far)", "self.ctx.neighbours[3]", "raises IndexError"),
+    "sizes": ("self.heard += 1", "self.heard += 1 // (self.ctx.agents_so_far - 2)", "raises ZeroDivisionError"),
     "faults": ("    def say(", "    def on_restart(self):\n        self.lost\n\n    def say(", "raises AttributeError"),
-    "safety": ("loud=False", "loud=self.ctx.sim.lifecycle.is_down(0)", "the invariant calm is broken at"),
+    "safety": ("loud=False", "loud=world_of(self).lifecycle.is_down(0)", "the invariant calm is broken at"),
     "invariants": ('on="said"', 'on="says"', "notes of the kind 'says', which nobody makes"),
 }  # fmt: skip
 Write = Callable[[str, str], str]

@@ -499,3 +499,9 @@ def test_a_seed_may_have_twenty_digits(capsys: pytest.CaptureFixture[str], relay
     found = json.loads(told(capsys, "run", relay, "--seed", seed, "--json"))
     assert found["seed"] == int(seed)
     assert found["digest"] == swarmscope.simulate(relay, seed=int(seed)).digest
+
+
+def test_a_recording_may_have_a_seed_of_twenty_digits(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+    file = str(tmp_path / "run.swarm")
+    told(capsys, "run", "gossip", "--seed", str(2**64 - 1), "--events", "50", "--record", file)
+    assert told(capsys, "replay", file, "--verify")

@@ -449,7 +449,8 @@ def test_a_scenario_without_views_of_its_own_shows_its_figures_plainly() -> None
 
 def test_a_scenario_without_a_stage_shows_who_says_what_and_says_what_it_teaches() -> None:
     stage = Framer(theatre(2)).stage()
-    messages, words = stage.parts
+    messages, attributes, words = stage.parts
+    assert [text.split()[0] for text, _ in attributes.lines if "fame 0" in text] == ["p-1", "p-2"]
     assert isinstance(messages, SpaceTime) and len(messages.lanes) == 2
     assert [text for text, _ in words.lines] == [  # type: ignore[union-attr]
         "Nothing moves by itself.",

@@ -280,6 +280,18 @@ def test_going_back_and_forth_again_gives_what_was_given() -> None:
     assert len(session.history.tree.branches) == 1
 
 
+@pytest.mark.parametrize("with_checkpoint", [False, True])
+def test_going_to_the_same_time_with_fewer_commands_takes_the_others_back(with_checkpoint: bool) -> None:
+    session = Session(run())
+    session.let_pass(1_000_000)
+    session.give("crash a-01")
+    session.give("crash a-02")
+    if with_checkpoint:
+        session.history.take_checkpoint()
+    session.history.go_to_time(session.sim.now, given=1)
+    assert [session.sim.lifecycle.is_down(agent) for agent in (0, 1)] == [True, False]
+
+
 def test_another_command_in_the_past_begins_a_branch_and_the_old_future_is_kept() -> None:
     session = at_the_partition()
     end = moment(session.sim)

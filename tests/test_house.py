@@ -12,6 +12,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+import networkx
 import pytest
 
 import swarmscope
@@ -89,6 +90,28 @@ def test_a_run_asks_nothing_of_the_world() -> None:
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in forbidden
     }
     assert calls == set()
+
+
+def test_only_adversaries_see_the_whole_run() -> None:
+    omniscient = {
+        path.stem
+        for path in (ROOT / "scenarios").rglob("*.py")
+        if re.search(r"world_of\(|ctx\._?sim\b", path.read_text(encoding="utf-8"))
+    }
+    assert omniscient <= {"attacks", "faults", "traitors"}
+
+
+def test_the_only_circle_of_imports_is_the_core() -> None:
+    """Imports inside functions, and for types alone, count too."""
+    graph = networkx.DiGraph(
+        (".".join(path.with_suffix("").parts), name)
+        for path, tree in modules("app", "engine", "widgets")
+        for node in ast.walk(tree)
+        if isinstance(node, ast.ImportFrom)
+        for name in (node.module, *(f"{node.module}.{alias.name}" for alias in node.names))
+    )
+    circles = [one for one in networkx.strongly_connected_components(graph) if len(one) > 1]
+    assert [one for one in circles if "engine.simulation" not in one] == []
 
 
 def test_a_public_class_name_stands_for_one_thing() -> None:

@@ -141,7 +141,8 @@ class Commanding(RunScreen):
         now = next((agent.mode for agent in found if agent.mode != HONEST), HONEST)
         offered = [mode for mode in modes if any(mode.is_for(type(agent)) for agent in found)]
         if not offered and now == HONEST:
-            roles = " or ".join(dict.fromkeys(mode.role for mode in modes))
+            suited = [one for run in self.runs for one in run.agents if any(mode.is_for(type(one)) for mode in modes)]
+            roles = " or ".join(dict.fromkeys(one.role for one in suited))
             self.tell(f"{name} has no misbehaviours; select any {roles}")
             return
         asked = self._asked_for()

@@ -48,7 +48,7 @@ from engine.views.passages import Cause
 from engine.views.rows import plain_row
 from engine.views.sequence import sequence
 from engine.views.stage import Ledgers, MessageKind, Plot, SpaceTime, StageView, Words
-from engine.views.state import event_in_words, state_of
+from engine.views.state import attributes, event_in_words, state_of
 from engine.views.story import Story, cannot_tell, is_silent, plain_story, tell
 from engine.views.tearing import MOST_SIDES, torn
 from engine.views.tone import Health, Tone
@@ -258,7 +258,8 @@ class Framer:
                 (text, "plain") for text in (scenario.description, *scenario.sources) if text
             ]
             lines += [(f"Try: {one.title}. {one.watch}", "accent") for one in scenario.experiments]
-            view = StageView(scenario.title, (spacetime(self.sim), Words(scenario.title, tuple(lines))))
+            state = () if scenario.columns else (attributes(self.sim),)  # columns show them in the agents pane
+            view = StageView(scenario.title, (spacetime(self.sim), *state, Words(scenario.title, tuple(lines))))
         detail = (scenario.detail(self.sim, chosen) or detail_of(self.sim, chosen)) if chosen else None
         broken = broken_promise(self.sim)
         if broken is not None and not self.causes:

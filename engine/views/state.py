@@ -23,6 +23,8 @@ from engine.protocols.signing import public_key, secret_key
 from engine.simulation import Simulation
 from engine.streams import Stream
 from engine.views.panes import Item
+from engine.views.stage import Words
+from engine.views.tone import Tone
 
 DEEPEST = 6  # levels that are opened
 MOST = 40  # entries of a collection that are shown, the newest
@@ -41,6 +43,18 @@ def state_of(sim: Simulation, agent: Agent) -> tuple[Item, ...]:
     kind: Any = type(agent)
     reader = _Reader(sim, _meanings(kind))
     return tuple([reader.item(name, value) for name, value in agent.state().items() if _is_telling(name, value)])
+
+
+def attributes(sim: Simulation, most: int = 8) -> Words:
+    """A line of attributes for each of the first agents: what is shown of a scenario that has chosen nothing."""
+    present = sim.present()
+    lines: list[tuple[str, Tone]] = []
+    for agent in map(sim.agent, present[:most]):
+        values = ", ".join([f"{item.name} {item.text}" for item in state_of(sim, agent)])
+        lines.append((f"{agent.name}  {values}", "plain" if sim.lifecycle.is_alive(agent.id) else "dim"))
+    if len(present) > most:
+        lines.append((f"and {len(present) - most:,} more agents", "dim"))
+    return Words("attributes", tuple(lines))
 
 
 def event_in_words(sim: Simulation, event: TraceEvent, agent: Agent | None = None) -> str:

@@ -138,4 +138,10 @@ class Shill(Misbehaviour):
         return message.but(price=record.price)
 
 
-MISBEHAVIOURS = (Silent(), Overbidder(), Defaulter(), Pretender(), Greedy(), Latecomer("late"), Doubler(), Shill())
+MISBEHAVIOURS = (
+    *[kind(role="worker") for kind in (Silent, Overbidder, Defaulter)],  # contractors and traders
+    *[kind(role="contractor") for kind in (Pretender, Greedy)],
+    Latecomer("late", role="contractor"),
+    Doubler(role="contractor"),
+    Shill(role="manager"),
+)

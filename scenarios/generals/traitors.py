@@ -8,7 +8,7 @@ from typing import Any
 
 from engine.agent import Agent
 from engine.errors import CommandError
-from engine.misbehaviour import Dictated, Misbehaviour
+from engine.misbehaviour import Dictated, Misbehaviour, world_of
 from engine.protocols.signing import secret_key, sign
 from scenarios.generals.general import COMMANDER, General
 from scenarios.generals.messages import WORDS, Order, Retreat, Word
@@ -18,7 +18,7 @@ _CLAUSE = re.compile(r"(attack|retreat|nothing)(?: to (.+?))?(?: about (.+))?")
 
 def reworded(traitor: Agent, word: Word, order: Order) -> Word:
     """The word with another order. Traitors share their keys (A4); a loyal general's signature no longer fits."""
-    sim, lie = traitor.ctx.sim, WORDS[order](word.campaign, word.path)
+    sim, lie = world_of(traitor), WORDS[order](word.campaign, word.path)
     signatures = [
         old if sim.agents[signer].mode == "honest" else sign(secret_key(sim.seed, sim.names[signer]), lie.content(at))
         for at, (signer, old) in enumerate(zip(word.path, word.signatures, strict=False))
@@ -60,7 +60,7 @@ class Ambush(Misbehaviour):
     def on_timer(self, agent: Agent, name: Any) -> bool:
         assert isinstance(agent, General)
         m, others = agent.given.m, agent.others(())
-        loyal = [one for one in others if agent.ctx.sim.agents[one].mode == "honest"]
+        loyal = [one for one in others if world_of(agent).agents[one].mode == "honest"]
         if loyal and agent.campaign.round == m:
             accomplices = [one for one in others if one not in loyal][: m - 1]
             path = (COMMANDER,) if agent.id == COMMANDER else (COMMANDER, *accomplices, agent.id)

@@ -82,7 +82,7 @@ class Messaging(Scenario):
         Column("had", "had", "right", 5, "different letters that it has had"),
         Column("dead", "dead", "right", 5, "letters that it has given up"),
     )
-    misbehaviours = (Ungrateful(), Stammerer(), Flooder())
+    misbehaviours = (Ungrateful(), Stammerer(), Flooder(role="endpoint"))
     varied = ("pattern", "delivery", "steps", "brokers=1,2", "prefetch=1,3", "batch=1,3", "pool=0,1", "cache=0,2")
     unsafe = ("leave", "delivery=at-most-once")
     hunted: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 0.3, "retries": 2}

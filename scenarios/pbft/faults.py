@@ -10,7 +10,7 @@ from msgspec import field
 from msgspec.structs import replace
 
 from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour
+from engine.misbehaviour import Misbehaviour, world_of
 from engine.protocols.authentication import Authenticated
 from engine.protocols.ledger import fault
 from engine.protocols.replicated import Batch, Request, digest_of, request_digest, short
@@ -141,7 +141,7 @@ class Colluder(Equivocator):
 
     def fellows(self, agent: Replica) -> tuple[int, ...]:
         """Those in league: they know one another, by whatever means."""
-        sim = agent.ctx.sim
+        sim = world_of(agent)
         return tuple([one for one in range(agent.n) if sim.agents[one].mode == self.name and sim.lifecycle.is_up(one)])
 
     def equivocate(self, agent: Replica, message: m.PrePrepare, fellows: tuple[int, ...] = ()) -> list[m.PrePrepare]:

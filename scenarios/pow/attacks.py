@@ -16,6 +16,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.history.describe import kind_of_type
+from engine.misbehaviour import world_of
 from engine.portable_math import ln
 from engine.protocols.ledger import Transfer, account_of
 from scenarios.pow import notes
@@ -67,7 +68,7 @@ class Reached(Strategy):
     def consider(self, miner: Miner, record: Record, sender: int) -> None:
         """In a tie the chance is `gamma` that the selfish miner was quicker."""
         tip, maker = miner.tree.tip, record.body.miner  # which is only what the block says
-        agents = miner.ctx.sim.agents
+        agents = world_of(miner).agents
         is_selfish = 0 <= maker < len(agents) and agents[maker].mode == "selfish"
         is_tie = record.work == tip.work and is_selfish and tip.body.miner != maker
         HonestMiner.consider(miner, record, sender, wins_tie=is_tie and miner.rng.chance(self.gamma))
@@ -197,7 +198,7 @@ class DoubleSpender(Secretive):
 
     def may_begin(self, miner: Miner) -> bool:
         """Whether it can begin a double spend on its tip."""
-        blocks, mined = miner.params.blocks, miner.ctx.sim.meters.value("mined")
+        blocks, mined = miner.params.blocks, world_of(miner).meters.value("mined")
         has_money = miner.tree.ledger.balance(miner.address) >= PRICE + FEE
         return not self.payment and not miner.outbox and has_money and not 0 < blocks <= mined
 
@@ -272,7 +273,7 @@ class DoubleSpender(Secretive):
 
 def _share(miner: Miner) -> float:
     """Its share of the hash power, of which the pace of the blocks tells everybody the whole."""
-    total = sum(one.power for one in miner.ctx.sim.alive(HonestMiner))
+    total = sum(one.power for one in world_of(miner).alive(HonestMiner))
     return miner.power / total if total else 0.0
 
 

@@ -61,7 +61,7 @@ class Scaling(Scenario):
     )
     Params = ScalingParams
     horizon, preview_at = 3600.0, 9.0
-    misbehaviours = (Slow(), Hoarder(), Liar(), Duplicator())
+    misbehaviours = tuple([kind(role="worker") for kind in (Slow, Hoarder, Liar, Duplicator)])
     varied = ("policy", "routing", "detector", "teams=1,2", "kinds=1,2", "max_workers=3,5")
     hunted: ClassVar[Mapping[str, Any]] = {"horizon": 10.0}
     experiments = EXPERIMENTS

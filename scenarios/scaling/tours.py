@@ -294,7 +294,7 @@ OVERLOAD = Experiment(
             "too much waits",
             "The pool grows to six workers, and the queue grows faster.",
             "degraded and shed > 0",
-            "{waiting} tasks waited for {workers}. So tasks of low priority are turned away.",
+            "{waiting} tasks waited for {workers} workers. So tasks of low priority are turned away.",
             ask=Question(
                 "What about all those tasks?",
                 {
@@ -309,7 +309,7 @@ OVERLOAD = Experiment(
             "If that's not enough, normal priority is turned away, too; high priority never. Wait for the end of the "
             "rush.",
             "relieved",
-            "{shed} were turned away. That kept the queue short for those that matter most.",
+            "{shed} tasks were turned away. That kept the queue short for those that matter most.",
         ),
     ),
     then="Choose spike again, with x2: is anybody turned away?",

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.duration import SECOND
-from engine.misbehaviour import Misbehaviour
+from engine.misbehaviour import Misbehaviour, world_of
 from engine.protocols.choice.manipulation import Manipulation, manipulation
 from engine.protocols.choice.profiles import format_ranking, prefers
 from engine.protocols.choice.rules import RULES
@@ -31,7 +31,7 @@ class Strategic(Misbehaviour):
 
     def _conspire(self, agent: Agent) -> None:
         """The first of them to vote makes the plan for all."""
-        sim = agent.ctx.sim
+        sim = world_of(agent)
         poll, modes = chair_of(sim).poll, sim.lifecycle.at_border
         box = {one.id: one.sincere_ballot(poll.proposal) for one in sim.alive(Voter) if one.id in poll.roll}
         allies, tally = {one: mode for one in box if isinstance(mode := modes.get(one), Strategic)}, poll.tally(box)
@@ -46,7 +46,7 @@ class Twice(Misbehaviour):
     """a voter who votes again shortly after, for its next choice"""
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
-        self.wake(agent, int(2 * agent.ctx.sim.params.latency * SECOND))
+        self.wake(agent, int(2 * world_of(agent).params.latency * SECOND))
         return message
 
     def on_wake(self, agent: Agent) -> None:
@@ -62,7 +62,7 @@ class Late(Misbehaviour):
             agent.ctx.work("think", left)
 
     def working(self, agent: Agent, name: Any, delay: int) -> int:
-        return delay + int(agent.ctx.sim.params.deadline * SECOND)
+        return delay + int(world_of(agent).params.deadline * SECOND)
 
 
 class Abstains(Misbehaviour):
@@ -96,8 +96,8 @@ class Rigs(Misbehaviour):
 
 
 MISBEHAVIOURS = (
-    *(kind(breaks=()) for kind in (Strategic, Twice, Late, Abstains)),
-    Stuffs(breaks=("one-vote-each", "true-tally")),
-    Lax(breaks=("quorum-met", "deadline-kept")),
-    Rigs(breaks=("right-winner",)),
+    *(kind(role="voter", breaks=()) for kind in (Strategic, Twice, Late, Abstains)),
+    Stuffs(role="chair", breaks=("one-vote-each", "true-tally")),
+    Lax(role="chair", breaks=("quorum-met", "deadline-kept")),
+    Rigs(role="chair", breaks=("right-winner",)),
 )

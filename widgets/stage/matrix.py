@@ -13,7 +13,7 @@ from widgets.kit.text import Line, cells, clean, clip, fit, line_cells
 from widgets.kit.viewport import Picture
 
 LEAST_WIDTH = 26
-_NAME = 10  # most columns of a row's name
+_NAME = 12  # most columns of a row's name
 _HEAD = 8  # most columns of a column's head
 
 
