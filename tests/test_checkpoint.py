@@ -16,6 +16,7 @@ from hypothesis import strategies as st
 from engine.errors import StateError
 from engine.simulation import Simulation
 from scenarios.launch import launch
+from tests.cases import cases
 from tests.engine_fixtures import (
     FAULTS,
     MS,
@@ -301,16 +302,7 @@ def test_its_size_does_not_grow_with_time() -> None:
 
 # --- many checkpoints, several runs --------------------------------------------------------------
 
-SMALL: dict[str, dict[str, Any]] = {
-    "gossip": {"agents": 12, "interval": 0.2, "rumours": 2},
-    "pow": {"miners": 8, "interval": 3.0},
-    "pbft": {},
-    "paxos": {},
-    "hybrid": {"mode": "committee", "mining": "sampled", "interval": 1.0},
-    "auction": {},
-    "voting": {"voters": 200, "strategic": 0.3, "delegation": 0.3},
-    "scaling": {},
-}
+SMALL = {name: case.checkpointed for name, case in cases().items() if case.checkpointed is not None}
 CAN_HAPPEN = ("crash 30%", "restart *", "freeze 2", "thaw *", "join", "leave 1", "loss 20%", "slow 2 3x", "heal")
 
 

@@ -15,6 +15,7 @@ from hypothesis import strategies as st
 from engine.errors import CommandError
 from engine.simulation import Simulation
 from scenarios.launch import launch
+from tests.cases import cases
 from tests.engine_fixtures import FAULTS, Bee, Hive, hive, in_flight, picture, theatre, try_command
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -230,17 +231,7 @@ def test_typed_commands_and_scripts_are_one_language() -> None:
     assert typed.commands == script
 
 
-SMALL = {
-    "generals": {},
-    "gossip": {"agents": 12},
-    "auction": {"tasks": 6},
-    "voting": {},
-    "pow": {"mining": "sampled", "blocks": 6, "miners": 4},
-    "pbft": {"requests": 6},
-    "hybrid": {"mining": "sampled", "interval": 1.0, "blocks": 8},
-    "paxos": {"requests": 6},
-    "scaling": {"tasks": 20},
-}
+SMALL = {name: case.short for name, case in cases().items() if case.short is not None}
 
 
 @pytest.mark.parametrize("name", SMALL)

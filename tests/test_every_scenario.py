@@ -24,6 +24,7 @@ from engine.views.stage import Chain, Matrix, Plot, Words
 from scenarios.launch import launch, launch_sides, read_script
 from scenarios.registry import find, names
 from scenarios.sides import SideBySide
+from tests.cases import cases
 from widgets.kit.text import cells, line_cells
 from widgets.stage.layout import compose
 
@@ -34,64 +35,10 @@ each_single = pytest.mark.parametrize("name", SINGLE)
 EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
 
 COMMON = {"topology", "latency", "latency_model", "loss"}
-PARAMETERS = {
-    "voting": "voters candidates rule culture profile quorum weights deadline delegation strategic",
-    "generals": "generals m traitors algorithm strategy order",
-    "auction": "mode contractors managers tasks rule bids lease",
-    "hybrid": "mode validators checkpoint_every window",
-    "pow": "miners interval mining bits retarget blocks relay transactions attacker attacker_share gamma confirmations",
-    "pbft": "f clients requests rate checkpoint_interval batch authentication timeout",
-    "paxos": "acceptors proposers learners variant q1 q2 qf unsafe backoff requests rate",
-    "scaling": "workers min_workers max_workers arrivals arrival_rate service service_rate policy routing target "
-    "startup horizon",
-}
-METRICS = {
-    "voting": "winner condorcet_winner turnout quorum_reached messages rules_agree manipulable",
-    "generals": "messages rounds agreed valid",
-    "auction": "tasks_announced tasks_done tasks_reawarded tasks_expired messages_per_task revenue_mean efficiency "
-    "utilisation wait_mean",
-    "hybrid": "finalised_height justified_height finality_delay slashable conflicting height stale_rate",
-    "pow": "blocks_mined height stale_rate heights_forked reorgs max_reorg_depth mean_block_interval difficulty "
-    "propagation_p50 propagation_p90 tx_confirmed tx_pending hashes revenue_share double_spends_tried "
-    "double_spends_won attacker_revenue",
-    "pbft": "requests committed messages_per_request view view_changes commit_latency_p50 commit_latency_p95 "
-    "throughput checkpoint_height rejected_messages",
-    "paxos": "decided rounds_per_decision messages_per_decision delays_per_decision collisions preempted "
-    "commit_latency_p50 commit_latency_p95",
-    "scaling": "arrived done lost retried shed workers workers_wanted utilisation queue wait_mean wait_probability "
-    "time_in_system_mean latency_p50 latency_p95 latency_p99 cost scalings",
-}
-CHOICES = {
-    ("voting", "rule"): "simple absolute two-thirds unanimous weighted plurality borda copeland irv schulze kemeny "
-    "approval",
-    ("voting", "culture"): "impartial spatial single-peaked mallows file",
-    ("generals", "algorithm"): "om sm",
-    ("auction", "mode"): "contract-net single-item neighbours",
-    ("auction", "rule"): "first-price second-price english",
-    ("auction", "bids"): "truthful equilibrium shaded adaptive",
-    ("hybrid", "mode"): "gadget committee",
-    ("pow", "mining"): "real sampled",
-    ("pow", "relay"): "inventory direct",
-    ("pow", "attacker"): "none selfish double-spend",
-    ("pbft", "authentication"): "none mac signature",
-    ("paxos", "variant"): "basic multi flexible fast",
-    ("scaling", "arrivals"): "poisson spike diurnal trace",
-    ("scaling", "service"): "exponential uniform deterministic pareto",
-    ("scaling", "policy"): "fixed target-utilisation queue-length predictive budget",
-    ("scaling", "routing"): "central random round-robin least-loaded two-choices weighted",
-}
-SMALLEST: dict[str, dict[str, Any]] = {
-    "generals": {"generals": 2, "m": 0},
-    "gossip": {"agents": 2},
-    "voting": {"voters": 1, "candidates": 2, "delegation": 1, "strategic": 1},
-    "auction": {"contractors": 1, "managers": 1, "tasks": 1},
-    "hybrid": {"miners": 2, "validators": 1, "checkpoint_every": 1, "interval": 1.0},
-    "pow": {"miners": 2},
-    "pbft": {"f": 1, "clients": 1},
-    "paxos": {"acceptors": 1, "proposers": 1, "learners": 1},
-    "scaling": {"workers": 1, "min_workers": 1, "max_workers": 1},
-}
-AWHILE = {"gossip": 5.0, "auction": 20.0, "pow": 60.0, "pbft": 5.0, "paxos": 5.0, "scaling": 30.0}
+CASES = cases()
+PARAMETERS = {name: case.parameters for name, case in CASES.items() if case.parameters}
+METRICS = {name: case.metrics for name, case in CASES.items() if case.metrics}
+CHOICES = {(name, parameter): words for name, case in CASES.items() for parameter, words in case.choices.items()}
 
 
 def kinds_of_notes(sim: Simulation) -> set[str]:
@@ -100,7 +47,7 @@ def kinds_of_notes(sim: Simulation) -> set[str]:
 
 def played(name: str, seed: int = 1, until: float | None = None, **params: Any) -> Simulation:
     sim = launch(name, params, seed, record=True)
-    sim.run(until=AWHILE.get(name, 10.0) if until is None else until)
+    sim.run(until=CASES[name].awhile if until is None else until)
     return sim
 
 
@@ -197,7 +144,7 @@ def test_it_is_interesting_from_the_start(name: str) -> None:
 
 @each_single
 def test_it_runs_at_its_smallest(name: str) -> None:
-    sim = played(name, **SMALLEST.get(name, {}))
+    sim = played(name, **CASES[name].smallest)
     assert not sim.failures
     assert not broken(sim)
     Framer(sim).frame()

@@ -206,7 +206,7 @@ def test_the_log_names_agents_and_leaves_out_what_is_as_usual() -> None:
     sim.run(until=2)
     said = {line.kind: line.summary for line in Framer(sim).log().lines if line.agent == "a-03"}
     assert said["deliver"] == "letter id a-01 1 0, to a-03, text hello, born 1 s, told yes"
-    assert said["delivered"] == "letter a-01 1 0, to a-03, name a-01"
+    assert said["delivered"] == "letter a-01 1 0, to a-03, writer a-01"
 
 
 def test_lines_of_the_log_have_a_tone() -> None:

@@ -21,6 +21,7 @@ from engine.duration import NEVER, SECOND
 from scenarios.launch import read_script
 from scenarios.registry import find
 from tests.app_fixtures import Clock, live, press, settle, write
+from tests.cases import cases
 
 SMALL, MIDDLE, LARGE = (80, 24), (120, 40), (200, 60)
 SIZES = pytest.mark.parametrize("size", [SMALL, MIDDLE, LARGE], ids=lambda size: f"{size[0]}x{size[1]}")
@@ -105,10 +106,8 @@ def test_menu_with_a_mistake(take: Take) -> None:
 
 # --- each scenario in the middle of an experiment -------------------------------------------------
 
-MOMENTS = (("auction", "winners-crash", 9.0), ("pow", "partition", 285.0), ("pbft", "crash", 5.07),
-           ("voting", "rules", 4.5), ("hybrid", "silent", 110.0),
-           ("raft", "minority", 2.0), ("paxos", "collision", 3.0),
-           ("scaling", "startup", 38.0), ("finality", "cut", 158.0), ("generals", "seven", 0.25))  # fmt: skip
+
+MOMENTS = [(name, *case.snapshot) for name, case in cases().items() if case.snapshot]
 
 
 def experiment(scenario: str, name: str) -> SwarmscopeApp:

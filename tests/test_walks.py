@@ -23,33 +23,13 @@ from engine.errors import CommandError
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.app_fixtures import Clock
+from tests.cases import cases
 from tests.sessions import TRAVELS, Session
 
 Params = dict[str, Any]
 
-PARAMS: dict[str, st.SearchStrategy[Params]] = {
-    "gossip": st.fixed_dictionaries(
-        {"agents": st.integers(3, 8)},
-        optional={
-            "timing": st.sampled_from(["rounds", "poisson"]),
-            "topology": st.sampled_from(["ring", "star", "mesh"]),
-            "latency": st.sampled_from([0.0, 0.02]),
-        },
-    ),
-    "auction": st.fixed_dictionaries({}, optional={"mode": st.sampled_from(["contract-net", "neighbours"])}),
-    "pow": st.fixed_dictionaries(
-        {}, optional={"miners": st.integers(3, 6), "mining": st.sampled_from(["real", "sampled"])}
-    ),
-    "pbft": st.fixed_dictionaries({}, optional={"loss": st.sampled_from([0.0, 0.1])}),
-    "scaling": st.fixed_dictionaries({}, optional={"arrival_rate": st.sampled_from([2.0, 5.0])}),
-}
-OWN = {
-    "gossip": ["rumour 1 news", "byzantine 1 liar"],
-    "auction": ["announce manager", "bidding 1 truthful"],
-    "pow": ["byzantine 1 selfish"],
-    "pbft": ["byzantine 1 silent"],
-    "scaling": ["spike x3 for 10s", "kill 2", "policy fixed"],
-}
+PARAMS = {name: case.walked for name, case in cases().items() if case.walked is not None}
+OWN = {name: case.commands for name, case in cases().items()}
 ANY = ["crash 1", "restart 1", "crash 20%", "restart 100%", "freeze 1", "thaw 1", "leave 1", "join", "heal", "cancel",
        "loss 30%", "duplicate 20%", "reorder 20%", "latency 10ms..80ms", "latency 0s", "slow 1 3x"]  # fmt: skip
 MOMENTS = st.one_of(

@@ -140,7 +140,8 @@ class Shill(Misbehaviour):
 
 MISBEHAVIOURS = (
     *[kind(role="worker") for kind in (Silent, Overbidder, Defaulter)],  # contractors and traders
-    *[kind(role="contractor") for kind in (Pretender, Greedy)],
+    Pretender(role="contractor"),
+    Greedy(role="worker"),
     Latecomer("late", role="contractor"),
     Doubler(role="contractor"),
     Shill(role="manager"),
