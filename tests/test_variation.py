@@ -8,7 +8,8 @@ from app.live.driver import Driver
 from app.live.recent import recent_runs
 from app.live.session import Session
 from app.live.variation import Variation, begin_beside, deeds, with_command, with_param
-from app.screens.varying import VaryDialog, VaryScreen
+from app.screens.comparing import CompareScreen
+from app.screens.varying import VaryDialog
 from engine.commands.grammar import parse
 from engine.commands.vocabulary import ScheduledCommand
 from engine.duration import NEVER, SECOND
@@ -94,7 +95,7 @@ async def test_key_same_asks_for_one_thing_and_shows_both(size: tuple[int, int])
         assert "2 lines differ" in shown(pilot.app)
         await press(pilot, "ctrl+u", "enter")
         both = live(pilot.app)
-        assert isinstance(both, VaryScreen)
+        assert isinstance(both, CompareScreen)
         assert "2 without crash a-01: Who told whom" in shown(pilot.app)
         assert "part at 2s" in shown(pilot.app)
         both.leaving.put_away("Gossip")
@@ -110,7 +111,7 @@ async def test_key_same_takes_enumerations_from_a_list() -> None:
     async with playing() as (screen, pilot):
         await press(pilot, "V", "down", "down", "right", "enter")
         both = live(pilot.app)
-        assert isinstance(both, VaryScreen)
+        assert isinstance(both, CompareScreen)
         assert both._comparing.labels[1] == "2 mode=push"
         assert screen.sim.params.mode == "push-pull"
 

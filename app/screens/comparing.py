@@ -101,6 +101,13 @@ class CompareScreen(LiveScreen):
         """What is decisive: a step is one of two branches."""
         return headline
 
+    def action_toggle_pause(self) -> None:
+        """Pause, or go on. Two that run on beyond what was known of them may have parted meanwhile."""
+        super().action_toggle_pause()
+        if self.driver.paused and self._comparing.shared_prefix.is_open and self._comparing.can_go_on:
+            self._comparing.look_further(self.driver)
+            self.resized(*self.size)
+
     def action_stride(self, by: str, way: int) -> None:
         """Say how two branches step."""
         self.tell(". and , step by one event here, [ and ] to what is worth seeing")

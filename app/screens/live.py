@@ -38,6 +38,7 @@ from app.screens.layouts import MESSAGES, STAGE
 from app.screens.lesson import lesson_for
 from app.screens.pasting import Pasting
 from app.screens.selecting import Selecting
+from app.screens.sized import SizedScreen
 from app.screens.stepping import Stepping
 from app.screens.travelling import Travelling
 from app.travel.history import History
@@ -67,7 +68,17 @@ BEHIND = 10
 
 
 class LiveScreen(
-    Deciding, Filtering, Explaining, Selecting, Stepping, Travelling, Arranging, Commanding, Copying, Pasting
+    Deciding,
+    Filtering,
+    Explaining,
+    Selecting,
+    Stepping,
+    Travelling,
+    Arranging,
+    Commanding,
+    Copying,
+    Pasting,
+    SizedScreen,
 ):
     """A run, live; or two in one set of panes, each with its own stage."""
 

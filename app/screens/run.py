@@ -3,8 +3,9 @@ others, and knows this one only."""
 
 from __future__ import annotations
 
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from textual.screen import Screen
 from textual.widgets import Static
 
 from app.keys import CHANGING, LIVE
@@ -14,7 +15,6 @@ from app.screens.bar import PromptBar
 from app.screens.dialogs import Dialog
 from app.screens.layouts import STAGE
 from app.screens.selection import Selection, SelectionLine
-from app.screens.sized import SizedScreen
 from engine.history.trace import TraceEvent
 from engine.scenario import Scenario
 from engine.simulation import Simulation
@@ -47,7 +47,7 @@ class WhyQuestion(NamedTuple):
     event: int
 
 
-class RunScreen(SizedScreen):
+class RunScreen(Screen[Any]):
     """A run, or two, in one set of panes. What raises NotImplementedError is the part of a class beside this one."""
 
     ACTIONS = LIVE

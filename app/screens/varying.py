@@ -13,7 +13,7 @@ from app.live.driver import Driver
 from app.live.recording import LiveRecording
 from app.live.session import Session
 from app.live.shelf import Leaving
-from app.live.variation import Deed, TwoVariations, Variation, begin_beside, deeds, with_command, with_param
+from app.live.variation import Deed, Variation, begin_beside, deeds, with_command, with_param
 from app.screens.comparing import CompareScreen
 from app.screens.dialogs import Dialog
 from app.screens.fields import SEED, ChoiceInput, Field
@@ -120,21 +120,14 @@ class VaryDialog(Dialog):
         return with_param(self._session, self._deeds, field.spec.name, field.value)
 
 
-class VaryScreen(CompareScreen):
+def _beside(driver: Driver, varied: Variation) -> CompareScreen:
     """A run and the same one with one thing different. That one goes onto the shelf when it is left."""
-
-    def __init__(self, both: Driver, runs: TwoVariations, varied: Variation) -> None:
-        super().__init__(both, runs, varied.before, 1)
-        alone = Driver(runs.sides[1], paused=True, clock=both.clock)
-        recording = LiveRecording(alone, varied.after, lambda words: self.tell(words, title="Not done"))
-        self.leaving = Leaving(alone, varied.after, recording, label=varied.label)
-
-    def action_toggle_pause(self) -> None:
-        """Pause, and see whether the two have parted meanwhile; or go on."""
-        super().action_toggle_pause()
-        if self.driver.paused:
-            self._comparing.look_further(self.driver)
-            self.resized(*self.size)
+    both, runs = begin_beside(driver, varied)
+    screen = CompareScreen(both, runs, varied.before, 1)
+    alone = Driver(runs.sides[1], paused=True, clock=both.clock)
+    recording = LiveRecording(alone, varied.after, lambda words: screen.tell(words, title="Not done"))
+    screen.leaving = Leaving(alone, varied.after, recording, label=varied.label)
+    return screen
 
 
 def ask_what_differs(live: LiveScreen) -> None:
@@ -146,7 +139,7 @@ def ask_what_differs(live: LiveScreen) -> None:
     driver.paused = True
 
     def choose(varied: Variation) -> None:
-        screen = VaryScreen(*begin_beside(driver, varied), varied)
+        screen = _beside(driver, varied)
         screen.look_like(live)
         live.app.call_later(live.app.push_screen, screen, lambda _: live.draw(everything=True))
 
