@@ -138,4 +138,11 @@ class Shill(Misbehaviour):
         return message.but(price=record.price)
 
 
-MISBEHAVIOURS = (Silent(), Overbidder(), Defaulter(), Pretender(), Greedy(), Latecomer("late"), Doubler(), Shill())
+MISBEHAVIOURS = (
+    *[kind(role="worker") for kind in (Silent, Overbidder, Defaulter)],  # contractors and traders
+    Pretender(role="contractor"),
+    Greedy(role="worker"),
+    Latecomer("late", role="contractor"),
+    Doubler(role="contractor"),
+    Shill(role="manager"),
+)
