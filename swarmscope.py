@@ -39,9 +39,11 @@ if TYPE_CHECKING:
         Title,
         arg,
         command,
+        counter,
         hears,
         liveness,
         metric,
+        percentile,
         safety,
         sometimes,
     )
@@ -67,7 +69,7 @@ if TYPE_CHECKING:
     )
     from engine.judge.models import Counter, Model, Queue, Register, Set
     from engine.messages import Message
-    from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour
+    from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour, world_of
     from engine.notes import AgentId, Note
     from engine.params import NetworkParams, SwarmParams, param
     from engine.premises import Theory
@@ -242,6 +244,7 @@ __all__ = [
     "__version__",
     "arg",
     "command",
+    "counter",
     "hears",
     "hunt",
     "lifelines",
@@ -252,6 +255,7 @@ __all__ = [
     "monotonic_reads",
     "monotonic_writes",
     "param",
+    "percentile",
     "read_trace",
     "read_your_writes",
     "safety",
@@ -261,6 +265,7 @@ __all__ = [
     "sometimes",
     "spacetime",
     "sweep",
+    "world_of",
     "writes_follow_reads",
 ]
 
@@ -280,10 +285,11 @@ _PUBLIC = {
     ),
     "engine.params": "NetworkParams SwarmParams param",
     "engine.declarations": (
-        "Experiment InvariantSpec MetricSpec Role Title arg command hears liveness metric safety sometimes"
+        "Experiment InvariantSpec MetricSpec Role Title arg command counter hears liveness metric percentile"
+        " safety sometimes"
     ),
     "engine.messages": "Message",
-    "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour",
+    "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour world_of",
     "engine.notes": "AgentId Note",
     "engine.premises": "Theory",
     "engine.protocols.bounded": "Recent",

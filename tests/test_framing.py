@@ -206,7 +206,7 @@ def test_the_log_names_agents_and_leaves_out_what_is_as_usual() -> None:
     sim.run(until=2)
     said = {line.kind: line.summary for line in Framer(sim).log().lines if line.agent == "a-03"}
     assert said["deliver"] == "letter id a-01 1 0, to a-03, text hello, born 1 s, told yes"
-    assert said["delivered"] == "letter a-01 1 0, to a-03, name a-01"
+    assert said["delivered"] == "letter a-01 1 0, to a-03, writer a-01"
 
 
 def test_lines_of_the_log_have_a_tone() -> None:
@@ -449,7 +449,8 @@ def test_a_scenario_without_views_of_its_own_shows_its_figures_plainly() -> None
 
 def test_a_scenario_without_a_stage_shows_who_says_what_and_says_what_it_teaches() -> None:
     stage = Framer(theatre(2)).stage()
-    messages, words = stage.parts
+    messages, attributes, words = stage.parts
+    assert [text.split()[0] for text, _ in attributes.lines if "fame 0" in text] == ["p-1", "p-2"]
     assert isinstance(messages, SpaceTime) and len(messages.lanes) == 2
     assert [text for text, _ in words.lines] == [  # type: ignore[union-attr]
         "Nothing moves by itself.",
