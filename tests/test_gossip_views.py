@@ -307,7 +307,8 @@ def test_a_command_that_breaks_a_premise_withdraws_the_theory(command: str, para
     assert (curve and curve.xs[0]) == (1.5 if starts_again else None) and expected(sim) == {}
     for name in beside:
         assert figures(sim)[name].help.endswith(f"; no theory: {command.split()[0]} since 1.5s")
-        assert not figures(sim)[name].theory_series
+    sim.run(until=1.6)
+    assert all(math.isnan(sim.series.expected[name][-1]) for name in beside)
 
 
 def test_theory_of_those_who_hear_allows_for_more_to_tell() -> None:

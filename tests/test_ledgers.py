@@ -49,7 +49,7 @@ def test_each_agent_has_a_row_and_each_thing_a_column() -> None:
 def test_where_there_is_little_room_agents_that_agree_share_a_row() -> None:
     rows = [bytes([1, 1])] * 4 + [bytes([1, 0])] * 3
     picture = draw(view(*rows), 60, 5, AT_EASE)
-    assert texts(picture)[1:3] == ["node-1 +3 █████ █████", "node-5 +2 █████ ·····"]
+    assert texts(picture)[1:4:2] == ["node-1 +3 █████ █████", "node-5 +2 █████ ·····"]
     assert [item.key for item in picture.items] == ["node-1", "node-5"]
 
 
@@ -60,7 +60,7 @@ def test_rather_than_a_group_the_axis_is_left_out() -> None:
 
 
 def test_where_not_all_is_said_each_sign_keeps_its_meaning() -> None:
-    assert texts(draw(view(bytes(3)), 50, 4, AT_EASE))[0] == "█ 2 settled   ✓ none taken back   · 3 waiting"
+    assert texts(draw(view(bytes(3)), 50, 4, AT_EASE))[0] == "█ 2 settled   ✓ 0 taken back   · 3 waiting"
 
 
 def test_of_very_many_things_the_latest_are_shown() -> None:

@@ -64,5 +64,5 @@ async def test_the_headline_counts_the_sides_as_the_network_does_in_every_frame(
 async def test_figures_that_are_compared_have_their_whole_names(scenario: str, longest: str) -> None:
     async with playing(scenario=scenario) as (_, pilot):
         await shown_at(pilot, 2.0)
-        await press(pilot, "home", "n", "enter", "d")
+        await press(pilot, ",", "c", "d")
         assert re.search(f"{longest} .* [=≠] ", shown(pilot.app))

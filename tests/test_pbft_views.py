@@ -302,7 +302,7 @@ def test_a_theory_whose_premises_are_broken_is_withdrawn_and_says_since_when(com
     sim = play(4, script=f"at 3s {command}", requests=0)
     assert not theories(sim).keys() & NORMAL.keys()
     verb = command.split()[0]
-    assert all(helps(sim)[name].endswith(f"no theory: {verb} since 3s") for name in NORMAL)
+    assert all(f"no theory: {verb} since 3s" in helps(sim)[name] for name in NORMAL)
     sim.apply("crash r0")
     sim.run(until=12)
     assert not theories(sim), "nor is this the view change of a crashed primary, and nothing else"

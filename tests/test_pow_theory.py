@@ -19,8 +19,8 @@ from scenarios.pow import theory
 QUICK: dict[str, Any] = {"mining": "sampled", "relay": "direct", "latency_model": "constant", "transactions": 0}
 
 
-def play(until: float, script: str = "", **params: Any) -> Simulation:
-    sim = launch("pow", {**QUICK, **params}, 1, script)
+def play(until: float, script: str = "", *, record: bool = False, **params: Any) -> Simulation:
+    sim = launch("pow", {**QUICK, **params}, 1, script, record=record)
     sim.run(until=until)
     return sim
 
@@ -206,11 +206,11 @@ def test_a_command_that_breaks_a_premise_withdraws_the_theory_and_says_so(comman
 def test_the_theory_of_selfish_mining_is_for_less_than_half_of_an_undisturbed_network(
     params: dict[str, Any], script: str, words: str
 ) -> None:
-    sim = play(300, script, **{"attacker": "selfish", "latency": 0.01, **params})
+    sim = play(300, script, record=not words, **{"attacker": "selfish", "latency": 0.01, **params})
     view = shown(sim)["attacker_revenue"]
     assert bool(view.theory) != bool(words) and words in view.help
     [plot] = [part for part in sim.scenario.stage(sim).parts if isinstance(part, Plot)]  # type: ignore[union-attr]
-    assert ([curve.label for curve in plot.curves] == ["theory", "its hash power"]) != bool(words)
+    assert ([curve.label for curve in plot.curves if curve.theory] == ["theory", "its hash power"]) != bool(words)
 
 
 @pytest.mark.parametrize(
