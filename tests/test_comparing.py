@@ -264,7 +264,7 @@ def test_the_line_on_the_parting_is_cut_to_fit(width: int) -> None:
     assert len(line) <= width
     assert "3.9s" in line
     assert "command pa" in line
-    assert "3.9s command he" in line
+    assert "command he" in line
     assert ("They share 20,345 events" in line) == (width >= 118)
 
 

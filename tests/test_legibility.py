@@ -66,3 +66,10 @@ async def test_figures_that_are_compared_have_their_whole_names(scenario: str, l
         await shown_at(pilot, 2.0)
         await press(pilot, ",", "c", "d")
         assert re.search(f"{longest} .* [=≠] ", shown(pilot.app))
+
+
+async def test_a_narrow_pane_says_what_its_filter_hides() -> None:
+    async with playing(scenario="pbft") as (_, pilot):
+        await shown_at(pilot, 1.0)
+        await press(pilot, "5", "/", *"r2", "enter")
+        assert re.search(r"/r2  \d+ of \d+ hidden", shown(pilot.app))

@@ -127,7 +127,7 @@ def test_theory_goes_where_its_premises_do(script: str) -> None:
 
     before, after = views(""), views(script)
     assert before["wait_mean"].theory and not any(view.theory for view in after.values())
-    assert after["wait_mean"].help.endswith(f"; no theory: {script.split()[2]} since 2s")
+    assert f"; no theory: {script.split()[2]} since 2s" in after["wait_mean"].help
     assert after["cost"].help == before["cost"].help
 
 

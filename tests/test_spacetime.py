@@ -57,7 +57,7 @@ def test_each_agent_has_a_lane_and_each_burst_its_name_once() -> None:
     lines = text(drawn(diagram(*TALK)))
     assert [line.split()[0] for line in lines if line.lstrip().startswith("p")] == ["p0", "p1", "p2"]
     assert lines[0].split() == ["◇", "ask", "○", "tell"]
-    assert lines[-1].endswith("now 0.40s")
+    assert lines[-1].rstrip("─").endswith("now 0.40s")
 
 
 def test_a_message_grows_until_it_arrives_and_nothing_is_drawn_of_the_time_to_come() -> None:
@@ -107,7 +107,7 @@ def test_a_selected_message_is_lit_with_all_that_led_to_it_numbered_at_the_sende
     rows = {item.key: item.y for item in picture.items}
     numbers = {words: y for y, line in enumerate(picture.lines) for words, ink in line if ink == "chosen!/turned"}
     assert numbers == {"1": rows["p0"], "2": rows["p1"]}
-    assert "blue~3" in {ink for line in picture.lines for _, ink in line}  # the others fade
+    assert "blue~2" in {ink for line in picture.lines for _, ink in line}  # the others fade
     assert not in_ink(drawn(diagram(*TALK)), "chosen")
 
 

@@ -532,7 +532,7 @@ async def test_a_partition_tears_the_ring_and_counts_who_knows_on_each_side() ->
         lines = screen(pane)
         assert "cut" in lines[0]
         assert [words.split() for words in re.split("[╱ ]{3,}", lines[-1].strip())] == [
-            ["1", "of", "6", "know", "it"],
+            ["0", "of", "5", "know", "it"],  # the one that knew is down
             ["3", "of", "6", "know", "it"],
         ]
         gap = round(layout.gaps[0] * 79)
@@ -617,7 +617,7 @@ async def test_arrow_keys_walk_the_network_and_enter_inspects() -> None:
 
 async def test_the_rule_counts_what_is_on_its_way_in_fewer_words_where_there_is_less_room() -> None:
     view = replace(network_at(8), kinds=(("▸", "push", 3), ("◂", "answer", 12), ("◇", "pull", 0)))
-    for width, words in ((100, "◂ answer 12  ▸ push 3 "), (46, " ◂ 12  ▸ 3 ")):
+    for width, words in ((100, "◂ answer 12  ◇ pull 0   ▸ push 3 "), (51, " ◂ 12  ◇ 0  ▸ 3 ")):
         pane = MessagesPane()
         async with bench(pane, size=(width, 24)) as (_, pilot):
             pane.show_network(view)

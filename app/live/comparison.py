@@ -91,6 +91,7 @@ class SharedPrefix(NamedTuple):
         line = f"{head[:-1]}: {' | '.join(sides)}"
         if len(line) <= width:
             return line
+        sides = [side.replace(f": {format_duration(self.moment)} ", ": ", 1) for side in sides]  # the head says when
         if width < len(head) + BRIEF:
             head = f"They part at {format_duration(self.moment)}."
             sides = [side.removeprefix("branch ") for side in sides]

@@ -83,7 +83,7 @@ _LOW: dict[tuple[str, SizeClass], Division] = {
 
 _HIGH: dict[tuple[str, SizeClass], Division] = {
     **_ACROSS,
-    ("overview", "medium"): ((75, STAGE), (25, ((28, MESSAGES), (34, METRICS), (38, STORY)))),
+    ("overview", "medium"): ((75, STAGE), (25, _THREE_BELOW)),
     ("overview", "broad"): ((75, STAGE), (25, _ALL_BELOW)),
     ("overview", "large"): ((70, STAGE), (30, _ALL_BELOW)),
 }

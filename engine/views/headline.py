@@ -74,7 +74,7 @@ def _news(sim: Simulation, stands_at: int) -> Iterator[Headline]:
         if note.time < since or not note.time:
             return
         if (note.kind, note.agent) in undone:
-            continue
+            return
         if note.kind in UNDOES:
             undone.add((UNDOES[note.kind], note.agent))
         mark = sim.scenario.landmark(sim, note) or plain_landmark(note, teller(sim, note), commanded=False)

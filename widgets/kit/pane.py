@@ -179,11 +179,11 @@ class Pane(Drawing):
         line: Line = [("┏" if self._is_spoken_of else dash, ink)]
         if self.number is not None:
             line.append((f" {self.number}", "accent" if ink == "accent" else "dim"))
-        title = clip(clean(self.heading), max(0, width - 7))
+        kept = cells(self._filtered) + 4 if self._filtered else 0  # title and faces give way to what a filter hides
+        title = clip(clean(self.heading), max(0, width - 7 - kept))
         line.append((f" {title} ", "title!" if ink == "accent" else "title"))
         self._words = []
-        kept = cells(self._filtered) + 4 if self._filtered else 0  # faces give way to what a filter hides
-        if self.faces and line_cells(line) + 6 < width:
+        if self.faces and line_cells(line) + 6 < width - kept:
             line.append((dash, ink))
             room = width - line_cells(line) - sum(cells(face) + 3 for face in self.faces)
             folded = room < self.FOLDS
@@ -198,7 +198,7 @@ class Pane(Drawing):
             line.append((" ", ink))
         room = width - 1 - line_cells(line)
         aside = self.notice or self._filtered
-        words = (aside,) if aside else self._corner
+        words = (aside, aside.partition("  ")[0]) if aside else self._corner
         word = next((text for text in map(clean, words) if cells(text) <= room - 4), "")
         colour = "accent!" if self.notice else "chosen" if self._filtered else "dim"
         tail: Line = [(f" {word} ", colour), (dash, ink)] if word else []
