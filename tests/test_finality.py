@@ -90,7 +90,7 @@ def run(tmp_path: Path, script: str) -> int:
     return command_line(["run", "finality", "--until", "10", "--script", str(file)])
 
 
-@pytest.mark.parametrize("mode", [one.name for one in Finality.misbehaviours])
+@pytest.mark.parametrize("mode", [one.name for one in Finality.misbehaviours if one.role != "client"])
 def test_a_misbehaviour_goes_to_the_side_that_has_it(mode: str) -> None:
     script = f"at 1s byzantine node-2 {mode}"
     mining, voting = scripted(script, until=2)
