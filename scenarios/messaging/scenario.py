@@ -85,7 +85,7 @@ class Messaging(Scenario):
     misbehaviours = (Ungrateful(), Stammerer(), Flooder(role="endpoint"))
     varied = ("pattern", "delivery", "steps", "brokers=1,2", "prefetch=1,3", "batch=1,3", "pool=0,1", "cache=0,2")
     unsafe = ("leave", "delivery=at-most-once")
-    hunted: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 0.3, "retries": 2}
+    hunted: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 0.3, "retries": 2, "delivery": "exactly-once"}
     params: MessagingParams
 
     # What it counts

@@ -14,6 +14,7 @@ from widgets.kit.viewport import Picture
 
 LEAST_WIDTH = 26
 _NAME = 12  # most columns of a row's name
+_ROOMY = 9  # columns of names from which on a line says how many more agents share it
 _HEAD = 8  # most columns of a column's head
 
 
@@ -141,7 +142,9 @@ def _body(matrix: Matrix, grid: _Grid, names: int, lines: int) -> list[Line]:
     for start in range(0, len(matrix.rows), per_line):
         if len(result) == lines:
             break
-        line: Line = [(fit(clean(matrix.rows[start]), names) + " ", "dim")]
+        name, *others = matrix.rows[start : start + per_line]
+        more = f" +{len(others)}" if others and names >= _ROOMY else ""
+        line: Line = [(fit(clip(clean(name), names - len(more)) + more, names) + " ", "dim")]
         for column in columns:
             part = column[start : start + per_line]
             line.extend(_folded(matrix, part, grid.fold) if grid.fold > 1 else _plain(matrix, part))
