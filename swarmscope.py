@@ -45,6 +45,7 @@ if TYPE_CHECKING:
         metric,
         percentile,
         safety,
+        sees,
         sometimes,
     )
     from engine.duration import MILLISECOND, SECOND
@@ -70,7 +71,7 @@ if TYPE_CHECKING:
     from engine.judge.models import Counter, Model, Queue, Register, Set
     from engine.messages import Message
     from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour, world_of
-    from engine.notes import AgentId, Note
+    from engine.notes import AgentId, Note, Quiet, Repeated
     from engine.params import NetworkParams, SwarmParams, param
     from engine.premises import Theory
     from engine.protocols.bounded import Recent
@@ -208,9 +209,11 @@ __all__ = [
     "PoolWorker",
     "Question",
     "Queue",
+    "Quiet",
     "Recent",
     "Register",
     "Reorganisation",
+    "Repeated",
     "Role",
     "RuleRow",
     "Scenario",
@@ -259,6 +262,7 @@ __all__ = [
     "read_trace",
     "read_your_writes",
     "safety",
+    "sees",
     "sequential",
     "service_time",
     "simulate",
@@ -286,11 +290,11 @@ _PUBLIC = {
     "engine.params": "NetworkParams SwarmParams param",
     "engine.declarations": (
         "Experiment InvariantSpec MetricSpec Role Title arg command counter hears liveness metric percentile"
-        " safety sometimes"
+        " safety sees sometimes"
     ),
     "engine.messages": "Message",
     "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour world_of",
-    "engine.notes": "AgentId Note",
+    "engine.notes": "AgentId Note Quiet Repeated",
     "engine.premises": "Theory",
     "engine.protocols.bounded": "Recent",
     "engine.protocols.clocks": "LamportClock VectorClock",

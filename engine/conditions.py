@@ -18,7 +18,7 @@ from engine.duration import is_duration, parse_duration, seconds
 from engine.errors import CommandError, ParameterError
 from engine.history.describe import kind_of_type
 from engine.history.trace import Noted
-from engine.notes import ENGINES, Note
+from engine.notes import ENGINES, Note, Quiet, Repeated
 from engine.numbers import read_float
 from engine.views.tone import Health
 
@@ -176,7 +176,8 @@ def note_kinds(sim: Simulation) -> list[str]:
     """How the log calls what can happen in a run: the scenario's kinds of notes, then the engine's."""
     modules = [one.__module__ for one in type(sim.scenario).__mro__ if one is not object]  # also of what it builds on
     homes = tuple([f"{module.removesuffix('.scenario')}." for module in modules if not module.startswith("engine.")])
-    own = [kind_of_type(kind) for kind in _kinds_of(Note) if f"{kind.__module__}.".startswith((*homes, "engine."))]
+    traced = [kind for kind in _kinds_of(Note) if kind is not Repeated and not issubclass(kind, Quiet)]
+    own = [kind_of_type(kind) for kind in traced if f"{kind.__module__}.".startswith((*homes, "engine."))]
     return [*dict.fromkeys([*own, *(noted.kind for noted in sim.trace.notes)]), *sorted(ENGINES)]
 
 

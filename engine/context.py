@@ -33,12 +33,13 @@ class Context:
     """
 
     __slots__ = (
-        "_faults", "_sim", "ahead", "calendar", "delays", "drift", "id", "link", "requests", "set_by", "slowness",
-        "threshold", "timers", "words", "works",
+        "_faults", "_observed", "_sim", "ahead", "calendar", "delays", "drift", "id", "link", "requests", "set_by",
+        "slowness", "threshold", "timers", "words", "works",
     )  # fmt: skip
 
     def __init__(self, sim: Simulation, agent: int, name: str) -> None:
         self._sim = sim
+        self._observed = sim.message_observers or None  # for which `send` tests quickest
         self.calendar = sim.calendar
         self.id = agent
         self.link = Stream(sim.luck, f"link/{name}")  # decides the fate of each message that the agent sends
@@ -142,6 +143,8 @@ class Context:
 
     def send(self, to: int, message: Any) -> int:
         """Send `message` to the agent `to`; returns the number that names it. A message must never change later."""
+        if self._observed is not None and type(message) in self._observed:
+            self._sim.show_sent(self.id, message)
         try:
             word = self.words.pop()
         except IndexError:
@@ -174,6 +177,7 @@ class Context:
         """Send a message that is dropped if it arrives more than `lifetime` µs from now."""
         if lifetime < 1:
             raise CommunicationError(f"a time to live is at least 1us; {lifetime} was given")
+        self._sim.show_sent(self.id, message)
         return self._sim.mail.send_expiring(self, to, message, lifetime)
 
     def flood(self, message: Any, hops: int) -> None:
@@ -181,20 +185,24 @@ class Context:
         the agent that started it. A copy that came sooner by a longer way has fewer hops left, and goes less far."""
         if hops < 1:
             raise CommunicationError(f"a flood needs at least 1 hop to live; {hops} was given")
+        self._sim.show_sent(self.id, message)
         self._sim.mail.flood(self, message, hops)
 
     def request(self, to: int, message: Any, *, timeout: int, retries: int = 0, backoff: float = 2.0) -> int:
         """Ask, and hear by `on_reply` or, after `retries` further tries, by `on_no_reply`; returns the correlation id.
         Each try waits `backoff` times longer than the one before."""
+        self._sim.show_sent(self.id, message)
         return self._sim.mail.ask(self, "request", to, message, timeout, retries, backoff)
 
     def reply(self, request: IncomingRequest, message: Any) -> None:
         """Answer a request."""
+        self._sim.show_sent(self.id, message)
         self._sim.mail.reply(self, request, message)
 
     def send_acknowledged(self, to: int, message: Any, *, timeout: int, retries: int = 3, backoff: float = 2.0) -> int:
         """Send until the other side's engine says it arrived; it is handed to `on_message` there once, unless that
         agent crashes in between. Returns the correlation id."""
+        self._sim.show_sent(self.id, message)
         return self._sim.mail.ask(self, "acked", to, message, timeout, retries, backoff)
 
     def subscribe(self, topic: str, where: Mapping[str, Any] | None = None) -> None:
@@ -208,6 +216,7 @@ class Context:
 
     def publish(self, topic: str, message: Any) -> int:
         """Send `message` to every other agent whose subscription takes it; returns to how many."""
+        self._sim.show_sent(self.id, message)
         return self._sim.mail.publish(self, topic, message)
 
     def set_timer(self, name: Hashable, delay: int) -> None:
@@ -341,18 +350,6 @@ class Context:
             if role not in known:
                 raise CommunicationError(f"there is no role {role!r}; there is {', '.join(known)}")
         return [one for one in self._sim.present() if one != self.id and role in ("", roles[one])]
-
-    def count(self, name: str, amount: int = 1) -> int:
-        """Add to the run's counter `name`; returns where it stands."""
-        return self._sim.meters.count(name, amount)
-
-    def observe(self, name: str, value: float) -> None:
-        """Add a value to the run's distribution `name`, for its percentiles; ≥ 0."""
-        self._sim.meters.observe(name, value)
-
-    def gauge(self, name: str, value: float) -> None:
-        """Set the run's gauge `name`."""
-        self._sim.meters.gauge(name, value)
 
     def state(self) -> tuple[Any, ...]:
         """Plain data for a checkpoint: the timers, and apart from them what few agents have, if this one has any."""

@@ -83,10 +83,12 @@ class InvariantSpec(Struct, frozen=True):
 
 
 class ObserverSpec(Struct, frozen=True):
-    """A method of the scenario that is called `method(sim, noted)` at each note of a kind that `on` names."""
+    """A method of the scenario that is called `method(sim, noted)` at each note of a kind that `on` names, or
+    `method(sim, sender, message)` whenever a message of a type in `sent` is sent."""
 
     name: str
-    on: str
+    on: str = ""
+    sent: tuple[type, ...] = ()
 
 
 class Experiment(Struct, frozen=True):
@@ -197,6 +199,13 @@ def hears(*notes: NoteKind) -> Callable[[M], M]:
     follows from it: protocols know no meters. The engine's own notes have names, such as "crash"."""
     on = _kinds(notes)
     return _marked(lambda method: ObserverSpec(method.__name__, on))
+
+
+def sees(*messages: type) -> Callable[[M], M]:
+    """Marks a method `(sim, sender, message)` that is shown each message of exactly these types as an agent hands it to
+    its context: before a misbehaviour or the network has a say, and without the copies that the engine makes to retry,
+    flood or publish it."""
+    return _marked(lambda method: ObserverSpec(method.__name__, sent=messages))
 
 
 def liveness(method: M) -> M:

@@ -52,11 +52,11 @@ class GuestTimer(Struct, frozen=True):
 
 
 class GuestContext:
-    """The part of `Context` that a guest has: plain messages, timers, notes, counters and choices."""
+    """The part of `Context` that a guest has: plain messages, timers, notes and choices."""
 
     def __init__(self, host: Context, instance: Instance, guest: int) -> None:
         self._host, self._instance, self.id = host, instance, guest
-        self.seed, self.calendar, self.count, self.choose = host.seed, host.calendar, host.count, host.choose
+        self.seed, self.calendar, self.choose = host.seed, host.calendar, host.choose
         self.role_of = instance.role_of
 
     def name_of(self, guest: int) -> str:

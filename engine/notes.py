@@ -89,6 +89,25 @@ class Note(Struct, frozen=True):
         return asdict(self).items()
 
 
+class Quiet(Note):
+    """A note that only observers and invariants hear: in the trace, so many would leave no room for the others."""
+
+
+class Repeated(Note, kw_only=True):
+    """A note that is told differently as it recurs. Unless `times` is given, the run fills in how often it has come,
+    from 1 and from whichever agent: in all, or for each value of the field that `per` names."""
+
+    times: int = 0
+    per: ClassVar[str] = ""
+
+
+@lru_cache(maxsize=512)
+def traits_of(note: type[Any]) -> tuple[str, bool, bool]:
+    """The kind of a type of notes, whether the trace keeps them, and whether they are `Repeated`. Asked at every note,
+    for which `isinstance` of structs is too slow."""
+    return kind_of_type(note), not issubclass(note, Quiet), issubclass(note, Repeated)
+
+
 def told_fields(note: Note, name_of: NameOf) -> dict[str, Any]:
     """A note's fields for use in a template, with agents' ids replaced by their names."""
     agents = agents_in(type(note))
@@ -107,7 +126,6 @@ class _Gaps(dict[str, Any]):
         return self.name_of(value) if name in agents_in(type(self.note)) else value
 
 
-@lru_cache(maxsize=512)
 @lru_cache(maxsize=512)
 def agents_in(kind: type[Any]) -> frozenset[str]:
     """The fields of a record that are agents, by its type."""

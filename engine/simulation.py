@@ -8,6 +8,8 @@ from itertools import islice
 from numbers import Integral, Real
 from typing import Any, TypeVar, overload
 
+from msgspec.structs import replace
+
 from engine.agent import Agent
 from engine.authoring import (
     blame,
@@ -34,7 +36,6 @@ from engine.events import MESSAGE, NOBODY, SOURCE, TARGET, TIME, Event, Kind
 from engine.failures import AUTHORS_FAULTS, Failure, Failures
 from engine.history.checkpoints import Checkpoint as Checkpoint
 from engine.history.checkpoints import gather
-from engine.history.describe import kind_of_type
 from engine.history.digest import BLOCK, RECORD, Digest
 from engine.history.snapshot import Savable, restore, take
 from engine.history.trace import CAPACITY, MASK, Noted, Trace
@@ -44,7 +45,7 @@ from engine.lifecycle import Lifecycle
 from engine.mail import Mail, Retry
 from engine.meters import Meters, Series
 from engine.network import Network
-from engine.notes import Note
+from engine.notes import Note, traits_of
 from engine.premises import disturbance, verb_of
 from engine.scenario import Scenario
 from engine.standstill import Standstill
@@ -114,9 +115,12 @@ class Simulation:
         self.invariant_checker = Invariants(self)
         self.operations = Operations(self)
         self._observers: dict[str, list[str]] = {}  # kind of a note → methods of the scenario
+        self.message_observers: dict[type, list[Callable[..., None]]] = {}
         for spec in scenario.observers:
-            for kind in spec.on.split("|"):
+            for kind in filter(None, spec.on.split("|")):
                 self._observers.setdefault(kind, []).append(spec.name)
+            for message in spec.sent:
+                self.message_observers.setdefault(message, []).append(getattr(scenario, spec.name))
         self._control = Control(self)
         self.stops = Stops(self)
         self._agenda = Agenda()
@@ -238,23 +242,21 @@ class Simulation:
 
     def note(self, agent: int | None, kind: str | Note, data: Mapping[str, Any] | Note | None = None) -> None:
         """Add a note to the trace, by its type or by name, and tell the observers and invariants that listen to it."""
-        if isinstance(kind, Note):
-            data = kind
-            kind = kind_of_type(type(data))
+        said: Any = kind
+        if not isinstance(kind, Note):
+            said, is_kept = data if isinstance(data, Note) else dict(data or {}), True
+        else:
+            kind, is_kept, is_repeated = traits_of(said.__class__)
+            if is_repeated and not said.times:
+                said = replace(said, times=self.meters.count(f"times {kind} {said.per and said[said.per]}"))
         trace, calendar = self.trace, self.calendar
-        trace.note_count += 1
-        note = Noted(
-            trace.note_count,
-            calendar.index,
-            calendar.now,
-            NOBODY if agent is None else agent,
-            kind,
-            data if isinstance(data, Note) else dict(data or {}),
-        )
-        trace.add(note)
+        trace.note_count += is_kept
+        note = Noted(trace.note_count, calendar.index, calendar.now, NOBODY if agent is None else agent, kind, said)
+        if is_kept:
+            trace.add(note)
         if kind in self._observers:
             self._be_observed(note)
-        if self.stops:
+        if is_kept and self.stops:
             self.stops.on_note(note)
         self.invariant_checker.on_note(note)
 
@@ -264,6 +266,14 @@ class Simulation:
                 getattr(self.scenario, name)(self, note)
             except AUTHORS_FAULTS as error:  # no fault of the agent that made the note
                 self.failed(NOBODY, blame(self.scenario, f"{name}()", error))
+
+    def show_sent(self, sender: int, message: Any) -> None:
+        """Show a message that an agent sends to the observers of its type."""
+        for observer in self.message_observers.get(type(message), ()):
+            try:
+                observer(self, sender, message)
+            except AUTHORS_FAULTS as error:
+                self.failed(NOBODY, blame(self.scenario, f"{observer.__name__}()", error))
 
     # Going on
 

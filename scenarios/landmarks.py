@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.notes import Note
+from engine.notes import Repeated
 
 USUAL = 20  # times after which a thing is no news any more
 
@@ -23,10 +23,8 @@ def is_news(count: int) -> bool:
     return 0 < count <= USUAL or is_milestone(count)
 
 
-class Recurring(Note, kw_only=True):
+class Recurring(Repeated):
     """A note that can come many `times`, and is a landmark only while that is news."""
-
-    times: int = 0
 
     def marks(self) -> str:
         return self.landmark if is_news(self.times) else ""

@@ -9,7 +9,7 @@ from msgspec import Struct
 
 from engine.agent import Agent
 from engine.commands.vocabulary import ArgSpec, CommandSpec
-from engine.declarations import Experiment, InvariantSpec, MetricSpec
+from engine.declarations import Experiment, InvariantSpec, MetricSpec, hears
 from engine.errors import CommandError
 from engine.events import IN_FLIGHT, Event, Kind
 from engine.history.causes import chain
@@ -257,8 +257,6 @@ class Bee(Agent):
             raise ValueError("lost its way")
         else:
             self.honey += 1
-            ctx.count("flowers")
-            ctx.observe("honey", self.honey)
             ctx.note("flower", honey=self.honey)
             ctx.send(other, ("visit", self.honey))
 
@@ -292,6 +290,11 @@ class Hive(Scenario):
 
     def next_name(self, role: str, number: int) -> str:
         return f"b-{number}"
+
+    @hears("flower")
+    def count_flower(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count("flowers")
+        sim.meters.observe("honey", noted.data["honey"])
 
     def finished(self, sim: Simulation) -> str:
         return "enough flowers" if sim.meters.value("flowers") >= self.params.goal else ""

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from engine.protocols.wellformed import is_well_formed
 from engine.simulation import Simulation
 from engine.streams import Stream
 from scenarios.launch import launch
@@ -48,10 +49,13 @@ def failures(sim: Simulation) -> list[str]:
 def test_no_field_of_any_message_makes_an_agent_fail(which: int, seed: int) -> None:
     sim = launch("auction", {**SETTINGS[which], "tasks": 8, "gap": 0.2}, seed)
     draws, alter = Stream(seed, "edits"), Stream(seed, "alterations")
+    are_right = []
 
     def forged(agent: Any) -> Any:
         def take(sender: int, message: Any) -> None:
-            agent.on_message(sender, changed(message, alter) if draws.chance(0.3) else message)
+            message = changed(message, alter) if draws.chance(0.3) else message
+            are_right.append(is_well_formed(message))
+            agent.on_message(sender, message)
 
         return take
 
@@ -61,7 +65,7 @@ def test_no_field_of_any_message_makes_an_agent_fail(which: int, seed: int) -> N
         sim.run(until=sim.seconds + 1)
         if moment == 4 and "m-1" in sim.ids:
             sim.apply("crash m-1")
-    assert sim.meters.value("ill-formed") > 0
+    assert not all(are_right)
     assert not failures(sim), failures(sim)[0]
 
 

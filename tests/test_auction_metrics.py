@@ -9,8 +9,9 @@ from typing import Any
 import pytest
 
 from engine.errors import ParameterError
+from engine.messages import Message
 from engine.simulation import Simulation
-from scenarios.auction import measures, theory
+from scenarios.auction import measures, messages, theory
 from scenarios.auction import params as setting
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
@@ -116,6 +117,12 @@ def test_upkeep_is_counted_apart() -> None:
     figures = sim.metrics()
     total = figures["messages_per_task"] + figures["upkeep_per_task"]
     assert total * figures["tasks_announced"] == pytest.approx(sim.messages["sent"])
+
+
+def test_each_kind_of_message_is_of_the_protocol_or_upkeep() -> None:
+    kinds = [one for one in vars(messages).values() if isinstance(one, type) and issubclass(one, Message)]
+    sent = {one for one in kinds if not one.__subclasses__()} - {messages.Entry}  # which is a part of others
+    assert sent == messages.COUNTED ^ messages.UPKEEP
 
 
 def test_payments_have_a_mean_and_a_deviation() -> None:

@@ -10,12 +10,12 @@ from msgspec import field
 
 import swarmscope
 from engine.agent import Agent
-from engine.declarations import Role, hears, liveness, metric, safety, sometimes
+from engine.declarations import Role, counter, hears, liveness, metric, safety, sees, sometimes
 from engine.errors import CommunicationError, ScenarioError
 from engine.history.trace import Noted
 from engine.messages import Message
 from engine.misbehaviour import Acknowledgement, Misbehaviour
-from engine.notes import Note
+from engine.notes import Note, Quiet, Repeated
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 
@@ -183,6 +183,50 @@ def test_observers_count_and_note_what_follows(sim: Simulation) -> None:
     sim.run(until=0.035)
     third = next(note for note in sim.trace.notes if note.kind == "third")
     assert (third.data, third.agent) == (Third(1), 1)
+
+
+class Step(Quiet):
+    pass
+
+
+class Stumbles(Repeated):
+    over: str
+    per = "over"
+
+
+class WatchedWalk(Walk):
+    steps = counter(Step, "steps taken")
+
+    @sees(Ping)
+    def count_ping(self, sim: Simulation, sender: int, ping: Ping) -> None:
+        sim.meters.count(f"pings of {sender}", 12 // ping.number)
+
+
+@pytest.mark.parametrize("command", ["heal", "loss 100%", "duplicate 100%", "byzantine w-1 loud"])
+def test_observers_see_each_message_once_whatever_becomes_of_it(command: str) -> None:
+    sim = Simulation(WatchedWalk(), 1)
+    sim.apply(command)
+    sim.run(until=0.045)
+    assert sim.meters.value("pings of 0") == 12 + 6 + 4 + 3
+
+
+def test_an_observer_that_fails_over_a_message_is_no_fault_of_its_sender() -> None:
+    sim = Simulation(WatchedWalk(), 1)
+    assert walker(sim).ctx.send(1, Ping(0))
+    assert "count_ping()" in sim.failures[0].error and not sim.failures[0].agent
+
+
+def test_a_quiet_note_is_heard_and_not_kept() -> None:
+    sim = Simulation(WatchedWalk(), 1)
+    walker(sim).ctx.note(Step())
+    assert (sim.metrics()["steps"], sim.trace.note_count, list(sim.trace.notes)) == (1, 0, [])
+
+
+def test_a_repeated_note_is_numbered_whoever_makes_it(sim: Simulation) -> None:
+    for agent, over in enumerate(["root", "stone", "root"]):
+        sim.agent(agent).ctx.note(Stumbles(over))
+    walker(sim).ctx.note(Stumbles("root", times=9))
+    assert [note.data.times for note in sim.trace.notes] == [1, 1, 2, 9]
 
 
 def test_what_has_to_come_about_holds_once_it_has(sim: Simulation) -> None:

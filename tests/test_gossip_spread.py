@@ -13,7 +13,7 @@ import pytest
 from engine.simulation import Simulation
 from engine.topology.topology import TOPOLOGIES
 from scenarios.gossip.gossiper import Gossiper
-from scenarios.gossip.measures import cycle
+from scenarios.gossip.measures import cycle, received, redundant
 from scenarios.gossip.theory import mean_rounds_to_all
 from swarmscope import simulate
 
@@ -197,7 +197,7 @@ def test_what_one_tells_oneself_is_traffic_in_vain() -> None:
     sim = play(agents=2, mode="push", partner="any", timing="rounds", until=99.9, loss=1.0)
     told = sim.metrics()["updates_per_agent"] * 2
     assert told == 100, "a call in each round"
-    assert sim.meters.value("received") == sim.meters.value("redundant") == told - sim.messages["sent"]
+    assert received(sim) == redundant(sim) == told - sim.messages["sent"]
 
 
 def test_the_residue_of_rumours_told_to_anybody_is_e_to_minus_the_traffic_too() -> None:

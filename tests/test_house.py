@@ -67,6 +67,19 @@ def test_what_the_program_imports_is_what_it_asks_for() -> None:
     assert strangers == {}
 
 
+def test_protocols_know_no_meters() -> None:
+    """The context has none, so what is left is the way around it."""
+    agents = [
+        (path, node)
+        for path, tree in modules("scenarios")
+        for node in tree.body
+        if isinstance(node, ast.ClassDef)
+        and issubclass(getattr(import_module(".".join(path.with_suffix("").parts)), node.name), swarmscope.Agent)
+    ]
+    assert agents
+    assert not [path for path, node in agents if re.search(r"\.meters\b|\._sim\b|world_of\(", ast.unparse(node))]
+
+
 def test_widgets_know_nothing_of_a_run_but_its_views() -> None:
     views = {f"engine.views.{name}" for name in ("hunt", "panes", "passages", "stage", "sweep", "tone", "tour")}
     how = {"engine.duration", "engine.printable", "engine.views.words"}  # times, texts and figures are written

@@ -11,7 +11,6 @@ from hypothesis import strategies as st
 
 from engine.duration import SECOND
 from engine.meters import FIRST_INTERVAL, RATE_WINDOW, SERIES_POINTS, Distribution, Meters, Series
-from tests.engine_fixtures import theatre
 
 
 def test_counters_and_gauges() -> None:
@@ -30,16 +29,6 @@ def test_percentiles_by_name() -> None:
     assert meters.percentile("wait", 0.5) is None
     meters.observe("wait", 1.5)
     assert meters.percentile("wait", 0.5) == 1.5
-
-
-def test_agents_count_observe_and_gauge_for_the_whole_run() -> None:
-    sim = theatre(2)
-    assert sim.agent(0).ctx.count("calls") == 1
-    assert sim.agent(1).ctx.count("calls", 2) == 3
-    sim.agent(0).ctx.gauge("load", 0.5)
-    sim.agent(1).ctx.observe("wait", 1.5)
-    assert (sim.meters.value("calls"), sim.meters.gauges["load"]) == (3, 0.5)
-    assert sim.meters.distributions["wait"].percentile(0.5) == 1.5
 
 
 @given(st.lists(st.floats(0.0, 1e9), min_size=1, max_size=60), st.floats(0.0, 1.0))

@@ -120,11 +120,13 @@ def test_a_request_that_comes_again_is_answered_again_and_not_carried_out_again(
     payment = transfer(secret_key(sim.seed, "c-1"), account_of(sim.seed, "r0"), 1, 0, 0)
     again = Request(payment, 1, asker.id)
     again = replace(again, auth=prove("mac", again, sim.seed, "c-1", sim.names[:4]))
-    replies = sim.meters.value("replies again")
+    sim.run(until=sim.seconds + 1)
+    replies = []
+    sim.handlers[asker.id] = lambda sender, reply: replies.append((sender, reply.timestamp))
     for number in range(4):
         asker.ctx.send(number, again)
     sim.run(until=sim.seconds + 1)
-    assert sim.meters.value("replies again") == replies + 4
+    assert sorted(replies) == [(number, 1) for number in range(4)]
     assert replica(sim, 0).executed == 1
 
 

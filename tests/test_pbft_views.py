@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from engine.duration import SECOND
+from engine.events import MESSAGE
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.replicated import SHOWN_BLOCKS, chain_view
@@ -15,6 +16,7 @@ from engine.views.stage import Chain, PhaseGrid, PhaseRow
 from scenarios.launch import launch
 from scenarios.pbft import measures
 from scenarios.pbft import views as pbft_views
+from scenarios.pbft.messages import Reply
 
 
 def play(until: float, seed: int = 1, script: str = "", **params: Any) -> Simulation:
@@ -329,7 +331,8 @@ def test_theory_holds_for_all_messages_of_a_request_also_where_a_client_asks_aga
         "authentication": "none",
     }
     sim = play(60, 38, f=2, checkpoint_interval=0, **params)
-    assert sim.meters.value("replies again")
+    replies = [event[MESSAGE] for event in sim.trace.ring if event and isinstance(event[MESSAGE], Reply)]
+    assert len(set(replies)) < len(replies), "some are sent again"
     assert sim.metrics()["messages_per_request_total"] == float(theories(sim)["messages_per_request_total"]) == 92
 
 

@@ -100,7 +100,7 @@ class Contractor(Worker):
     def on_call(self, sender: int, call: said.Call) -> None:
         """Bid for a task, or say why not."""
         if self.minds(sender, call):
-            self.say(sender, self.answer(call))
+            self.ctx.send(sender, self.answer(call))
 
     def minds(self, sender: int, call: said.Call) -> bool:
         """Whether a call is to be answered by a bid or a refusal: its manager acts, and the task is not done."""
@@ -109,7 +109,7 @@ class Contractor(Worker):
             return False
         self.chiefs[market] = sender, call.chiefs[call.chiefs[0] == sender]
         if call.task.id in self.delivered:
-            self.say(sender, self.holding(market, call.term, call.task.id))
+            self.ctx.send(sender, self.holding(market, call.term, call.task.id))
             return False
         return True
 
@@ -157,9 +157,9 @@ class Contractor(Worker):
         if self._stays(standing.limit, clock.price):
             standing.until = self.ctx.steady + self._lease + self._window
             lasts = self.profile.work_time(standing.task)
-            self.say(sender, said.Bid(*on, clock.price, lasts, self.ctx.steady, clock.step))
+            self.ctx.send(sender, said.Bid(*on, clock.price, lasts, self.ctx.steady, clock.step))
         else:  # whoever goes out last may still win, with its exit bid; so it stands until it is rejected
-            self.say(sender, said.Refusal(*on, OUT, step=clock.step, exit=standing.limit))
+            self.ctx.send(sender, said.Refusal(*on, OUT, step=clock.step, exit=standing.limit))
 
     def on_rejection(self, sender: int, rejection: said.Rejection) -> None:
         """Somebody else has the task."""
@@ -183,9 +183,9 @@ class Contractor(Worker):
         if job is not None:
             self.report(job)
         elif self.delivered.get(name) == award.round:
-            self.say(sender, said.Result(*on))
+            self.ctx.send(sender, said.Result(*on))
         elif standing is None or standing.round != award.round or self.ctx.steady >= standing.until:
-            self.say(sender, said.Result(*on, "its offer had run out"))
+            self.ctx.send(sender, said.Result(*on, "its offer had run out"))
         else:
             del self.standing[name]
             gain = self._gain(standing.task, award.price)
@@ -193,7 +193,7 @@ class Contractor(Worker):
             if name in self.jobs:
                 self.drop(self.jobs[name], "it was awarded anew")
             if len(self.jobs) >= self.slots and not self.given.sells:
-                self.say(sender, said.Result(*on, "has no room for it"))
+                self.ctx.send(sender, said.Result(*on, "has no room for it"))
             else:
                 self.begin(standing, award.price)
 
@@ -213,7 +213,7 @@ class Contractor(Worker):
         """Tell how far the work is, and ask for the lease to be renewed."""
         now, task = self.ctx.steady, job.task
         share = 1.0 - self.ctx.left(("work", task.id)) / job.lasts
-        self.say(self._chief(job), said.Progress(task.id, task.market, job.round, share, now))
+        self.ctx.send(self._chief(job), said.Progress(task.id, task.market, job.round, share, now))
         self.ctx.set_timer(("report", task.id), max(1, min(self._lease // REPORTS, job.until - now)))
 
     def on_renewed(self, sender: int, renewed: said.Renewed) -> None:
@@ -236,7 +236,7 @@ class Contractor(Worker):
         if not self.profile.can_do(task):
             why = f"cannot {task.needs} after all"
             self.ctx.note(notes.GaveUp(task.id, f"it {why}"))
-            self.say(self.chiefs[task.market][0], said.Result(task.id, task.market, job.round, why))
+            self.ctx.send(self.chiefs[task.market][0], said.Result(task.id, task.market, job.round, why))
             return
         self.delivered[task.id], self.owed[task.id], job.unanswered = job.round, job, 0
         self.ctx.note(notes.Delivered(task.id, job.round, job.started - task.released, self.given.sells))
@@ -260,7 +260,7 @@ class Contractor(Worker):
     def deliver(self, name: str) -> None:
         """Send a result, again and again until it is paid for; if need be to the other manager."""
         job = self.owed[name]
-        self.say(self._chief(job), said.Result(name, job.task.market, job.round))
+        self.ctx.send(self._chief(job), said.Result(name, job.task.market, job.round))
         self.ctx.set_timer(("deliver", name), self._window << (min(job.unanswered, RESENDS) - 1) // SAME)
 
     def _chief(self, job: Job) -> int:
@@ -297,7 +297,7 @@ class Contractor(Worker):
         if market in self.chiefs:
             first, second = self.chiefs[market]
             self.chiefs[market] = sender, first if second == sender else second
-        self.say(sender, self.holding(market, takeover.term))
+        self.ctx.send(sender, self.holding(market, takeover.term))
         for job in self.owed.values():
             job.unanswered = 1 if job.task.market == market else job.unanswered
         for job in self.jobs.values():
@@ -318,7 +318,7 @@ class Contractor(Worker):
     def obeys(self, sender: int, market: int, term: int) -> bool:
         """Whether this is the latest term heard of for the market; if it is not, the sender is told."""
         if term < self.terms.get(market, 0):
-            self.say(sender, said.Later(market, self.terms[market]))
+            self.ctx.send(sender, said.Later(market, self.terms[market]))
             return False
         self.terms[market] = term
         return True

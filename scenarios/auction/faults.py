@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.agent import handler_of
-from engine.misbehaviour import Misbehaviour
+from engine.misbehaviour import Misbehaviour, world_of
 from scenarios.auction import messages as said
 from scenarios.auction import params as setting
 from scenarios.auction.contractor import Job
@@ -42,7 +42,7 @@ class Undercutter(Deceiver):
         if not isinstance(message, said.Offer):
             return message
         cost = UNDERCUT * min(agent.cost(message.task), message.cost)
-        agent.say(sender, said.Quote(message.task.id, cost, message.round))
+        agent.ctx.send(sender, said.Quote(message.task.id, cost, message.round))
         return None
 
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
@@ -108,12 +108,12 @@ class Latecomer(Deceiver):
             if isinstance(answer, said.Bid):
                 agent.ctx.set_timer(("late", (sender, answer)), 3 * agent.given.time_for_answers // 2)
             else:
-                agent.say(sender, answer)
+                agent.ctx.send(sender, answer)
         return None
 
     def on_timer(self, agent: Any, name: Any) -> bool:
         if name[0] == "late":
-            agent.say(*name[1])
+            agent.ctx.send(*name[1])
         return bool(name[0] != "late")
 
 
@@ -123,7 +123,7 @@ class Doubler(Misbehaviour):
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
         if not isinstance(message, said.Bid) or message.step:
             return message
-        agent.ctx.count("protocol")
+        world_of(agent).meters.count("protocol")
         return [message, message.but(amount=message.amount * UNDERCUT)]
 
 

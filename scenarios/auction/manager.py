@@ -165,7 +165,7 @@ class Manager(LeaderCandidate, Market):
         record.step, record.clock = 0, self.clock(task, 0)
         price = record.clock if self.given.rule == "english" else None
         call = said.Call(task, record.round, self.term, record.called, (self.id, self.other), price)
-        self.tell(notes.Announced(task.id, task.about(), self.market, record.called))
+        self.ctx.note(notes.Announced(task.id, task.about(), self.market, record.called))
         for contractor in contractors:
             self.ctx.send(contractor, call)
         self.ctx.set_timer(("close", task.id), self._window)
@@ -181,14 +181,15 @@ class Manager(LeaderCandidate, Market):
             if isinstance(answer, said.Bid) and sender != record.winner:
                 record.late[sender] = answer.amount
                 self.ctx.note(notes.Late(answer.task, sender))
-                self.say(sender, said.Rejection(*self.about(record, answer.round)))
+                self.ctx.send(sender, said.Rejection(*self.about(record, answer.round)))
         elif sender in record.within:
             del record.within[sender]
             if isinstance(answer, said.Refusal):
                 record.refusals[sender] = answer
             else:
                 record.bids[sender] = answer
-                self.ctx.count("bids", int(not record.step))
+                if not record.step:
+                    self.ctx.note(notes.BidInTime())
             if not record.within:
                 self.close(record)
         elif sender in record.bids or sender in record.refusals:
@@ -238,7 +239,7 @@ class Manager(LeaderCandidate, Market):
         record.refusals = {who: why for who, why in record.refusals.items() if who not in record.bids}
         for who in [who for who in record.bids if who not in stay]:
             del record.bids[who]
-            self.say(who, said.Rejection(*self.about(record)))
+            self.ctx.send(who, said.Rejection(*self.about(record)))
         record.step += 1
         record.clock = self.clock(record.task, record.step)
         if not self.given.sells and record.clock <= 0.0:
@@ -247,7 +248,7 @@ class Manager(LeaderCandidate, Market):
         record.within = dict.fromkeys(stay)
         clock = said.Price(*self.about(record), record.step, record.clock)
         for who in stay:
-            self.say(who, clock)
+            self.ctx.send(who, clock)
         self.ctx.set_timer(("close", record.task.id), self._window)
 
     def clock(self, task: Task, steps: int) -> float:
@@ -279,7 +280,7 @@ class Manager(LeaderCandidate, Market):
         """Tell those who wait for an answer to their bids, but for the winner, that they do not get the task."""
         for who in record.bids:
             if record.state == "bidding" and who != winner:
-                self.say(who, said.Rejection(*self.about(record)))
+                self.ctx.send(who, said.Rejection(*self.about(record)))
 
     def retry(self, record: TaskRecord, why: str) -> None:
         """Another round, after a pause that grows."""
@@ -303,14 +304,14 @@ class Manager(LeaderCandidate, Market):
         best = (max if self.given.sells else min)([bid.amount for bid in record.bids.values()])
         how = self.given.rule, self.given.sells
         bids = len(record.bids)
-        self.tell(notes.Awarded(task.id, winner, record.round, record.price, bids, best, record.missing, *how))
+        self.ctx.note(notes.Awarded(task.id, winner, record.round, record.price, bids, best, record.missing, *how))
         self.tell_other(record)
 
     def send_award(self, record: TaskRecord) -> None:
         """Send the award, until the contractor's first report or its result comes."""
         if record.state == "awarded" and not record.accepted and self.is_leader:
             bid = record.bids.get(record.winner)
-            self.say(record.winner, said.Award(*self.about(record), record.price, bid.sent if bid else 0))
+            self.ctx.send(record.winner, said.Award(*self.about(record), record.price, bid.sent if bid else 0))
             self.ctx.set_timer(("send award", record.task.id), self._window)
 
     def on_progress(self, sender: int, report: said.Progress) -> None:
@@ -321,7 +322,7 @@ class Manager(LeaderCandidate, Market):
         if record.state in ("waiting", "bidding") and record.round < report.round and record.winner < 0:
             return  # awarded by a predecessor, of which nothing else is known: it may finish, and is not helped
         if record.state != "awarded" or not record.is_with(sender, report.round):
-            self.say(sender, said.Cancel(*self.about(record, report.round)))
+            self.ctx.send(sender, said.Cancel(*self.about(record, report.round)))
             return
         record.progress, record.accepted = report.share, True
         self.ctx.cancel_timer(("send award", report.task))
@@ -329,12 +330,12 @@ class Manager(LeaderCandidate, Market):
         promised = min(bid.lasts, longest) if bid else longest
         if now > record.awarded + OVERDUE * promised + self._lease:
             record.overdue = True  # the lease is left to run out, since the contractor may not hear this
-            self.say(sender, said.Cancel(*self.about(record)))
+            self.ctx.send(sender, said.Cancel(*self.about(record)))
         elif self.leases.holder(report.task, now) == sender:
             if now >= self.leases.held[report.task].granted:  # the first one is longer, and never cut short
                 self.leases.renew(report.task, sender, now)
             self.watch_leases()
-            self.say(sender, said.Renewed(*self.about(record), report.sent))
+            self.ctx.send(sender, said.Renewed(*self.about(record), report.sent))
 
     def grant_lease(self, name: str, to: int) -> None:
         """The first lease is a window longer than the others, as the bid stands a window longer."""
@@ -353,7 +354,7 @@ class Manager(LeaderCandidate, Market):
             record = self.tasks[name]
             if record.state == "awarded":
                 late = "took far too long" if record.overdue else "was not heard of again"
-                self.tell(notes.LeaseLost(name, lease.holder, late if record.accepted else "never began"))
+                self.ctx.note(notes.LeaseLost(name, lease.holder, late if record.accepted else "never began"))
                 self.fail(record, "its lease ran out")
         self.watch_leases()
 
@@ -365,7 +366,7 @@ class Manager(LeaderCandidate, Market):
         self.trust[who] = trust = self.trust.get(who, 1.0) * BLAME
         if trust < BARRED_BELOW:
             self.barred[who] = self.ctx.steady + BARRED_FOR * self._lease
-            self.tell(notes.Barred(who, trust, BARRED_FOR * self._lease))
+            self.ctx.note(notes.Barred(who, trust, BARRED_FOR * self._lease))
         record.before = who, record.round, record.price
         record.state, record.why, record.progress, record.again = "waiting", why, 0.0, self.ctx.steady
         self.announce(record)
@@ -382,18 +383,18 @@ class Manager(LeaderCandidate, Market):
             self.pay(record, again=True)  # the payment was lost, or its predecessor had no time for it
         elif result.why:
             if won and record.state == "awarded":
-                self.tell(notes.GivenBack(result.task, sender, result.why))
+                self.ctx.note(notes.GivenBack(result.task, sender, result.why))
                 self.fail(record, result.why)
         elif not self.is_leader:
             return
         elif won and record.state == "awarded":
             self.finish(record, sender, record.round, record.price)
         elif record.has_ended:
-            self.say(sender, said.Payment(*self.about(record, result.round), 0.0, due=False))  # too late
+            self.ctx.send(sender, said.Payment(*self.about(record, result.round), 0.0, due=False))  # too late
         elif record.state != "awarded" and record.before and record.before[:2] == (sender, result.round):
             self.finish(record, *record.before)  # after its lease ran out, but before anybody else has the task
         elif record.state != "awarded" and result.round // ROUNDS < self.term:  # awarded by a predecessor
-            self.say(sender, said.Takeover(self.market, self.term))
+            self.ctx.send(sender, said.Takeover(self.market, self.term))
 
     def finish(self, record: TaskRecord, by: int, round: int, price: float) -> None:
         """A result has come: decide to pay for it. It is paid for once the other manager knows of it too, so that
@@ -414,8 +415,8 @@ class Manager(LeaderCandidate, Market):
         else:
             record.state = "expired" if isinstance(became, notes.Expired) else "refused"
             record.why, record.progress = became.why, 0.0
-            self.tell(became)
-        self.count_end(name, record.state)
+            self.ctx.note(became)
+        self.ctx.note(notes.Ended(name, record.state))
         for timer in ("announce", "close", "send award"):
             self.ctx.cancel_timer((timer, name))
         if len(record.bids) + len(record.refusals) > KEPT_BIDS:
@@ -430,7 +431,9 @@ class Manager(LeaderCandidate, Market):
             if not record.paid:
                 self.ctx.note(notes.Paid(name, to, amount, alone=name in self.uncopied))
             record.paid = True
-            self.say(to, said.Payment(*self.about(record), amount, seal=self._seal(name, to, record.round, amount)))
+            self.ctx.send(
+                to, said.Payment(*self.about(record), amount, seal=self._seal(name, to, record.round, amount))
+            )
 
     def _may_pay(self, record: TaskRecord) -> bool:
         return self.is_leader and (record.task.id not in self.uncopied or self._is_alone())
@@ -450,7 +453,7 @@ class Manager(LeaderCandidate, Market):
         """It turns out that a predecessor paid for the task: it is done."""
         self.reject(record)
         if record.state == "awarded":
-            self.say(record.winner, said.Cancel(*self.about(record)))
+            self.ctx.send(record.winner, said.Cancel(*self.about(record)))
             self.leases.release(record.task.id, record.winner)
         record.winner, record.round, record.price, record.paid = by, round, price, True
         self.end(record)
@@ -510,7 +513,7 @@ class Manager(LeaderCandidate, Market):
     def ask_contractors(self) -> None:
         """Ask those that have not said yet what they hold, until the old leases have run out."""
         for contractor in self.unheard:
-            self.say(contractor, said.Takeover(self.market, self.term))
+            self.ctx.send(contractor, said.Takeover(self.market, self.term))
         if self.unheard and self.ctx.steady < self.settled:
             self.ctx.set_timer(ASK, self._window)
 
@@ -561,7 +564,7 @@ class Manager(LeaderCandidate, Market):
             said.Entry(one.task, one.state, one.round, one.winner, one.price, self.trust.get(one.winner, 1.0), one.paid)
             for one in records
         ]
-        self.say(self.other, said.Update(self.market, self.term, tuple(entries), full, self.copies))
+        self.ctx.send(self.other, said.Update(self.market, self.term, tuple(entries), full, self.copies))
 
     def copy_again(self) -> None:
         """Repeat what the other one has not confirmed, if it is there to hear it; if it is not, pay without it."""
@@ -589,7 +592,7 @@ class Manager(LeaderCandidate, Market):
         is_news = update.term == self.term if self.acting else update.term >= self.follows(self.market)
         if sender != self.other or not is_news or not all(map(self._is_sound, update.entries)):
             return
-        self.say(sender, said.Copied(self.market, update.number))
+        self.ctx.send(sender, said.Copied(self.market, update.number))
         for entry in update.entries:
             if not self.acting:
                 self.copy(entry)

@@ -256,4 +256,10 @@ class Receipt(Message):
 
 
 COUNTED = frozenset({Call, Price, Bid, Refusal, Award, Rejection, Result, Offer, Quote, Transfer, Taken, Delivery})
-"""The kinds that `messages_per_task` counts; all others are upkeep."""
+"""The kinds that `messages_per_task` counts."""
+
+UPKEEP = frozenset(
+    {Renewed, Cancel, Payment, Progress, Heartbeat, HeartbeatAck, Claim, Grant, Later, Update, Copied, Takeover,
+     Holding, Holds, Receipt}
+)  # fmt: skip
+"""All others that are sent."""

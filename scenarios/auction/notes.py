@@ -2,24 +2,15 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
-
 from engine.duration import brief_duration
 from engine.history.describe import plural
-from engine.notes import AgentId, Note
+from engine.notes import AgentId, Note, Quiet
 from scenarios.landmarks import Recurring
-
-
-class Repeated(Recurring):
-    """`Party.tell` fills in how often it has come: in all, or for each value of the field `per`."""
-
-    per: ClassVar[str] = ""
-
 
 # --- tasks, bids and awards -----------------------------------------------------------------------
 
 
-class Announced(Repeated):
+class Announced(Recurring):
     """A task has come, or is announced once more; `about` says what it is, and so many were `called`."""
 
     task: str
@@ -32,6 +23,10 @@ class Announced(Repeated):
     def says(self) -> str:
         """The first time speaks for itself."""
         return "{who} announces {task} again." if self.times > 1 else ""
+
+
+class BidInTime(Quiet):
+    """A bid counts; in an open auction, it is in at the start."""
 
 
 class Late(Note):
@@ -55,7 +50,7 @@ class Nobody(Note):
     tone = "dim"
 
 
-class Awarded(Repeated):
+class Awarded(Recurring):
     """A task has a winner. `missing` are those that neither bid nor were outbid."""
 
     task: str
@@ -123,7 +118,7 @@ class GaveUp(Note):
     tone = "warn"
 
 
-class LeaseLost(Repeated):
+class LeaseLost(Recurring):
     task: str
     holder: AgentId
     why: str
@@ -132,7 +127,7 @@ class LeaseLost(Repeated):
     tone = "bad"
 
 
-class GivenBack(Repeated):
+class GivenBack(Recurring):
     task: str
     by: AgentId
     why: str
@@ -141,7 +136,7 @@ class GivenBack(Repeated):
     tone = "warn"
 
 
-class Barred(Repeated):
+class Barred(Recurring):
     contractor: AgentId
     trust: float
     lasts: int  # µs
@@ -162,7 +157,7 @@ class Paid(Note):
     alone: bool = False
 
 
-class Expired(Repeated):
+class Expired(Recurring):
     task: str
     why: str
     tells = "{task} is given up: {why}."
@@ -170,12 +165,19 @@ class Expired(Repeated):
     tone = "bad"
 
 
-class Untaken(Repeated):
+class Untaken(Recurring):
     task: str
     why: str
     tells = "{task} ends without a taker: {why}."
     landmark = "∅ {task} is refused by all"
     tone = "warn"
+
+
+class Ended(Quiet):
+    """Nobody is to do a task any more: it is done, expired or refused. A successor may come to say so again."""
+
+    task: str
+    became: str
 
 
 class Done(Note):
@@ -230,7 +232,7 @@ class Traded(Note):
     tone = "accent"
 
 
-class Distrusts(Repeated):
+class Distrusts(Recurring):
     """An agent trades no more with another; a landmark if it is the first to do so."""
 
     task: str

@@ -5,16 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from msgspec.structs import replace
-
 from engine.agent import Agent, handler_of
 from engine.duration import MILLISECOND, SECOND
-from engine.history.describe import kind_of_type
 from engine.protocols.bounded import Recent
 from engine.protocols.wellformed import is_well_formed
 from scenarios.auction import params as setting
-from scenarios.auction.messages import COUNTED
-from scenarios.auction.notes import Repeated
 from scenarios.auction.params import AuctionParams, Profile, Task
 
 SHORTEST_TERM = 10 * MILLISECOND  # a claimant waits for much longer, even by a clock that runs a hundred times too fast
@@ -43,8 +38,6 @@ class Party(Agent):
         handler = getattr(self, handler_of(type(message)), None)
         if handler is not None and self.is_right(sender, message):
             handler(sender, message)
-        else:
-            self.ctx.count("ill-formed")
 
     def is_right(self, sender: int, message: Any) -> bool:
         """Whether a message is well formed, and its sender may send it. Terms are bounded by the time that has passed,
@@ -63,17 +56,6 @@ class Party(Agent):
         role, _, number = self.ctx.name_of(agent).partition("-")
         return role in ("m", "s") and number == str(market + 1)
 
-    def say(self, to: int, message: Any) -> None:
-        """Send a message, and count it as one of the protocol or as upkeep."""
-        self.ctx.count("protocol" if type(message) in COUNTED else "upkeep")
-        self.ctx.send(to, message)
-
-    def tell(self, note: Repeated) -> None:
-        """Note what can happen many times, with how often it has."""
-        kind = kind_of_type(type(note))
-        times = self.ctx.count(f"{kind} {getattr(note, note.per)}" if note.per else kind)
-        self.ctx.note(replace(note, times=times))
-
 
 class Market(Party):
     """Where tasks arrive. They and their deadlines come from outside: by true time, whatever its clock shows."""
@@ -89,12 +71,6 @@ class Market(Party):
     def take(self, task: Task) -> None:
         """A task has come."""
         raise NotImplementedError
-
-    def count_end(self, name: str, became: str) -> None:
-        """Nobody is to do a task any more. Not a note for each, or there would be no room for others in the trace."""
-        if self.ctx.count(f"ended {name}") == 1:
-            self.ctx.count("ended")
-            self.ctx.count(f"tasks_{became}")
 
     def arrivals(self) -> list[Task]:
         """The tasks that have come since it last looked."""

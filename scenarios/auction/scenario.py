@@ -10,7 +10,7 @@ from typing import Any, ClassVar, get_args
 from msgspec.structs import replace
 
 from engine.agent import Agent
-from engine.declarations import Title, arg, command, counter, hears, liveness, metric, safety
+from engine.declarations import Title, arg, command, counter, hears, liveness, metric, safety, sees
 from engine.duration import brief_duration, seconds
 from engine.errors import CommandError, ParameterError
 from engine.history.describe import some
@@ -24,6 +24,7 @@ from scenarios.auction import params as setting
 from scenarios.auction.contractor import RESENDS, Contractor
 from scenarios.auction.faults import MISBEHAVIOURS
 from scenarios.auction.manager import Manager
+from scenarios.auction.messages import COUNTED, UPKEEP, Call
 from scenarios.auction.params import CAPABILITIES, LARGEST, AuctionParams, Policy
 from scenarios.auction.party import Market, Worker
 from scenarios.auction.succession import Witness
@@ -102,7 +103,21 @@ class Auction(Scenario):
             return Witness(self.params)
         return Manager(self.params, int(name.rpartition("-")[2]) - 1, first=role == "manager")
 
-    # What is counted. Agents count their messages themselves, as `protocol` or `upkeep`, and bids that come in time
+    # What is counted
+
+    @sees(*COUNTED - {Call}, *UPKEEP)  # calls are counted by the round, since a broadcast is one message
+    def count_message(self, sim: Simulation, sender: int, message: Any) -> None:
+        sim.meters.count("protocol" if type(message) in COUNTED else "upkeep")
+
+    @hears(notes.BidInTime)
+    def count_bid(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count("bids")
+
+    @hears(notes.Ended)
+    def count_end(self, sim: Simulation, noted: Noted) -> None:
+        if sim.meters.count(f"ended {noted.data.task}") == 1:
+            sim.meters.count("ended")
+            sim.meters.count(f"tasks_{noted.data.became}")
 
     @hears(notes.Nobody)
     def count_unanswered(self, sim: Simulation, noted: Noted) -> None:
@@ -207,7 +222,7 @@ class Auction(Scenario):
         booked = [name for agent in sim.agents if isinstance(agent, Contractor) for name in agent.paid]
         return len(booked) - len(set(booked))
 
-    leases_lost = counter("lease-lost", "awards whose lease ran out")
+    leases_lost = counter(notes.LeaseLost, "awards whose lease ran out")
     late_bids = counter(notes.Late, "bids that came when the time for them was over")
     duplicate_bids = counter(notes.Duplicate, "bids of somebody who had answered already")
     takeovers = counter(notes.TookOver, "how often a standby, or a manager that came back, took over")

@@ -54,10 +54,10 @@ class Witness(Party):
     def on_heartbeat(self, sender: int, beat: said.Heartbeat) -> bool:
         """Answer a heartbeat; False if its term is over."""
         if beat.term < self.follows(beat.market):
-            self.say(sender, said.Later(beat.market, self.follows(beat.market)))
+            self.ctx.send(sender, said.Later(beat.market, self.follows(beat.market)))
             return False
         self._promise(beat.market, beat.term)
-        self.say(sender, said.HeartbeatAck(beat.market, beat.term, beat.sent, self.stale))
+        self.ctx.send(sender, said.HeartbeatAck(beat.market, beat.term, beat.sent, self.stale))
         return True
 
     def on_claim(self, sender: int, claim: said.Claim) -> bool:
@@ -65,7 +65,7 @@ class Witness(Party):
         if claim.term <= self.follows(claim.market) or self.quiet(claim.market) < self._leadership_lease:
             return False
         self._promise(claim.market, claim.term)
-        self.say(sender, said.Grant(claim.market, claim.term))
+        self.ctx.send(sender, said.Grant(claim.market, claim.term))
         return True
 
     def _promise(self, market: int, term: int) -> None:
@@ -131,7 +131,7 @@ class LeaderCandidate(Witness):
         if self.until >= NEVER:
             return
         for voter in self.voters:
-            self.say(voter, said.Heartbeat(self.market, self.term, self.ctx.steady))
+            self.ctx.send(voter, said.Heartbeat(self.market, self.term, self.ctx.steady))
         self.ctx.set_timer(BEAT, self._leadership_lease // HEARTBEATS)
 
     def on_heartbeat_ack(self, sender: int, ack: said.HeartbeatAck) -> None:
@@ -188,7 +188,7 @@ class LeaderCandidate(Witness):
         self.claimed = max(self.term, self.claimed, self.follows(self.market)) + 1
         self.asked = self.ctx.steady
         for voter in self.voters:
-            self.say(voter, said.Claim(self.market, self.claimed))
+            self.ctx.send(voter, said.Claim(self.market, self.claimed))
         self.ctx.set_timer(WATCH, self.patience // 2)  # the votes come sooner, and another claim would undo them
 
     def on_claim(self, sender: int, claim: said.Claim) -> bool:

@@ -137,7 +137,7 @@ class Trader(Worker, Market):
         """A task has come to this agent."""
         if task.id not in self.tasks and task.id not in self.held:
             self.tasks[task.id] = Order(task)
-            self.tell(notes.Announced(task.id, task.about(), self.id))
+            self.ctx.note(notes.Announced(task.id, task.about(), self.id))
             self._watch(task)
             cost = self.cost(task)
             self._hold(HeldTask(task, min(cost, self.given.ceiling(task)), cost))
@@ -174,7 +174,7 @@ class Trader(Worker, Market):
             return
         offer = said.Offer(held.task, min(held.cost, self.given.ceiling(held.task) + 1.0), held.round)
         for to in held.asked:
-            self.say(to, offer)
+            self.ctx.send(to, offer)
         self.ctx.set_timer(("decide", held.task.id), self._window)
 
     def on_offer(self, sender: int, offer: said.Offer) -> None:
@@ -187,8 +187,8 @@ class Trader(Worker, Market):
         elif self.ctx.calendar.now > task.deadline:
             why = "it is too late"
         else:
-            self.ctx.count("bids")
-        self.say(sender, said.Quote(task.id, None if why else cost, offer.round, why))
+            self.ctx.note(notes.BidInTime())
+        self.ctx.send(sender, said.Quote(task.id, None if why else cost, offer.round, why))
 
     def on_quote(self, sender: int, quote: said.Quote) -> None:
         """Remember the first answer of each; once all are there, decide."""
@@ -227,7 +227,7 @@ class Trader(Worker, Market):
         if self.ctx.has_left(held.to):
             self._take_back(held)
             return
-        self.say(held.to, said.Transfer(held.task, held.offer, held.round, (*held.path, self.id)))
+        self.ctx.send(held.to, said.Transfer(held.task, held.offer, held.round, (*held.path, self.id)))
         self.ctx.set_timer(("give", held.task.id), self._window << min(held.tries, RETRIES))
         held.tries += 1
 
@@ -243,12 +243,11 @@ class Trader(Worker, Market):
                 self.ctx.note(notes.Traded(task.id, sender, self.id, transfer.price))
                 self._hold(HeldTask(task, transfer.price, self.cost(task), path=transfer.path, round=transfer.round))
                 self._say_holds(task, transfer.round)
-        self.say(sender, said.Taken(task.id, transfer.round, yes))
+        self.ctx.send(sender, said.Taken(task.id, transfer.round, yes))
 
     def _say_holds(self, task: Task, round: int) -> None:
         """Let the task's owner know that it is here now."""
         if task.market != self.id and not self.ctx.has_left(task.market):
-            self.ctx.count("upkeep")
             self.ctx.send_acknowledged(task.market, said.Holds(task.id, round), timeout=self._window)
 
     def on_unacknowledged(self, correlation: int, to: int, message: Any) -> None:
@@ -331,9 +330,9 @@ class Trader(Worker, Market):
             del self.closed[name]
         elif self.ctx.has_left(market):  # nobody is left to tell, or to pay
             del self.closed[name]
-            self.count_end(name, delivery.state)
+            self.ctx.note(notes.Ended(name, delivery.state))
         else:
-            self.say(market, delivery)
+            self.ctx.send(market, delivery)
             self.closed[name] = delivery, tries + 1
             self.ctx.set_timer(("deliver", name), self._window << min(tries, RETRIES))
 
@@ -349,13 +348,13 @@ class Trader(Worker, Market):
                 self.finished.put(task.id, (task, sender))
                 self.ctx.note(notes.Paid(task.id, sender, delivery.price))
             elif delivery.state == "expired":
-                self.tell(notes.Expired(task.id, "nobody had begun with it by its deadline"))
+                self.ctx.note(notes.Expired(task.id, "nobody had begun with it by its deadline"))
             else:
-                self.tell(notes.Untaken(task.id, "nobody who could do it was found"))
-            self.count_end(task.id, delivery.state)
+                self.ctx.note(notes.Untaken(task.id, "nobody who could do it was found"))
+            self.ctx.note(notes.Ended(task.id, delivery.state))
         amount = order.price if order is not None and order.by == sender else 0.0  # or the receipt was lost
         if sender != self.id:
-            self.say(sender, said.Receipt(task.id, amount))
+            self.ctx.send(sender, said.Receipt(task.id, amount))
         else:
             self._earn(delivery, amount)
 
@@ -383,8 +382,8 @@ class Trader(Worker, Market):
         else:
             order.state = "expired"
             self._judge(order.holder, name, done=False)
-            self.tell(notes.Expired(name, "nothing was heard of it for too long"))
-            self.count_end(name, "expired")
+            self.ctx.note(notes.Expired(name, "nothing was heard of it for too long"))
+            self.ctx.note(notes.Ended(name, "expired"))
 
     def distrusts(self, other: int) -> bool:
         """Whether the other has let this agent down too often to be traded with."""
@@ -396,7 +395,7 @@ class Trader(Worker, Market):
             before = self.faults.get(other, 0)
             self.faults[other] = max(0, before - 1) if done else before + 1
             if self.faults[other] == FAULTS > before:
-                self.tell(notes.Distrusts(name, other))
+                self.ctx.note(notes.Distrusts(name, other))
 
     def cost(self, task: Task) -> float:
         """What the task costs this agent; infinite if it cannot do it."""

@@ -30,7 +30,7 @@ def theories(sim: Simulation) -> dict[str, Theory]:
         told["time_to_all"] = Theory(words=f"{theory.mean_time_to_all(n, mode, 1 / given.interval, loss, partner):.2f}")
     if not told["residue"].withheld:
         so_far = tuple(map(theory.rumour_residue, sim.series["received_per_agent"]))
-        told["residue"] = Theory(theory.rumour_residue(sim.meters.value("received") / n), course=so_far)
+        told["residue"] = Theory(theory.rumour_residue(measures.received(sim) / n), course=so_far)
     return told
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour
+from engine.misbehaviour import Misbehaviour, world_of
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import LONGEST_TEXT, Answer, Entry, Feedback, Hello, Pull, Push, Welcome
 
@@ -24,7 +24,7 @@ class Silent(Misbehaviour):
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         """Its own questions are all that is left."""
         if isinstance(message, Push):
-            agent.ctx.count("updates", -len(message.entries))
+            world_of(agent).meters.count("updates", -len(message.entries))
             return message.but(entries=()) if message.asks else None
         return None if isinstance(message, Feedback) else message
 

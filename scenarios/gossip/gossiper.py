@@ -22,7 +22,7 @@ CONTRADICTION = -2  # what telling something else than others costs; the teller 
 class Gossiper(Member):
     """Calls at times of its own: regular ones, or random ones."""
 
-    durable: ClassVar[tuple[str, ...]] = (*Member.durable, "facts", "learned")
+    durable: ClassVar[tuple[str, ...]] = (*Member.durable, "facts", "learned", "received", "redundant")
 
     def __init__(self, params: GossipParams) -> None:
         self.facts: dict[str, Entry] = {}
@@ -30,6 +30,7 @@ class Gossiper(Member):
         self.hot: dict[str, int] = {}  # what the agent spreads → unnecessary calls in a row
         self.telling: tuple[Entry, ...] = ()  # `facts`, or what is hot of it, as a message carries it
         self.arriving: dict[str, Entry] = {}  # what waits for the next synchronous round
+        self.received = self.redundant = 0  # facts that it was told, and those of them that were no news
         self._tells, self._asks = params.mode != "pull", params.mode != "push"  # when it calls
         self._is_rumour = params.protocol == "rumour"
         self._interval = round(params.interval * SECOND)
@@ -70,8 +71,9 @@ class Gossiper(Member):
     def call_oneself(self) -> None:
         """Tell and ask oneself: nothing but traffic in vain, for which no message has to travel."""
         told = self.telling * (self._tells + (self._asks and self._is_rumour))
-        for counter in ("updates", "received", "redundant"):
-            self.ctx.count(counter, len(told))
+        self.ctx.note(notes.CallsItself(len(told)))
+        self.received += len(told)
+        self.redundant += len(told)
         for entry in told:
             self.count_call(entry.key, unnecessary=True)
 
@@ -108,11 +110,9 @@ class Gossiper(Member):
     def tell(self, to: int, message: Push | Answer) -> None:
         """Send what carries facts."""
         self.ctx.send(to, message)
-        if message.entries:
-            self.ctx.count("updates", len(message.entries))
-            if self._is_rumour and not self._given.feedback:
-                for entry in message.entries:
-                    self.count_call(entry.key, unnecessary=True)
+        if self._is_rumour and not self._given.feedback:
+            for entry in message.entries:
+                self.count_call(entry.key, unnecessary=True)
 
     def hear(self, sender: int, message: Push | Answer) -> list[str]:
         """Take in what was told; returns the keys that were no news."""
@@ -130,8 +130,8 @@ class Gossiper(Member):
                 self.take_in(entry)
             if mine is not None and entry is not mine and entry.contradicts(mine):
                 self.set_reputation(sender, max(-REPUTATION, self.reputation.get(sender, 0) + CONTRADICTION))
-        self.ctx.count("received", len(message.entries))
-        self.ctx.count("redundant", len(known))
+        self.received += len(message.entries)
+        self.redundant += len(known)
         return known
 
     def can_keep(self, entry: Entry) -> bool:

@@ -7,6 +7,7 @@ many live agents have heard of a fact, `hot KEY` how many spread it, `distrusted
 from __future__ import annotations
 
 from collections.abc import Iterator
+from operator import attrgetter
 from typing import cast
 
 from engine.duration import SECOND
@@ -85,3 +86,13 @@ def under_way(sim: Simulation, key: str = "") -> bool:
     """Whether a message that will arrive tells something, or tells of `key`."""
     told = [getattr(event[5], "entries", ()) for event in sim.calendar if event[4] == Kind.DELIVER]
     return any(not key or entry.key == key for entries in told for entry in entries)
+
+
+def received(sim: Simulation) -> int:
+    """How many facts all agents were told, news or not."""
+    return sum(map(attrgetter("received"), sim.agents))
+
+
+def redundant(sim: Simulation) -> int:
+    """How many of the facts told were no news."""
+    return sum(map(attrgetter("redundant"), sim.agents))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.notes import AgentId, Note
+from engine.notes import AgentId, Note, Quiet
 from engine.views.tone import Tone
 
 # --- said by agents -------------------------------------------------------------------------------
@@ -43,6 +43,12 @@ class LostInterest(Note):
     """It has told a fact in vain too often, and stops."""
 
     key: str
+
+
+class CallsItself(Quiet):
+    """It has drawn itself as its partner, and tells itself so many facts."""
+
+    facts: int
 
 
 class Stale(Note):

@@ -7,7 +7,7 @@ import math
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.declarations import Role, arg, command, hears, liveness, metric, one_of, safety
+from engine.declarations import Role, arg, command, hears, liveness, metric, one_of, safety, sees
 from engine.duration import brief_duration, seconds
 from engine.errors import CommandError
 from engine.history.describe import some
@@ -20,7 +20,7 @@ from scenarios.gossip import course, curve, headlines, measures, notes, views
 from scenarios.gossip.faults import Fabricator, Liar, Silent
 from scenarios.gossip.gossiper import MOST_FACTS, Gossiper, Synchronous
 from scenarios.gossip.member import BAD_REPUTATION
-from scenarios.gossip.messages import LONGEST_TEXT, NEWEST_VERSION, Entry
+from scenarios.gossip.messages import LONGEST_TEXT, NEWEST_VERSION, Answer, Entry, Push
 from scenarios.gossip.params import GossipParams
 from scenarios.gossip.tours import EXPERIMENTS
 
@@ -97,6 +97,15 @@ class Gossip(Scenario):
     @hears(notes.Rumour)
     def follow_news(self, sim: Simulation, noted: Noted) -> None:
         course.begin(sim, course.Version(noted.data.key, noted.data.version, noted.agent))
+
+    @sees(Push, Answer)
+    def count_updates(self, sim: Simulation, sender: int, message: Push | Answer) -> None:
+        if message.entries:
+            sim.meters.count("updates", len(message.entries))
+
+    @hears(notes.CallsItself)
+    def count_own_updates(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count("updates", noted.data.facts)
 
     @hears(notes.Heard)
     def count_hearing(self, sim: Simulation, noted: Noted) -> None:
@@ -222,8 +231,8 @@ class Gossip(Scenario):
     @metric(is_share=True)
     def redundant_share(self, sim: Simulation) -> float | None:
         """share of the facts told that the other side knew already"""
-        received = sim.meters.value("received")
-        return sim.meters.value("redundant") / received if received else None
+        received = measures.received(sim)
+        return measures.redundant(sim) / received if received else None
 
     @metric(unit="cycles")
     def last_informed_cycle(self, sim: Simulation) -> int | None:
@@ -239,7 +248,7 @@ class Gossip(Scenario):
             "residue": self.residue(sim),
             "messages_per_agent": self.messages_per_agent(sim),
             "updates_per_agent": self.updates_per_agent(sim),
-            "received_per_agent": sim.meters.value("received") / count,
+            "received_per_agent": measures.received(sim) / count,
             "redundant_share": self.redundant_share(sim) or 0.0,
         }
 

@@ -52,10 +52,10 @@ class Node(Miner, Generic[S]):
         """Casper §2.2: follow the chain with the justified checkpoint of the greatest height; then work decides."""
         return self.justified.height if self.tree.descends(record, self.justified) else -1, record.work
 
-    def consider(self, record: Record, sender: int, *, wins_tie: bool = False) -> None:
+    def consider(self, record: Record, sender: int) -> None:
         if record.work > self.tree.tip.work and not self.tree.descends(record, self.justified):
             self.ctx.note_once(notes.Spurned(self.justified.height))
-        super().consider(record, sender, wins_tie=wins_tie)
+        super().consider(record, sender)
 
     def review(self) -> None:
         """Act on all that it knows by now: leave a branch that lacks the justified checkpoint."""

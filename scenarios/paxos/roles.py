@@ -124,19 +124,16 @@ class Learner(Member):
         """Ask somebody whether there is more, as long as there may be."""
         others = self.ctx.peers("proposer") + self.ctx.peers("learner")
         if others:
-            self.ctx.count("upkeep")
             self.ctx.send(self.rng.choice(others), m.Missing(self.upto))
 
     def on_missing(self, sender: int, missing: m.Missing) -> None:
         """Tell what it knows."""
         for slot in range(missing.slot, min(missing.slot + ONCE, self.top + 1)):
             if slot in self.chosen:
-                self.ctx.count("upkeep")
                 self.ctx.send(sender, m.Chosen(slot, self.chosen[slot], slot == missing.slot + ONCE - 1))
 
     def on_chosen(self, sender: int, chosen: m.Chosen) -> None:
         if chosen.more and chosen.slot not in self.chosen:
-            self.ctx.count("upkeep")
             self.ctx.send(sender, m.Missing(chosen.slot + 1))
         self.learn(chosen.slot, chosen.value)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.declarations import Role, Title, arg, command, hears, liveness, metric, one_of, safety
+from engine.declarations import Role, Title, arg, command, hears, liveness, metric, one_of, safety, sees
 from engine.duration import seconds
 from engine.errors import CommandError
 from engine.history.trace import Noted
@@ -90,6 +90,10 @@ class Paxos(Scenario):
     @hears(m.Begins, m.Proposes, m.Preempted)
     def count(self, sim: Simulation, noted: Noted) -> None:
         sim.meters.count(noted.kind)
+
+    @sees(m.Missing, m.Chosen)
+    def count_upkeep(self, sim: Simulation, sender: int, message: Any) -> None:
+        sim.meters.count("upkeep")
 
     @hears(m.Split)
     def count_collision(self, sim: Simulation, noted: Noted) -> None:

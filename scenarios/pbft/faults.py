@@ -122,7 +122,7 @@ class Equivocator(Misbehaviour):
     def tell(self, agent: Replica, message: Authenticated, *whom: int) -> None:
         """Say something to somebody, or to all others."""
         for other in whom or agent.others:
-            agent.ctx.count(f"sent {type(message).__name__}")
+            agent.ctx.note(notes.Multicast(type(message), 1))
             self.say(agent, other, message)
 
 
@@ -219,7 +219,7 @@ class Forger(Misbehaviour):
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Replica) and proposes(agent, message):
             for to, forged in self.forgeries(agent, message):
-                agent.ctx.count("forged")
+                world_of(agent).meters.count("forged")
                 self.say(agent, to, agent.sealed(forged))  # by its own keys: it has no others
         return message
 

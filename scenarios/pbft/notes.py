@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from engine.duration import brief_duration
 from engine.history.describe import plural
-from engine.notes import AgentId, Note
+from engine.notes import AgentId, Note, Quiet
 from engine.views.tone import Tone
 from scenarios.landmarks import is_milestone
 
@@ -111,8 +111,30 @@ class CatchesUp(Note):
     tone = "accent"
 
 
+class Multicast(Quiet):
+    """So many first `copies` of a message have left a replica."""
+
+    what: type
+    copies: int
+
+
+class SendsAgain(Quiet):
+    """A replica sends another one what that lacks."""
+
+
+class HoldsBack(Quiet):
+    """The primary has requests, and no number for them below the high watermark."""
+
+
+class Rejects(Quiet):
+    """A message is not from whom it says, or cannot be right."""
+
+    what: str
+    claims: AgentId
+
+
 class Rejected(Note):
-    """A message is not from whom it says, or cannot be right. `count` of them have come in all."""
+    """One of the few rejections that are told. `count` of them have come in all."""
 
     what: str
     claims: AgentId

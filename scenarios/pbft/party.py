@@ -54,7 +54,5 @@ class Party(Agent):
         return is_proven(way, message, self.ctx.seed, self.ctx.name_of(author), self.name, place)
 
     def reject(self, message: Authenticated) -> None:
-        """What a message says cannot be; it is counted, and forgotten. Of many, a few are worth saying."""
-        many = self.ctx.count("rejected")
-        if many < 4 or many % 100 == 0:
-            self.ctx.note(notes.Rejected(kind_of(message), message.author, many))
+        """What a message says cannot be; it is forgotten."""
+        self.ctx.note(notes.Rejects(kind_of(message), message.author))

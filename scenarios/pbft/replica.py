@@ -146,7 +146,6 @@ class Replica(Party):
         last = self.bank.last(request.client)
         if request.timestamp <= last:
             if request.timestamp == last:
-                self.ctx.count("replies again")
                 self.answer(request.client)
             return
         self.learn(request)
@@ -170,7 +169,7 @@ class Replica(Party):
         size = self.given.batch
         while self.is_primary and (fresh := self.ctx.choose("which requests", self.unassigned)):
             if self.sequence >= self.high:
-                self.ctx.count("held back")
+                self.ctx.note(notes.HoldsBack())
                 return
             if size > 1 and self.sequence > self.executed:
                 return
@@ -634,15 +633,15 @@ class Replica(Party):
     # Sending
 
     def multicast(self, message: M) -> M:
-        """Send to all other replicas, and return what they get. What is really sent is counted."""
+        """Send to all other replicas, and return what they get."""
         message = self.sealed(message)
         numbers = [self.ctx.send(other, message) for other in self.others]
-        self.ctx.count(f"sent {type(message).__name__}", len(numbers) - numbers.count(0))
+        self.ctx.note(notes.Multicast(type(message), len(numbers) - numbers.count(0)))
         return message
 
     def send_again(self, to: int, message: Authenticated) -> None:
         """Send what somebody lacks."""
-        self.ctx.count("sent again")
+        self.ctx.note(notes.SendsAgain())
         self.ctx.send(to, self.sealed(message))
 
     def slot(self, seq: int) -> Slot:

@@ -138,6 +138,20 @@ class Pbft(Scenario):
                 ctx.failed(receive)
                 ctx.returned(pay, False)
 
+    @hears(notes.Multicast)
+    def count_copies(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count(f"sent {noted.data.what.__name__}", noted.data.copies)
+
+    @hears(notes.HoldsBack)
+    def count_held_back(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count("held back")
+
+    @hears(notes.Rejects)
+    def count_rejection(self, sim: Simulation, noted: Noted) -> None:
+        many = sim.meters.count("rejected")
+        if many < 4 or many % 100 == 0:
+            sim.note(noted.agent, notes.Rejected(noted.data.what, noted.data.claims, many))
+
     @hears("crash")
     def count_crash(self, sim: Simulation, noted: Noted) -> None:
         sim.meters.count("replica crashes", isinstance(sim.agent(noted.agent), Replica))
@@ -231,7 +245,7 @@ class Pbft(Scenario):
         "sent NewView", "new-view messages, first copies", theory="n−1 for each view that begins"
     )
     resent_messages = counter(
-        "sent again", "messages between replicas that were sent again because somebody lacked them"
+        notes.SendsAgain, "messages between replicas that were sent again because somebody lacked them"
     )
     state_transfers = counter(notes.CatchesUp, "times that a replica took over the state at a checkpoint from another")
 

@@ -41,7 +41,3 @@ class Seat(Replica):
 
     def answer(self, client: int) -> None:
         """What comes of a request is for its host to say."""
-
-    def reject(self, message: Authenticated) -> None:
-        """It is only counted: the number of its author is that of no agent."""
-        self.ctx.count("rejected")

@@ -71,7 +71,10 @@ class Reached(Strategy):
         agents = world_of(miner).agents
         is_selfish = 0 <= maker < len(agents) and agents[maker].mode == "selfish"
         is_tie = record.work == tip.work and is_selfish and tip.body.miner != maker
-        HonestMiner.consider(miner, record, sender, wins_tie=is_tie and miner.rng.chance(self.gamma))
+        if is_tie and miner.rng.chance(self.gamma) and miner.rank(record) == miner.rank(tip):
+            miner.switch_to(record, sender)
+        else:
+            super().consider(miner, record, sender)
 
 
 class Withholder(Strategy):

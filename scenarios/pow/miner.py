@@ -50,7 +50,7 @@ class Miner(HonestMiner):
     def found(self, block: Block) -> None:
         self.strategy.found(self, block)
 
-    def consider(self, record: Record, sender: int, *, wins_tie: bool = False) -> None:
+    def consider(self, record: Record, sender: int) -> None:
         self.strategy.consider(self, record, sender)
 
     def spend(self, payee: str, amount: int, fee: int) -> None:

@@ -166,14 +166,17 @@ class Relay(HeadersFirst):
         its work."""
         return 0, record.work
 
-    def consider(self, record: Record, sender: int, *, wins_tie: bool = False) -> None:
+    def consider(self, record: Record, sender: int) -> None:
         """A valid block has come from somebody: follow its branch if that took more work than the present one; of two
-        that took as much the one seen first stays, unless the other one `wins_tie`."""
-        new, own = self.rank(record), self.rank(self.tree.tip)
-        if new > own or (wins_tie and new == own):
-            if self.adopt(record):
-                self.pass_on(record, sender)
-            self.mine()
+        that took as much the one seen first stays."""
+        if self.rank(record) > self.rank(self.tree.tip):
+            self.switch_to(record, sender)
+
+    def switch_to(self, record: Record, sender: int) -> None:
+        """Follow the branch of a block that has come, pass that on, and mine on it."""
+        if self.adopt(record):
+            self.pass_on(record, sender)
+        self.mine()
 
     def follow_best(self) -> None:
         """Ranks have changed: go over to the highest valid branch of all that it holds."""

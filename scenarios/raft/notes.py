@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.history.describe import plural
-from engine.notes import AgentId, Note
+from engine.notes import AgentId, Note, Quiet
 
 
 class Stands(Note):
@@ -109,3 +109,7 @@ class HandsOver(Note):
     heir: AgentId
     tells = "{who} hands over to {heir}: it takes no more requests, and waits until {heir} has all that it has."
     tone = "accent"
+
+
+class AnswersSnapshot(Quiet):
+    """It answers a snapshot, whether it took it or not, by the same message as it answers entries."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.declarations import Role, Title, arg, command, hears, metric, one_of, safety
+from engine.declarations import Role, Title, arg, command, hears, metric, one_of, safety, sees
 from engine.duration import seconds
 from engine.errors import CommandError
 from engine.history.trace import Noted
@@ -16,7 +16,7 @@ from engine.views.panes import Column
 from scenarios.raft import notes, views
 from scenarios.raft.faults import MISBEHAVIOURS
 from scenarios.raft.measures import can_commit, expected, is_known, leader, leader_to_tell, servers
-from scenarios.raft.messages import Snapshot
+from scenarios.raft.messages import Appended, AppendEntries, InstallSnapshot, Snapshot
 from scenarios.raft.params import RaftParams
 from scenarios.raft.server import Server
 from scenarios.raft.tours import EXPERIMENTS
@@ -211,6 +211,14 @@ class Raft(Stores):
     def commit_latency_p95(self, sim: Simulation) -> float | None:
         """the same for 19 of 20"""
         return sim.meters.percentile("commit", 0.95)
+
+    @sees(AppendEntries, Appended, InstallSnapshot)
+    def count_message(self, sim: Simulation, sender: int, message: Any) -> None:
+        sim.meters.count("snapshots" if type(message) is InstallSnapshot else "replicating")
+
+    @hears(notes.AnswersSnapshot)
+    def discount_answer(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count("replicating", -1)
 
     @metric(theory="2(n−1) without batching")
     def messages_per_commit(self, sim: Simulation) -> float | None:

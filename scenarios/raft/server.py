@@ -257,14 +257,12 @@ class Server(Agent):
         """AppendEntries; or the snapshot, where the entries are gone (§7)."""
         log, prev, now = self.log, self.next_index[peer] - 1, self.ctx.steady
         if prev < log.start:
-            self.ctx.count("snapshots")
             self.ctx.send(peer, InstallSnapshot(self.term, self.snapshot, now))
             self.next_index[peer] = self.snapshot.index + 1
             self.flying[peer] = [self.snapshot.index]
             self.probing.add(peer)
             return
         entries = log.since(prev + 1, self.given.batch)
-        self.ctx.count("replicating")
         self.ctx.send(peer, AppendEntries(self.term, prev, log.term_at(prev), entries, self.commit, now))
         self.flying[peer].append(prev + len(entries))
         if peer not in self.probing:
@@ -293,8 +291,6 @@ class Server(Agent):
     def on_append_entries(self, leader: int, message: AppendEntries) -> None:
         """Take entries that fit to what is there, and take out those that contradict them."""
         answer = Appended if message.entries else Heard
-        if message.entries:
-            self.ctx.count("replicating")
         if message.term < self.term:
             self.ctx.send(leader, answer(self.term, False, message.prev_index, message.sent))
             return
@@ -477,6 +473,7 @@ class Server(Agent):
                 self.commit = self.applied = snapshot.index
                 self.adopt_members()
                 self.ctx.note(notes.Installed(snapshot.index, leader))
+        self.ctx.note(notes.AnswersSnapshot())
         self.ctx.send(leader, Appended(self.term, message.term == self.term, self.commit, message.sent))
 
     # §8, §T6.4 Reads that are no entries

@@ -280,7 +280,7 @@ class Dispatcher(messages.Member):
         worked = min(result.worked, longest)
         waited = min(result.waited, longest - worked)
         if task is None:
-            self.ctx.count("duplicates")
+            self.ctx.note(notes.DuplicateResult(result.task))
         else:
             if task.worker not in (sender, NOBODY):
                 self.forget(task)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.duration import SECOND, format_duration
 from engine.history.describe import plural
-from engine.notes import Note
+from engine.notes import Note, Quiet
 
 TOLD_OF_THE_WORKER = frozenset({"its worker is silent", "its worker was ejected"})  # with all that it had
 
@@ -26,6 +26,18 @@ class Done(Note):
     since: int = 0
     wait: int = 0
     service: int = 0
+
+
+class Executed(Quiet):
+    """A worker has done a task, whether its result will count or not."""
+
+    task: int
+
+
+class DuplicateResult(Quiet):
+    """A result has come for a task that had ended already."""
+
+    task: int
 
 
 class Retry(Note):

@@ -299,7 +299,7 @@ class Scaling(Scenario):
         elapsed, _ = self._span(sim)
         return spent / elapsed if elapsed else None
 
-    duplicates = counter("duplicates", "results of tasks that had ended already", unit="results")
+    duplicates = counter(notes.DuplicateResult, "results of tasks that had ended already", unit="results")
 
     @metric(unit="s")
     def elapsed(self, sim: Simulation) -> float:
@@ -307,7 +307,7 @@ class Scaling(Scenario):
         return self._span(sim)[0] / SECOND
 
     executions = counter(
-        "executions",
+        notes.Executed,
         "times that a worker did a task: more than `done` where work was done again, its result being lost or late",
         unit="tasks",
     )

@@ -144,7 +144,7 @@ class Worker(messages.Member):
         self.task = None
         self.held.pop(task.task, None)
         self.done += 1
-        self.ctx.count("executions")
+        self.ctx.note(notes.Executed(task.task))
         result = messages.Result(task.task, self.began - self.came, now - self.began, self.id)
         self.finished.put(task.task, result)
         self.ctx.send(self.boss, result)

@@ -7,7 +7,7 @@ from tests.cases import Case, Story, crashes, script
 STORIES = (
     Story(
         "gossip", {"agents": 8, "rumours": 3, "loss": 0.2}, crashes("a-01 a-02 a-03 a-04 a-05 a-06", 1, 0.4, 1.5, 18),
-        30, {"Gossiper": "facts=coverage learned=raises"},
+        30, {"Gossiper": "facts=coverage learned=raises received=redundant_share redundant=redundant_share"},
     ),
     Story(
         "gossip", {"agents": 8, "rumours": 2},

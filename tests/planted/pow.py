@@ -52,7 +52,7 @@ class ForgetsWhatWasTakenBack(Wallet):
 class NeverGoesBack(Miner):
     """a miner takes back no more than two blocks"""
 
-    def consider(self, record: Record, sender: int, *, wins_tie: bool = False) -> None:
+    def consider(self, record: Record, sender: int) -> None:
         fork = record.height - len(self.tree.branch(record))
         if self.tree.tip.height - fork <= 2:
             super().consider(record, sender)
