@@ -617,7 +617,7 @@ async def test_key_over_after_the_end_lets_the_run_go_again() -> None:
 
 
 async def test_key_new_seed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("app.live.session.secrets.randbelow", lambda _: 4711)
+    monkeypatch.setattr("random.SystemRandom.randrange", lambda *_: 4711)
     async with playing(speed=2.0) as (screen, pilot):
         await press(pilot, "ctrl+r")
         again = live(screen.app)

@@ -29,7 +29,7 @@ def theories(sim: Simulation) -> dict[str, Theory]:
     if not told["time_to_all"].withheld:
         told["time_to_all"] = Theory(words=f"{theory.mean_time_to_all(n, mode, 1 / given.interval, loss, partner):.2f}")
     if not told["residue"].withheld:
-        told["residue"] = Theory(theory.rumour_residue(sim.meters.value("received") / n))
+        told["residue"] = Theory(theory.rumour_residue(measures.received(sim) / n))
     return told
 
 
