@@ -18,17 +18,17 @@ from widgets.stage.lanes import arrange, step
 from widgets.stage.race import marks_text
 
 
-def texts(view: Chain, width: int = 100, height: int = 20, lens: Viewport = AT_EASE) -> list[str]:
-    return ["".join(text for text, _ in one).rstrip() for one in draw(view, width, height, lens).lines]
+def texts(view: Chain, width: int = 100, height: int = 20, viewport: Viewport = AT_EASE) -> list[str]:
+    return ["".join(text for text, _ in one).rstrip() for one in draw(view, width, height, viewport).lines]
 
 
-def inks(view: Chain, word: str, lens: Viewport = AT_EASE) -> set[str]:
-    return {ink for one in draw(view, 100, 20, lens).lines for text, ink in one if word in text}
+def inks(view: Chain, word: str, viewport: Viewport = AT_EASE) -> set[str]:
+    return {ink for one in draw(view, 100, 20, viewport).lines for text, ink in one if word in text}
 
 
-def row_of(view: Chain, word: str, lens: Viewport = AT_EASE) -> str:
+def row_of(view: Chain, word: str, viewport: Viewport = AT_EASE) -> str:
     """The first line below the legend that has this word."""
-    return next(row for row in texts(view, lens=lens)[1:] if word in row)
+    return next(row for row in texts(view, viewport=viewport)[1:] if word in row)
 
 
 # --- what stands where ----------------------------------------------------------------------------
@@ -188,17 +188,17 @@ def test_looking_back_shows_what_came_before() -> None:
     assert "m39" in {item.key for item in draw(view, 100, 20).items}
     back = draw(view, 100, 20, Viewport(back=20))
     assert "m39" not in {item.key for item in back.items} and back.has_older
-    assert texts(view, lens=Viewport(back=20))[0].startswith("  20 columns back")
+    assert texts(view, viewport=Viewport(back=20))[0].startswith("  20 columns back")
 
 
 def test_a_selected_block_is_in_sight_wherever_it_is() -> None:
     view = chain(main(1000))
-    lens = Viewport(selected="m500")
-    items = [item for item in draw(view, 100, 20, lens).items if item.key == "m500"]
+    viewport = Viewport(selected="m500")
+    items = [item for item in draw(view, 100, 20, viewport).items if item.key == "m500"]
     assert [item.width for item in items] == [4, 4]  # one for each line of the tile
-    assert "▐ 1  ▌" in row_of(view, "▐", lens)
-    assert inks(view, "m500", lens) == {"plain/chosen~1"}
-    assert {"m498", "m499", "m501"} <= {item.key for item in draw(view, 100, 20, lens).items}
+    assert "▐ 1  ▌" in row_of(view, "▐", viewport)
+    assert inks(view, "m500", viewport) == {"plain/chosen~1"}
+    assert {"m498", "m499", "m501"} <= {item.key for item in draw(view, 100, 20, viewport).items}
 
 
 def test_arrows_go_to_parents_children_and_rivals() -> None:

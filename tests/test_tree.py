@@ -18,12 +18,12 @@ ROOTS = (
 PART = Tree("asked", ROOTS, ("said", "all", "so"))
 
 
-def drawn(lens: Viewport = AT_EASE, width: int = 40, height: int = 9) -> list[str]:
-    return ["".join(text for text, _ in line).rstrip() for line in tree.draw(PART, width, height, lens).lines]
+def drawn(viewport: Viewport = AT_EASE, width: int = 40, height: int = 9) -> list[str]:
+    return ["".join(text for text, _ in line).rstrip() for line in tree.draw(PART, width, height, viewport).lines]
 
 
-def in_sight(lens: Viewport) -> str:
-    return "".join([row.node.key for row in tree.rows_of(PART, lens) if row.node])
+def in_sight(viewport: Viewport) -> str:
+    return "".join([row.node.key for row in tree.rows_of(PART, viewport) if row.node])
 
 
 def test_each_node_that_is_not_folded_away_has_a_row() -> None:
@@ -37,10 +37,10 @@ def test_each_node_that_is_not_folded_away_has_a_row() -> None:
 
 
 def test_right_unfolds_and_goes_in_and_left_folds_and_goes_out() -> None:
-    lens, seen = AT_EASE, []
+    viewport, seen = AT_EASE, []
     for across in (1, 1, 1, 1, 1, -1, -1, -1, -1, -1):
-        lens = tree.step(PART, lens, across, 0)
-        seen.append(f"{lens.selected}:{in_sight(lens)}")
+        viewport = tree.step(PART, viewport, across, 0)
+        seen.append(f"{viewport.selected}:{in_sight(viewport)}")
     assert " ".join(seen) == "a:abd b:abd b:abcd c:abcd c:abcd b:abcd b:abd a:abd a:ad a:ad"
 
 

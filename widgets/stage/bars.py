@@ -24,7 +24,7 @@ def natural_width(part: Bars, height: int) -> int:
     return max(across * (each + GAP) - GAP, cells(clean(part.title)) + 3 + cells(clean(part.note)))
 
 
-def draw(part: Bars, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Bars, width: int, height: int, viewport: Viewport) -> Picture:
     """The bars in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     title, note = clip(clean(part.title), width), clean(part.note)
@@ -51,7 +51,7 @@ def draw(part: Bars, width: int, height: int, lens: Viewport) -> Picture:
     for at, row in enumerate(shown):
         x, y = at // deep * (each + GAP), 1 + at % deep
         name = clip(clean(row.name), names)
-        chosen = row.name == lens.selected and bool(row.name)
+        chosen = row.name == viewport.selected and bool(row.name)
         sheet.put(x, y, name, "chosen!" if chosen else f"@{row.agent}!" if row.agent >= 0 else row.tone)
         if row.agent >= 0:  # it is named, and can be selected
             items.append(Hotspot(y, x, cells(name), row.name))

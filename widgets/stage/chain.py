@@ -62,27 +62,27 @@ def natural_width(chain: Chain, height: int) -> int:
     return max(LEAST_WIDTH, LEFT + len(heights) * SCALES[0].cell + MARGIN)
 
 
-def draw(chain: Chain, width: int, height: int, lens: Viewport = AT_EASE) -> Picture:
+def draw(chain: Chain, width: int, height: int, viewport: Viewport = AT_EASE) -> Picture:
     """The chain in at most `height` lines of at most `width` cells."""
     if width < 1 or height < 1:
         return Picture([], [])
     if not chain.blocks:
         return Picture([[("no block yet", "dim")]], [])
-    if lens.selected and not lens.asked:  # an agent, which is not to be looked for among the blocks
-        lens = lens._replace(selected="")
-    return _Painter(chain, width, height, lens).paint()
+    if viewport.selected and not viewport.asked:  # an agent, which is not to be looked for among the blocks
+        viewport = viewport._replace(selected="")
+    return _Painter(chain, width, height, viewport).paint()
 
 
 class _Painter:
     """Draws one chain on a sheet: first the lines between the tiles, then the tiles, then the words beside them."""
 
-    def __init__(self, chain: Chain, width: int, height: int, lens: Viewport) -> None:
-        self.chain, self.lens = chain, lens
+    def __init__(self, chain: Chain, width: int, height: int, viewport: Viewport) -> None:
+        self.chain, self.viewport = chain, viewport
         self.sheet = Sheet(width, height)
         room = max(1, width - LEFT - min(MARGIN, width // 3))
-        self.scale = _scale(chain, room, height, lens)
-        self.numbers = {cause.thing: number for number, cause in lens.numbered}
-        self.tree: ChainLayout = arrange(chain, max(1, room // self.scale.cell), lens.selected)
+        self.scale = _scale(chain, room, height, viewport)
+        self.numbers = {cause.thing: number for number, cause in viewport.numbered}
+        self.tree: ChainLayout = arrange(chain, max(1, room // self.scale.cell), viewport.selected)
         self.low, self.x = self._window(room)
         self.left = {self.tree.columns[at].first: x for at, x in self.x.items() if not self.tree.columns[at].folded}
         self.fork: Fork | None = fork_of(chain, self.tree.blocks)
@@ -103,8 +103,8 @@ class _Painter:
     def _window(self, room: int) -> tuple[int, dict[int, int]]:
         """The first column that is shown, and where each of those shown begins. What is selected is in sight."""
         columns = self.tree.columns
-        selected = self.tree.blocks.get(self.lens.selected)
-        end = max(1, len(columns) - max(0, self.lens.back))
+        selected = self.tree.blocks.get(self.viewport.selected)
+        end = max(1, len(columns) - max(0, self.viewport.back))
         at = end if selected is None else self.tree.place[selected.height]
         end = max(end, min(len(columns), at + 1))
         used, low = 0, end
@@ -249,7 +249,7 @@ class _Painter:
 
     def _tile(self, block: ChainBlock, x: int, y: int) -> None:
         size = self.scale.tile
-        chosen = block.id == self.lens.selected
+        chosen = block.id == self.viewport.selected
         lives = block.status == "canonical" or (block.status == "stale" and block.id in self.believed)
         ink, below = self._inks(block, lives=lives)
         number = self.numbers.get(block.id)
@@ -409,8 +409,8 @@ class _Painter:
         missing = len({one.lane for one in self.branches} - set(self.y))
         if missing:
             facts.append((f"{FOLD} {missing} more lane{'s' if missing > 1 else ''} than fit here  ", "warn"))
-        if self.lens.back:
-            facts.append((f"{self.lens.back} column{'s' if self.lens.back > 1 else ''} back  ", "accent"))
+        if self.viewport.back:
+            facts.append((f"{self.viewport.back} column{'s' if self.viewport.back > 1 else ''} back  ", "accent"))
         if self.chain.hidden_note:
             facts.append((f"{EDGE['hidden']} {clean(self.chain.hidden_note)}  ", "warn"))
         present = {
@@ -450,17 +450,17 @@ def _lines(above: int, below: int, step: int, last: int) -> int:
     return (above + below) * step + min(step, last) + int(not (above and step > 1))
 
 
-def _scale(chain: Chain, room: int, height: int, lens: Viewport) -> TileSize:
+def _scale(chain: Chain, room: int, height: int, viewport: Viewport) -> TileSize:
     """As near as asked for, if some columns fit then; but at most one step farther, if that brings into sight where a
     branch left that is young still. Nearer still while all blocks have room for all that there is to say of them."""
     heights = {block.height for block in chain.blocks}
-    if lens.zoom == NEAREST and len(heights) * LARGE.cell <= room and height >= ROOMY:
+    if viewport.zoom == NEAREST and len(heights) * LARGE.cell <= room and height >= ROOMY:
         lanes = max(Counter([block.height for block in chain.blocks]).values())
         if all(block.signs[1] for block in chain.blocks) and lanes * 4 < height:
             return LARGE
-    first = FIRST_SCALE[lens.zoom]
-    wanted = _young(chain) if not lens.back and not lens.selected else 0
-    if chain.checkpoint_every and not lens.back and not lens.selected:  # however far, to have the line in sight
+    first = FIRST_SCALE[viewport.zoom]
+    wanted = _young(chain) if not viewport.back and not viewport.selected else 0
+    if chain.checkpoint_every and not viewport.back and not viewport.selected:  # however far, to have the line in sight
         apart = {block.height for block in chain.blocks if block.status != "canonical" and block.height > chain.final}
         needed = max(heights) - chain.final + 1 if apart else 0
         first = next((at for at in range(first, len(SCALES)) if room >= needed * SCALES[at].cell), first)

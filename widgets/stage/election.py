@@ -24,7 +24,7 @@ def least_height(part: Election) -> int:
     return 2 + len(part.rules)
 
 
-def draw(part: Election, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Election, width: int, height: int, viewport: Viewport) -> Picture:
     """The election in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     head: Line = [(clean(part.title), "title!"), (f"   {clean(part.note)}   ", "plain")]

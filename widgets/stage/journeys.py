@@ -49,7 +49,7 @@ class Label(NamedTuple):
     ink: str
 
 
-def draw(part: Journeys, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Journeys, width: int, height: int, viewport: Viewport) -> Picture:
     """As many journeys as fit into `height` lines of `width` cells, the latest on top."""
     sheet = Sheet(width, height)
     top = _draw_shares(sheet, part, width, height)
@@ -71,14 +71,14 @@ def draw(part: Journeys, width: int, height: int, lens: Viewport) -> Picture:
     marks: list[Label] = []
     items = []
     for place, one in enumerate(shown):
-        y, chosen = apart * place, one.key == lens.selected
+        y, chosen = apart * place, one.key == viewport.selected
         clock = Clock(one.begun, window, 2 * across - SLANT)
         if apart == 2 and place % 2:
             sheet.ground(0, top + y, width, 2, "plain~4")
         _shade_outages(sheet, part, one, clock, left, top + y, down + 1)
         marks += _draw_journey(dots, one, clock, part.now, y, y + down, chosen=chosen)
         if chosen:
-            marks += _numbers(one, clock, lens, y, y + down)
+            marks += _numbers(one, clock, viewport, y, y + down)
         sheet.put(0, top + y, clip(clean(one.sender), left - 1), "chosen!" if chosen else f"@{one.source}!")
         sheet.put(0, top + y + down, clip(clean(one.receiver), left - 1), "chosen!" if chosen else "plain")
         sheet.put(width - words, top + y, clip(one.outcome, words), f"{one.tone}!")
@@ -173,10 +173,10 @@ def _draw_journey(
     return marks + [_stay(stay, clock, now, lower, int(arrived) // 2) for stay in journey.stays]
 
 
-def _numbers(journey: Journey, clock: Clock, lens: Viewport, upper: int, lower: int) -> list[Label]:
+def _numbers(journey: Journey, clock: Clock, viewport: Viewport, upper: int, lower: int) -> list[Label]:
     """The numbers of the tries and receipts, where each was sent."""
     found: list[Label] = []
-    for number, cause in lens.numbered:
+    for number, cause in viewport.numbered:
         x = max([int(clock.x(cause.sent)) // 2, *[one.x + len(one.text) + 1 for one in found]])
         found.append(Label(x, upper if cause.way[0] == journey.source else lower, str(number), LIT))
     return found

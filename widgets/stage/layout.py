@@ -45,7 +45,7 @@ def compose(
     parts: tuple[StagePart, ...],
     width: int,
     height: int,
-    lens: Viewport = AT_EASE,
+    viewport: Viewport = AT_EASE,
     drawn: Drawn | None = None,
 ) -> Picture:
     """All parts in `height` lines of `width` cells. `drawn` keeps what was drawn, for the next time."""
@@ -54,24 +54,26 @@ def compose(
         return Picture([[] for _ in range(height)], [])
     inner = width - 2
     if kinds.runs_through_time(parts[0]):
-        led = _led(parts, inner, height, lens, drawn)
+        led = _led(parts, inner, height, viewport, drawn)
         return led._replace(lines=(led.lines + [[] for _ in range(height)])[:height])
     if isinstance(parts[0], Tree):
-        return _with_tree(parts, inner, height, lens, drawn)
+        return _with_tree(parts, inner, height, viewport, drawn)
     widths = _side_by_side(parts, inner, height)
     if widths is not None:
-        return _beside(parts, widths, height, lens, drawn)
-    return _above(parts, inner, height, lens, drawn)
+        return _beside(parts, widths, height, viewport, drawn)
+    return _above(parts, inner, height, viewport, drawn)
 
 
 def _led(
-    parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn, first: int = 0
+    parts: tuple[StagePart, ...], inner: int, height: int, viewport: Viewport, drawn: Drawn, first: int = 0
 ) -> Picture:
     """The first part across, and below it as many of the others as fit side by side, as high as they need to be."""
     hero, others = parts[0], parts[1:]
     room = min(2 * height // 5, height - LEAST_HERO - 1)
     if isinstance(hero, Chain) and others:  # while it is short, it leaves more
-        room = max(room, height - 1 - max(LEAST_CHAIN, _used(_cached(hero, inner, height, lens, drawn, -1 - first))))
+        room = max(
+            room, height - 1 - max(LEAST_CHAIN, _used(_cached(hero, inner, height, viewport, drawn, -1 - first)))
+        )
     elif isinstance(hero, Lifelines) and not hero.curves:  # each agent has its line first
         room = min(room, max(LEAST_HEIGHT, height - 3 - len(hero.lines)))
     elif isinstance(hero, Logs):  # and each server two
@@ -80,11 +82,13 @@ def _led(
         room = min(room, max(BELOW_SPACETIME, height // 5))
     elif isinstance(hero, Election):  # and each rule one
         room = min(room, height - 1 - election.least_height(hero))
-    if lens.selected and lens.asked and others:  # what is to be said of what is selected comes last, and is asked for
+    if (
+        viewport.selected and viewport.asked and others
+    ):  # what is to be said of what is selected comes last, and is asked for
         others = (others[-1], *others[:-1])
         if room < LEAST_HEIGHT:
             said = min(BESIDE_HERO, inner // 2)
-            return _beside((hero, others[0]), [inner - said - GAP, said], height, lens, drawn)
+            return _beside((hero, others[0]), [inner - said - GAP, said], height, viewport, drawn)
     elif (
         isinstance(hero, Ledgers)
         and isinstance(others[0] if others else None, Chain)
@@ -92,29 +96,29 @@ def _led(
         and LEAST_CHAIN <= height < TALL_LEDGERS
     ):
         blocks = max(min(BESIDE_LEDGERS, 2 * inner // 5), inner // 3)
-        return _beside((hero, others[0]), [inner - blocks - GAP, blocks], height, lens, drawn)
+        return _beside((hero, others[0]), [inner - blocks - GAP, blocks], height, viewport, drawn)
     elif isinstance(hero, Ledgers) and others and height >= TIERS:
-        above = _indented(_cached(hero, inner, 2 * height // 5, lens, drawn, first))
+        above = _indented(_cached(hero, inner, 2 * height // 5, viewport, drawn, first))
         above = above._replace(lines=[*above.lines[: _used(above)], []])
-        return _joined(above, _led(others, inner, height - len(above.lines), lens, drawn, first + 1))
+        return _joined(above, _led(others, inner, height - len(above.lines), viewport, drawn, first + 1))
     while others and (
         room < (LEAST_PLOT if isinstance(others[-1], Plot) else LEAST_HEIGHT)
         or _side_by_side(others, inner, room) is None
     ):
         others = others[:-1]
     if not others:
-        return _indented(_cached(hero, inner, height, lens, drawn, first))
+        return _indented(_cached(hero, inner, height, viewport, drawn, first))
     widths = _side_by_side(others, inner, room) or []
-    below = _beside(others, widths, room, lens, drawn, first + 1)
+    below = _beside(others, widths, room, viewport, drawn, first + 1)
     # A space-time diagram would stretch with every line that the others gain or lose; and its axis is a rule already.
     used = room if isinstance(hero, SpaceTime) else _used(below)
     rule: list[Line] = [] if isinstance(hero, SpaceTime) else [[(" " + "─" * inner, "faint")]]
-    above = _indented(_cached(hero, inner, height - used - len(rule), lens, drawn, first))
+    above = _indented(_cached(hero, inner, height - used - len(rule), viewport, drawn, first))
     kept = max(_used(above), LEAST_CHAIN if isinstance(hero, Chain) else 0)  # so that the others do not jump
     above = above._replace(lines=above.lines[:kept] + rule)
     if height - len(above.lines) > used:  # the others can use what the first leaves
         used = height - len(above.lines)
-        below = _beside(others, widths, used, lens, drawn, first + 1)
+        below = _beside(others, widths, used, viewport, drawn, first + 1)
     return _joined(above, below._replace(lines=below.lines[:used]))
 
 
@@ -124,18 +128,18 @@ def _joined(above: Picture, below: Picture) -> Picture:
     return Picture([*above.lines, *below.lines], [*above.items, *lowered], above.has_older or below.has_older)
 
 
-def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
+def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, viewport: Viewport, drawn: Drawn) -> Picture:
     """A tree has all lines that it needs. One more part stands beside it, or else in the lines that it leaves: what is
     said of what is selected, else the next."""
     own = max(GOOD_WIDTH, inner // 3)
-    others = parts[1:][-1:] if lens.selected and lens.asked else parts[1:2]
+    others = parts[1:][-1:] if viewport.selected and viewport.asked else parts[1:2]
     if others and inner - own - GAP >= kinds.least_width(others[0]):
-        return _beside((parts[0], *others), [own, inner - own - GAP], height, lens, drawn)
-    above = _beside(parts[:1], [inner], height, lens, drawn)
+        return _beside((parts[0], *others), [own, inner - own - GAP], height, viewport, drawn)
+    above = _beside(parts[:1], [inner], height, viewport, drawn)
     top = _used(above) + 1
     if not others or height - top < (LEAST_HERO if kinds.runs_through_time(others[0]) else LEAST_HEIGHT):
         return above
-    below = _beside(others, [inner], height - top, lens, drawn, 1)
+    below = _beside(others, [inner], height - top, viewport, drawn, 1)
     return _joined(above._replace(lines=above.lines[:top]), below)
 
 
@@ -150,10 +154,10 @@ def _indented(picture: Picture) -> Picture:
 
 
 def _beside(
-    parts: tuple[StagePart, ...], widths: list[int], height: int, lens: Viewport, drawn: Drawn, first: int = 0
+    parts: tuple[StagePart, ...], widths: list[int], height: int, viewport: Viewport, drawn: Drawn, first: int = 0
 ) -> Picture:
     pictures = [
-        _cached(part, part_width, height, lens, drawn, at)
+        _cached(part, part_width, height, viewport, drawn, at)
         for at, (part, part_width) in enumerate(zip(parts, widths, strict=True), first)
     ]
     lines: list[Line] = []
@@ -171,7 +175,7 @@ def _beside(
     return Picture(lines, items, any(picture.has_older for picture in pictures))
 
 
-def _above(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport, drawn: Drawn) -> Picture:
+def _above(parts: tuple[StagePart, ...], inner: int, height: int, viewport: Viewport, drawn: Drawn) -> Picture:
     lines: list[Line] = []
     items: list[Hotspot] = []
     has_older = False
@@ -181,7 +185,7 @@ def _above(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport
         if lines:
             lines.append([(" " + "─" * inner, "faint")])
             part_height -= 1
-        picture = _cached(part, inner, part_height, lens, drawn, at)
+        picture = _cached(part, inner, part_height, viewport, drawn, at)
         items += [Hotspot(y + len(lines), x + 1, size, key) for y, x, size, key in picture.items]
         has_older = has_older or picture.has_older
         block = picture.lines + [[] for _ in range(part_height - len(picture.lines))]
@@ -189,13 +193,13 @@ def _above(parts: tuple[StagePart, ...], inner: int, height: int, lens: Viewport
     return Picture((lines + [[] for _ in range(height)])[:height], items, has_older)
 
 
-def _cached(part: StagePart, width: int, height: int, lens: Viewport, drawn: Drawn, at: int) -> Picture:
-    made_of = (part, width, height, lens)
+def _cached(part: StagePart, width: int, height: int, viewport: Viewport, drawn: Drawn, at: int) -> Picture:
+    made_of = (part, width, height, viewport)
     kept = drawn.get(at)
     if kept is not None and kept[0] == made_of:
         return kept[1]
-    picture = kinds.draw(part, width, height, lens)
-    picture = picture._replace(lines=_with_cursor(picture, lens.selected))
+    picture = kinds.draw(part, width, height, viewport)
+    picture = picture._replace(lines=_with_cursor(picture, viewport.selected))
     drawn[at] = (made_of, picture)
     return picture
 

@@ -31,7 +31,7 @@ class LedgerRow(NamedTuple):
     cells: bytes
 
 
-def draw(part: Ledgers, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
     """The ledgers in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     needed = len(part.rows) if len(part.rows) < height else len(set(part.cells))
@@ -49,7 +49,7 @@ def draw(part: Ledgers, width: int, height: int, lens: Viewport) -> Picture:
     _draw_shares(sheet, part, width)
     items = []
     for row, (top, bottom) in zip(rows, pairwise(tops), strict=True):
-        sheet.put(0, top, clip(row.name, left - 1), "chosen!" if row.key == lens.selected else f"@{row.agent}!")
+        sheet.put(0, top, clip(row.name, left - 1), "chosen!" if row.key == viewport.selected else f"@{row.agent}!")
         items.append(Hotspot(top, 0, min(len(row.name), left - 1), row.key))
         for state, run in groupby(enumerate(row.cells[first:]), key=lambda entry: entry[1]):
             cell, things = part.legend[state], [thing for thing, _ in run]
@@ -59,7 +59,7 @@ def draw(part: Ledgers, width: int, height: int, lens: Viewport) -> Picture:
     shown = part.times[first:]
     row_of = {row.agent: top for row, top in zip(rows, tops, strict=False)}
     numbers = []
-    for number, cause in lens.numbered:  # at the last thing asked for before it
+    for number, cause in viewport.numbered:  # at the last thing asked for before it
         x = left + size * max(0, bisect_left(shown, cause.sent) - 1)
         if cause.way[0] in row_of and shown and cause.sent >= shown[0]:
             numbers.append((number, x, row_of[cause.way[0]]))

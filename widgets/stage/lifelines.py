@@ -51,7 +51,7 @@ class LinearAxis(NamedTuple):
         return self.start + (column + 0.5) * self.span / self.across
 
 
-def draw(part: Lifelines, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Picture:
     """The lifelines in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     room = height - 2
@@ -66,16 +66,16 @@ def draw(part: Lifelines, width: int, height: int, lens: Viewport) -> Picture:
     _draw_periods(sheet, part, axis, above or room)
     if above:
         _draw_curves(sheet, part, axis, above)
-    shown, tail = _fitting(part, room - above, lens.selected)
+    shown, tail = _fitting(part, room - above, viewport.selected)
     for row in (*range(1, 1 + above), *range(2 + above, height - bool(tail))):
         if sheet.is_free(gutter + axis.now, row, 1):
             sheet.put(gutter + axis.now, row, "│", "faint")
     items = []
     for row, line in enumerate(shown, 2 + above):
-        items += _draw_line(sheet, part, line, row, axis, lens)
+        items += _draw_line(sheet, part, line, row, axis, viewport)
         if beside:
             sheet.put(gutter + across + 2, row, clip_clauses(clean(line.note), beside - 2), line.tone)
-    _draw_causes(sheet, lens, {line.id: row for row, line in enumerate(shown, 2 + above) if line.name}, axis)
+    _draw_causes(sheet, viewport, {line.id: row for row, line in enumerate(shown, 2 + above) if line.name}, axis)
     if beside and part.head:
         sheet.put(gutter + across + 2, 1 + above, clip(clean(part.head), beside - 2), "title!")
     x = 0
@@ -239,11 +239,11 @@ def _at_columns(curve: Curve, axis: LinearAxis) -> list[float]:
 
 
 def _draw_line(
-    sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: LinearAxis, lens: Viewport
+    sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: LinearAxis, viewport: Viewport
 ) -> list[Hotspot]:
     """An agent's name, and its strip."""
     name = clip(clean(line.name), axis.left - 1)
-    is_chosen = line.name == lens.selected and bool(line.name)
+    is_chosen = line.name == viewport.selected and bool(line.name)
     sheet.put(0, row, name, "chosen!" if is_chosen else f"@{line.id}!")
     items = [Hotspot(row, 0, cells(name), line.name)] if name else []
     plain = [stretch for stretch in line.stretches if not stretch.name and not stretch.outcome]
@@ -256,7 +256,7 @@ def _draw_line(
         free = axis.column(named[at + 1].start) if at + 1 < len(named) else axis.across
         if right < 0 or stretch.end < axis.start:
             continue
-        _draw_named(sheet, part.legend[stretch.state], stretch, row, axis, (left, right, free), lens)
+        _draw_named(sheet, part.legend[stretch.state], stretch, row, axis, (left, right, free), viewport)
         if stretch.name and right > left:
             items.append(Hotspot(row, axis.left + left, right - left, stretch.name))
     return items
@@ -289,11 +289,11 @@ def _draw_named(
     row: int,
     axis: LinearAxis,
     place: tuple[int, int, int],
-    lens: Viewport,
+    viewport: Viewport,
 ) -> None:
     """A stretch with its name in it, as much as has room, and what came of it behind it."""
     left, right, free = place
-    is_chosen = bool(stretch.name) and stretch.name == lens.selected
+    is_chosen = bool(stretch.name) and stretch.name == viewport.selected
     ink = "chosen" if is_chosen else state.tone
     sheet.put(axis.left + left, row, state.glyph * (right - left), ink)
     words = f"{clean(stretch.name)} {clean(stretch.about)}".split()
@@ -309,11 +309,11 @@ def _draw_named(
         sheet.put(axis.left + min(right, axis.across - 1), row, outcome, stretch.tone)
 
 
-def _draw_causes(sheet: Sheet, lens: Viewport, row_of: dict[int, int], axis: LinearAxis) -> None:
+def _draw_causes(sheet: Sheet, viewport: Viewport, row_of: dict[int, int], axis: LinearAxis) -> None:
     """What led to what is selected: each step with its number where it began, and a line to the agent that it came to.
     Steps that follow one another quickly stand side by side."""
     free, numbers = 0, []
-    for number, cause in lens.numbered:
+    for number, cause in viewport.numbered:
         rows = [row_of[agent] for agent in (cause.way[0], cause.way[-1]) if agent in row_of]
         x = max(free, axis.column(cause.sent))
         if not rows or not 0 <= x < axis.across:

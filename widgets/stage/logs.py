@@ -22,11 +22,11 @@ LEGEND = (
 MARKED_EVERY = 5  # entries with a number on the axis
 
 
-def draw(part: Logs, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
     """The logs in at most `height` lines of at most `width` cells."""
     sheet, items = Sheet(width, height), list[Hotspot]()
     room = height - 2
-    rows = _rows(part, room, lens.selected)
+    rows = _rows(part, room, viewport.selected)
     if room < 1 or not rows:
         return Picture(sheet.lines(), [])
     tall = 2 if room >= 2 * len(rows) else 1
@@ -37,21 +37,21 @@ def draw(part: Logs, width: int, height: int, lens: Viewport) -> Picture:
     since = min([row.first for row in rows])
     size = next((wide for wide in ROOMY if wide > size and wide * (last - since + 1) <= width - left), size)
     shown = (width - left) // size
-    first = max(since, last - shown + 1 - lens.back, 1)
+    first = max(since, last - shown + 1 - viewport.back, 1)
     leaders = dict(part.leaders)
     _draw_head(sheet, part)
     for place, row in enumerate(rows):
         y = 1 + tall * place
-        _draw_name(sheet, row, y, tall, left, lens)
+        _draw_name(sheet, row, y, tall, left, viewport)
         items.append(Hotspot(y, 2, min(len(row.name), names - 3), row.name))
         for index in range(first, min(first + shown, row.first + len(row.terms))):
             x, key = left + size * (index - first), f"entry {index}"
-            _draw_entry(sheet, row, index, x, y, size, leaders, chosen=key == lens.selected)
+            _draw_entry(sheet, row, index, x, y, size, leaders, chosen=key == viewport.selected)
             items.append(Hotspot(y, x, size - 1, key))
         if tall > 1:
             _draw_reached(sheet, row, left + size * (row.matched - first), y + 1, left)
     _draw_axis(sheet, first, last, left, size, 1 + tall * len(rows), len(part.rows) - len(rows) + part.others)
-    for number, cause in lens.numbered:
+    for number, cause in viewport.numbered:
         for place, row in enumerate(rows):
             if row.id == cause.way[0]:
                 sheet.put(left - 1, 1 + tall * place, str(number), LIT)
@@ -80,12 +80,12 @@ def _draw_head(sheet: Sheet, part: Logs) -> None:
             x += len(sign) + len(words) + 4
 
 
-def _draw_name(sheet: Sheet, row: LogRow, y: int, tall: int, left: int, lens: Viewport) -> None:
+def _draw_name(sheet: Sheet, row: LogRow, y: int, tall: int, left: int, viewport: Viewport) -> None:
     """Who it is and how it is; below, what it does, or the votes that it has."""
     sign, ink = (CROWN, "accent!") if row.leads else (HEALTH[row.health], HEALTH_TONE[row.health])
     sheet.put(0, y, sign if row.leads or ink != "plain" else " ", ink)
     name = clip(clean(row.name), LONGEST_NAME)
-    sheet.put(2, y, name, "chosen!" if row.name == lens.selected else f"@{row.id}!")
+    sheet.put(2, y, name, "chosen!" if row.name == viewport.selected else f"@{row.id}!")
     have, against, need = row.votes
     votes = "●" * min(have, need) + "○" * max(0, need - have)
     if need and len(votes) + min(against, 3) <= left - 3 - len(name) * (tall < 2):

@@ -50,7 +50,7 @@ class Stage(LinedDrawing, can_focus=True):
     def __init__(self) -> None:
         super().__init__()
         self._view = StageView(title="", parts=())
-        self._lens = Viewport()
+        self._viewport = Viewport()
         self._items: list[Hotspot] = []
         self._has_older = False
         self._drawn: Drawn = {}
@@ -59,7 +59,7 @@ class Stage(LinedDrawing, can_focus=True):
     @property
     def selected(self) -> str:
         """The key of what is selected; empty while nothing is."""
-        return self._lens.selected
+        return self._viewport.selected
 
     @property
     def whose_is_selected(self) -> int | None:
@@ -104,10 +104,10 @@ class Stage(LinedDrawing, can_focus=True):
     def show(self, view: StageView) -> None:
         """Draw this view; only lines that differ from the last one are drawn anew."""
         old, self._view = self._view, view
-        lens = self._lens._replace(causes=view.causes)
-        if view.parts == old.parts and lens == self._lens:
+        viewport = self._viewport._replace(causes=view.causes)
+        if view.parts == old.parts and viewport == self._viewport:
             return
-        self._lens = lens
+        self._viewport = viewport
         self.draw_again()
 
     def mark(self, agent: str) -> None:
@@ -119,7 +119,7 @@ class Stage(LinedDrawing, can_focus=True):
 
     def let_go(self) -> None:
         """Select nothing, without a message."""
-        self._look(self._lens._replace(selected=""))
+        self._look(self._viewport._replace(selected=""))
 
     def look_for(self, text: str, by: int) -> bool:
         """Select the next thing whose key has a text in it, or the one before; whether there is any."""
@@ -137,9 +137,11 @@ class Stage(LinedDrawing, can_focus=True):
         if chain is not None:
             self._select(step(chain, arrange(chain, 0, self.selected), self.selected, across, down))
         elif self._tree is not None:
-            lens = tree.step(self._tree, self._lens._replace(selected=self.selected or self._marked), across, down)
-            self._select(lens.selected)
-            self._look(lens)
+            viewport = tree.step(
+                self._tree, self._viewport._replace(selected=self.selected or self._marked), across, down
+            )
+            self._select(viewport.selected)
+            self._look(viewport)
         elif self._items:
             found = next_item(self._items, self.selected or self._marked, across, down)
             if found is not None or not self.selected:  # the first arrow always selects something
@@ -155,18 +157,18 @@ class Stage(LinedDrawing, can_focus=True):
             most = max(
                 (_columns(part) - 1 for part in self._view.parts if isinstance(part, (Matrix, Chain))), default=0
             )
-            self._look(self._lens._replace(back=max(0, min(most, self._lens.back + by))))
+            self._look(self._viewport._replace(back=max(0, min(most, self._viewport.back + by))))
 
     def action_near(self, by: int) -> None:
         """Nearer, with more to read, or farther, with more to see."""
         if self._tree is not None:
-            self._look(tree.fold_all(self._tree, self._lens, is_open=by > 0))
+            self._look(tree.fold_all(self._tree, self._viewport, is_open=by > 0))
             return
-        self._look(self._lens._replace(zoom=max(FARTHEST, min(NEAREST, self._lens.zoom + by))))
+        self._look(self._viewport._replace(zoom=max(FARTHEST, min(NEAREST, self._viewport.zoom + by))))
 
     def action_let_go(self) -> None:
         """Select nothing, and follow the newest."""
-        self._look(self._lens._replace(back=0))
+        self._look(self._viewport._replace(back=0))
         self._select("")
 
     def on_click(self, event: events.Click) -> None:
@@ -174,7 +176,7 @@ class Stage(LinedDrawing, can_focus=True):
         if self._items:
             item = item_at(self._items, event.x, event.y)
             if self._tree is not None and item is not None and item.key == self.selected:
-                self._look(tree.toggle(self._tree, self._lens))
+                self._look(tree.toggle(self._tree, self._viewport))
             self._select("" if item is None else item.key)
 
     def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
@@ -189,12 +191,12 @@ class Stage(LinedDrawing, can_focus=True):
 
     def _select(self, key: str) -> None:
         if key != self.selected:
-            self._look(self._lens._replace(selected=key))
+            self._look(self._viewport._replace(selected=key))
             self.post_message(self.Selected(key))
 
-    def _look(self, lens: Viewport) -> None:
-        if lens != self._lens:
-            self._lens = lens
+    def _look(self, viewport: Viewport) -> None:
+        if viewport != self._viewport:
+            self._viewport = viewport
             self.draw_again()
 
     @property
@@ -218,9 +220,9 @@ class Stage(LinedDrawing, can_focus=True):
             return []
         from widgets.stage.layout import compose  # with every kind of part: the menu opens sooner without them
 
-        lens = self._lens if self.selected else self._lens._replace(selected=self._marked, asked=False)
+        viewport = self._viewport if self.selected else self._viewport._replace(selected=self._marked, asked=False)
         parts = (self._tree or self._view.parts[0], *self._view.parts[1:])
-        lines, self._items, self._has_older = compose(parts, width, height, lens, self._drawn)
+        lines, self._items, self._has_older = compose(parts, width, height, viewport, self._drawn)
         return lines
 
 

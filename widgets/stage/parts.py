@@ -74,7 +74,7 @@ _KINDS: dict[type[Any], _Kind] = {
                            phases.natural_width),
     Pool: _Kind(lambda part, width, height, _: pool.picture(part, width, height), pool.LEAST_WIDTH,
                       pool.natural_width),
-    Matrix: _Kind(lambda part, width, height, lens: matrix.draw(part, width, height, lens.back),
+    Matrix: _Kind(lambda part, width, height, viewport: matrix.draw(part, width, height, viewport.back),
                         matrix.LEAST_WIDTH, matrix.natural_width),
     Plot: _Kind(lambda part, width, height, _: Picture(plot.draw(part, width, height), []), plot.LEAST_WIDTH),
     Bars: _Kind(bars.draw, bars.LEAST_WIDTH, bars.natural_width),
@@ -85,9 +85,9 @@ _KINDS: dict[type[Any], _Kind] = {
 ENDLESS = 10_000  # the natural width of what is the better the wider it is
 
 
-def draw(part: StagePart, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: StagePart, width: int, height: int, viewport: Viewport) -> Picture:
     """One part in at most `height` lines of at most `width` cells."""
-    return _KINDS[type(part)].draw(part, width, height, lens)
+    return _KINDS[type(part)].draw(part, width, height, viewport)
 
 
 def runs_through_time(part: StagePart) -> bool:

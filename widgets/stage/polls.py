@@ -24,7 +24,7 @@ def natural_width(part: Polls, height: int) -> int:
     return max(AROUND, around) + len(part.voters) * (max(map(cells, part.voters), default=0) + 1)
 
 
-def draw(part: Polls, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
     """The latest polls in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     title = clip(clean(part.title), width)
@@ -46,7 +46,7 @@ def draw(part: Polls, width: int, height: int, lens: Viewport) -> Picture:
     for y, poll in enumerate(shown, 2 if height > 2 else 1):
         if poll.group != group:
             group = poll.group
-            sheet.put(0, y, clean(group), "chosen!" if group == lens.selected else "title!")
+            sheet.put(0, y, clean(group), "chosen!" if group == viewport.selected else "title!")
             items.append(Hotspot(y, 0, cells(clean(group)), group))
         sheet.put(groups + GAP, y, clean(poll.name), f"@{poll.agent}!" if poll.agent >= 0 else "title!")
         x = left + _draw_votes(sheet, part, poll, left, y, each) + GAP

@@ -73,26 +73,26 @@ class Flight(NamedTuple):
         return int(self.x0 + (self.x1 - self.x0) * part) >> 1, int(self.y0 + (self.y1 - self.y0) * part) >> 2
 
 
-def draw(part: SpaceTime, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Picture:
     """The diagram in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     rows = height - 2
     if rows < 3 or width < LEAST_WIDTH or not part.lanes:
         return Picture(sheet.lines(), [])
-    tracks = arrange(part, rows, lens.selected)
+    tracks = arrange(part, rows, viewport.selected)
     left = 4 + min(NAME, max(3, *[len(_name(track)) for track in tracks.shown]))
     across = width - left - min(NOTE, max(LEAST_NOTE, width // 10))  # whatever is said, so that now stays put
-    kinds, (passages, whose) = {one.kind: one for one in part.kinds}, _followed(part, lens.selected)
+    kinds, (passages, whose) = {one.kind: one for one in part.kinds}, _followed(part, viewport.selected)
     plan = SpaceTimeLayout(part, left, across, FoldedAxis(part, 2 * across), tracks, kinds, passages)
     flights = [flight for one in passages if (flight := _flight(plan, one)) is not None]
-    chain = {number: flight for number, one in _causes(part, lens) if (flight := _flight(plan, one)) is not None}
+    chain = {number: flight for number, one in _causes(part, viewport) if (flight := _flight(plan, one)) is not None}
     _draw_ground(sheet, plan, rows)
     _draw_lines(sheet, plan, flights, chain, rows)
     sheet.put(1, 0, clip(whose, left - 1), "dim")
     _name_bursts(sheet, plan)
     _draw_ends(sheet, plan, flights, chain)
     for track in tracks.shown:
-        _name_lane(sheet, plan, track, lens.selected)
+        _name_lane(sheet, plan, track, viewport.selected)
     return Picture(sheet.lines(), _items(plan, flights))
 
 
@@ -104,13 +104,13 @@ def _followed(part: SpaceTime, selected: str) -> tuple[Sequence[Passage], str]:
     return [one for one in part.passages if lane.id in (one.source, one.target)], f"{clean(lane.name)}'s"
 
 
-def _causes(part: SpaceTime, lens: Viewport) -> list[tuple[int, Passage]]:
+def _causes(part: SpaceTime, viewport: Viewport) -> list[tuple[int, Passage]]:
     """What led to what is selected, with its numbers: where that was not asked for, to the message that a key such as
     `message 12` names."""
-    if lens.causes:
+    if viewport.causes:
         shown = {one.number: one for one in part.passages}
-        return [(number, shown[cause.number]) for number, cause in lens.numbered if cause.number in shown]
-    word, _, number = lens.selected.partition(" ")
+        return [(number, shown[cause.number]) for number, cause in viewport.numbered if cause.number in shown]
+    word, _, number = viewport.selected.partition(" ")
     if word != "message" or not number.isdigit():
         return []
     ends = {one.index: one for one in part.passages if one.index}

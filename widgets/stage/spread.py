@@ -48,7 +48,7 @@ class Axes(NamedTuple):
         return int(self.down - 2 - place / max(1, self.agents - 1) * (self.down - 4))
 
 
-def draw(part: Spread, width: int, height: int, lens: Viewport) -> Picture:
+def draw(part: Spread, width: int, height: int, viewport: Viewport) -> Picture:
     """The course in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
     rows, across = height - 2, width - GUTTER
@@ -59,7 +59,7 @@ def draw(part: Spread, width: int, height: int, lens: Viewport) -> Picture:
     _draw_cuts(sheet, part, axes, rows, across)
     dots = Dots(across, rows)
     place = {one.agent: number for number, one in enumerate(part.hearings)}
-    chain = _tellers(part, place, lens.selected)
+    chain = _tellers(part, place, viewport.selected)
     items: Items = {}
     if part.agents > CROWD * rows:
         _draw_crowd(sheet, dots, part, axes, place, items)
@@ -72,7 +72,7 @@ def draw(part: Spread, width: int, height: int, lens: Viewport) -> Picture:
     if part.agents <= CROWD * rows:
         _draw_agents(sheet, part, axes, items)
     _draw_tellers(sheet, part, axes, place, chain, items)
-    _number(sheet, part, axes, place, lens)
+    _number(sheet, part, axes, place, viewport)
     _draw_now(sheet, part, axes, rows, across)
     _name_cuts(sheet, part, axes, across)
     return Picture(sheet.lines(), list(items.values()))
@@ -217,9 +217,9 @@ def _draw_tellers(
         _name(sheet, x, y, clean(one.name), taken)
 
 
-def _number(sheet: Sheet, part: Spread, axes: Axes, place: dict[int, int], lens: Viewport) -> None:
+def _number(sheet: Sheet, part: Spread, axes: Axes, place: dict[int, int], viewport: Viewport) -> None:
     """The numbers of what led to the selection, at the agents that it came to, or as near as there is room."""
-    heard = [(number, place[cause.way[-1]]) for number, cause in lens.numbered if cause.way[-1] in place]
+    heard = [(number, place[cause.way[-1]]) for number, cause in viewport.numbered if cause.way[-1] in place]
     put_numbers(sheet, [(number, *_cell(axes, part.hearings[at], at)) for number, at in heard])
 
 

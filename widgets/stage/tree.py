@@ -32,9 +32,9 @@ class TreeRow(NamedTuple):
     more: int = 0
 
 
-def rows_of(tree: Tree, lens: Viewport) -> list[TreeRow]:
+def rows_of(tree: Tree, viewport: Viewport) -> list[TreeRow]:
     """All that is not folded away, from top to bottom."""
-    return list(_rows(tree.roots, tree.more, dict(lens.unfolded), "", ""))
+    return list(_rows(tree.roots, tree.more, dict(viewport.unfolded), "", ""))
 
 
 def _rows(
@@ -77,47 +77,47 @@ def filling(tree: Tree, height: int) -> Tree:
 # Keys
 
 
-def step(tree: Tree, lens: Viewport, across: int, down: int) -> Viewport:
+def step(tree: Tree, viewport: Viewport, across: int, down: int) -> Viewport:
     """So many rows down; to the right unfolds and then goes in, to the left folds and then goes out."""
-    rows = {row.node.key: row for row in rows_of(tree, lens) if row.node}
-    keys, row = list(rows), rows.get(lens.selected)
+    rows = {row.node.key: row for row in rows_of(tree, viewport) if row.node}
+    keys, row = list(rows), rows.get(viewport.selected)
     if row is None or row.node is None:
-        return lens._replace(selected=keys[0] if keys else "")
+        return viewport._replace(selected=keys[0] if keys else "")
     if down:
-        return lens._replace(selected=keys[max(0, min(len(keys) - 1, keys.index(lens.selected) + down))])
+        return viewport._replace(selected=keys[max(0, min(len(keys) - 1, keys.index(viewport.selected) + down))])
     if _has_branches(row.node) and row.is_open != (across > 0):
-        return _with_folds(lens, [row.node], is_open=across > 0)
+        return _with_folds(viewport, [row.node], is_open=across > 0)
     inner = row.node.children[0].key if row.node.children else ""
-    return lens._replace(selected=(inner if across > 0 else row.parent) or lens.selected)
+    return viewport._replace(selected=(inner if across > 0 else row.parent) or viewport.selected)
 
 
-def fold_all(tree: Tree, lens: Viewport, *, is_open: bool) -> Viewport:
+def fold_all(tree: Tree, viewport: Viewport, *, is_open: bool) -> Viewport:
     """Fold or unfold what is selected with all below it; the whole tree where no node is."""
-    node = tree.find(lens.selected)
-    return _with_folds(lens, walk([node] if node else tree.roots), is_open=is_open)
+    node = tree.find(viewport.selected)
+    return _with_folds(viewport, walk([node] if node else tree.roots), is_open=is_open)
 
 
-def toggle(tree: Tree, lens: Viewport) -> Viewport:
+def toggle(tree: Tree, viewport: Viewport) -> Viewport:
     """Fold the selected node if it is unfolded, and the other way round."""
-    for row in rows_of(tree, lens):
-        if row.node and row.node.key == lens.selected:
-            return _with_folds(lens, [row.node], is_open=not row.is_open)
-    return lens
+    for row in rows_of(tree, viewport):
+        if row.node and row.node.key == viewport.selected:
+            return _with_folds(viewport, [row.node], is_open=not row.is_open)
+    return viewport
 
 
-def _with_folds(lens: Viewport, nodes: Iterable[TreeNode], *, is_open: bool) -> Viewport:
+def _with_folds(viewport: Viewport, nodes: Iterable[TreeNode], *, is_open: bool) -> Viewport:
     changed = {node.key: is_open for node in nodes if _has_branches(node)}
-    return lens._replace(unfolded=tuple((dict(lens.unfolded) | changed).items()))
+    return viewport._replace(unfolded=tuple((dict(viewport.unfolded) | changed).items()))
 
 
 # Drawing
 
 
-def draw(tree: Tree, width: int, height: int, lens: Viewport) -> Picture:
+def draw(tree: Tree, width: int, height: int, viewport: Viewport) -> Picture:
     """The rows around the selected one, in at most `height` lines of at most `width` cells."""
-    rows = rows_of(tree, lens)
+    rows = rows_of(tree, viewport)
     room = max(1, height - 1 if len(rows) < height else height - 2)
-    at = next((at for at, row in enumerate(rows) if row.node and row.node.key == lens.selected), 0)
+    at = next((at for at, row in enumerate(rows) if row.node and row.node.key == viewport.selected), 0)
     top = max(0, min(at - room // 2, len(rows) - room))
     shown = rows[top : top + room]
     heads: list[Line] = [[(clean(tree.title), "title!")], *[[(clean(head), "dim")] for head in tree.heads]]
