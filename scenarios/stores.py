@@ -25,6 +25,8 @@ PATIENCE = 8  # message delays that a client waits at least before it asks again
 OVERDUE = 12  # times that long, and a client has waited longer than it takes while all is well
 COMPARED = 0.25  # share of the writes that depend on the value which was there
 
+RAREST = 1e-6  # requests a second; fewer are none
+
 
 class StoreParams(NetworkParams, frozen=True, kw_only=True):
     """Who uses the store, and how much."""
@@ -32,8 +34,8 @@ class StoreParams(NetworkParams, frozen=True, kw_only=True):
     clients: Annotated[int, param("how many clients", low=1, high=1_000)] = 2
     requests: Annotated[int, param("requests of all clients together, after which the run ends; 0 for no end",
                                    low=0, high=10_000_000)] = 0  # fmt: skip
-    rate: Annotated[float, param("requests a second that each client wants to make, one at a time",
-                                 low=0.001, high=100_000.0)] = 4.0  # fmt: skip
+    rate: Annotated[float, param("requests a second of each client, one at a time; 0 for typed ones only",
+                                 low=0.0, high=100_000.0)] = 4.0  # fmt: skip
     keys: Annotated[int, param("different keys that clients read and write", low=1, high=100_000)] = 3
     write_share: Annotated[float, param("share of requests that write", low=0.0, high=1.0)] = 0.5
 
@@ -112,7 +114,7 @@ class Client(Agent):
 
     def pause(self) -> None:
         """Until the next request, if there is one."""
-        if not self.given.requests or self.made < self.share:
+        if self.given.rate >= RAREST and (not self.given.requests or self.made < self.share):
             self.ctx.set_timer("next", 1 + round(self.rng.exponential(SECOND / self.given.rate)))
 
     @property

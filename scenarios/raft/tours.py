@@ -23,7 +23,7 @@ at 580ms restart s5
 at 600ms campaign s5
 at 650ms campaign s5
 """
-BY_HAND = {"latency_model": "constant", "clients": 1, "rate": 0.001, "election_timeout": "2s-4s", "heartbeat": 1.0,
+BY_HAND = {"latency_model": "constant", "clients": 1, "rate": 0.0, "election_timeout": "2s-4s", "heartbeat": 1.0,
            "batch": 1, "pipeline": 1}  # fmt: skip
 
 LEADER = Experiment(
@@ -220,7 +220,7 @@ CLOCKS = Experiment(
     "clocks run alike. That of s1 runs at a tenth of the pace. It is cut off at second 3, somebody else leads from "
     "second 5 on, and s1 still trusts its lease: c-2 reads at second 9 what is no longer true. With reads=read-index "
     "nothing breaks.",
-    {"reads": "lease", "servers": 3, "rate": 0.001, "election_timeout": "1s-1500ms"},
+    {"reads": "lease", "servers": 3, "rate": 0.0, "election_timeout": "1s-1500ms"},
     "at 100ms campaign s1\nat 1s put c-1 x 1\nat 2s get c-2 x\nat 2500ms skew s1 -90%\nat 3s partition s1,c-2 | *\n"
     "at 3100ms put c-1 x 2\nat 9s get c-2 x",
 )
