@@ -29,6 +29,7 @@ from app.recordings.format import FIRST, Recording, RecordingError, parse_record
 from app.recordings.recorder import Recorder
 from app.recordings.replay import Difference, begin, compare, divergence, metrics_apart, verify
 from app.recordings.tracefile import TraceWriter, plain
+from app.travel.history import History
 from engine.commands.grammar import parse
 from engine.commands.vocabulary import Crash, ScheduledCommand
 from engine.duration import NEVER
@@ -612,6 +613,18 @@ def test_two_runs_part_where_the_first_different_event_is(recorded: str) -> None
     assert compare(one, one) == []
     assert any("restart" in line for line in compare(one, other))
     assert compare(one, one._replace(scenario="pow")) == ["one is of gossip, the other of pow"]
+
+
+def test_runs_whose_messages_go_the_same_ways_part_where_something_else_comes_of_one() -> None:
+    left, right = (
+        History(launch("gossip", {"mode": mode}, 1, record=True), lambda: 0.0) for mode in ("push-pull", "pull")
+    )
+    apart = divergence(left, right, (400, 400))
+    assert apart is not None
+    assert left.sim.digest == right.sim.digest
+    assert left.sim.metrics()["coverage"] > right.sim.metrics()["coverage"]
+    assert apart.left.endswith(": heard")
+    assert apart.right.endswith(": nothing noted")
 
 
 def test_metrics_that_agree_are_not_listed() -> None:

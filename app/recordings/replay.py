@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator, Sequence
+from itertools import islice
 from typing import Any, NamedTuple
 
 from app.recordings.format import RecordedBranch, Recording
@@ -118,9 +119,8 @@ def divergence(left: History, right: History, ends: Sequence[int], patience: flo
     shared = min(left.sim.events, right.sim.events)
     step = NEAR
     while shared < end:
-        for history in (left, right):
-            history.go_on(NEVER, min(step, end - shared))
-        if left.sim.digest != right.sim.digest:
+        one, other = (_noted_in_next(history, min(step, end - shared)) for history in (left, right))
+        if left.sim.digest != right.sim.digest or one != other:
             for history in (left, right):
                 history.go_to(shared)
             return _first_of(left, right, shared)
@@ -131,13 +131,24 @@ def divergence(left: History, right: History, ends: Sequence[int], patience: flo
     return None
 
 
+def _noted_in_next(history: History, events: int) -> list[tuple[int, str]]:
+    """Go on by so many events; at which of them what kind of note was made. The digest does not know what messages say,
+    and so not what comes of them."""
+    before = history.sim.trace.note_count
+    history.go_on(NEVER, events)
+    trace = history.sim.trace
+    return [(note.index, note.kind) for note in islice(reversed(trace.notes), trace.note_count - before)][::-1]
+
+
 def _first_of(left: History, right: History, shared: int) -> Divergence:
     while True:
-        for history in (left, right):
-            history.go_on(NEVER, 1)
+        one, other = (_noted_in_next(history, 1) for history in (left, right))
         if left.sim.digest != right.sim.digest:
             moment = min(left.sim.now, right.sim.now)
             return Divergence(shared, moment, _last(left.sim), _last(right.sim))
+        if one != other:
+            first, second = (", ".join(kind for _, kind in notes) or "nothing noted" for notes in (one, other))
+            return Divergence(shared, left.sim.now, f"{_last(left.sim)}: {first}", f"{_last(right.sim)}: {second}")
         shared = left.sim.events
 
 
