@@ -5,9 +5,11 @@ from __future__ import annotations
 import pytest
 
 from engine.topology.topology import make_topology
+from engine.views.framing import Framer
 from engine.views.layout import make_layout
 from engine.views.shapes import FAR, NEAR
 from engine.views.tearing import torn
+from scenarios.launch import launch
 
 
 def columns(layout: object, agents: range) -> list[float]:
@@ -42,3 +44,10 @@ def test_clusters_are_parted_with_their_agents() -> None:
     layout = torn(whole, [evens, odds], 2)
     assert len(layout.clusters) == 2 * len(whole.clusters)
     assert all(len({agent % 2 for agent in members}) == 1 for _, members in layout.clusters)
+
+
+def test_the_parts_of_a_cluster_are_called_by_the_names_of_their_agents() -> None:
+    sim = launch("gossip", {"agents": 300}, 1, "at 0s partition 50% | *")
+    sim.run(until=0.01)
+    label, members = Framer(sim).layout().clusters[0]
+    assert (sim.names[members[0]], label) == ("a-001", f"1…{members[-1] + 1}")

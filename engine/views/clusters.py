@@ -36,11 +36,12 @@ def clustered(
         # Every disc is as dense as the others.
         reach = radius * sqrt(len(cluster) / largest)
         positions.update(zip(cluster, disc(centre, reach, len(cluster)), strict=True))
-    return [(_label(name_of(cluster[0]), name_of(cluster[-1])), tuple(cluster)) for cluster in clusters], positions
+    return [(label_of(cluster, name_of), tuple(cluster)) for cluster in clusters], positions
 
 
-def _label(first: str, last: str) -> str:
+def label_of(cluster: Cluster, name_of: Callable[[int], str]) -> str:
     """`1…41` for a-0001 to a-0041; the names in full where they differ in more than their numbers."""
+    first, last = name_of(cluster[0]), name_of(cluster[-1])
     stem = first.rstrip(digits)
     if first == last:
         return first

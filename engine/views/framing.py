@@ -178,7 +178,7 @@ class Framer:
             if len(groups) > MOST_SIDES and (alone := [group[0] for group in groups if len(group) == 1]):
                 groups = [*[group for group in groups if len(group) > 1], alone]  # such as the rays of a star
             if 1 < len(groups) <= MOST_SIDES:
-                self._layout = torn(self._layout, groups, self._layout_version)
+                self._layout = torn(self._layout, groups, self._layout_version, sim.names.__getitem__)
         return self._layout
 
     def looks(self) -> dict[str, MessageKind]:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import accumulate, pairwise
 from math import atan2, cos, pi, sin, sqrt
 
 from msgspec.structs import replace
 
+from engine.views.clusters import label_of
 from engine.views.panes import Layout, Side
 from engine.views.shapes import FAR, NEAR, Point
 
@@ -18,7 +19,9 @@ _LEAST = 0.16  # of the width that the sides share, however few stand on one
 _OPEN = 0.16  # of a right angle that nobody stands in, at both ends of an opened ring
 
 
-def torn(layout: Layout, groups: Sequence[Collection[int]], version: int) -> Layout:
+def torn(
+    layout: Layout, groups: Sequence[Collection[int]], version: int, name_of: Callable[[int], str] = str
+) -> Layout:
     """The layout with these groups apart, from left to right as they stood; a ring opens, all else moves together."""
     positions = layout.positions
     order = sorted(groups, key=lambda group: (sum(positions[agent][0] for agent in group) / len(group), min(group)))
@@ -40,7 +43,7 @@ def torn(layout: Layout, groups: Sequence[Collection[int]], version: int) -> Lay
         layout,
         version=version,
         positions={agent: places[agent] for agent in positions},
-        clusters=tuple(_parted(layout, members)),
+        clusters=tuple(_parted(layout, members, name_of)),
         sides=tuple(sides),
         gaps=tuple([round(NEAR + end - _GAP / 2, 6) for end in ends[:-1]]),
     )
@@ -90,12 +93,14 @@ def _turn(position: Point, middle: float) -> float:
     return atan2(sin(angle), cos(angle))
 
 
-def _parted(layout: Layout, side_of: Mapping[int, int]) -> list[tuple[str, tuple[int, ...]]]:
+def _parted(
+    layout: Layout, side_of: Mapping[int, int], name_of: Callable[[int], str]
+) -> list[tuple[str, tuple[int, ...]]]:
     """The clusters, those that stand on several sides in as many parts."""
     found = []
     for label, members in layout.clusters:
         parts: dict[int, list[int]] = {}
         for agent in members:
             parts.setdefault(side_of[agent], []).append(agent)
-        found += [(label if len(parts) == 1 else f"{part[0]}…{part[-1]}", tuple(part)) for part in parts.values()]
+        found += [(label if len(parts) == 1 else label_of(part, name_of), tuple(part)) for part in parts.values()]
     return found
