@@ -455,3 +455,9 @@ def test_a_liar_is_a_landmark_once_in_each_view() -> None:
     sim = play(20, script="at 1s byzantine c-1 two-faced", requests=40)
     assert sum(note.kind == "two-faced" for note in sim.trace.notes) > 1
     assert [kind for kind, _, _ in landmarks(sim)].count("two faced") == 1
+
+
+def test_a_client_that_is_down_does_not_wait() -> None:
+    sim = play(8, script="at 2s crash c-2")
+    assert measures.clients(sim)[1].pending
+    assert [lane.note for lane in pbft_views.exchange(sim).lanes if lane.name == "c-2"] == ["down"]

@@ -101,7 +101,9 @@ def exchange(sim: Simulation) -> SpaceTime:
     clients, group = measures.clients(sim), measures.replicas(sim)
     notes: dict[int, tuple[str, Tone, bool]] = {}
     for client in clients:
-        if client.pending and sim.now - client.since > client.given.patience:
+        if not sim.lifecycle.is_alive(client.id):
+            notes[client.id] = "down", "bad", False
+        elif client.pending and sim.now - client.since > client.given.patience:
             notes[client.id] = "waits", "warn", False
     primary = measures.group_view(sim) % len(group)
     for one in group:
