@@ -18,7 +18,8 @@ from app.settings import EXAMPLE  # noqa: E402
 WRITTEN = {
     "full_stop": ".", "comma": ",", "colon": ":", "slash": "/", "question_mark": "?", "plus": "+", "equals_sign": "=",
     "minus": "-", "left_square_bracket": "[", "right_square_bracket": "]", "less_than_sign": "<",
-    "greater_than_sign": ">", "escape": "esc",
+    "greater_than_sign": ">", "escape": "esc", "left_parenthesis": "(", "right_parenthesis": ")",
+    "left_curly_bracket": "{", "right_curly_bracket": "}", "exclamation_mark": "!",
 }  # fmt: skip
 """Keys whose names in the lists are not what stands on them."""
 

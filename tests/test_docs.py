@@ -48,4 +48,5 @@ def test_the_page_of_keys_is_that_of_the_lists_and_the_readme_leads_to_it() -> N
     page = (ROOT / "docs" / "keys.md").read_text(encoding="utf-8")
     made = runpy.run_path(str(ROOT / "docs" / "make_keys.py"))["keys_page"]()
     assert page == made, "python docs/make_keys.py writes it anew"
+    assert not re.findall(r"^\| `\w+_\w+`", page, re.MULTILINE), "a key is called by what stands on it"
     assert "docs/keys.md" in README.read_text(encoding="utf-8")
