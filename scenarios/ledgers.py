@@ -18,7 +18,7 @@ SHOWN = 200  # payments, the latest
 WAITING, CALM = 58, 0  # ranks of headlines
 PATIENT = 10  # seconds without an answer after which PBFT is said to wait
 LEGEND = (
-    MatrixCell(" ", "never asked for", "dim"),
+    MatrixCell("–", "never asked for", "dim"),
     MatrixCell("·", "waits", "plain"),
     MatrixCell("░", "in a block", "accent"),
     MatrixCell("▒", "in a block", "accent"),
@@ -147,6 +147,8 @@ def _ledgers(
         shares.append(Share("in a block", between, "accent", "▒"))
     if again := sum([AGAIN in column or AFTER_ALL in column for column in zip(*rows, strict=True)]):
         shares.append(Share("back in a block", again, "warn", "▓"))
+    if unmade := most.count(NEVER_ASKED):
+        shares.append(Share("not made by its payer", unmade, "dim", "–"))
     count = len(rows)
     return Ledgers(
         title="payments",
@@ -158,4 +160,5 @@ def _ledgers(
         shares=tuple(shares),
         outages=tuple([Stay(one.start, one.end, "cut", "bad") for one in sim.network.outages]),
         now=sim.now,
+        down=frozenset(filter(sim.lifecycle.is_down, range(count))),
     )

@@ -229,6 +229,14 @@ def test_theory_stops_at_a_cut_and_goes_on_after_it(timing: str) -> None:
     assert max(at.values()) > 0.99
 
 
+@pytest.mark.parametrize("side", ["50%", "a-0999"])
+def test_at_a_cut_theory_starts_again_from_as_many_as_know(side: str) -> None:
+    sim, _ = watch(2.5, f"at 2500ms partition {side} | *", agents=1000)
+    curve = theory_of(sim)
+    assert curve is not None and curve.xs[0] == pytest.approx(2.5, abs=0.2)
+    assert curve.ys[0] == pytest.approx(sim.metrics()["coverage"], rel=0.1)  # it is known in steps of 8 %
+
+
 def test_no_theory_is_told_of_sides_that_are_not_apart_or_of_a_second_cut() -> None:
     twice = "at 0.5s partition a-0* | a-1*\nat 1s heal\nat 1.5s partition a-0* | a-1*"
     for script in ("at 2s partition a-01 | a-02", "at 2s partition a-01 > *", twice):

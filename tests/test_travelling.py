@@ -426,3 +426,12 @@ async def test_before_a_command_it_is_said_which_branch_it_begins() -> None:
         await press(pilot, "escape", "c")
         assert screen.driver.history.branch.number == 2
         assert "→ branch" not in shown(screen.app).splitlines()[-1]
+
+
+async def test_far_into_a_run_the_story_still_has_its_landmarks() -> None:
+    async with playing({"rate": 1000.0}, scenario="raft") as (screen, pilot):
+        screen.command("at 1s crash s5")
+        screen.driver.go_to(14_000)
+        await press(pilot, "5", "z")
+        assert all(note.kind != "crash" for note in screen.sim.trace.notes)
+        assert "s5 crash" in shown(screen.app) and "s4 leads term 1" in shown(screen.app)

@@ -135,7 +135,7 @@ class Driver:
             return "on the way; space stops"
         if self.speed is None:
             rate = self.events_per_second
-            return f"flat out, {rate / 1000:,.0f}k ev/s" if rate >= 1000 else "flat out"
+            return f"flat out, {rate / 1000:,.0f}k ev/s" if rate >= 1000 and not self._paused else "flat out"
         inverse = 1 / self.speed
         return f"1/{inverse:g}×" if inverse > 1 and inverse.is_integer() else f"{self.speed:.4g}×"
 

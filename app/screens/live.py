@@ -45,6 +45,7 @@ from app.travel.history import History
 from engine.views.framing import Framer
 from engine.views.panes import Headline, NarrationLine, StatusView
 from engine.views.stage import StageHeight, StageView
+from engine.views.story import with_older
 from widgets.closeup import Closeup
 from widgets.headline import HeadlineBar
 from widgets.kit.drawing import Drawing
@@ -192,6 +193,9 @@ class LiveScreen(
         self._framer.is_guessed = self.closer.is_guessed = bool(self._lesson and self._lesson.guide.is_asking)
         self._show("", self._timeline, lambda: self._timeline.show(self._with_odds(self.branch_shown.view())))
         frame, failed = framed(self._framer, parts, self._stage.selected, self._last_status)
+        if frame.narration is not None and len(self.runs) == 1:
+            told = with_older(frame.narration, self.sim.trace, self.branch_shown.branch.landmarks)
+            frame = replace(frame, narration=told)
         self._look_for_faults()
         self._last_status = status = self._with_find(frame.status)
         if "status" in failed:

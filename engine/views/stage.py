@@ -412,6 +412,7 @@ class Ledgers(Struct, frozen=True):
     shares: tuple[Share, ...]
     outages: tuple[Stay, ...]
     now: int
+    down: frozenset[int] = frozenset()  # ids of the agents whose ledgers stand still for that reason
 
 
 class TreeNode(Struct, frozen=True):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from msgspec.structs import replace
@@ -10,9 +10,9 @@ from msgspec.structs import replace
 from engine.commands.vocabulary import PERCENT
 from engine.duration import brief_duration
 from engine.failures import AUTHORS_FAULTS, error_in_words
-from engine.history.trace import TraceEvent
+from engine.history.trace import Trace, TraceEvent
 from engine.notes import ENGINES, Note
-from engine.views.panes import NarrationLine
+from engine.views.panes import Landmark, NarrationLine
 from engine.views.tone import Tone
 
 if TYPE_CHECKING:
@@ -60,6 +60,14 @@ class Story:
     def lines(self) -> tuple[NarrationLine, ...]:
         """All of them."""
         return tuple([told.line for told in self._told])
+
+
+def with_older(lines: tuple[NarrationLine, ...], trace: Trace, marks: Iterable[Landmark]) -> tuple[NarrationLine, ...]:
+    """A story that begins with the landmarks of the time which the trace has forgotten, and it does not tell of."""
+    if trace.note_count <= len(trace.notes):
+        return lines
+    known = min([trace.notes[0].index, *[line.index for line in lines[:1]]])
+    return (*[NarrationLine(one.time, one.text, one.tone, one.index) for one in marks if one.index < known], *lines)
 
 
 def never_tells(kind: type) -> bool:

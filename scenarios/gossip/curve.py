@@ -111,8 +111,21 @@ def expected(sim: Simulation) -> Curve | None:
         split = _split(sim, start, interval)
         ys = theory.rounds_curve(n, given.mode, given.fanout, given.loss, rounds, given.partner, split)
         return Curve("theory", tuple([start + at * interval for at in range(rounds)]), ys, theory=True)
-    spans, ys = _spreading(sim, given.loss, _split(sim, start, 1.0))
-    return _until_now(sim, [start + span for span in spans], list(ys))
+    lead = _lead_at_cut(sim, start)
+    split = _split(sim, start - lead, 1.0)
+    spans, ys = _spreading(sim, given.loss, split)
+    at = max(0, bisect_right(spans, split.start) - 1) if split and lead else 0
+    return _until_now(sim, [start - lead + span for span in spans[at:]], list(ys[at:]))
+
+
+def _lead_at_cut(sim: Simulation, start: float) -> float:
+    """By how many seconds luck had put the run ahead of theory when a partition struck news on its way; else 0. The
+    curve starts again there, from as many as knew."""
+    cut, heard = next(iter(course.cuts(sim)), None), [time for time, _, _ in course.tellings(sim).values()]
+    if cut is None or not 1 < (knew := bisect_right(heard, cut.start)) < len(sim.agents):
+        return 0.0
+    spans, shares = _spreading(sim, sim.params.loss, None)
+    return spans[bisect_left(shares, knew / len(sim.agents), hi=len(shares) - 1)] - (cut.start / SECOND - start)
 
 
 def of_coverage(sim: Simulation) -> dict[str, Theory]:

@@ -236,7 +236,9 @@ def spreading(
                 side.go_on((known + ahead) / 2.0)
         shares.append(math.fsum([side.known[-1] for side in sides]))
     stride = max(1, len(shares) // POINTS)
-    places = [*range(0, len(shares) - 1, stride), len(shares) - 1]
+    # A small side can take so long that all the rest would lie within one stride.
+    steep = [at for at in range(1, len(shares)) if int(POINTS * shares[at]) > int(POINTS * shares[at - 1])]
+    places = sorted({*range(0, len(shares) - 1, stride), *steep, len(shares) - 1})
     return tuple([at * step for at in places]), tuple([min(1.0, shares[at]) for at in places])
 
 

@@ -71,13 +71,13 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
 def _rows(part: Ledgers, room: int) -> list[LedgerRow]:
     """A row an agent; where there is no room for all, those whose ledgers say the same share one."""
     rows = [
-        LedgerRow(clean(name), name, agent, cells)
+        LedgerRow(("✕ " if agent in part.down else "") + clean(name), name, agent, cells)
         for name, agent, cells in zip(part.rows, part.row_ids, part.cells, strict=True)
     ]
     if len(rows) <= room:
         return rows
     alike: dict[bytes, list[LedgerRow]] = {}
-    for row in rows:
+    for row in sorted(rows, key=lambda row: row.agent in part.down):  # a group is called after one that is up
         alike.setdefault(row.cells, []).append(row)
     groups = sorted(sorted(alike.values(), key=len, reverse=True)[:room], key=lambda group: group[0].agent)
     return [
