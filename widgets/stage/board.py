@@ -21,7 +21,7 @@ _COLUMN = 50  # the least columns of a task where several stand side by side
 _GAP = 3  # columns between tasks that stand side by side
 _MOST_ACROSS = 4
 _ID, _STATE, _NAME, _ABOUT = 14, 14, 12, 48  # most columns of each
-_LADDER_BAR = 24  # most columns of a bid's bar
+_LADDER_BAR = 24  # columns of a bid's bar, unless there are many to spare
 _WORK_BAR, _LEASE_BAR = 12, 6
 _LEASE_LOW = 0.3
 _SAMPLE = 24  # tasks, and bids of each, that say how wide all are
@@ -360,7 +360,7 @@ def _block(board: Board, task: BoardTask, shape: _Shape, width: int, size: int) 
         lines.append([("  ", "plain"), (clean(task.note), "dim")])
     if _worked_on(task):
         lines.append(_work(task, width))
-    lines += _ladder(board, task, width, size - len(lines))
+    lines += _ladder(board, task, width, size - len(lines), max(_LADDER_BAR, width - _COLUMN))
     return [trim(line, width) for line in lines[:size]]
 
 
@@ -482,7 +482,7 @@ def _rungs(task: BoardTask) -> list[_Rung]:
     return offers + [_Rung(tuple(who), True) for who in refusals.values()]
 
 
-def _ladder(board: Board, task: BoardTask, width: int, room: int) -> list[Line]:
+def _ladder(board: Board, task: BoardTask, width: int, room: int, longest: int = _LADDER_BAR) -> list[Line]:
     """The bids in at most `room` lines. When not all have room the winning one stays, and the last line counts."""
     rungs = _rungs(task)
     if room < 1 or not rungs:
@@ -505,7 +505,7 @@ def _ladder(board: Board, task: BoardTask, width: int, room: int) -> list[Line]:
     words = max((len(_STATUS[task.bids[at].status][0]) for at in drawn), default=0)
     texts = min(30, max((cells(clean(task.bids[at].text)) + 2 for at in drawn if task.bids[at].text), default=0))
     free = width - 4 - names - 1 - 1 - figures - (2 + words if words else 0)
-    length = max(min(free, 6), min(free - texts, _LADDER_BAR))
+    length = max(min(free, 6), min(free - texts, longest))
     scale = max((_size(task.bids[at].amount) for at in drawn), default=0.0)
     lines: list[Line] = []
     for at in shown:
