@@ -43,9 +43,7 @@ from app.terminal.keystrokes import Keystrokes, belongs_to_field, in_list
 from app.terminal.signs import PLAIN, wants_plain
 from app.themes import FOLDER, USUAL, ThemeError, further_colours, ours, own
 from engine.errors import SwarmscopeError
-from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
-from scenarios.sides import SideBySide
 from widgets.kit.drawing import is_a_click
 
 if TYPE_CHECKING:
@@ -407,6 +405,7 @@ class SwarmscopeApp(App[int]):
         """The screen for a new run, or for the two of a pair. Raises SwarmscopeError."""
         from app.live.beginning import begin
         from app.screens.live import LiveScreen
+        from scenarios.sides import SideBySide
 
         driver = begin(session, self._clock or time.perf_counter)
         driver.frame = 1 / self._viewing.fps
@@ -438,6 +437,9 @@ def run_app(session: Session | None = None, viewing: Viewing | None = None) -> i
     """Open the program in this terminal, on a run or with the menu; returns its exit status. Raises SwarmscopeError for
     what is wrong with the run, before the screen opens."""
     if session is not None:
+        from scenarios.launch import launch, launch_sides
+        from scenarios.sides import SideBySide
+
         kind = find(session.scenario)
         if issubclass(kind, SideBySide):
             launch_sides(kind, session.params, session.seed or 0, session.script)

@@ -35,6 +35,9 @@ class Number(NamedTuple):
         return int(amount * power if self.exponent >= 0 else (2 * amount + power) // (2 * power))
 
 
+MAX_SEED = (1 << 64) - 1
+
+
 def read_number(text: str) -> Number | None:
     """Parse a number; None if `text` is not one. Raises OverflowError for too many digits or an absurd exponent."""
     text = text.strip()

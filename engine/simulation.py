@@ -46,6 +46,7 @@ from engine.mail import Mail, Retry
 from engine.meters import Meters, Series
 from engine.network import Network
 from engine.notes import Note, traits_of
+from engine.numbers import MAX_SEED
 from engine.premises import disturbance, verb_of
 from engine.scenario import Measured, Scenario
 from engine.standstill import Standstill
@@ -56,7 +57,6 @@ from engine.topology.topology import Topology, make_topology
 from engine.views.tone import Health
 
 A = TypeVar("A", bound=Agent)
-MAX_SEED = (1 << 64) - 1
 
 
 class UndecidedError(ScenarioError):

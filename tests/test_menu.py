@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from typing import Any
 
 import pytest
@@ -359,3 +361,11 @@ async def test_a_tiny_terminal_gets_one_sentence() -> None:
             await pilot.resize_terminal(width, height)
             await settle(pilot)
         assert " ".join(shown(menu.app).split()) == sentence
+
+
+def test_the_first_picture_needs_neither_click_nor_the_simulation() -> None:
+    code = (
+        "import sys, app.commandline.cli, app.application, scenarios.registry as r; r.find(r.names()[0]);"
+        "print({'click', 'engine.simulation'} & set(sys.modules))"
+    )
+    assert subprocess.check_output([sys.executable, "-c", code], text=True) == "set()\n"

@@ -19,7 +19,8 @@ from engine.commands.grammar import parse
 from engine.commands.vocabulary import Cancel, ScheduledCommand
 from engine.duration import SECOND, brief_duration
 from engine.failures import AUTHORS_FAULTS
-from engine.simulation import MAX_SEED, Simulation
+from engine.numbers import MAX_SEED
+from engine.simulation import Simulation
 from engine.views.panes import OtherSeeds
 from engine.views.words import in_words
 

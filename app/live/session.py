@@ -15,7 +15,6 @@ from app.program import PROGRAM
 from engine.commands.vocabulary import ScheduledCommand
 from engine.declarations import Experiment
 from engine.scenario import Scenario
-from scenarios.launch import read_script
 
 if TYPE_CHECKING:
     from app.travel.history import History
@@ -94,6 +93,8 @@ def session_of(
 ) -> Session:
     """An experiment of the scenario that is found by `name`, as a tour if it has steps: then seed, speed and whether
     there is a script are the tour's, unless given. `params` go before those of the experiment."""
+    from scenarios.launch import read_script  # and with it the engine, without which the menu opens
+
     is_tour = bool(one.steps)
     return Session(
         name,

@@ -16,8 +16,8 @@ from textual.widgets import Input, Label, Static
 
 from app.screens.offers import DIM
 from engine.errors import SwarmscopeError
+from engine.numbers import MAX_SEED
 from engine.params import ParamSpec, read_value
-from engine.simulation import MAX_SEED
 
 SEED = ParamSpec(
     name="seed", type="integer", default="", help="decides every random choice; empty: another each time",

@@ -31,7 +31,6 @@ from engine.errors import SwarmscopeError
 from engine.history.describe import plural
 from engine.params import ParamSpec, specs
 from engine.scenario import Scenario
-from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find, names
 
 NAME = Content.assemble(("Swarmscope", "b"), ("  a laboratory for distributed agents", DIM))
@@ -315,6 +314,8 @@ class MenuScreen(SizedScreen):
 
                 self._play(recorded(run.file, run.scenario))
             else:
+                from scenarios.launch import read_script
+
                 script = read_script("\n".join(run.script), find(run.scenario))
                 self._play(Session(run.scenario, run.params, run.seed, tuple(script)))
         except SwarmscopeError as error:

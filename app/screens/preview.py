@@ -15,8 +15,6 @@ from engine.history.describe import plural
 from engine.params import read_params
 from engine.scenario import Scenario
 from engine.views.stage import StageView
-from scenarios.launch import launch, launch_sides
-from scenarios.sides import SideBySide
 from widgets.stage.pane import StagePane
 
 SEED = 7
@@ -32,6 +30,9 @@ class SmallRun:
     for parameters that do not fit together."""
 
     def __init__(self, scenario: type[Scenario], params: Mapping[str, Any]) -> None:
+        from scenarios.launch import launch, launch_sides  # the menu opens sooner without the engine
+        from scenarios.sides import SideBySide
+
         self._scenario = scenario
         self._params = {**scenario.preview_params, **params}
         self._frames = 0
@@ -40,7 +41,7 @@ class SmallRun:
         if agents > MOST_AGENTS:
             raise SwarmscopeError(f"{plural(agents, 'agent')} are too many for this small picture; enter plays them")
         if issubclass(scenario, SideBySide):
-            from app.live.sides_frames import SidesFramer  # the menu opens sooner without it
+            from app.live.sides_frames import SidesFramer
 
             whole, *sims = launch_sides(scenario, self._params, SEED, scenario.experiments[0].script)
             self._sims = tuple(sims)

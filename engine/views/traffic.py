@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import cycle, islice
+from typing import TYPE_CHECKING
 
 from engine.agent import Agent
 from engine.duration import SECOND
 from engine.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, TIME, Event, Kind
 from engine.history.describe import kind_of
 from engine.history.trace import CAPACITY, MASK, Noted
-from engine.simulation import Simulation
 from engine.views.passages import Fate, Passage
 from engine.views.stage import MessageKind, SpaceTime, TimeLane, TimeMark
 from engine.views.tone import Health, Tone
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MOST_PASSAGES, MOST_MOVING = 800, 200  # messages in a space-time diagram: that have ended, and that have not
 

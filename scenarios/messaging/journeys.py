@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from engine.duration import SECOND
 from engine.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TIME, Event, Kind
 from engine.history.describe import kind_of
 from engine.history.trace import MASK, Noted
-from engine.simulation import Simulation
 from engine.views.passages import Passage
 from engine.views.stage import Journey, Journeys, Share, Stay, Words
 from engine.views.tone import Tone
@@ -19,6 +19,9 @@ from scenarios.messaging.broker import Broker
 from scenarios.messaging.courier import Courier
 from scenarios.messaging.endpoint import Endpoint
 from scenarios.messaging.params import MessagingParams
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 SHOWN = 16
 SAMPLED = 12  # of the recent letters, where there are many: each is shown from its beginning on

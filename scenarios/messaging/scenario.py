@@ -4,7 +4,7 @@ Addison-Wesley 2003."""
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from engine.agent import Agent
 from engine.declarations import Role, arg, command, counter, hears, liveness, metric, percentile, safety
@@ -13,7 +13,6 @@ from engine.errors import CommandError
 from engine.history.trace import Noted
 from engine.misbehaviour import Misbehaviour
 from engine.scenario import Scenario
-from engine.simulation import Simulation
 from engine.views.panes import Column
 from engine.views.stage import MessageKind
 from engine.views.tone import Tone
@@ -22,6 +21,9 @@ from scenarios.messaging.broker import Aggregator, Broker, Router, Splitter, Tra
 from scenarios.messaging.endpoint import Endpoint
 from scenarios.messaging.params import MessagingParams
 from scenarios.messaging.tours import EXPERIMENTS
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 FLOOD, EVERY = 20, SECOND // 5
 

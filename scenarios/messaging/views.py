@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from engine.agent import Agent
 from engine.history.describe import plural
-from engine.simulation import Simulation
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.stage import Matrix, MatrixCell, Pool, PoolWorker, StageView, Words
@@ -16,6 +16,9 @@ from scenarios.messaging import journeys, mail
 from scenarios.messaging.broker import ROOM, Broker
 from scenarios.messaging.courier import Courier
 from scenarios.messaging.endpoint import Endpoint
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 SHOWN = 16  # letters
 LEGEND = (

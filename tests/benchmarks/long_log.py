@@ -11,6 +11,7 @@ from tests.benchmarks.travel import MOMENTS, MOST_MEMORY, SIZES, Run
 BUSY = {"clients": 5, "rate": 1000.0}
 LOOKS, STRIDE = 20, 1_024  # times that the state is weighed; events between two looks at what is committed
 MOST_GROWTH = 1.25
+TURNS = 3  # that the two take, so that a slow spell of the machine is slow for both
 
 
 def measure(entries: int = 100_000, moments: int = MOMENTS) -> list[Figure]:
@@ -32,12 +33,17 @@ def measure(entries: int = 100_000, moments: int = MOMENTS) -> list[Figure]:
     agents, aim = SIZES[0]
     gossip = Run("gossip", {"agents": agents})
     gossip.go_on(sim.events, compared=False)
-    for run in (raft, gossip):
+    times: dict[Run, list[float]] = {raft: [], gossip: []}
+    for run in times:
         run.stand_still()
-        taken = run.seek(moments)
+    for turn in range(TURNS):
+        for run, taken in times.items():
+            taken += run.seek(moments, turn)
+    for run, taken in times.items():
         figures += [
             Figure(f"{run.scenario}: to any moment, 95th percentile", percentile(taken, 0.95), "ms", at_most=aim),
             Figure(f"{run.scenario}: … median", percentile(taken, 0.5), "ms"),
             Figure(f"{run.scenario}: all checkpoints", run.megabytes, "MB", at_most=MOST_MEMORY),
         ]
-    return figures
+    ratio = percentile(times[raft], 0.95) / percentile(times[gossip], 0.95)
+    return [*figures, Figure("raft's 95th percentile, times gossip's", ratio, "×", at_most=1)]

@@ -36,7 +36,7 @@ def wall_seconds(argv: Sequence[str]) -> float:
     return time.perf_counter() - before
 
 
-def measure(repetitions: int = 9) -> list[Figure]:
+def measure(repetitions: int = 21) -> list[Figure]:
     """First paint as a multiple of a minimal app's, and `--help` in ms."""
     first_paint(["-m", "app"])  # compiles what is not compiled yet
     paint = interleaved(

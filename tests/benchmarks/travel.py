@@ -81,13 +81,13 @@ class Run:
             pass
         return time.process_time() - began
 
-    def seek(self, moments: int = MOMENTS) -> list[float]:
+    def seek(self, moments: int = MOMENTS, seed: int = 1) -> list[float]:
         """CPU ms until each of so many moments, drawn at random from all there were, is on the screen."""
-        return asyncio.run(self._seek(moments))
+        return asyncio.run(self._seek(moments, seed))
 
-    async def _seek(self, moments: int) -> list[float]:
+    async def _seek(self, moments: int, seed: int) -> list[float]:
         app = _Shown(self)
-        draws = Stream(1, "moments")
+        draws = Stream(seed, "moments")
         end = self.history.branch.events
         taken = []
         async with app.run_test(size=(120, 40)) as pilot:
