@@ -21,7 +21,7 @@ from textual.driver import Driver as TerminalDriver
 from textual.message import Message
 from textual.screen import Screen
 from textual.theme import Theme
-from textual.widget import Widget
+from textual.widget import AwaitMount, Widget
 from textual.widgets import OptionList
 from textual.worker import WorkerFailed
 
@@ -100,17 +100,14 @@ class SwarmscopeApp(App[int]):
         if self._first is None or not self.play(self._first):
             self.push_screen(MenuScreen())
 
-    def _load_screen_css(self, screen: Screen[Any]) -> None:
-        """The menu opens sooner without the other screens' styles. Their own CSS_PATH would have all parsed anew."""
+    def _get_screen(self, screen: Screen[Any] | str) -> tuple[Screen[Any], AwaitMount]:
+        """The menu opens sooner without the other screens' styles. They are read before the first of those is
+        registered: from Python 3.12 on it composes at once then. A screen's own CSS_PATH would have all parsed anew."""
         sheet = STYLES / "screens.tcss"
-        if (
-            not isinstance(screen, MenuScreen)
-            and screen.id != "_default"
-            and not self.stylesheet.has_source(str(sheet))
-        ):
+        if not isinstance(screen, MenuScreen) and self.screen_stack and not self.stylesheet.has_source(str(sheet)):
             self.stylesheet.read(sheet)
             self.stylesheet.parse()
-        super()._load_screen_css(screen)
+        return super()._get_screen(screen)
 
     def on_unmount(self) -> None:
         """There is no screen to say anything on any more."""
