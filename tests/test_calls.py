@@ -47,8 +47,8 @@ def test_few_agents_have_large_places_with_names_and_many_share_lines() -> None:
     assert texts(few, 20, 5) == [
         "caller ↓ called →   ",
         "  p q r             ",
-        "p · █               ",
-        "q   ·               ",
+        "p · █    █ arrived  ",
+        "q   ·    ╱ stopped  ",
         "r ╱   ·             ",
     ]
     names = tuple(f"a{agent}" for agent in range(8))
@@ -63,8 +63,16 @@ def test_few_agents_have_large_places_with_names_and_many_share_lines() -> None:
 
 def test_more_agents_than_places_share_them() -> None:
     names = tuple(f"{agent:03}" for agent in range(400))
-    view = CallsView(names, tuple(range(400)), (), ((399, 399, 0.0, False),), 1)
+    view = CallsView(names, tuple(range(400)), (), ((399, 399, 0.1, False),), 1)
     lines = texts(view, 44, 30)
     assert all(len(line) == 44 for line in lines)
     assert sum(line.count("▀") + line.count("▄") for line in lines) == 1
     assert "agents" in texts(view, 80, 30)[0]
+
+
+def test_the_legend_is_whole_and_a_stopped_call_is_not_hidden_by_those_that_share_its_place() -> None:
+    calls = ((0, 8, 0.1, True), (1, 9, 0.1, False), (2, 8, 0.1, False), (30, 2, 0.0, False))
+    view = CallsView(tuple(f"a-{agent:02}" for agent in range(40)), tuple(range(40)), (), calls, 1)
+    for size in ((33, 18), (58, 12)):
+        shown = "".join(texts(view, *size))
+        assert shown.count("╱") == shown.count("▸") == 2 and "2 agents a place" in shown

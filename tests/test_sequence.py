@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import product
 
 import pytest
 from hypothesis import given, settings
@@ -279,7 +280,25 @@ def test_names_keep_the_number_that_tells_them_apart() -> None:
 
 def test_a_label_says_as_much_as_there_is_room_for() -> None:
     one = arrow(7, 0, 1)
-    assert [label(one, room) for room in (20, 8, 7, 3, 1)] == ["vote(0,7)", "vote(0)", "vote(0)", "vo…", ""]
+    assert [label(one, room) for room in (20, 8, 7, 3, 1)] == ["vote(0,7)", "vote(0)", "vote(0)", "", ""]
+
+
+@pytest.mark.parametrize("width", [32, 36, 46, 57, 77])
+@pytest.mark.parametrize("fate", ["arrived", "lost", "moving"])
+def test_the_kind_of_a_message_is_whole_wherever_it_goes(width: int, fate: Fate) -> None:
+    for source, target, kind in product(range(8), range(8), ("vote", "receipt", "append-entries")):
+        one = replace(arrow(1, source, target, fate=fate), kind=kind)
+        shown = "".join(texts(sheet(view([one], 8, chosen=tuple(range(8)), now=S - 6 * MS), width)))
+        assert not shown or (shown.count(kind) == 1 and "…" not in shown and set(shown) & set("▶◀▹◃✕↻"))
+
+
+def test_words_on_the_last_lane_stand_at_its_left() -> None:
+    assert "election ◷" in texts(sheet(view([replace(timer(1, 2), text="election")], 3), 36))[0]
+
+
+def test_a_lost_message_ends_before_the_lane_that_it_was_meant_for() -> None:
+    one = sheet(view([arrow(1, 0, 3, fate="lost")]))
+    assert one.column[2] < texts(one)[0].index("✕") < one.column[3]
 
 
 @settings(max_examples=60, deadline=None)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterator
 from itertools import accumulate
 from math import ceil
@@ -17,10 +18,10 @@ from widgets.kit.text import Line, cells, clean, clip, count
 from widgets.network import NetworkPane
 
 _EMPTY = CallsView(agents=(), ids=(), sides=(), calls=(), window=1)
-_AGES = ((0.005, 0), (0.25, 1), (0.6, 2), (1.0, 3))  # the oldest call of each shade, the first for one on its way
-_UPPER = ("title", "accent", "accent~3", "accent~4")
-_LOWER = ("title~0", "accent~0", "accent~1", "accent~2")  # the same as grounds
-_SLASH = "╱"
+_AGES = (0.25, 0.6)  # the oldest call of each shade but the last
+_UPPER = ("accent", "accent~3", "accent~4")
+_LOWER = ("accent~0", "accent~1", "accent~2")  # the same as grounds
+_STOPPED, _MOVING = ("╱", "bad"), ("▸", "title!")
 _LARGEST = 8  # columns of a place
 _NAME = 10  # most columns of a name
 
@@ -104,7 +105,7 @@ def draw(view: CallsView, width: int, height: int, selected: int | None = None) 
     names = [clip(clean(name), _NAME) for name in view.agents]
     left = max(map(cells, names)) + 1
     scale = _scale(agents, width - left, height - 2)
-    _head(sheet, scale)
+    _legend(sheet, scale, left, agents)
     places = {agent: number for number, agent in enumerate(view.ids)}
     chosen = places.get(selected, -1) if selected is not None else -1
     _names(sheet, names, view.sides, chosen, scale, left)
@@ -122,20 +123,26 @@ def _scale(agents: int, width: int, height: int) -> CellSize:
     )
 
 
-def _head(sheet: Sheet, scale: CellSize) -> None:
-    at = 0
-    shared = f"each place for {count(scale.fold)} agents" if scale.fold > 1 else ""
-    for mark, ink, words in (
+def _legend(sheet: Sheet, scale: CellSize, left: int, agents: int) -> None:
+    """What is what: above the grid, and what has no room there below it, or else beside it."""
+    entries = [
         ("", "", "caller ↓ called →"),
-        ("█ ", "accent", "arrived"),
-        (f"{_SLASH} ", "bad", "stopped"),
-        ("█ ", "title", "on its way"),
-        ("", "", shared),
-    ):
-        if words and at + cells(mark + words) <= sheet.width:
-            sheet.put(at, 0, mark, ink)
-            sheet.put(at + cells(mark), 0, words, "dim")
-            at += cells(mark + words) + 2
+        ("█", "accent", "arrived"),
+        (*_STOPPED, "stopped"),
+        (*_MOVING, "on its way"),
+    ]
+    if scale.fold > 1:
+        entries.append(("", "", f"{count(scale.fold)} agents a place"))
+    across = ceil(agents / scale.fold) * scale.across
+    below = 2 + ceil(across / 2)
+    free = {0: 0} | dict.fromkeys(range(below, sheet.height), 0) | dict.fromkeys(range(2, below), left + across + 1)
+    for mark, ink, words in entries:
+        text = f"{mark} {words}".lstrip()
+        y = next((y for y, x in free.items() if x + len(text) <= sheet.width), None)
+        if y is not None:
+            sheet.put(free[y], y, text, "dim")
+            sheet.put(free[y], y, mark, ink)
+            free[y] += len(text) + 2
 
 
 def _names(sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, scale: CellSize, left: int) -> None:
@@ -166,7 +173,7 @@ def _large(sheet: Sheet, view: CallsView, scale: CellSize, left: int) -> None:
                 sheet.ground(x, y, across, down, "bad~4")
     for row, column, age, is_stopped in view.calls:
         for y in range(2 + row * down, 2 + (row + 1) * down):
-            text, ink = (_SLASH, "bad") if is_stopped else ("█", _UPPER[_shade(age)])
+            text, ink = _STOPPED if is_stopped else _MOVING if not age else ("█", _UPPER[_shade(age)])
             sheet.put(left + column * across, y, text * (across - 1), ink)
 
 
@@ -175,29 +182,33 @@ def _small(sheet: Sheet, view: CallsView, scale: CellSize, left: int) -> None:
     fold = scale.fold
     side = _sides(view)[::fold]
     seen: dict[tuple[int, int], int] = {}
-    stopped: set[tuple[int, int]] = set()
+    marked: dict[tuple[int, int], tuple[str, str]] = {}  # whole cells, over what else is in them
     for row, column, age, is_stopped in view.calls:
         place = row // fold, column // fold
         if is_stopped:
-            stopped.add((place[0] // 2, place[1]))
+            marked[place[0] // 2, place[1]] = _STOPPED
+        elif not age:
+            marked.setdefault((place[0] // 2, place[1]), _MOVING)
         else:
             seen[place] = min(seen.get(place, 9), _shade(age))
     for x, y in _apart(side):
         sheet.ground(left + x, 2 + y, 1, 1, "bad~4")
-    for row, column in stopped:
-        sheet.put(left + column, 2 + row, _SLASH, "bad")
     for (row, column), shade in seen.items():
         other = seen.get((row ^ 1, column))
+        if (row // 2, column) in marked:
+            continue
         if other is None:
             sheet.put(left + column, 2 + row // 2, "▄" if row % 2 else "▀", _UPPER[shade])
         elif other == shade:
             sheet.put(left + column, 2 + row // 2, "█", _UPPER[shade])
         elif not row % 2:
             sheet.put(left + column, 2 + row // 2, "▀", f"{_UPPER[shade]}/{_LOWER[other]}")
+    for (row, column), mark in marked.items():
+        sheet.put(left + column, 2 + row, *mark)
 
 
 def _shade(age: float) -> int:
-    return next((shade for oldest, shade in _AGES if age <= oldest), len(_AGES) - 1)
+    return bisect_left(_AGES, age)
 
 
 def _sides(view: CallsView) -> list[int]:

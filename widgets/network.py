@@ -367,8 +367,8 @@ class NetworkPane(Drawing, can_focus=True):
             for side, have, text in zip(layout.sides, counts, longer if is_roomy else texts, strict=True):
                 self._say(round(side.centre[0] * (width - 1)), height - 1, text, bool(have))
         elif layout.is_round and len(layout.positions) > _COUNTED and width >= 36:
-            have, size = len(layout.positions.keys() & news.tellers.keys()), len(str(len(layout.positions)))
-            everybody = len(layout.positions) - len(out - news.tellers.keys())  # nobody waits for who is down
+            up, size = layout.positions.keys() - out, len(str(len(layout.positions)))
+            have, everybody = len(up & news.tellers.keys()), len(up)
             self._say(width // 2, height // 2 - 1, f" {have:>{size}} of {everybody:<{size}} ", bool(have))
             self._say(width // 2, height // 2, f" {clean(news.words)} ", False)
 

@@ -17,6 +17,7 @@ from widgets.kit.text import Line, clean, count, seconds
 from widgets.sequence_layout import NOTHING, Emphasis, Key, SequenceLayout, choose, key_of, of_agents
 
 _EMPTY = SequenceView(lanes=(), items=(), chosen=(), agents=0, total=0, now=0)
+_HINTS = (" ↑ selects a message · page keys look back · w why", " ↑ selects a message · w why", " ↑ selects")
 
 
 class SequencePane(LineList, can_focus=True, inherit_bindings=False):
@@ -221,7 +222,7 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
 
     def header_key(self) -> Any:
         """The names of the lanes, and what is selected."""
-        return self._sheet.lanes, self._view.chosen, self._item, self.following, self.rows
+        return self._sheet.lanes, self._view.agents, self._view.chosen, self._item, self.following, self.rows
 
     def draw_header(self, y: int, width: int) -> Line:
         """The names of the lanes."""
@@ -233,7 +234,7 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
             return detail(self._item)
         if not self.following:
             return [(" esc follows the newest again", "dim")]
-        return [(" ↑ selects a message · page keys look back · w why", "dim")] if self.rows else []
+        return [(next((hint for hint in _HINTS if len(hint) <= width), ""), "dim")] if self.rows else []
 
     def row_key(self, index: int) -> Any:
         """A row is drawn anew when what stands in it or goes through it differs."""

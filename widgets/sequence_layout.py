@@ -4,11 +4,14 @@ An arrow stands in the row of its arrival, so rows are in the order of events, a
 where slanted lines would cross one another. How long a message took stands before its head where there is room. For
 what is selected, and for a path of causes, the way is drawn whole and heavy: down the sender's lane from where the
 message was sent, and across to where it arrived.
+
+Words that have no room on their arrow stand at its right, else at its left, else in a row of their own below it.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection
+from functools import lru_cache
 from typing import NamedTuple
 
 from engine.duration import brief_duration
@@ -34,8 +37,8 @@ LEAST = 9  # columns from one lane to the next, at least
 MOST = 24
 RIGHT = 7  # columns beyond the last lane, at least: a mark there has words too
 _TIME = 8  # columns of the time, at least; one before it is for a cursor, one after it for a mark on the first lane
-_FEW = 4  # columns of words, with fewer of which nobody can make anything of them
-_STUB = 26  # columns of an arrow whose other end has no lane, at most
+_SHORT = 3  # columns before the lane that it was meant for, at which a message is lost
+_STUB = 26  # columns of an arrow whose other end has no lane, unless its words need more
 _MILLISECOND = 1_000
 
 Key = tuple[int, int, int]
@@ -48,6 +51,17 @@ class SequenceRow(NamedTuple):
     items: tuple[SequenceItem, ...]
     time: str
     after: int
+    is_caption: bool = False  # only the words of the item above
+
+
+class _Place(NamedTuple):
+    """The first and the last column of an item, and the words that stand beside it, or below, from the column `x`."""
+
+    first: int
+    last: int
+    x: int = 0
+    words: str = ""
+    is_below: bool = False
 
 
 class Emphasis(NamedTuple):
@@ -113,6 +127,7 @@ class SequenceLayout:
         self.rows: list[SequenceRow] = []
         self.row_of: dict[Key, int] = {}
         self._row_of_event: dict[int, int] = {}
+        self._places: dict[tuple[object, ...], _Place] = {}
         self._lay_out()
 
     def _is_shown(self, item: SequenceItem) -> bool:
@@ -156,21 +171,57 @@ class SequenceLayout:
             self.row_of[key_of(item)] = number
             if item.index and not (isinstance(item, SequenceMark) and item.serial):
                 self._row_of_event[item.index] = number
+        if self._place(group[0]).is_below:
+            self.rows.append(SequenceRow((group[0],), "", happened, is_caption=True))
         return time
 
     def _span(self, item: SequenceItem) -> tuple[int, int]:
-        """The columns that an item takes; an arrow may share the lanes at its ends."""
-        column = self.column
+        """The columns that an item takes with its words; an arrow may share the lanes at its ends."""
+        first, last, x, words, is_below = self._place(item)
+        if is_below:
+            return 0, self.width
+        return (min(first, x) - 1, max(last, x + cells(words)) + 1) if words else (first, last)
+
+    def _place(self, item: SequenceItem) -> _Place:
+        """Where an item stands. Most are like many others."""
+        if isinstance(item, SequenceMark):
+            key: tuple[object, ...] = item.agent, item.kind, item.serial > 0 or item.text
+        else:
+            key = item.source, item.target, item.kind, item.fate, item.reason
+        return self._places.get(key) or self._places.setdefault(key, self._find_place(item))
+
+    def _find_place(self, item: SequenceItem) -> _Place:
         if isinstance(item, SequenceMark):
             if item.agent < 0:
-                return 0, self.width
-            at = column[item.agent]
-            return at - 1, min(self.width, at + 2 + cells(_words(item)))
-        ends = [column[end] for end in (item.source, item.target) if end in column]
-        if len(ends) == 2 and ends[0] != ends[1]:
-            return min(ends), max(ends) + (cells(item.reason) + 2 if item.reason else 0)
-        right = ends[0] + _STUB <= self.width or ends[0] - self.left < _STUB
-        return (ends[0], ends[0] + _STUB) if right else (ends[0] - _STUB, ends[0])
+                return _Place(0, self.width)
+            first = last = self.column[item.agent]
+            return _beside(first, last, (_words(item),), self.left, self.width)
+        first, last, room = self._reach(item)
+        kind = clean(item.kind)
+        wordings: tuple[str, ...] = (item.reason, item.reason.partition(" since ")[0], item.fate) if item.reason else ()
+        if cells(kind) > room:
+            wordings = (*[f"{kind}: {why}" for why in wordings], kind)
+        elif wordings:
+            wordings += ("",)  # the head says enough
+        return _beside(first, last, wordings or ("",), self.left, self.width)
+
+    def _reach(self, item: SequenceArrow) -> tuple[int, int, int]:
+        """The first and the last column of an arrow, and how many cells it has for words."""
+        ends = sorted([self.column[end] for end in (item.source, item.target) if end in self.column])
+        if len(ends) == 2:
+            room = ends[1] - ends[0] - 2
+            if item.fate == "moving":  # before its head or behind it, wherever that is
+                room = (room - 2) // 2
+            return ends[0], ends[1], room - (_SHORT - 1) * (item.fate in ("lost", "cut"))
+        at, frame = ends[0], cells(self._stranger(item)) + 6
+        wanted = max(frame + cells(clean(item.kind)), 0 if item.reason else _STUB)
+        right, left = min(wanted, self.width - at - 1), min(wanted, at - self.left)
+        return (at, at + right, right - frame) if right >= left else (at - left, at, left - frame)
+
+    def _stranger(self, item: SequenceArrow) -> str:
+        """The name of the end that has no lane."""
+        name = clean(item.receiver if item.source in self.column else item.sender)
+        return shorten(name, max(4, (self.width - self.left) // 2 - 4))
 
     def item_at(self, row: int, x: int) -> SequenceItem:
         """What stands in a row at a column, or nearest to it."""
@@ -200,7 +251,7 @@ class SequenceLayout:
     # drawing
 
     def head(self) -> Line:
-        """The names of the lanes, each above its lane, with what is wrong with it."""
+        """The names of the lanes, each above its lane, with what is wrong with it; and how many agents have none."""
         canvas = _Canvas(self.width)
         for lane in self.lanes:
             sick = HEALTH[lane.health] if lane.health != Health.UP else ""
@@ -215,6 +266,8 @@ class SequenceLayout:
             canvas.write(at, name, f"@{lane.id}{strong}")
             if sick:
                 canvas.write(at + size - 1, sick, "dim" if lane.gone else HEALTH_TONE[lane.health])
+        if (hidden := self.view.agents - len(self.lanes)) > 0:
+            canvas.write(0, f"+{hidden}", "dim")
         return canvas.line()
 
     def look(self, row: int, emphasis: Emphasis) -> tuple[object, ...]:
@@ -238,37 +291,37 @@ class SequenceLayout:
                 is_down = any(start <= it.after and (not end or it.after < end) for start, end in lane.down)
                 canvas.write(at, CUT if is_down else "│", "bad" if is_down else "faint")
         for item in it.items:
-            strong = key_of(item) in emphasis.items
-            if isinstance(item, SequenceMark):
-                self._mark(canvas, item, strong)
-            elif item.source in self.column and item.target in self.column and item.source != item.target:
-                self._arrow(canvas, item, strong)
-            else:
-                self._stub(canvas, item, strong)
+            strong, place = key_of(item) in emphasis.items, self._place(item)
+            if not it.is_caption:
+                self._shape(canvas, item, strong)
+            if place.is_below == it.is_caption:
+                canvas.write(place.x, place.words, "accent!" if strong else _tone(item))
             if key_of(item) == emphasis.selected:
                 canvas.shade(*self._span(item))
         return canvas.line()
 
+    def _shape(self, canvas: _Canvas, item: SequenceItem, strong: bool) -> None:
+        if isinstance(item, SequenceMark):
+            self._mark(canvas, item, strong)
+        elif item.source == item.target:
+            canvas.write(self.column[item.source], SELF_SENT, _ink(item, strong))
+        elif item.source in self.column and item.target in self.column:
+            self._arrow(canvas, item, strong)
+        else:
+            self._stub(canvas, item, strong)
+
     def _mark(self, canvas: _Canvas, item: SequenceMark, strong: bool) -> None:
         glyph = event_glyph(item.kind) if item.kind in EVENT or not item.serial else VOTE
-        tone = EVENT_TONE.get(item.kind, item.tone)
-        words = _words(item)
-        ink = "accent!" if strong else tone
+        ink = "accent!" if strong else _tone(item)
         if item.agent < 0:
             canvas.fill(self.left, self.width, "━" if strong else "┄", "accent!" if strong else "faint")
-            canvas.write(self.left + 1, f" {glyph} {clip(words, max(0, self.width - self.left - 6))} ", ink)
+            canvas.write(self.left + 1, f" {glyph} {clip(_words(item), max(0, self.width - self.left - 6))} ", ink)
             return
         at = self.column[item.agent]
         canvas.write(at, glyph, ink)
         if strong:
             canvas.write(at - 1, "▐", ink)
             canvas.write(at + 1, "▌", ink)
-        ends = [x for x in canvas.taken if x > at]
-        room = min(ends, default=self.width) - at - 3
-        room = min(room, 2 * self.pitch - 3 if self.pitch < MOST else room)
-        if room >= min(_FEW, cells(words)):
-            canvas.write(at + 2, clip(words, room), ink)
-        canvas.taken.append(at)
 
     def _arrow(self, canvas: _Canvas, item: SequenceArrow, strong: bool) -> None:
         start, end = self.column[item.source], self.column[item.target]
@@ -277,7 +330,7 @@ class SequenceLayout:
         body = "━" if strong else "╌" if item.fate == "moving" else "─"
         last = end - step  # the cell of the head
         if item.fate in ("lost", "cut"):
-            last = start + step * max(2, abs(end - start) * 2 // 3)
+            last = end - step * _SHORT
         elif item.fate == "moving":
             whole = max(1, item.time - item.sent)
             share = min(1.0, max(0.0, (self.view.now - item.sent) / whole))
@@ -287,27 +340,19 @@ class SequenceLayout:
                 canvas.write(x, body, ink)
         canvas.write(start, ("┣" if step > 0 else "┫") if strong else ("├" if step > 0 else "┤"), ink)
         canvas.write(last, *self._head_of(item, step, ink))
-        low, high = (start + 2, last - 1) if step > 0 else (last + 2, start - 1)
-        if item.fate == "moving":  # the way ahead is free, and the words may stand there
-            low, high = min(start, end) + 2, max(start, end) - 1
-            if step > 0:
-                low = last + 1 if last - start < (end - start) // 2 else low
-                high = last - 1 if low < last else high
-            else:
-                high = last - 1 if start - last < (start - end) // 2 else high
-                low = last + 2 if high > last else low
-        self._label(canvas, item, low, high, step, strong)
-        if item.reason:
-            canvas.behind(max(start, end, last) + 2, item.reason, "bad" if item.fate != "held" else "warn")
-        canvas.taken += [start, end]
+        if item.fate == "moving" and abs(end - last) > abs(last - start):  # the way ahead is free for the words
+            start, last = last, end
+        if cells(clean(item.kind)) <= self._reach(item)[2]:
+            self._label(canvas, item, min(start, last) + 1, max(start, last), step, strong)
 
     def _label(self, canvas: _Canvas, item: SequenceArrow, low: int, high: int, step: int, strong: bool) -> None:
         """The words of an arrow between two columns, and how long it took, near its head, where there is room."""
+        if high - low >= cells(clean(item.kind)) + 2:
+            low, high = low + 1, high - 1
         room = high - low
         words = label(item, room)
         size = cells(words)
-        if size:
-            canvas.write(low if step > 0 else high - size, words, "accent!" if strong else "plain")
+        canvas.write(low if step > 0 else high - size, words, "accent!" if strong else "plain")
         if item.fate != "arrived":
             return
         took = brief_duration(item.time - item.sent)
@@ -327,48 +372,43 @@ class SequenceLayout:
                 return ARROW[step < 0], ink
 
     def _stub(self, canvas: _Canvas, item: SequenceArrow, strong: bool) -> None:
-        """A message to oneself, or one whose other end has no lane: that end is a name."""
-        ink = _ink(item, strong)
-        own = item.source == item.target
+        """A message whose other end has no lane: that end is a name."""
+        ink, other = _ink(item, strong), self._stranger(item)
         sends = item.source in self.column
         at = self.column[item.source if sends else item.target]
-        left, right = self._span(item)
-        to_the_right = right > at
-        room = min(right, self.width) - at - 1 if to_the_right else at - max(0, left) - 1
-        other = "" if own else shorten(clean(item.receiver if sends else item.sender), max(4, room // 2))
-        words = label(item, max(0, room - cells(other) - 6))
-        tail = f" {words} " if words else ""
+        first, _, room = self._reach(item)
+        to_the_right = first == at
         body = "━" if strong else "╌" if item.fate == "moving" else "─"
-        missed = item.fate in ("lost", "cut", "dropped")
-        if own:
-            canvas.write(at, SELF_SENT, ink)
-            canvas.write(at + 2, words, "accent!" if strong else "plain")
-            return
-        if to_the_right:
-            head = LOST if missed else ARROW[not sends]
-            text = f"{body}{tail}{body}{head} {other}" if sends else f"{head}{body}{tail}{body} {other}"
-            start = at + 1
-        else:
-            head = LOST if missed else ARROW[sends]
-            text = f"{other} {head}{body}{tail}{body}" if sends else f"{other} {body}{tail}{body}{head}"
-            start = at - cells(text)
-        canvas.write(start, text, "bad" if missed else ink)
+        if words := label(item, room):
+            body = f"{body} {words} {body}"
+        head, _ = self._head_of(item, 1 if sends == to_the_right else -1, ink)
+        text = body + head if sends == to_the_right else head + body
+        text = f"{text} {other}" if to_the_right else f"{other} {text}"
+        canvas.write(at + 1 if to_the_right else at - cells(text), text, "bad" if head == LOST else ink)
         if sends:
             canvas.write(at, ("┣" if to_the_right else "┫") if strong else ("├" if to_the_right else "┤"), ink)
-        canvas.taken += [at, start, start + cells(text)]
-        if item.reason:
-            canvas.behind(max(at, start + cells(text)) + 2, item.reason, "bad")
+
+
+@lru_cache(maxsize=1024)
+def _beside(first: int, last: int, wordings: tuple[str, ...], left: int, width: int) -> _Place:
+    """The first of the wordings that has room beside two columns; else the last one below them."""
+    for words in wordings:
+        if not words or last + 2 + cells(words) <= width:
+            return _Place(first, last, last + 2, words)
+        if first - 1 - cells(words) >= left:
+            return _Place(first, last, first - 1 - cells(words), words)
+    words = clip(wordings[-1], width - 1)
+    return _Place(first, last, min(first + 1, width - cells(words)), words, is_below=True)
 
 
 class _Canvas:
-    """A line of cells to be written on in any order. `taken` are columns where something begins or ends."""
+    """A line of cells to be written on in any order."""
 
     def __init__(self, width: int) -> None:
         self.width = width
         self.chars = [" "] * width
         self.inks = ["plain"] * width
         self.lanes: set[int] = set()
-        self.taken: list[int] = []
 
     def write(self, at: int, text: str, ink: str) -> None:
         """Write a text, whose wide characters take two cells; what goes beyond the line is cut off."""
@@ -398,15 +438,6 @@ class _Canvas:
             if self.inks[x] == "accent!":
                 self.inks[x] = "accent!/cursor"
 
-    def behind(self, at: int, text: str, ink: str) -> None:
-        """Words behind all that stands in the line, or from `at` on if that is more, if they fit in half."""
-        used = max((x for x, char in enumerate(self.chars) if char not in " │╎┃"), default=0)
-        at = max(at, used + 2)
-        if at + cells(text) > self.width:
-            text = clip(text.partition(" since ")[0], self.width - at)
-        if cells(text) > 5:
-            self.write(at, text, ink)
-
     def line(self) -> Line:
         """The cells as pieces."""
         line: Line = []
@@ -428,6 +459,13 @@ def _ink(item: SequenceArrow, strong: bool) -> str:
     return "dim" if item.fate == "moving" else f"@{item.source}"
 
 
+def _tone(item: SequenceItem) -> str:
+    """The ink of the words beside an item."""
+    if isinstance(item, SequenceMark):
+        return EVENT_TONE.get(item.kind, item.tone)
+    return "warn" if item.fate == "held" else "bad" if item.reason else "plain"
+
+
 def _words(item: SequenceMark) -> str:
     """What a mark says beside its glyph."""
     text = clean(item.text)
@@ -440,12 +478,10 @@ def _words(item: SequenceMark) -> str:
 
 
 def label(item: SequenceArrow, room: int) -> str:
-    """A message in so few cells: its kind, and of the values that it carries as many as there is room for."""
+    """A message in so few cells: its kind, whole or not at all, and as many of its values as there is room for."""
     kind = clean(item.kind)
-    if room < 2:
+    if cells(kind) > room:
         return ""
-    if cells(kind) > room - 3:
-        return clip(kind, room)
     values = _values(kind, clean(item.summary))
     for count in range(len(values), 0, -1):
         text = f"{kind}({','.join(values[:count])})"

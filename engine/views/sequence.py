@@ -13,6 +13,7 @@ from engine.history.trace import CAPACITY, MASK, Noted, Trace, TraceEvent
 from engine.simulation import Simulation
 from engine.views.panes import SequenceArrow, SequenceItem, SequenceLane, SequenceMark, SequenceView
 from engine.views.passages import Fate
+from engine.views.state import event_in_words, with_names
 from engine.views.tone import Tone
 
 ITEMS = 400  # things that happened, in one view
@@ -45,11 +46,11 @@ def sequence(sim: Simulation, agent: int | None = None, only: str = "") -> Seque
     shown: list[SequenceItem] = []
     for index, what in items:
         if isinstance(what, Noted):
-            shown.append(mark_of(trace.describe_note(what), what.serial))
+            shown.append(_mark(sim, trace.describe_note(what), what.serial))
         elif what[KIND] in _MARKS:
-            shown.append(mark_of(trace.describe(index, what)))
+            shown.append(_mark(sim, trace.describe(index, what)))
         else:
-            shown.append(_arrow(sim.names, index, what, since))
+            shown.append(_arrow(sim, index, what, since))
     return SequenceView(
         lanes=tuple([SequenceLane(a, sim.names[a], sim.health(a), tuple(down[a]), born.get(a, 0)) for a in ranked]),
         items=(*shown, *_moving(sim, frozenset(ranked), chosen)),
@@ -69,7 +70,7 @@ def sequence_of(sim: Simulation, chain: Sequence[TraceEvent]) -> SequenceView:
     items: list[SequenceItem] = []
     for event in chain:
         if event.kind in ("timer", "start", "command") or event.note:
-            items.append(mark_of(event))
+            items.append(_mark(sim, event))
         else:
             kind = event.summary.split(" ", 1)[0] if event.message is None else kind_of(event.message)
             fate: Fate = _FATES.get(Kind[event.kind.upper()], "arrived")
@@ -83,7 +84,7 @@ def sequence_of(sim: Simulation, chain: Sequence[TraceEvent]) -> SequenceView:
                     sender=event.peer,
                     receiver=event.agent,
                     kind=kind,
-                    summary=event.summary,
+                    summary=with_names(sim, event.summary, event.agent_id),
                     sent=event.sent,
                     cause=event.cause,
                     fate=fate,
@@ -119,7 +120,7 @@ def reason_of(fate: Fate, receiver: str, down_since: int | None = None) -> str:
             return ""
 
 
-def mark_of(event: TraceEvent, serial: int = 0) -> SequenceMark:
+def _mark(sim: Simulation, event: TraceEvent, serial: int = 0) -> SequenceMark:
     """What is no message: a timer, a start, a command, a note."""
     tone: Tone = "dim"
     if event.note:
@@ -134,7 +135,7 @@ def mark_of(event: TraceEvent, serial: int = 0) -> SequenceMark:
         agent=EVERYONE if nobody else event.agent_id,
         who=event.agent,
         kind=event.kind,
-        text=event.summary,
+        text=event_in_words(sim, event) if event.kind == "timer" else event.summary,
         cause=event.cause,
         tone=tone,
     )
@@ -225,8 +226,9 @@ def _absences(
     return down, born, since
 
 
-def _arrow(names: Sequence[str], index: int, event: Event, since: dict[int, int]) -> SequenceArrow:
+def _arrow(sim: Simulation, index: int, event: Event, since: dict[int, int]) -> SequenceArrow:
     time, number, target, source, kind, message, cause, sent = event
+    names = sim.names
     receiver = names[target] if target < len(names) else str(target)
     fate: Fate = "moving" if not index else _FATES.get(kind, "arrived")
     down_since = since.get(target)
@@ -239,7 +241,7 @@ def _arrow(names: Sequence[str], index: int, event: Event, since: dict[int, int]
         sender=names[source] if source < len(names) else "",
         receiver=receiver,
         kind=kind_of(message),
-        summary=summary_of(message),
+        summary=with_names(sim, summary_of(message), target),
         sent=sent,
         cause=cause or None,
         fate=fate,
@@ -254,7 +256,7 @@ def _moving(sim: Simulation, lanes: frozenset[int], chosen: frozenset[int]) -> l
         if event[KIND] in IN_FLIGHT and (
             (target in lanes and source in lanes) or ((target in chosen or source in chosen) and source != target)
         ):
-            found.append(_arrow(sim.names, 0, event, {}))
+            found.append(_arrow(sim, 0, event, {}))
             if len(found) == MOVING:
                 break
     return found

@@ -62,7 +62,38 @@ def event_in_words(sim: Simulation, event: TraceEvent, agent: Agent | None = Non
     whom it happened: `commit view 0, seq 5`."""
     if event.kind == "command":
         return event.summary
+    if event.kind == "timer" and type(event.message) is tuple and event.message:
+        return _timer_in_words(sim, event)
     return content_in_words(sim, event.message, event.summary, event.agent_id if agent is None else agent.id)
+
+
+def _timer_in_words(sim: Simulation, event: TraceEvent) -> str:
+    """Where a timer is named after a method, the parameters of that say what the rest of its name is."""
+    kind: Any = type(sim.agents[event.agent_id])
+    method, *values = event.message
+    meanings = _meanings_of_parameters(kind, method)
+    if not any(meanings):
+        return event.summary
+    return f"{method} {', '.join(map(_Reader(sim, {}).words, values, meanings))}"
+
+
+@lru_cache(maxsize=256)
+def _meanings_of_parameters(kind: type[Any], method: object) -> tuple[str, ...]:
+    code = getattr(getattr(kind, str(method).replace(" ", "_"), None), "__code__", None)
+    return tuple([_meanings(kind).get(name, "") for name in code.co_varnames[1 : code.co_argcount]]) if code else ()
+
+
+def with_names(sim: Simulation, summary: str, agent: int) -> str:
+    """The summary of a message to an agent, with the agents in it by name: `to=3` would be taken for a-03."""
+    kind: Any = type(sim.agents[agent]) if agent < len(sim.agents) else Agent
+    fields = _fields_of_agents(kind)
+    return fields.sub(lambda found: f"{found[1]}{_Reader(sim, {}).words(int(found[2]), 'agent')}", summary)
+
+
+@lru_cache(maxsize=256)
+def _fields_of_agents(kind: type[Any]) -> re.Pattern[str]:
+    names = [re.escape(name) for name, meaning in _meanings(kind).items() if meaning == "agent"]
+    return re.compile(rf"( (?:{'|'.join(names)})=)(\d+)(?= |$)")
 
 
 def content_in_words(sim: Simulation, content: Any, summary: str, agent: int) -> str:

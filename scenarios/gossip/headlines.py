@@ -21,8 +21,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 
 def _spreading(sim: Simulation, news: course.Version, told: course.Tellings) -> Iterator[Headline]:
     """Until all have heard: who did last; after a partition, how many have since."""
-    knowing = len(told)  # as in the pictures, who has heard counts even when it is down
-    everybody = measures.live_count(sim) + knowing - sum(map(sim.lifecycle.is_alive, told))
+    knowing, everybody = sum(map(sim.lifecycle.is_alive, told)), measures.live_count(sim)
     if not 1 < knowing < everybody:
         return
     brief = f"{knowing:,} of {everybody:,} know {news.key}"

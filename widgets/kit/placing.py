@@ -175,6 +175,9 @@ def _fit_name(
         beside = {(left - 1, row), (left + size, row)} - {spot}
         if not (beside.isdisjoint(written) and (beside.isdisjoint(taken) or not outwards)):
             continue
+        further = {(left - 2, row), (left + size + 1, row)} - written
+        if outwards and row != spot[1] and not further.isdisjoint(taken):  # it would be read as that agent's name
+            continue
         span = [(left + at, row) for at in range(size)]
         if taken.isdisjoint(span):
             taken.update(span)

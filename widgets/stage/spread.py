@@ -268,16 +268,16 @@ def _put_below(sheet: Sheet, x: int, words: str, ink: str) -> None:
 
 
 def _draw_now(sheet: Sheet, part: Spread, axes: Axes, rows: int, across: int) -> None:
-    """The line where now is, with how many have heard; once all have, how long that took."""
-    heard = len(part.hearings)
+    """The line where now is, with how many of those who are up have heard; once all have, how long that took."""
+    heard, down = len(part.hearings), sum([one.down for one in part.hearings])
     x = axes.x(part.now) // 2
     for y in range(rows if x < across else 0):
         if sheet.cells[y][GUTTER + x] in " ·":
             sheet.put(GUTTER + x, y, "│", "faint")
-    words, ink = f"now {heard:,} of {part.agents:,}", "title!"
+    words, ink = f"now {heard - down:,} of {part.agents - down:,}", "title!"
     if 1 < part.agents <= heard:
         last = part.hearings[-1].time
-        words, ink = f"all {heard:,} after {brief_duration(last - axes.start)}", "good!"
+        words, ink = f"all {heard - down:,} after {brief_duration(last - axes.start)}", "good!"
         x = axes.x(last) // 2
     y = max(0, axes.y(max(0, heard - 1)) // 4)
     if x + len(words) + 2 <= across:
