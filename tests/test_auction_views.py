@@ -84,7 +84,7 @@ def told_of(part: Lifelines, name: str) -> list[str]:
 def test_a_task_is_called_bid_for_won_worked_on_and_paid() -> None:
     sim = play(0.03, seed=7)
     assert lives(sim).title == "Who does t-01? 0 bids so far"
-    assert {line.note for line in lives(sim).lines if line.name.startswith("c-")} == {"…"}
+    assert {line.note for line in lives(sim).lines if line.name.startswith("c-")} == {"no answer"}
     sim.run(until=0.12)
     assert lives(sim).title == "Who does t-01? 7 bids so far"
     sim.run(until=2.7)
@@ -255,3 +255,9 @@ def test_tasks_that_change_hands_are_landmarks() -> None:
 
 def test_a_manager_that_takes_over_is_a_landmark() -> None:
     assert ("took over", "♛", "s-1 takes over") in landmarks(play(10, "at 4s crash m-1", tasks=40))
+
+
+def test_the_board_counts_by_the_books_that_it_shows() -> None:
+    found = board(play(10, "at 4s partition m-1,c-01,c-02,c-03 | *"))
+    assert found.title.startswith("s-1's books")
+    assert (found.total, found.closed) == (24, sum(task.state == "done" for task in found.tasks))

@@ -151,7 +151,7 @@ def test_ladders_are_cut_before_tasks_are_and_the_winning_bid_stays() -> None:
 
 def test_a_bid_shares_its_line_with_the_count_where_there_is_only_one() -> None:
     lines = drawn(Board("Tasks", (OPEN,), 1), 60, 3)
-    assert lines[2] == "    c-2 ▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇ 6.2  best  ⋯ 2 more bids, 3 refuse"
+    assert lines[2] == "    c-2 ▇▇▇▇▇▇▇▇▇▇▇▇▇     6.2  best  ⋯ 2 more bids, 3 refuse"
 
 
 def test_many_who_refuse_are_counted() -> None:

@@ -101,3 +101,9 @@ def test_it_fits_whatever_the_room(width: int, height: int, count: int) -> None:
     assert len(picture.lines) == height
     assert {line_cells(line) for line in picture.lines} == {width}
     assert all(item.y < height for item in picture.items)
+
+
+@pytest.mark.parametrize("size", [(56, 12), (56, 20), (76, 11)])
+def test_a_small_picture_has_a_whole_legend_and_says_that_it_shows_only_some(size: tuple[int, int]) -> None:
+    shown = "".join(texts(draw(view(TWICE), *size, AT_EASE)))
+    assert "╲ sent" in shown and "✕ lost" in shown and "1 shown" in shown

@@ -209,3 +209,19 @@ def test_what_is_not_recorded_is_not_made_up() -> None:
     sim = Simulation(Blinking())
     sim.run(until=3.5)
     assert told(sim) == [(3.5, 3.5, BUSY)]
+
+
+def test_work_in_a_row_that_has_no_room_is_seen_in_the_first_one() -> None:
+    further = [Lifeline(0, "", strip((5, end, BUSY))) for end in (6, 10)]
+    picture = drawn(view(Lifeline(0, "w-1", strip((0, 10, IDLE)), weight=2), *further), width=54, height=4)
+    assert row_of(picture, "w-1") == "w-1 " + 25 * "▁" + 25 * "▅"
+
+
+def test_what_came_of_a_task_is_not_covered_by_the_next() -> None:
+    tasks = StateSpan(0, 5 * SECOND, BUSY, "t-1", outcome="↶"), StateSpan(5 * SECOND, 10 * SECOND, BUSY, "t-2")
+    assert "↶t-2" in row_of(drawn(view(Lifeline(0, "w-1", tasks))), "w-1")
+
+
+def test_a_legend_without_room_keeps_the_trouble_and_says_that_there_is_more() -> None:
+    line = Lifeline(0, "w-1", strip((0, 3, IDLE), (3, 6, BUSY), (6, 10, DOWN)))
+    assert rows(drawn(view(line), width=20))[0] == "a title     ✕ down ⋯"

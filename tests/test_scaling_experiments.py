@@ -38,7 +38,7 @@ class Watched:
                 if note.serial > seen:
                     self.notes.setdefault(note.kind, []).append(note)
             seen = self.sim.trace.note_count
-            self.queue[second] = measures.in_use(self.sim)[1]
+            self.queue[second] = measures.waiting(self.sim)
             self.sizes[second] = measures.size(self.sim)
             assert second < 400
         self.metrics = self.sim.metrics()

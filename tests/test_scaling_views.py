@@ -399,3 +399,16 @@ def test_losses_spikes_and_saturation_are_landmarks() -> None:
     found = landmarks(sim)
     assert {"dead", "spike", "degraded", "relieved", "closed"} <= {kind for kind, _, _ in found}
     assert ("spike", "∆", "4 times as many tasks") in found
+
+
+def test_workers_are_shown_as_they_are_and_not_as_a_coordinator_that_is_down_last_knew() -> None:
+    sim = run(12, "at 3s crash coordinator")
+    assert {line.note for line in views.lives(sim).lines} == {"idle"}
+    row = views.agent_row(sim, sim.agent(1))
+    assert (row.state, row.load) == ("idle", 0.0)
+    assert next(views.headlines(sim)).texts[-1] == "the coordinator is down"
+
+
+def test_the_curve_of_the_utilisation_ends_at_its_figure() -> None:
+    sim = run(10)
+    assert sim.scenario.sample(sim)["utilisation"] == sim.metrics()["utilisation"]

@@ -104,3 +104,8 @@ def test_of_a_crowd_one_in_each_column_can_be_selected() -> None:
     assert 50 < len(picture.items) <= 118 + 12
     assert "a-1500" in {item.key for item in picture.items}
     assert len({(item.y, item.x) for item in picture.items}) == len(picture.items)
+
+
+def test_who_has_heard_and_is_down_is_not_counted() -> None:
+    hearings = Hearing(0, "a-1", 0, down=True), Hearing(1, "a-2", SECOND, 0, SECOND)
+    assert "now 1 of 7" in "".join(lines(draw(Spread("", hearings, 8, SECOND), 66, 24, AT_EASE)))

@@ -23,7 +23,7 @@ _UPPER = ("accent", "accent~3", "accent~4")
 _LOWER = ("accent~0", "accent~1", "accent~2")  # the same as grounds
 _STOPPED, _MOVING = ("╱", "bad"), ("▸", "title!")
 _LARGEST = 8  # columns of a place
-_NAME = 10  # most columns of a name
+_NAME = 12  # most columns of a name
 
 
 class CellSize(NamedTuple):

@@ -213,10 +213,12 @@ class LogPane(LineList):
         pieces.append((f"{event_glyph(line.kind)} ", tone))
         if room > self._kind:
             pieces.append((fit(clean(line.kind), self._kind) + " ", "dim" if tone == "plain" else tone))
-        pieces.append((fit(clean(line.agent), self._who) + " ", "plain"))
-        if self._peer:
-            pieces.append(("◂ " if line.peer else "  ", "dim"))
-            pieces.append((fit(clean(line.peer), self._peer) + " ", "plain"))
+        who, peer = clean(line.agent), clean(line.peer)
+        if not spared:  # else not even blanks have room
+            who, peer = fit(who, self._who), fit(peer, self._peer)
+        pieces.append((f"{who} ", "plain"))
+        if peer:
+            pieces += [("◂ " if line.peer else "  ", "dim"), (f"{peer} ", "plain")]
         if room <= self._kind and event_glyph(line.kind) == UNKNOWN:
             pieces.append((f"{clean(line.kind)} ", tone))
         pieces.append((clean(line.summary), "plain" if tone == "dim" else tone))

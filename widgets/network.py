@@ -450,7 +450,8 @@ class NetworkPane(Drawing, can_focus=True):
             heads.append((way.cells[way.stop], glyphs.LOST, inks[level]))
             return
         is_new = view.news is None or view.news.tellers.get(one.target) == one.source
-        inks = self._inks_of(view.tones.get(one.kind, "accent") if is_new else "dim")
+        tone = view.tones.get(one.kind, "accent") if is_new else "dim"
+        inks = self._inks_of("bad" if one.fate == "dropped" else tone)
         start = int(0.9 * age * len(way.cells))
         _trace(dots, colours, way, start, len(way.cells), inks[level], (age > 0.4) + (not is_new))
 

@@ -195,7 +195,7 @@ class SequenceLayout:
             if item.agent < 0:
                 return _Place(0, self.width)
             first = last = self.column[item.agent]
-            return _beside(first, last, (_words(item),), self.left, self.width)
+            return _beside(first, last, (_words(item), _words(item).partition(", ")[0]), self.left, self.width)
         first, last, room = self._reach(item)
         kind = clean(item.kind)
         wordings: tuple[str, ...] = (item.reason, item.reason.partition(" since ")[0], item.fate) if item.reason else ()
@@ -252,22 +252,25 @@ class SequenceLayout:
 
     def head(self) -> Line:
         """The names of the lanes, each above its lane, with what is wrong with it; and how many agents have none."""
-        canvas = _Canvas(self.width)
+        canvas, hidden = _Canvas(self.width), self.view.agents - len(self.lanes)
+        more = f"+{hidden}" if hidden > 0 else ""
+        canvas.write(0, more, "dim")
+        free = len(more) + 1
         for lane in self.lanes:
             sick = HEALTH[lane.health] if lane.health != Health.UP else ""
             if lane.gone:
                 sick = EVENT["leave"]
-            room, full = self.pitch - 1, clean(lane.name)
+            end = min(self.width, self.column[lane.id] + (self.pitch + 1) // 2)
+            room, full = end - free, clean(lane.name)
             mark = "" if not sick else sick if cells(full) > room - 2 else f" {sick}"
             name = shorten(full, room - cells(mark)) + mark
             size = cells(name)
-            at = max(1, min(self.column[lane.id] - size // 2, self.width - size))
+            at = max(free, min(self.column[lane.id] - size // 2, end - size))
+            free = at + size + 1
             strong = "!" if lane.id in self.view.chosen and len(self.view.chosen) == 1 else ""
             canvas.write(at, name, f"@{lane.id}{strong}")
             if sick:
                 canvas.write(at + size - 1, sick, "dim" if lane.gone else HEALTH_TONE[lane.health])
-        if (hidden := self.view.agents - len(self.lanes)) > 0:
-            canvas.write(0, f"+{hidden}", "dim")
         return canvas.line()
 
     def look(self, row: int, emphasis: Emphasis) -> tuple[object, ...]:

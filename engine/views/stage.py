@@ -219,7 +219,7 @@ class Pool(Struct, frozen=True):
     queue: int
     queue_scale: int  # the length that fills the bar
     actual: int
-    wanted: int
+    wanted: int | None  # None where nobody decides on the size
     notes: tuple[tuple[str, Tone], ...] = ()  # "sheds low priority: saturated"
 
 

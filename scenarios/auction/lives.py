@@ -21,15 +21,18 @@ from scenarios.auction.party import Worker
 
 WINDOW = 20 * SECOND
 LINES = 40  # contractors that have a row, at most
-WORKS, DOWN, CALLS, FREE, ACTS = range(5)
+WORKS, DOWN, CALLS, FREE, ACTS, AGAIN, LOST, BACK = range(8)
 STATES = (
     LifeState("▅", "at work", "accent"),
     LifeState("✕", "down", "bad", once=True),
     LifeState("◇", "calls for bids", "accent"),
     LifeState("▁", "free", "dim"),
     LifeState("─", "manages", "dim"),
+    LifeState("↻", "calls again", "accent"),
+    LifeState("↯", "lease lost", "bad"),
+    LifeState("↶", "given back", "warn"),
 )
-GLYPHS = {"announced": "◇", "lease-lost": "↯", "given-back": "↶"}
+MARKS = {"announced": CALLS, "lease-lost": LOST, "given-back": BACK}
 PRICES = {
     "first-price": "its own price",
     "second-price": "the next best price",
@@ -107,10 +110,10 @@ class Past:
             self._end(agent, note.data.task, time, "✓" if kind == "delivered" else "↶")
         elif kind == "paid":
             self._pay(note.data.to, note.data.task, note.data.amount)
-        elif kind in GLYPHS:
-            glyph = "↻" if kind == "announced" and note.data.times > 1 else GLYPHS[kind]
-            tone: Tone = "accent" if kind == "announced" else note.data.tone
-            self.calls[agent].append(StateSpan(time, time, CALLS, outcome=f"{glyph} {note.data.task}", tone=tone))
+        elif kind in MARKS:
+            mark = AGAIN if kind == "announced" and note.data.times > 1 else MARKS[kind]
+            words = f"{STATES[mark].glyph} {note.data.task}"
+            self.calls[agent].append(StateSpan(time, time, mark, outcome=words, tone=STATES[mark].tone))
         elif kind in GOES_DOWN:
             self._fell.setdefault(agent, time)
             for who, task in [one for one in self._begun if one[0] == agent]:
@@ -186,9 +189,9 @@ def _latest(sim: Simulation) -> TaskRecord | None:
 
 def _bids(sim: Simulation, record: TaskRecord) -> dict[int, tuple[str, Tone]]:
     """What each contractor says to it, and what comes of that."""
-    found: dict[int, tuple[str, Tone]] = dict.fromkeys(record.within, ("…", "dim"))
+    found: dict[int, tuple[str, Tone]] = dict.fromkeys(record.within, ("no answer", "dim"))
     found |= {who: ("down", "bad") for who in record.within if sim.lifecycle.is_down(who)}
-    found |= {who: (refusal.why, "dim") for who, refusal in record.refusals.items()}
+    found |= {who: (f"refused, {refusal.why.removeprefix('is ')}", "dim") for who, refusal in record.refusals.items()}
     found |= {who: (f"{bid.amount:.2f}", "plain") for who, bid in record.bids.items()}
     if record.state in ("awarded", "done") and record.winner in record.bids:
         verb = "pays" if sim.params.sells else "gets"

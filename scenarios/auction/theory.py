@@ -72,12 +72,13 @@ def _no_messages(sim: Simulation) -> str:
 
 def _no_best(sim: Simulation) -> str:
     """Why the best assignment is not what theory says of this run; empty if it is. Bids in order of the cost give an
-    item to whom it is worth most, and a task to the cheapest of those that have room."""
+    item to whom it is worth most, and a task to the cheapest, if that has room."""
     given: AuctionParams = sim.params
     premises = {
         "trade between neighbours ends in a local optimum": not given.trades,
         "bids that are learned need not be in the order of the costs": given.bids != "adaptive",
         "bids are lost": not given.loss,
+        "the cheapest contractor may be full": given.sells or given.capacity >= given.tasks,
         "an item may stay unsold below the reserve price": not given.reserve,
     }
     return first_broken(premises) or broken_premise(sim.disturbed, (*HARMLESS_TO_PRICES, "latency"))

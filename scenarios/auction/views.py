@@ -55,7 +55,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         is_up, trust = sim.lifecycle.is_alive(agent.id), 1.0
         names = list(agent.works()) if is_up else []
         if isinstance(agent, Contractor):
-            bids = is_up * len([1 for bid in agent.standing.values() if bid.until > agent.ctx.steady])
+            bids = is_up * _standing(agent)
             chiefs = _acting(sim)
             trust = min([manager.trust.get(agent.id, 1.0) for manager in chiefs], default=1.0)
             barred = any(agent.id in manager.barred for manager in chiefs)
@@ -73,11 +73,16 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """An agent in the network drawing: managers by their letter, contractors by what they are at."""
     if isinstance(agent, Manager):
-        return ("accent", "M") if agent.acting else ("dim", "s")
+        return ("accent" if agent.is_leader else "warn", "M") if agent.acting else ("dim", "s")
     if not isinstance(agent, Worker):
         return "dim", "w"
-    bids = agent.standing if isinstance(agent, Contractor) else getattr(agent, "held", None)
+    bids = _standing(agent) if isinstance(agent, Contractor) else getattr(agent, "held", None)
     return ("good" if agent.works() else "accent" if bids else "plain"), ""
+
+
+def _standing(contractor: Contractor) -> int:
+    """How many of its bids still bind it."""
+    return sum([bid.until > contractor.ctx.steady for bid in contractor.standing.values()])
 
 
 def _acting(sim: Simulation) -> list[Manager]:
@@ -112,13 +117,14 @@ def board(sim: Simulation) -> Board:
     found = {task.id: (task.number, state in ENDED, row) for task, state, row in _known(sim)}
     newest = sorted(found.values(), key=lambda one: -one[0])
     open_, ended = ([one for one in newest if one[1] == over] for over in (False, True))
-    return Board(
-        title="traded among neighbours" if given.trades else f"{given.rule}, bids {_policy(sim)}",
-        tasks=tuple([row() for _, _, row in open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED]]),
-        total=sim.meters.value("tasks_announced"),
-        rising=given.sells,
-        closed=sim.meters.value("ended"),
-    )
+    title, total, closed = "traded among neighbours", sim.meters.value("tasks_announced"), sim.meters.value("ended")
+    if chiefs := _acting(sim):  # what they have not heard of is not on the board, whatever has been done
+        whose = f"{chiefs[0].name}'s" if len(chiefs) == 1 else "managers'"
+        title = f"{whose} books: {given.rule}, bids {_policy(sim)}"
+        total = sum([len(one.tasks) for one in chiefs])
+        closed = total - len(open_)
+    tasks = tuple([row() for _, _, row in open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED]])
+    return Board(title, tasks, total, rising=given.sells, closed=closed)
 
 
 def _known(sim: Simulation) -> Iterator[Known]:

@@ -106,14 +106,14 @@ class Messaging(Scenario):
         sim.meters.count("remembered" if noted.data.remembered else "asked")
         sim.meters.observe("latency", seconds(noted.time - noted.data.born))
 
-    sent = counter(mail.Sent, "different letters, each counted once for each who is to have it", unit="letters")
+    sent = counter(mail.Sent, "letters, once for each receiver", unit="letters")
     transmissions = counter(
         mail.Transmission,
-        "how often something was put on the wire, new or again",
-        theory="1/(1−p)² a letter until one gets through, where letter and receipt are lost with p each",
+        "how often something was put on the wire, new or again; letter and receipt are lost with p each",
+        theory="sent/(1−p)²",
     )
     delivered = counter("delivered", "letters that have come, each counted once", unit="letters")
-    duplicates = counter(mail.Duplicate, "further copies that have come", theory="p/(1−p) a letter")
+    duplicates = counter(mail.Duplicate, "further copies that have come", theory="sent·p/(1−p)")
     expired = counter(mail.Expired, "letters too old to be tried again or passed on; some may have come all the same")
     dead_lettered = counter(mail.GivenUp, "letters given up after the last try; some may have come all the same")
     redelivered = counter(mail.Redelivered, "tasks given out again, because nobody had said in time that they are done")

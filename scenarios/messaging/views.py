@@ -70,7 +70,7 @@ def workers(sim: Simulation) -> Pool:
         for one in people
     ]
     waiting, room = sum(len(one.queue) for one in brokers), ROOM * max(1, len(brokers))
-    return Pool("workers", tuple(tiles), waiting, room, len(people), len(people))
+    return Pool("workers", tuple(tiles), waiting, room, len(people), None)
 
 
 def detail(sim: Simulation, key: str) -> Words | None:

@@ -87,9 +87,9 @@ def in_state(sim: Simulation, state: str) -> list[WorkerRecord]:
 
 
 @kept_while()
-def in_use(sim: Simulation) -> tuple[int, int]:
-    """Tasks that are worked on now, by the plan, and tasks that wait."""
+def waiting(sim: Simulation) -> int:
+    """Tasks that wait: in the queues, and by the plan at the workers."""
     now = sim.now
     loads = [record.load_shown(now, one.slack) for one, record in records(sim)]
-    waiting = sum(one.waiting for one in {*managers(sim), coordinator(sim)})
-    return sum(load > 0 for load in loads), waiting + sum(load - 1 for load in loads if load)
+    queued = sum(one.waiting for one in {*managers(sim), coordinator(sim)})
+    return queued + sum(load - 1 for load in loads if load)

@@ -39,7 +39,7 @@ from scenarios.traces import read_trace
 DRAIN_LIMIT = 10.0  # horizons after which a run whose tasks never end is stopped all the same
 SAMPLED = (
     "workers", "workers_wanted", "queue", "in_system", "wait_mean", "wait_probability", "time_in_system_mean", "cost",
-    "done", "shed", "latency_p50", "latency_p95",
+    "done", "shed", "latency_p50", "latency_p95", "utilisation",
 )  # fmt: skip
 
 
@@ -249,7 +249,7 @@ class Scaling(Scenario):
     @metric(unit="tasks")
     def queue(self, sim: Simulation) -> int:
         """tasks that wait for a worker now"""
-        return measures.in_use(sim)[1]
+        return measures.waiting(sim)
 
     @metric(unit="s", theory="Erlang C for a fixed pool with a central queue")
     def wait_mean(self, sim: Simulation) -> float | None:

@@ -48,7 +48,6 @@ def sample(sim: Simulation) -> dict[str, float]:
     records, load = measures.records(sim), measures.clients(sim)
     return {
         "ready": float(sum(record.state == "ready" for _, record in records)),
-        "utilisation": measures.in_use(sim)[0] / max(1, len(records)),
         "offered": 0.0 if load.closed else load.load.rate(sim.now) / sim.params.service_rate,
     }
 
@@ -59,7 +58,7 @@ def states(sim: Simulation) -> bytes:
     for boss in measures.managers(sim):
         for worker, record in boss.records.items():
             if not is_alive(worker):
-                found[worker] = DOWN
+                found[worker] = LEAVES if worker in sim.lifecycle.left else DOWN
             elif record.state != "ready":
                 found[worker] = OF_RECORD[record.state]
             else:
@@ -68,10 +67,13 @@ def states(sim: Simulation) -> bytes:
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """That tasks pile up, and how many workers are still to come."""
+    """That the coordinator is down; or that tasks pile up, and how many workers are still to come."""
     ready, starting = len(measures.in_state(sim, "ready")), len(measures.in_state(sim, "starting"))
-    waiting = measures.in_use(sim)[1]
-    if waiting > MANY * max(1, ready):
+    waiting = measures.waiting(sim)
+    if not sim.lifecycle.is_alive(COORDINATOR):
+        brief = "the coordinator is down"
+        yield Headline((f"{brief}: it gives out no task, and takes no result", brief), "warn", BEHIND)
+    elif waiting > MANY * max(1, ready):
         brief = f"{plural(waiting, 'task')} wait for {plural(ready, 'worker')}"
         more = f"; {starting} more still start{'s' * (starting == 1)}" if starting else "; nobody else is on the way"
         yield Headline((f"{brief}{more}", brief), "warn", BEHIND)
@@ -91,23 +93,27 @@ def _look(sim: Simulation, worker: Worker) -> tuple[Health, str, Tone]:
     if found is None:
         down = not sim.lifecycle.is_alive(worker.id)
         return health, "given up" if down else "starting" if worker.status == "starting" else "not in the pool", "dim"
-    boss, record = found
+    _, record = found
     is_well = health in (Health.UP, Health.SLOW)
     if record.state == "starting":
         left = rounded(worker.ready_at - sim.now)
         text = f"starts in {left}" if worker.ready_at > sim.now else "starting"
+        if worker.status == "ready" and sim.now > worker.ready_at + measures.ON_THE_WAY:
+            text = "ready, unheard"
         return Health.STARTING if is_well else health, text, "dim"
     if record.state in ("draining", "leaving"):
         text = f"drains, {len(record.tasks)} left" if record.tasks else "leaves"
         return Health.DRAINING if is_well else health, text, "warn" if record.stalled else "dim"
     if record.state == "suspected" or record.stalled:
         return health, "suspected" if record.state == "suspected" else "behind its plan", "warn"
-    load = record.load_shown(sim.now, boss.slack)
-    return health, "idle" if not load else "works" if load == 1 else f"works, {load - 1} wait", "good"
+    waiting = f", {len(worker.waiting)} more" if worker.waiting else ""
+    return health, "idle" if worker.task is None else f"works{waiting}", "good"
 
 
-def _suspicion(boss: Manager, record: WorkerRecord) -> float | None:
-    return None if record.state == "starting" else record.detector.suspicion(boss.ctx.steady)
+def _suspicion(sim: Simulation, boss: Manager, record: WorkerRecord) -> float | None:
+    """How suspicious a worker's silence is; who is down suspects nobody."""
+    is_watched = record.state != "starting" and sim.lifecycle.is_alive(boss.id)
+    return record.detector.suspicion(boss.ctx.steady) if is_watched else None
 
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
@@ -115,16 +121,17 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Worker):
         health, state, tone = _look(sim, agent)
         team, cells, load = sim.names[agent.boss] if sim.params.leads else "", ("", "", ""), 0.0
-        if found := _record_of(sim, agent.id):
+        if (found := _record_of(sim, agent.id)) and sim.lifecycle.is_alive(found[0].id):
             boss, record = found
-            suspicion, load = _suspicion(boss, record), (record.busy or 0) / 1000
+            suspicion, is_heard = _suspicion(sim, boss, record), record.state != "suspected"
+            load = is_heard * (record.busy or 0) / 1000
             pace = "" if record.pace == 1000 else f"{record.pace / 1000:.1f}x"
-            cells = f"{100 * load:.0f}%", "" if suspicion is None else f"{suspicion:.1f}", pace
+            cells = f"{100 * load:.0f}%" * is_heard, "" if suspicion is None else f"{suspicion:.1f}", pace
         row = row_of(sim, agent, state, len(agent.held), agent.done, *cells, team, tone=tone)
         return replace(row, health=health, load=load)
     if not isinstance(agent, Manager):
         return row_of(sim, agent, "", *[""] * 6, tone="accent")
-    state = "saturated" if agent.degraded else f"{agent.waiting} wait" if agent.waiting else "no queue"
+    state = "saturated" if agent.degraded else f"{agent.waiting} wait here" if agent.waiting else "no queue"
     done = measures.done(sim) if agent.id == COORDINATOR else 0
     tone = "warn" if agent.degraded else "accent"
     return row_of(sim, agent, state, len(agent.open), done or "", *[""] * 4, tone=tone)
@@ -133,8 +140,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     """An agent in the network drawing."""
     if isinstance(agent, Worker):
-        found = _record_of(sim, agent.id)
-        return _look(sim, agent)[2], str(len(found[1].tasks) or "") if found else ""
+        return _look(sim, agent)[2], str(len(agent.held) or "")
     return "accent", ""
 
 
@@ -168,6 +174,7 @@ def lives(sim: Simulation) -> Lifelines:
     drawn = frozenset(shown)
     others = [now[agent] for agent in weights if agent not in drawn]
     notes = {agent: _note(sim, agent) for agent in shown if now[agent]}
+    notes |= {agent: ("has left" if agent in left else "given up", "dim") for agent in shown if not now[agent]}
     found = lifelines(sim, _headline(sim), STATES, shown, WINDOW, notes, weights)
     return replace(
         found,
@@ -200,11 +207,11 @@ def _note(sim: Simulation, agent: int) -> tuple[str, Tone]:
     assert isinstance(worker, Worker) and found is not None
     boss, record = found
     _, text, tone = _look(sim, worker)
-    if tone == "good" and sim.params.routing == "central" and record.tasks:
-        text = f"task {next(iter(record.tasks))}"
+    if tone == "good" and sim.params.routing == "central" and worker.task is not None:
+        text = f"task {worker.task.task}"
     if record.state == "suspected" or sim.health(agent) == Health.CRASHED:
-        suspicion = _suspicion(boss, record)
-        text = text if suspicion is None else f"silent, suspicion {suspicion:.1f}"
+        suspicion = _suspicion(sim, boss, record)
+        text = "silent" if suspicion is None else f"silent, suspicion {suspicion:.1f}"
     return text, "dim" if tone == "good" else tone
 
 
@@ -213,7 +220,7 @@ def _levels(sim: Simulation) -> tuple[Curve, ...]:
     times = sim.series.times
     xs = tuple([time / SECOND for time in (*times, sim.now)])
     now = {
-        "queue": ("waiting", measures.in_use(sim)[1]),
+        "queue": ("waiting", measures.waiting(sim)),
         "ready": ("ready", len(measures.in_state(sim, "ready"))),
         "workers_wanted": ("wanted", measures.wanted(sim)),
     }
@@ -240,7 +247,7 @@ def pool(sim: Simulation) -> Pool:
     return Pool(
         title=f"{measures.managers(sim)[0].routing} routing, {measures.managers(sim)[0].policy} policy",
         workers=tuple(sorted(tiles, key=lambda tile: (len(tile.group), tile.group, tile.id))),
-        queue=measures.in_use(sim)[1],
+        queue=measures.waiting(sim),
         queue_scale=max(20, 4 * size),
         actual=size,
         wanted=measures.wanted(sim),
@@ -253,10 +260,11 @@ def _tile(sim: Simulation, worker: Worker, boss: Manager, record: WorkerRecord) 
     if record.state == "starting":
         fill = _progress(worker.ready_at - round(sim.params.startup * SECOND), worker.ready_at, sim.now)
     elif sim.params.routing == "central":
-        fill = next((_progress(task.start, task.end, sim.now) for task in record.tasks.values()), 0.0)
+        task = worker.task
+        fill = 0.0 if task is None else _progress(worker.began, worker.began + worker.duration(task), sim.now)
     else:
-        fill = min(1.0, record.load_shown(sim.now, boss.slack) / FULL)
-    suspicion, group = _suspicion(boss, record), boss.name if sim.params.leads else ""
+        fill = min(1.0, len(worker.held) / FULL)
+    suspicion, group = _suspicion(sim, boss, record), boss.name if sim.params.leads else ""
     suspicion = None if suspicion is None else round(suspicion, 2)
     return PoolWorker(worker.id, worker.name, health, fill, text, suspicion, record.state == "suspected", group)
 
@@ -284,7 +292,7 @@ def _notes(sim: Simulation) -> list[tuple[str, Tone]]:
     if lost := sim.meters.value("dead-letter"):
         notes.append((f"{lost:,} dead letters", "bad"))
     if outside := measures.stranded(sim):
-        notes.append((f"{plural(outside, 'task')} outside wait{'s' * (outside == 1)} for the coordinator", "warn"))
+        notes.append((f"{plural(outside, 'task')} wait{'s' * (outside == 1)} outside, for the coordinator", "warn"))
     if them.closed:
         notes.append((f"no more tasks come; {len(root.open):,} are left", "dim"))
     return notes
@@ -352,7 +360,7 @@ def _on_worker(sim: Simulation, worker: Worker) -> list[tuple[str, Tone]]:
     if found is None:
         return [*lines, ("nobody counts on it", "dim")]
     boss, record = found
-    if (suspicion := _suspicion(boss, record)) is not None:
+    if (suspicion := _suspicion(sim, boss, record)) is not None:
         silence = brief_duration(max(0, boss.ctx.steady - record.detector.last))
         what = "φ" if boss.detector == "phi" else "share of the timeout"
         tone: Tone = "warn" if record.state == "suspected" else "plain"

@@ -47,6 +47,8 @@ EVENT: dict[str, str] = {
     "deliver": "→",
     "lost": "✶",
     "drop": "✶",
+    "dropped": "✶",
+    "cut": "╱",
     "timer": "◷",
     "start": "◌",
     "join": "◌",

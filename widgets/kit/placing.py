@@ -21,6 +21,7 @@ _WRITTEN = (0.18, 0.3)  # nor when they took more than this share of the cells, 
 _FILLED = 0.42  # share of the cells that members of clusters may take
 _ASPECT = 2.0  # a cell is about twice as high as wide
 _AROUND = 5  # names around a circle take at most this part of the width at either side
+_INSIDE = 16  # of so few, one whose name has no room outside of the circle has it inside
 _IN_FULL = 8  # so many agents have their names in full
 
 
@@ -115,9 +116,11 @@ def _name(
     marks: dict[int, tuple[int, int, str]] = {}
     for node in nodes:
         found = _fit_name(name_text(node), spots[node.id], taken, written, width, height, outwards=outwards)
+        if found is None and outwards and len(nodes) <= _INSIDE:
+            found = _fit_name(name_text(node), spots[node.id], taken, written, width, height)
         if found is not None:
             names[node.id] = found
-        elif node.label:
+        elif node.label and not node.label.isdigit():  # among names a figure would be taken for one
             found = _fit_name(clip(clean(node.label), 2), spots[node.id], taken, written, width, height)
             if found is not None:
                 marks[node.id] = found

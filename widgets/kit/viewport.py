@@ -51,6 +51,7 @@ class Picture(NamedTuple):
     lines: list[Line]
     items: list[Hotspot]
     has_older: bool = False
+    parts: int = 1  # how many it shows
 
 
 def item_at(items: list[Hotspot], x: int, y: int) -> Hotspot | None:

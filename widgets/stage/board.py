@@ -130,7 +130,7 @@ def picture(board: Board, width: int, height: int) -> Picture:
     if height == 1:
         return Picture(lines, [])
     shape = _shape(board)
-    across, places, left_out = _choose(board, shape, width, height - 1)
+    across, places = _choose(board, shape, width, height - 1)
     each = (width - _GAP * (across - 1)) // across
     columns: list[list[Line]] = [[] for _ in range(across)]
     found: list[Hotspot] = []
@@ -141,7 +141,7 @@ def picture(board: Board, width: int, height: int) -> Picture:
         x = place.column * (each + _GAP)
         found += [Hotspot(1 + place.y + at, x, each, place.task.id) for at in range(len(block))]
         column += block
-    if left_out:
+    if len(columns[-1]) < height - 1 and (left_out := _left_out(board, places, each)):
         columns[-1] += [[] for _ in range(height - 2 - len(columns[-1]))]
         columns[-1].append(left_out)
     for y in range(max(len(column) for column in columns)):
@@ -154,10 +154,25 @@ def picture(board: Board, width: int, height: int) -> Picture:
     return Picture(lines, found)
 
 
+def _counts(board: Board) -> tuple[int, int]:
+    """How many tasks are known to be open, and how many closed; the board may hold only the newest."""
+    held = sum(_ended(task) for task in board.tasks)
+    ended = max(board.closed, held)
+    return max(len(board.tasks) - held, board.total - ended if board.closed else 0), ended
+
+
+def _left_out(board: Board, places: list[_TaskBox], width: int) -> Line:
+    """How many of the tasks that the title counts are not drawn."""
+    waiting, ended = _counts(board)
+    hidden, hidden_open = waiting + ended - len(places), waiting - sum(not _ended(one.task) for one in places)
+    detail = f": {count(hidden_open)} open, {count(hidden - hidden_open)} closed"
+    if hidden_open in (0, hidden):
+        detail = ", all open" if hidden_open else ", all closed"
+    return fill([(f"{FOLD} {count(hidden)} more", "dim")], [[(detail, "dim")]], width) if hidden else []
+
+
 def _title(board: Board, width: int) -> Line:
-    shown = sum(_ended(task) for task in board.tasks)
-    total, ended = max(board.total, len(board.tasks)), max(board.closed, shown)
-    waiting = max(len(board.tasks) - shown, total - ended if board.closed else 0)
+    total, (waiting, ended) = max(board.total, len(board.tasks)), _counts(board)
     counts = f"   {count(waiting)} open, {count(ended)} closed"
     whole: Line = [(f", {count(total)} in all", "dim")] if total > waiting + ended else []
     unit = f" in {clean(board.unit)}" if board.unit else ""
@@ -190,7 +205,7 @@ def _shape(board: Board) -> _Shape:
     )
 
 
-def _choose(board: Board, shape: _Shape, width: int, height: int) -> tuple[int, list[_TaskBox], Line]:
+def _choose(board: Board, shape: _Shape, width: int, height: int) -> tuple[int, list[_TaskBox]]:
     """As few tasks side by side as show everything, else as many as have room."""
     most = max(1, min(_MOST_ACROSS, (width + _GAP) // (_COLUMN + _GAP), len(board.tasks)))
     for across in range(1, most + 1):
@@ -198,9 +213,9 @@ def _choose(board: Board, shape: _Shape, width: int, height: int) -> tuple[int, 
         for spaced in (True, False):
             places = _arrange(board, shape, each, across, height, spaced)
             if places is not None:
-                return across, places, []
+                return across, places
     each = (width - _GAP * (most - 1)) // most
-    return most, *_squeeze(board, shape, each, most, height)
+    return most, _squeeze(board, shape, each, most, height)
 
 
 def _arrange(board: Board, shape: _Shape, width: int, across: int, height: int, spaced: bool) -> list[_TaskBox] | None:
@@ -211,7 +226,7 @@ def _arrange(board: Board, shape: _Shape, width: int, across: int, height: int, 
     return _pack(tasks, [_full(task, shape, width) for task in tasks], across, height, spaced)
 
 
-def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) -> tuple[list[_TaskBox], Line]:
+def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) -> list[_TaskBox]:
     """Shorter ladders, then a line for each open task, then fewer tasks. Closed ones keep a quarter of the room."""
     room = across * height
     tasks = _sorted(board)
@@ -250,16 +265,7 @@ def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) 
             column, y = column + 1, 0
         places.append(_TaskBox(task, column, y, 1))
         y += 1
-    hidden = len(tasks) - len(places)
-    places = _grow(places, full, across, height, int(bool(hidden)))
-    if not hidden:
-        return places, []
-    hidden_open = sum(not _ended(task) for task in tasks[len(places) :])
-    words = f"{FOLD} {count(hidden)} more"
-    detail = f": {count(hidden_open)} open, {count(hidden - hidden_open)} closed"
-    if hidden_open in (0, hidden):
-        detail = ", all open" if hidden_open else ", all closed"
-    return places, fill([(words, "dim")], [[(detail, "dim")]], width)
+    return _grow(places, full, across, height, int(len(places) < len(tasks)))
 
 
 def _most_even(tasks: Sequence[BoardTask], closed: int, shape: _Shape, width: int, across: int, height: int) -> int:
@@ -506,7 +512,7 @@ def _ladder(board: Board, task: BoardTask, width: int, room: int, longest: int =
     texts = min(30, max((cells(clean(task.bids[at].text)) + 2 for at in drawn if task.bids[at].text), default=0))
     free = width - 4 - names - 1 - 1 - figures - (2 + words if words else 0)
     length = max(min(free, 6), min(free - texts, longest))
-    scale = max((_size(task.bids[at].amount) for at in drawn), default=0.0)
+    scale = max((_size(bid.amount) for bid in task.bids), default=0.0)
     lines: list[Line] = []
     for at in shown:
         rung = rungs[at]

@@ -24,6 +24,7 @@ LEAST, TALLEST = 5, 7  # journeys that there is to be room for before they get m
 ROOM = 1.1  # times as much time as the journeys take
 SLANT = 3  # dots that a stroke goes to the side at least
 LEGEND = "╲ sent   1 2 came, and came again   ╱ receipt   ✓ the sender knows   ✕ lost"
+BRIEF_LEGEND = "╲ sent  1 came  2 again  ╱ receipt  ✓ known  ✕ lost"
 STEPS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 64_000, 128_000, 256_000)  # ms
 GONE = ("lost", "cut", "dropped")
 
@@ -89,6 +90,8 @@ def draw(part: Journeys, width: int, height: int, viewport: Viewport) -> Picture
         if mark.x < across:
             sheet.put(left + mark.x, top + mark.y, mark.text[: across - mark.x], mark.ink)
     _draw_times(sheet, Clock(0, window, 2 * across - SLANT), left, across, top + rows)
+    if len(shown) < sum(share.count for share in part.shares) and words >= 16:
+        sheet.put(width - 9, top + rows, f"{len(shown)} shown".rjust(9), "dim")
     return Picture(sheet.lines(), items)
 
 
@@ -108,11 +111,15 @@ def _draw_shares(sheet: Sheet, part: Journeys, width: int, height: int) -> int:
     for share in part.shares if row else ():
         start, done = round(done * width / total), done + share.count
         sheet.put(start, 0, share.glyph * (round(done * width / total) - start), f"{share.tone}~2")
-    if x + len(LEGEND) < width:
-        sheet.put(width - len(LEGEND), row, LEGEND, "dim")
-    elif height >= 16:
-        sheet.put(0, row + 1, LEGEND, "dim")
-    return row + 1 + (height >= 16)
+    has_line = height >= 16 or (height >= 8 and (height - row) % 2 == 1)  # no journey could use an odd one
+    for legend in (LEGEND, BRIEF_LEGEND):
+        if x + len(legend) < width:
+            sheet.put(width - len(legend), row, legend, "dim")
+            break
+        if has_line and len(legend) <= width:
+            sheet.put(0, row + 1, legend, "dim")
+            break
+    return row + 1 + has_line
 
 
 def _shortened(text: str, width: int) -> str:

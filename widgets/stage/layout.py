@@ -125,7 +125,8 @@ def _led(
 def _joined(above: Picture, below: Picture) -> Picture:
     """One picture below another."""
     lowered = [item._replace(y=item.y + len(above.lines)) for item in below.items if item.y < len(below.lines)]
-    return Picture([*above.lines, *below.lines], [*above.items, *lowered], above.has_older or below.has_older)
+    has_older = above.has_older or below.has_older
+    return Picture([*above.lines, *below.lines], [*above.items, *lowered], has_older, above.parts + below.parts)
 
 
 def _with_tree(parts: tuple[StagePart, ...], inner: int, height: int, viewport: Viewport, drawn: Drawn) -> Picture:
@@ -172,14 +173,14 @@ def _beside(
     for at, picture in enumerate(pictures):
         items += [Hotspot(y, x + left, size, key) for y, x, size, key in picture.items]
         left += widths[at] + GAP
-    return Picture(lines, items, any(picture.has_older for picture in pictures))
+    return Picture(lines, items, any(picture.has_older for picture in pictures), len(parts))
 
 
 def _above(parts: tuple[StagePart, ...], inner: int, height: int, viewport: Viewport, drawn: Drawn) -> Picture:
     lines: list[Line] = []
     items: list[Hotspot] = []
-    has_older = False
-    for at, (part, part_height) in enumerate(zip(parts, _stacked(parts, height), strict=True)):
+    has_older, heights = False, _stacked(parts, height)
+    for at, (part, part_height) in enumerate(zip(parts, heights, strict=True)):
         if part_height < 1:
             continue
         if lines:
@@ -190,7 +191,7 @@ def _above(parts: tuple[StagePart, ...], inner: int, height: int, viewport: View
         has_older = has_older or picture.has_older
         block = picture.lines + [[] for _ in range(part_height - len(picture.lines))]
         lines.extend([[(" ", "plain"), *fit_line(line, inner)] for line in block[:part_height]])
-    return Picture((lines + [[] for _ in range(height)])[:height], items, has_older)
+    return Picture((lines + [[] for _ in range(height)])[:height], items, has_older, sum(map(bool, heights)))
 
 
 def _cached(part: StagePart, width: int, height: int, viewport: Viewport, drawn: Drawn, at: int) -> Picture:

@@ -70,8 +70,12 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     for row in (*range(1, 1 + above), *range(2 + above, height - bool(tail))):
         if sheet.is_free(gutter + axis.now, row, 1):
             sheet.put(gutter + axis.now, row, "│", "faint")
-    items = []
+    items, folded = [], [line for line in part.lines if not line.name and line not in shown]
     for row, line in enumerate(shown, 2 + above):
+        _draw_states(sheet, part, line, row, axis)
+        for other in folded if line.name else ():
+            if other.id == line.id:
+                _draw_folded(sheet, part, other, row, axis)
         items += _draw_line(sheet, part, line, row, axis, viewport)
         if beside:
             sheet.put(gutter + across + 2, row, clip_clauses(clean(line.note), beside - 2), line.tone)
@@ -140,16 +144,19 @@ def _fitting(part: Lifelines, room: int, selected: str) -> tuple[list[Lifeline],
 
 
 def _draw_head(sheet: Sheet, part: Lifelines, width: int) -> None:
-    """The title, and at the right what the marks mean."""
+    """The title, and at the right what the marks mean; where not all have room, those of trouble."""
     title = clip_clauses(clean(part.title), width)
     sheet.put(0, 0, title, "title!")
     seen = {stretch.state for line in part.lines for stretch in line.stretches}
+    states, room = [part.legend[number] for number in sorted(seen)], width - cells(title) - 1
+    more = ""
+    while states and sum([cells(state.meaning) + 4 for state in states]) + len(more) > room:
+        states.remove(min(reversed(states), key=lambda state: (state.tone in ("warn", "bad"), state.tone != "dim")))
+        more = f" {FOLD}"
     legend: Line = []
-    for number in sorted(seen):
-        state = part.legend[number]
-        entry: Line = [("  ", "plain"), (state.glyph, state.tone), (f" {state.meaning}", "dim")]
-        if cells(title) + 1 + line_cells(legend) + line_cells(entry) <= width:
-            legend += entry
+    for state in states:
+        legend += [("  ", "plain"), (state.glyph, state.tone), (f" {state.meaning}", "dim")]
+    legend += [(more, "dim")] if states else []
     x = width - line_cells(legend)
     for text, ink in legend:
         sheet.put(x, 0, text, ink)
@@ -221,9 +228,12 @@ def _fill(sheet: Sheet, values: list[float], highest: float, axis: LinearAxis, d
             sheet.ground(x, rows - crest, 1, 1, ink)  # dots take the place of the crest, which would look like a gap
     peak = values.index(max(values))
     row, words = rows - ceil(eighths[peak] / 8), count(round(values[peak]))
-    is_apart = not sheet.cells[row][axis.left + peak - 1].isalnum()
-    if row > 0 and eighths[peak] and is_apart and sheet.is_free(axis.left + peak, row, len(words)):
-        sheet.put(axis.left + peak, row, words, "rose!")
+    if row < 1 or not eighths[peak]:
+        return
+    for x in range(axis.left + peak, axis.left + peak + 3):  # it may cover a line, but touch no word
+        if not any(map(str.isalnum, sheet.cells[row][x - 2 : x + len(words) + 1])) and x + len(words) <= sheet.width:
+            sheet.put(x, row, words, "rose!")
+            break
 
 
 def _at_columns(curve: Curve, axis: LinearAxis) -> list[float]:
@@ -241,13 +251,11 @@ def _at_columns(curve: Curve, axis: LinearAxis) -> list[float]:
 def _draw_line(
     sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: LinearAxis, viewport: Viewport
 ) -> list[Hotspot]:
-    """An agent's name, and its strip."""
+    """An agent's name, and its stretches that have a name or an outcome."""
     name = clip(clean(line.name), axis.left - 1)
     is_chosen = line.name == viewport.selected and bool(line.name)
     sheet.put(0, row, name, "chosen!" if is_chosen else f"@{line.id}!")
     items = [Hotspot(row, 0, cells(name), line.name)] if name else []
-    plain = [stretch for stretch in line.stretches if not stretch.name and not stretch.outcome]
-    _draw_states(sheet, part, plain, row, axis)
     named = [stretch for stretch in line.stretches if stretch.name or stretch.outcome]
     for at, stretch in enumerate(named):
         goes_on = stretch.end >= part.now and not stretch.outcome
@@ -256,14 +264,25 @@ def _draw_line(
         free = axis.column(named[at + 1].start) if at + 1 < len(named) else axis.across
         if right < 0 or stretch.end < axis.start:
             continue
+        if stretch.outcome and left < free <= right:  # the next one would cover what came of it
+            right = free - 1
         _draw_named(sheet, part.legend[stretch.state], stretch, row, axis, (left, right, free), viewport)
         if stretch.name and right > left:
             items.append(Hotspot(row, axis.left + left, right - left, stretch.name))
     return items
 
 
-def _draw_states(sheet: Sheet, part: Lifelines, stretches: list[StateSpan], row: int, axis: LinearAxis) -> None:
+def _draw_folded(sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: LinearAxis) -> None:
+    """A further row of an agent that has no room, in its first one: else it would seem to have been free."""
+    for stretch in line.stretches:
+        state, left = part.legend[stretch.state], max(0, axis.column(stretch.start))
+        right = axis.now + 1 if stretch.end >= part.now else axis.column(stretch.end)
+        sheet.put(axis.left + left, row, state.glyph * (right - left), state.tone)
+
+
+def _draw_states(sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: LinearAxis) -> None:
     """Each column shows what the agent was at in its middle, so of many short tasks a fair share is seen."""
+    stretches = [stretch for stretch in line.stretches if not stretch.name and not stretch.outcome]
     ends = [stretch.end for stretch in stretches]
     moments = [*map(axis.middle, range(axis.now)), part.now]
     x = 0

@@ -47,8 +47,12 @@ class Stage(LinedDrawing, can_focus=True):
             super().__init__()
             self.key = key
 
+    class PartsChanged(Message):
+        """More parts have room, or fewer."""
+
     def __init__(self) -> None:
         super().__init__()
+        self.shown = ""  # how many of the parts have room, where not all do
         self._view = StageView(title="", parts=())
         self._viewport = Viewport()
         self._items: list[Hotspot] = []
@@ -222,7 +226,11 @@ class Stage(LinedDrawing, can_focus=True):
 
         viewport = self._viewport if self.selected else self._viewport._replace(selected=self._marked, asked=False)
         parts = (self._tree or self._view.parts[0], *self._view.parts[1:])
-        lines, self._items, self._has_older = compose(parts, width, height, viewport, self._drawn)
+        lines, self._items, self._has_older, drawn = compose(parts, width, height, viewport, self._drawn)
+        shown = f"{drawn} of {len(parts)} pictures" if drawn < len(parts) and not self.selected else ""
+        if shown != self.shown:
+            self.shown = shown
+            self.post_message(self.PartsChanged())
         return lines
 
 
@@ -282,5 +290,11 @@ class StagePane(Pane):
         """Say nothing."""
         self._hint()
 
+    def on_stage_parts_changed(self, event: Stage.PartsChanged) -> None:
+        """Say how many have room."""
+        event.stop()
+        self._hint()
+
     def _hint(self) -> None:
-        self.corner = self._stage.hint if self.has_focus_within else ""
+        hint, shown = self._stage.hint if self.has_focus_within else "", self._stage.shown
+        self.set_corner(" · ".join(filter(None, (hint, shown))), shown)

@@ -106,10 +106,12 @@ def _head(pool: Pool, width: int) -> Line:
 
 def _figures(pool: Pool, width: int) -> Line:
     """How many workers there are and ought to be, and how long the queue is."""
-    missing = pool.wanted - pool.actual
+    missing = 0 if pool.wanted is None else pool.wanted - pool.actual
     ink = "warn!" if missing else "plain!"
-    if width < 50:
-        line: Line = [("pool ", "dim"), (count(pool.actual), ink), (f" of {count(pool.wanted)}  queue", "dim")]
+    if pool.wanted is None:
+        line: Line = [("queue", "dim")]
+    elif width < 50:
+        line = [("pool ", "dim"), (count(pool.actual), ink), (f" of {count(pool.wanted)}  queue", "dim")]
     else:
         line = [("wanted ", "dim"), (count(pool.wanted), "plain!"), (f" {GAUGE} ", "faint")]
         line += [("pool ", "dim"), (count(pool.actual), ink)]
