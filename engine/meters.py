@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from bisect import bisect_left
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
@@ -165,6 +166,7 @@ class Series:
         self.times: list[int] = []
         self.values: dict[str, list[float]] = {}
         self.expected: dict[str, list[float]] = {}
+        self.begun: dict[str, int] = {}  # when each had its first value
         self.turns: list[Turn] = []
         self.states: list[bytes] = []
 
@@ -179,7 +181,7 @@ class Series:
         """Remember a sample; a name that was not there before starts with zeros."""
         for name in sample:
             if name not in self.values:
-                self.values[name] = [0.0] * len(self.times)
+                self.values[name], self.begun[name] = [0.0] * len(self.times), now
         for name in expected:
             if name not in self.expected:
                 self.expected[name] = [math.nan] * len(self.times)
@@ -204,6 +206,11 @@ class Series:
     def __getitem__(self, name: str) -> tuple[float, ...]:
         """The samples of one value, oldest first; empty for an unknown name."""
         return tuple(self.values.get(name, ()))
+
+    def known(self, name: str) -> tuple[float, ...]:
+        """The same with NaN before the first value, for pictures: a latency that nobody has measured is not 0."""
+        unknown = bisect_left(self.times, self.begun.get(name, 0))
+        return (math.nan,) * unknown + self[name][unknown:]
 
     def names(self) -> Iterable[str]:
         """What is sampled."""

@@ -8,7 +8,9 @@ import pytest
 from msgspec.structs import replace
 from textual.geometry import Region
 
+from engine.meters import Series
 from engine.views.panes import MetricView
+from engine.views.words import NO_VALUE
 from tests import view_factories as make
 from tests.test_widgets import bench, screen
 from widgets.figures import FigureGrid, draw_figure, grid_for, most_telling
@@ -187,3 +189,42 @@ async def test_two_runs_are_compared_in_a_table_unless_one_turns_it() -> None:
         await pilot.press("v")
         assert " ≠ 12.0" in screen(pane.figures)[1]
         assert any("⠂" in line or "⡀" in line or "⠄" in line for line in screen(pane.figures)[2:])
+
+
+def test_a_mark_makes_no_notch_in_the_crest() -> None:
+    flat = replace(RISES, series=(1.0,) * 8, marks=((1_000_000, "✕", "bad"),))
+    assert drawn(flat)[1:3] == [" ████████", " █✕██████"]
+
+
+def test_a_mark_hides_no_other() -> None:
+    lines = drawn(replace(RISES, marks=((0, "✕", "bad"), (1, "╱", "bad"))))
+    assert [line[1] for line in lines[1:]] == ["✕", "╱", "┊", "▄"]
+
+
+def test_a_name_that_is_cut_keeps_its_last_word() -> None:
+    figure = replace(RISES, label="PBFT: commit latency p50", value="0.26", unit="s")
+    assert drawn(figure, 18, 6, 2)[1] == " laten… p50 0.26 s"
+
+
+def test_before_its_first_value_a_figure_is_not_drawn_as_nothing() -> None:
+    series = Series()
+    series.add(0, {})
+    series.add(1, {"latency": 2.0})
+    assert drawn(replace(RISES, series=series.known("latency")))[-1] == "     ████"
+
+
+async def test_a_narrow_table_keeps_seconds_and_gives_no_unit_to_no_value() -> None:
+    pane = MetricsPane()
+    async with bench(pane, size=(36, 5)) as (_, pilot):
+        slow = replace(RISES, label="mean interval of blocks", unit="s")
+        pane.show((slow, replace(slow, value=NO_VALUE), replace(RISES, unit="payments")))
+        await pilot.pause()
+        assert [line.split()[-1] for line in screen(pane.table)[:3]] == ["s", NO_VALUE, "8"]
+
+
+async def test_a_narrow_pane_still_says_how_many_figures_there_are() -> None:
+    pane = MetricsPane()
+    async with bench(pane, size=(38, 11)) as (_, pilot):
+        pane.show(make.metrics_view())
+        await pilot.pause()
+        assert "2 of 6" in screen(pane)[0]

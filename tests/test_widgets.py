@@ -871,6 +871,16 @@ async def test_narration_keeps_the_newest_sentence_in_sight() -> None:
         assert max(map(len, lines)) <= 38
 
 
+async def test_the_story_never_begins_with_the_tail_of_a_sentence() -> None:
+    pane = NarrationPane()
+    async with bench(pane, size=(30, 4)) as (_, pilot):
+        pane.show((NarrationLine(0, "A finds a block at height 17."), NarrationLine(0, "B finds another one as well.")))
+        await pilot.pause()
+        body = pane.query_one(LineList)
+        assert body.text_of(0).strip() == "0.0   A finds a block…"
+        assert "height 17." in body.whole_text
+
+
 def said(width: int, **options: Any) -> str:
     paused = options.pop("paused", False)
     return "".join(text for text, _ in compose_status(make.status(**options), "4×", paused, width))

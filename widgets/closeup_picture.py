@@ -235,8 +235,7 @@ def _picture(plan: CloseupLayout, moment: int | None) -> list[Line]:
         area.dot(others.median, "plain!", 1, reach)
     area.dot(_theory(plan), "plain")
     area.dot(metric.rival_series, "warn!", 1, share)
-    for time, glyph, meaning in metric.marks:
-        area.mark(time / plan.span, glyph, meaning)
+    area.mark(metric.marks, plan.span)
     now = round(plan.across * share)
     for y in range(plan.rows):
         if sheet.is_free(now, y, 1):

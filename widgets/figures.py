@@ -17,7 +17,7 @@ from widgets.kit.glyphs import CURSOR, DIFFERS, GAUGE
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.numerals import NUMERALS, numeral
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, wrap
+from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, fit_line, wrap
 
 LEAST_WIDTH, LEAST_HEIGHT = 18, 6  # of one of several figures, with two lines of words, and a blank beside and below
 GOOD_WIDTH, GOOD_HEIGHT = 36, 9  # of one of more than …
@@ -65,12 +65,17 @@ def most_telling(metrics: tuple[MetricView, ...]) -> list[tuple[MetricView, Tone
 
 def has_changed(metric: MetricView) -> bool:
     """Whether there is a course to be seen."""
-    return any(value != metric.series[0] for value in metric.series)
+    return len({value if isfinite(value) else 0.0 for value in metric.series}) > 1
 
 
 def says_nothing(metric: MetricView) -> bool:
     """Whether there is neither a value nor a course yet."""
     return metric.value == NO_VALUE and not metric.series
+
+
+def unit_of(metric: MetricView) -> str:
+    """What stands behind the value; nothing while there is none."""
+    return clean(metric.unit) if {metric.value, metric.rival} - {NO_VALUE, ""} else ""
 
 
 def draw_figure(metric: MetricView, tone: Tone, width: int, height: int, head: int = 1, chosen: str = "") -> list[Line]:
@@ -79,24 +84,25 @@ def draw_figure(metric: MetricView, tone: Tone, width: int, height: int, head: i
     sheet = Sheet(width, height - head)
     words = [fit_line(line, width) for line in _head(metric, width, head, chosen)]
     if not metric.series:
-        _draw_number(sheet, metric.value)
+        _draw_value(sheet, clean(metric.value))
         return words + sheet.lines()
     area = Area(sheet, 1, *_scale(metric))
     area.band(metric.theory_series)
     area.fill(metric.series, tone)
     area.dot(metric.theory_series, "plain")
     area.dot(metric.rival_series, "warn!", 1)
-    for moment, glyph, meaning in metric.marks:
-        area.mark(moment / max(1, metric.span), glyph, meaning)
+    area.mark(metric.marks, metric.span)
     return words + sheet.lines()
 
 
-def _draw_number(sheet: Sheet, value: str) -> None:
-    """A value that has no course stands large in the place of one, if it is a number that fits."""
+def _draw_value(sheet: Sheet, value: str) -> None:
+    """A value that has no course stands in the place of one: large, if it is a number that fits."""
     digits = value.removesuffix("%")
     rows = numeral(digits) if digits and set(digits) <= NUMERALS.keys() else ()
     if not rows or len(rows) > sheet.height or len(rows[0]) >= sheet.width:
         sheet.put(1, sheet.height - 1, "·" * (sheet.width - 1), "faint")
+        if value != NO_VALUE and cells(value) == len(value):
+            sheet.put(1, (sheet.height - 1) // 2, fit(value, sheet.width - 1, "center"), "title!")
         return
     for y, row in enumerate(rows, (sheet.height - len(rows) + 1) // 2):
         sheet.put((sheet.width - len(row) + 1) // 2, y, row, "dim")
@@ -112,7 +118,7 @@ def _scale(metric: MetricView) -> tuple[float, float]:
 
 def _head(metric: MetricView, width: int, head: int, chosen: str) -> list[Line]:
     """The name; at the right of the last line the value, and beside it what theory says, where there is room for it."""
-    label, value, unit = clean(metric.label), clean(metric.value), clean(metric.unit)
+    label, value, unit = clean(metric.label), clean(metric.value), unit_of(metric)
     above, *more = wrap(label, width - 1) if head > 1 else ("", label)
     name = " ".join(more)
     if metric.rival and metric.rival != metric.value:
@@ -126,8 +132,9 @@ def _head(metric: MetricView, width: int, head: int, chosen: str) -> list[Line]:
         value = f"{value} {unit}"
     mark, ink = (CURSOR, chosen) if chosen else (" ", "plain")
     free = width - 1 - cells(said) - cells(value)
-    if head > 1 and cells(name) >= free and " " in name:
-        name = name.rpartition(" ")[0]  # rather a word less than half of one
+    front, _, end = name.rpartition(" ")
+    if front and cells(name) >= free > cells(end) + 2:  # the last word tells it from its like: p50, p99
+        name = f"{clip(front, free - cells(end) - 2)} {end}"
     last: Line = [(fit(name, free - 1) + " " if name else " " * free, ink), (said, "dim"), (value, "title")]
     return [[(mark, ink), (above, ink)], [(" ", ink), *last]] if head > 1 else [[(mark, ink), *last]]
 
@@ -215,8 +222,7 @@ class Figures(LinedDrawing, can_focus=True):
         """What the chosen figure means, in so many lines at most; of more than fits, the beginning."""
         metric = self._order[self._place()][0]
         theory = f"; theory: {metric.theory}" if metric.theory else ""
-        words = wrap(clean((metric.help or metric.name) + theory), max(10, width))
-        return words if len(words) <= lines else (*words[: lines - 1], clip(" ".join(words[lines - 1 :]), width))
+        return clip_lines(wrap(clean((metric.help or metric.name) + theory), max(10, width)), lines, width)
 
     def _place(self) -> int:
         """Where the chosen figure stands in the order."""

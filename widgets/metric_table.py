@@ -7,15 +7,16 @@ from math import isfinite, nan
 from typing import Any, ClassVar
 
 from engine.views.panes import MetricView
+from widgets.figures import SYMBOL, unit_of
 from widgets.kit.canvas import BRAILLE, spark
 from widgets.kit.glyphs import ALIKE, DIFFERS
 from widgets.kit.linelist import LineList
-from widgets.kit.text import Line, cells, clean, fit, wrap
+from widgets.kit.text import Line, cells, clean, clip_lines, fit, wrap
 
 _THEORY, _THEORY_SHORT = "  ┈┈ theory ", "  ┈┈ "
 _VALUE = 16  # most columns of a figure …
 _BRIEF, _ROOMY = 9, 100  # … and of one beside that of another run, where a line has fewer columns than this
-_SPARK = (8, 36)  # least and most columns of a course
+_SPARK = (6, 36)  # least and most columns of a course
 _THIN = 0x47  # the left one of the two columns of dots of a cell
 COURSE, RIVAL = "⠒⠒", "⠂⠂"
 """How the courses of two runs look, for a legend: the second one has single dots."""
@@ -94,8 +95,9 @@ class MetricTable(LineList):
                 theory, self._before_theory = 0, ""  # two courses say more than the words of a theory, and names, too
             rest -= theory + len(self._before_theory)
         missing = names - label
-        if missing > rest:  # a figure says less without its name than without its unit
-            rest, unit = rest + (unit + 1 if unit else 0), 0
+        if missing > rest:  # a figure says less without its name than without its unit, unless that is a symbol
+            symbol = max([len(one.unit) for one in self._metrics if len(one.unit) <= SYMBOL], default=0)
+            rest, unit = rest + unit - symbol + (unit > 0 and not symbol), symbol
         label += max(0, min(missing, rest))
         rest -= missing
         course = min(_SPARK[1], rest) if rest >= _SPARK[0] else 0
@@ -136,7 +138,8 @@ class MetricTable(LineList):
         if rival:
             line.extend(_beside(metric, rival))
         if unit:
-            line.append((" " + fit(clean(metric.unit), unit), "dim"))
+            said = unit_of(metric)
+            line.append((" " + fit("" if unit <= SYMBOL < len(said) else said, unit), "dim"))
         if metric.theory and theory:
             line.append((self._before_theory, "faint"))
             line.append((fit(clean(metric.theory), theory, "right"), "dim"))
@@ -144,25 +147,22 @@ class MetricTable(LineList):
 
     def draw_footer(self, y: int, width: int) -> Line:
         """The chosen figure's help; of one without room for all of it, the beginning."""
-        lines = self._help()
-        if self.footer == 1 < len(lines):
-            lines = (" ".join(lines),)
+        lines = clip_lines(self._help(), self.footer, width - 2)
         return [(" ", "plain"), (lines[y], "dim")] if y < len(lines) else []
 
 
 @lru_cache(maxsize=256)
 def _course_bits(series: tuple[float, ...], theory: tuple[float, ...], width: int) -> tuple[bytes, bytes]:
-    low, high = _scale((*series, *[value for value in theory if value == value]))
+    low, high = _scale(tuple(filter(isfinite, (*series, *theory))))
     expected = bytes(spark(theory, width, low, high)) if theory else bytes(width)
     return bytes(spark(series, width, low, high)), expected
 
 
 def draw_course(series: tuple[float, ...], theory: tuple[float, ...], width: int) -> Line:
     """A series as a row of `width` cells; where theory runs elsewhere it is drawn dim, with gaps."""
-    values = tuple([value for value in series if isfinite(value)])
-    if not values:
+    if not any(map(isfinite, series)):
         return [("·" * width, "faint")]
-    measured, expected = _course_bits(values, _numbers(theory), width)
+    measured, expected = _course_bits(_numbers(series), _numbers(theory), width)
     line: Line = []
     for at in range(width):
         if measured[at]:

@@ -24,6 +24,7 @@ class MetricsPane(Pane):
     panes stand one at a time or two runs are compared. Zoomed, it shows the chosen figure large."""
 
     PANE_TITLE: ClassVar[str] = "Metrics"
+    FOLDS: ClassVar[int] = 12
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("v", "next_face", "Face", show=False, id="metrics.face", tooltip="Pictures or a table"),
     ]
@@ -152,7 +153,10 @@ class MetricsPane(Pane):
             self.corner = "{} of {} · ↑↓ others · ←→ time".format(*self.closeup.place)
             return
         shown, total = self.figures.counted
-        self.corner = f"{shown} of {total}" if self.figures.display and shown < total else ""
+        if self.figures.display and shown < total:
+            self.set_corner(f"{shown} of {total}", f"{shown}/{total}")
+        else:
+            self.corner = ""
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:
         """The figure in that row is selected."""

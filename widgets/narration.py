@@ -9,10 +9,10 @@ from textual.message import Message
 
 from engine.views.panes import NarrationLine
 from engine.views.tone import Tone
-from widgets.kit.glyphs import TONE
+from widgets.kit.glyphs import ELLIPSIS, TONE
 from widgets.kit.linelist import LineList
 from widgets.kit.pane import Pane
-from widgets.kit.text import Line, clean, fit, seconds, wrap
+from widgets.kit.text import Line, clean, clip_lines, fit, seconds, wrap
 
 _LEAST_TIME = 5  # columns of the time: the lines are not broken anew in the first hundred seconds
 
@@ -24,6 +24,8 @@ class _Row(NamedTuple):
     tone: Tone
     newest: bool
     number: int  # of the sentence
+    words: tuple[str, ...]  # all rows of that …
+    at: int  # … and which of them this is
 
 
 class NarrationList(LineList):
@@ -33,7 +35,7 @@ class NarrationList(LineList):
         super().__init__(follows=True)
         self._lines: tuple[NarrationLine, ...] = ()
         self._rows: list[_Row] = []
-        self._wrapped_for: Any = None
+        self._width = 0  # of the words
 
     def show(self, lines: tuple[NarrationLine, ...]) -> None:
         """Draw these sentences, oldest first."""
@@ -98,12 +100,13 @@ class NarrationList(LineList):
     def _lay_out(self) -> None:
         rows: list[_Row] = []
         gutter = max(_LEAST_TIME, 1 + len(seconds(max([line.time for line in self._lines], default=0), 1)))
-        width = self.size.width - gutter - 5  # the mark between blanks; a blank and the scroll bar
+        self._width = max(8, self.size.width - gutter - 5)  # the mark between blanks; a blank and the scroll bar
         last = len(self._lines) - 1
         for number, line in enumerate(self._lines):
             time, mark = seconds(line.time, 1), TONE[line.tone]
-            for words in wrap(clean(line.text), max(8, width)):
-                rows.append(_Row(time.rjust(gutter), mark, words, line.tone, number == last, number))
+            words = wrap(clean(line.text), self._width)
+            for at, text in enumerate(words):
+                rows.append(_Row(time.rjust(gutter), mark, text, line.tone, number == last, number, words, at))
                 time = mark = ""
         self._rows = rows
         self.rows = len(rows)
@@ -118,13 +121,30 @@ class NarrationList(LineList):
         """What to say before anything has happened."""
         return "nothing to tell yet"
 
+    def _as_seen(self, index: int) -> _Row:
+        """A row. Of a sentence that the upper edge cuts, the beginning is shown rather than the end; but not of one
+        that is higher than the pane, whose end could never be read."""
+        row = self._rows[index]
+        above = self.top - (index - row.at)
+        if not 0 < above <= row.at:
+            return row
+        if len(row.words) > self.room:
+            return row._replace(mark=ELLIPSIS) if index == self.top else row
+        words = clip_lines(row.words, len(row.words) - above, self._width)
+        return self._rows[index - above]._replace(text=words[row.at - above])
+
+    @property
+    def whole_text(self) -> str:
+        """All sentences, none of them cut."""
+        return "\n".join(f"{row.time} {row.mark:1} {row.text}" for row in self._rows)
+
     def row_key(self, index: int) -> Any:
         """A row is its own key."""
-        return self._rows[index]
+        return self._as_seen(index)
 
     def draw_row(self, index: int, width: int) -> Line:
         """Time, mark, words."""
-        row = self._rows[index]
+        row = self._as_seen(index)
         tone = row.tone if row.tone != "plain" or row.newest else "dim"
         strong = "!" if row.newest else ""
         return [

@@ -53,7 +53,7 @@ def metric_view(
 ) -> MetricView:
     """A figure for the metrics pane, with its course over time where the scenario samples it. Beside each
     sample stands what theory said then."""
-    points = series[spec.name]
+    points = series.known(spec.name)
     step = max(1, len(points) // SERIES_POINTS)
     points = tuple(points[::step])
     says = says or Theory()

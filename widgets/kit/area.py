@@ -24,12 +24,13 @@ class Area:
     """A sheet from column `left` on, with values from `low` to `high`; those beyond are at its edge. Courses take the
     first `share` of the width."""
 
-    __slots__ = ("height", "high", "left", "low", "sheet", "width")
+    __slots__ = ("_crests", "height", "high", "left", "low", "sheet", "width")
 
     def __init__(self, sheet: Sheet, left: int, low: float, high: float) -> None:
         self.sheet, self.left = sheet, left
         self.width, self.height = sheet.width - left, sheet.height
         self.low, self.high = low, high
+        self._crests: dict[int, int] = {}  # column → the uppermost row that is filled
 
     def _share(self, value: float) -> float:
         """How high a value stands, from 0 to 1."""
@@ -52,6 +53,7 @@ class Area:
                     _, slash, ground = inks[y][x].partition("/")
                     ink += slash + ground
                 cells[y][x], inks[y][x] = glyph, ink
+            self._crests[x] = y
 
     def band(self, values: Sequence[float], share: float = 1.0) -> None:
         """Lay a lighter ground where a course would be that is as these values say."""
@@ -85,15 +87,19 @@ class Area:
             else:
                 self.sheet.put(x, y, _DOTS[level % 4], ink)
 
-    def mark(self, share: float, glyph: str, tone: Tone) -> None:
-        """Mark a moment, as a share of the width, with a thin line from there down to the course."""
-        x = self.left + min(self.width - 1, int(share * self.width))
-        for y in range(1, self.height):
-            if self.sheet.cells[y][x] in EIGHTHS[1:] or self.sheet.cells[y][x] == USUAL_FILLED:
-                break
-            self.sheet.put(x, y, "┊", f"{tone}~2")
-        is_free = self.sheet.cells[0][x] == " " and "/" not in self.sheet.inks[0][x]
-        self.sheet.put(x, 0, glyph, f"{tone}!" if is_free else f"{tone}!/{tone}~4")  # cut out of what is as bright
+    def mark(self, marks: Iterable[tuple[int, str, Tone]], span: int) -> None:
+        """Mark moments of a span, each with a thin line down to the course; those of one column stand one below
+        another. None stands on the crest, which would seem to dip there."""
+        columns: dict[int, dict[str, Tone]] = {}
+        for moment, glyph, tone in marks:
+            columns.setdefault(self.left + min(self.width - 1, moment * self.width // max(1, span)), {})[glyph] = tone
+        for x, tones in columns.items():
+            crest = self._crests.get(x, self.height)
+            rows = [y for y in range(self.height) if y != crest]
+            for y, (glyph, tone) in zip(rows, list(tones.items())[-len(rows) :], strict=False):
+                self.sheet.put(x, y, glyph, f"{tone}!" if y < crest else f"{tone}!/turned")
+                for below in range(y + 1, crest):
+                    self.sheet.put(x, below, "┊", f"{tone}~2")
 
     def _row(self, value: float) -> int:
         return self.height - 1 - min(self.height - 1, int(self.height * self._share(value)))

@@ -105,6 +105,13 @@ def wrap(text: str, width: int) -> tuple[str, ...]:
     return tuple(lines)
 
 
+def clip_lines(lines: tuple[str, ...], most: int, width: int) -> tuple[str, ...]:
+    """The lines of a wrapped text; of more than `most` the first ones, and an ellipsis after a whole word."""
+    if len(lines) <= most:
+        return lines
+    return (*lines[: most - 1], wrap(lines[most - 1], width - 1)[0].rstrip(",;:.") + ELLIPSIS)
+
+
 def seconds(micros: int, places: int = 2) -> str:
     """Virtual time in seconds, with thousands separated."""
     return f"{micros / 1_000_000:,.{places}f}"
