@@ -148,7 +148,7 @@ def _ledgers(
     if again := sum([AGAIN in column or AFTER_ALL in column for column in zip(*rows, strict=True)]):
         shares.append(Share("back in a block", again, "warn", "▓"))
     if unmade := most.count(NEVER_ASKED):
-        shares.append(Share("not made by its payer", unmade, "dim", "–"))
+        shares.append(Share("never made", unmade, "dim", "–"))
     count = len(rows)
     return Ledgers(
         title="payments",

@@ -15,7 +15,7 @@ from widgets.kit.text import line_cells
 from widgets.kit.viewport import AT_EASE, Viewport
 from widgets.stage.chain import draw, natural_width
 from widgets.stage.lanes import arrange, step
-from widgets.stage.race import marks_text
+from widgets.stage.race import fork_of, marks_text, race
 
 
 def texts(view: Chain, width: int = 100, height: int = 20, viewport: Viewport = AT_EASE) -> list[str]:
@@ -339,3 +339,10 @@ def test_no_two_branches_of_a_lane_overlap(view: Chain, room: int) -> None:
         assert all(end < start for (_, end), (start, _) in pairwise(spans))
     drawn = [block.id for branch in tree.branches for block in branch.blocks]
     assert sorted(drawn) == sorted(block.id for block in view.blocks)
+
+
+def test_the_race_counts_the_histories_that_have_no_room() -> None:
+    others = [line("m1", 2, f"{name}2", "stale", 3) for name in "abc"]
+    view = chain(main(5), *others, tips={"m4": (0,), "a2": (1,), "b2": (2,), "c2": (3,)})
+    blocks = {block.id: block for block in view.blocks}
+    assert race(view, blocks, fork_of(view, blocks), 60, 2)[-1][-1] == ("  ⋯ 2 more", "dim")

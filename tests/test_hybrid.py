@@ -222,7 +222,7 @@ def test_a_committee_passes_what_every_scenario_has_to(check: Check) -> None:
 def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justified_one() -> None:
     sim = played(until=100)
     final = sim.metrics()["finalised_height"]
-    lines = ["".join(text for text, _ in line) for line in compose((views.chain(sim),), 118, 12).lines]
+    lines = ["".join(text for text, _ in line) for line in compose(views.stage(sim).parts[:1], 118, 12).lines]
     left, right = next(line for line in lines if f"◆{final}" in line).split("║")
     assert left.split()[-1] == f"◆{final}" and right.split()[0] == f"◈{final + 3}"
     assert any("final ║ may still change" in line for line in lines)

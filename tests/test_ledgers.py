@@ -65,7 +65,7 @@ def test_where_not_all_is_said_each_sign_keeps_its_meaning() -> None:
 
 def test_of_very_many_things_the_latest_are_shown() -> None:
     lines = texts(draw(view(bytes([0] * 100 + [1] * 40)), 47, 4, AT_EASE))
-    assert lines[1] == "node-1 " + "█" * 40
+    assert lines[1] == "node-1 ⋯" + "█" * 39
 
 
 def test_no_time_is_cut_at_the_edge() -> None:
@@ -92,3 +92,9 @@ def test_it_fits_whatever_the_room(width: int, height: int, agents: int, things:
 def test_times_on_the_axis_are_round_whenever_things_were_asked_for() -> None:
     odd = replace(view(bytes(20)), times=tuple(range(300_000, 94 * SECOND, 4_700_000)))
     assert re.findall(r"┴(\w+)", "".join(texts(draw(odd, 70, 6, AT_EASE)))) == ["0s", "20s", "40s", "60s", "80s"]
+
+
+def test_it_says_when_agents_or_counts_are_left_out() -> None:
+    part = view(*[bytes([1, 1])] * 4, bytes([0, 0]), *[bytes([1, 0])] * 2)
+    assert texts(draw(part, 56, 3, AT_EASE))[0].endswith("3 waiting  6 of 7 shown")
+    assert texts(draw(part, 30, 3, AT_EASE))[0] == "█ 2 settled ⋯     6 of 7 shown"

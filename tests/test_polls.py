@@ -45,6 +45,11 @@ def test_of_too_many_voters_it_is_said_how_many_voted_how() -> None:
     assert drawn(part, 60, 4)[2] == "slot 1  p-1  ✕ 100 ● 300   chosen"
 
 
+def test_in_little_room_voters_keep_their_numbers_and_the_legend_what_is_seen() -> None:
+    part = Polls("votes of all of them", ("v1", "v2", "v3"), (Poll("slot 10", "p-1 1", bytes([2, 2, 1]), ""),), LEGEND)
+    assert drawn(part, 36, 3) == ["votes of all of them     ● yes  ✕ no", "                123", "slot 10  p-1 1  ✕✕●"]
+
+
 def test_what_polls_are_about_can_be_selected() -> None:
     picture = polls.draw(PART, 60, 6, AT_EASE)
     assert [(item.y, item.key) for item in picture.items] == [(2, "slot 1"), (4, "slot 2")]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.views.tour import Choice, TourView
 from widgets.kit.drawing import Drawing
-from widgets.kit.glyphs import NO, YES
+from widgets.kit.glyphs import FOLD, NO, YES
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, fit, line_cells, wrap
 
@@ -71,7 +71,9 @@ def panel(view: TourView, caps: tuple[Cap, ...], width: int, height: int) -> lis
         seen.pop(0)
     left -= sum(map(len, seen)) + bool(seen)
     still: list[Line] = [_marked(AHEAD, "faint", text, "dim", room)[0] for text in view.still]
-    still = [[("still to come", "faint")], *still[: left - 2]] if still and left > 2 else []
+    if len(still) > left - 2 > 0:
+        still[left - 3 :] = [[(f"{FOLD} {len(still) - left + 3} more", "dim")]]
+    still = [[("still to come", "faint")], *still] if still and left > 2 else []
     body = _spaced([*head, [line for block in seen for line in block], *now])
     gap = height - len(body) - len(still) - len(foot) - bool(still)
     lines = [*body, *([[]] * max(0, gap)), *still, *([[]] if still else []), *foot]

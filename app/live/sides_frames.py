@@ -60,7 +60,12 @@ class RunsFramer(Framer):
             health = next((one.health for one in same if one.health != Health.UP), Health.UP)  # whatever befalls any
             cells = tuple([cell for one in same for cell in one.cells[:2]])
             rows.append(replace(row, health=health, state=state, cells=cells))
-        return AgentsView(tuple([column for crowd in crowds for column in crowd.columns[:2]]), tuple(rows))
+        columns = [
+            replace(column, key=f"{name} {column.key}", title=f"{name} {column.title}")
+            for name, crowd in zip(self.names, crowds, strict=True)
+            for column in crowd.columns[:2]
+        ]
+        return AgentsView(tuple(columns), tuple(rows))
 
     def crowds(self) -> tuple[AgentsView, ...]:
         """The agents of each."""

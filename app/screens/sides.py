@@ -18,6 +18,7 @@ class SidesScreen(LiveScreen):
     def __init__(self, whole: SideBySide, driver: Driver, session: Session) -> None:
         super().__init__(driver, session, SidesFramer(whole, *[history.sim for history in driver.runs.histories]))
         self._whole = whole
+        self._messages.heading = f"{whole.labels[0]}: messages"  # those of the other sides are not drawn
         self._leaving = ("", 0.0)  # how somebody was about to leave, and when
 
     @property

@@ -90,12 +90,13 @@ def _quoted(winner: str | None) -> str:
 
 def _row(tally: Tally, rule: str, count: Count) -> RuleRow:
     has_winner = count.winner is not None and bool(tally.votes)
+    is_level = count.is_tied and count.scores.count(max(count.scores)) > 1  # not in an earlier round of a run-off
     return RuleRow(
         rule,
         tuple(map(float, count.scores)),
         tally.candidates.index(count.winner) if has_winner else -1,
         about=help_of(RULES[rule]),
-        note=f"({count.needed:,} to pass)" if count.needed else "tie" if count.is_tied and has_winner else "",
+        note=f"({count.needed:,} to pass)" if count.needed else "tie" if is_level and has_winner else "",
         full=tally.profile(rule).eligible if rule in MAJORITIES else 0,
         is_binding=rule == tally.rule,
     )

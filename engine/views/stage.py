@@ -267,6 +267,7 @@ class SpaceTime(Struct, frozen=True):
     now: int
     window: int
     cut: int = -1  # since when a partition separates the lanes; −1 while none does
+    agents: int = 0  # in the run: there may be more than lanes
 
 
 class Hearing(Struct, frozen=True):

@@ -117,7 +117,8 @@ def spacetime(
     agent: without it, landmarks do. `notes` has a few words for an agent, their tone, and whether the agent leads:
     without it, agents have their titles.
     """
-    lanes = sim.present() if lanes is None else lanes
+    present = sim.present()
+    lanes = present if lanes is None else lanes
     kinds = kinds or kinds_of(sim)
     window = window or round(max(SHORTEST, DELAYS * sim.params.latency) * SECOND)
     on = frozenset(lanes)
@@ -141,7 +142,9 @@ def spacetime(
         state = sim.health(agent)
         since = down.get(agent, 0) if state in (Health.CRASHED, Health.FAILED) else -1
         tracks.append(TimeLane(agent, sim.names[agent], state, words, tone, leads, since, groups.get(agent, 0)))
-    return SpaceTime("messages", tuple(tracks), tuple(passages), tuple(found), tuple(kinds), sim.now, window, cut)
+    return SpaceTime(
+        "messages", tuple(tracks), tuple(passages), tuple(found), tuple(kinds), sim.now, window, cut, len(present)
+    )
 
 
 def kinds_of(sim: Simulation) -> Sequence[MessageKind]:

@@ -9,7 +9,7 @@ from engine.history.describe import plural, some
 from engine.simulation import Simulation
 from engine.views.headline import BROKEN
 from engine.views.panes import Headline
-from engine.views.stage import Chain, Curve, MatrixCell, Plot, Poll, Polls, StageView, Words
+from engine.views.stage import Curve, MatrixCell, Plot, Poll, Polls, StageView, Words
 from scenarios.hybrid.committee import CommitteeNode
 from scenarios.hybrid.gadget import GadgetNode
 from scenarios.hybrid.measures import conflicts, guilty, nodes, slashable, witness
@@ -21,28 +21,24 @@ LEGEND = (MatrixCell("·", "unsigned", "dim"), MatrixCell("●", "signed", "good
 
 
 def stage(sim: Simulation) -> StageView:
-    """The chain; below it the signatures, and the guilty or else how far finality lags behind."""
+    """The chain with all nodes' checkpoints; below it the signatures, and the guilty or else how finality lags."""
     node = witness(sim)
     assert isinstance(node, (GadgetNode, CommitteeNode))
     blame = Words("provably guilty", tuple([(f"{sim.names[one]} {what}", "bad") for one, what in guilty(sim).items()]))
     signed = _votes(sim, node) if isinstance(node, GadgetNode) else _log(sim, node)
-    parts = chain(sim), signed, blame if blame.lines else heights(sim)
-    return StageView("The chain, and what is final", parts, height="low")
-
-
-def chain(sim: Simulation) -> Chain:
-    """The fork view, with the checkpoints that some node holds for justified or final."""
-    return replace(
-        mining.fork_view(sim), final=witness(sim).final.height, checkpoint_every=sim.params.checkpoint_every,
+    chain = replace(
+        mining.fork_view(sim), final=node.final.height, checkpoint_every=sim.params.checkpoint_every,
         justified=frozenset([one.justified.id.hex() for one in nodes(sim)]),
         finalised=frozenset([one.final.id.hex() for one in nodes(sim)]),
     )  # fmt: skip
+    parts = chain, signed, blame if blame.lines else heights(sim)
+    return StageView("The chain, and what is final", parts, height="low")
 
 
 def heights(sim: Simulation) -> Plot:
-    """The height of the chain, and those that follow it in steps."""
+    """The height of the chain, and those that follow it in steps, in the colours of their checkpoints."""
     times = tuple([time / SECOND for time in sim.series.times])
-    names = {"mined": "height", "justified": "justified_height", "final": "finalised_height"}
+    names = {"justified": "justified_height", "final": "finalised_height", "mined": "height"}
     return Plot("heights", "s", "", tuple([Curve(label, times, sim.series[name]) for label, name in names.items()]))
 
 
@@ -60,7 +56,8 @@ def _votes(sim: Simulation, node: GadgetNode) -> Polls:
         span = link.span(sim.params.checkpoint_every)
         words = f"{len(signers)}/{len(voters)} {standing if holds else 'not enough'}"
         polls.append(Poll(short(target.id), span, _marks(sim, voters, signers), words, "good" if holds else "warn"))
-    return Polls("votes", tuple([sim.names[one] for one in voters]), tuple(polls), LEGEND)
+    title = f"votes at {node.name}" if sim.network.cuts else "votes"  # beyond a cut there are others
+    return Polls(title, tuple(map(sim.name_of, voters)), tuple(polls), LEGEND)
 
 
 def _log(sim: Simulation, node: CommitteeNode) -> Polls:
@@ -72,8 +69,7 @@ def _log(sim: Simulation, node: CommitteeNode) -> Polls:
             words = plural(paid, "payment") if paid else "asks to hand over" if batch else f"{unpaid} waiting"
             marks, holds = _marks(sim, committee.holders, signers), committee.vouches(signers)
             polls.append(Poll("", f"batch {seq}", marks, words, "good" if holds else "warn"))
-    seats = tuple([sim.name_of(one) for one in committee.holders])
-    return Polls(f"the seats of committee {committee.number}", seats, tuple(polls), LEGEND)
+    return Polls(f"committee {committee.number}", tuple(map(sim.name_of, committee.holders)), tuple(polls), LEGEND)
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

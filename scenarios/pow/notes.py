@@ -244,10 +244,11 @@ class Fork(Rare):
     def says(self) -> str:
         """What comes of it. The next find decides a tie, if all hear of it."""
         decides = "" if self.cut else ", and the next find decides"
+        state = "the chain forks" if self.times else "the branches are level"
         end = (
             KEPT if self.hidden
             else f", {in_words(self.behind)} behind the longest branch." if self.behind
-            else f", where {{rival}} stands already: the chain forks{decides}."
+            else f", where {{rival}} stands already: {state}{decides}."
         )  # fmt: skip
         return "{who} finds {block} at height {height}" + end
 

@@ -100,7 +100,7 @@ def stage(sim: Simulation) -> StageView:
 
 def search(sim: Simulation) -> Bars:
     """The race for the next block: the chances of each are its share of the hash power, however long it has tried."""
-    shares, counted, rows = measures.shares(sim), measures.tally(sim), []
+    shares, found, rows = measures.shares(sim), measures.finds(sim), []
     for one in measures.miners(sim):
         if one.id in sim.lifecycle.left or not (one.power or one.hashes):
             continue
@@ -112,7 +112,7 @@ def search(sim: Simulation) -> Bars:
             BarRow(one.name, share, f"{100 * share:.3g} %" if one.id in shares else "down", about, one.id, tone)
         )
     rows.sort(key=lambda row: -row.value)
-    since = f"{(sim.now - counted.last) / SECOND:.1f} s since the last one"
+    since = f"{(sim.now - (found[-1].time if found else 0)) / SECOND:.1f} s since the last one"
     return Bars("who finds the next block?", tuple(rows), since)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from msgspec.structs import replace
@@ -58,7 +58,8 @@ class Voting(Scenario):
 
     def begin(self, sim: Simulation) -> None:
         given, voters, rng = self.params, sim.alive(Voter), Stream(sim.seed, "electorate")
-        for voter, preference in zip(voters, self.electorate.preferences or self._culture(rng), strict=False):
+        drawn = cultures.by_name(given.culture, self.electorate.candidates, rng, given.dispersion)
+        for voter, preference in zip(voters, self.electorate.preferences or drawn, strict=False):
             voter.preference = preference
         for voter in rng.sample(voters, round(given.delegation * len(voters))):
             voter.delegate = voters[(voter.id + rng.below(len(voters) - 1 or 1)) % len(voters)].id  # any other one
@@ -68,12 +69,6 @@ class Voting(Scenario):
             if not rng.chance(given.availability):
                 sim.lifecycle.crash(voter.id)
         chair_of(sim).open(m.Proposal(1, given.rule, self.electorate.candidates), self.electorate.weights)
-
-    def _culture(self, rng: Stream) -> Iterator[profiles.Ranking]:
-        if self.params.culture == "mallows":
-            return cultures.mallows(self.electorate.candidates, rng, self.params.dispersion)
-        others = {"impartial": cultures.impartial, "spatial": cultures.spatial, "single-peaked": cultures.single_peaked}
-        return others[self.params.culture](self.electorate.candidates, rng)
 
     def finished(self, sim: Simulation) -> str:
         """The outcome, once all know it and no late ballot is still to come."""

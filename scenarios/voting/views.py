@@ -18,10 +18,10 @@ from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.stage import StageView, Words
 from engine.views.traffic import spacetime
-from scenarios.voting.roles import Voter, chair_of
+from scenarios.voting.roles import CHAIR, Voter, chair_of
 
 OPEN, CLOSED = 15, 60  # ranks of headlines: below news and partitions; above them
-LANES = 8  # agents in the space-time diagram
+LANES = 32  # agents whose messages the space-time diagram draws
 PROMPT = 40  # latencies in a deadline, from which no ballot needs a reminder
 
 
@@ -47,10 +47,11 @@ def sincere(sim: Simulation) -> Tally:
 def stage(sim: Simulation) -> StageView:
     """The count under each rule, the commonest rankings, and who told whom what."""
     chair, tally = chair_of(sim), so_far(sim)
-    poll, left = chair.poll, f"{max(0, chair.time_left) / SECOND:,.1f}s left"
-    title = f"poll {poll.proposal.poll}: {'decided' if poll.winner else 'nothing decided' if poll.counted else left}"
+    poll, left = chair.poll, f"{chair.time_left / SECOND:,.1f}s left" if chair.time_left >= 0 else "overdue"
+    state = f"“{poll.winner}” declared" if poll.winner else "nothing decided" if poll.counted else left
     marks = {one: elections.DOWN if sim.lifecycle.is_down(one) else elections.AWAITED for one in poll.roll}
     marks |= dict.fromkeys(poll.box, elections.STRANDED)
+    title = f"poll {poll.proposal.poll}: {state}"
     count = elections.election(title, tally, poll.quorum, marks, is_final=bool(poll.winner))
     rankings = (elections.commonest(tally),) if count.support else ()
     return StageView("The count", (count, *rankings, spacetime(sim, sim.present()[:LANES])))
@@ -84,7 +85,9 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     """What the quorum lacks; then who leads or wins, and who would under other rules."""
     poll, tally = chair_of(sim).poll, so_far(sim)
     rank = CLOSED if poll.counted else OPEN
-    if tally.present < poll.quorum:
+    if not (poll.counted or sim.lifecycle.is_up(CHAIR)):
+        yield Headline(("the poll waits: only the chair can count it",), "warn", CLOSED)
+    elif tally.present < poll.quorum:
         yield Headline((f"no quorum: {tally.present:,} of the {poll.quorum:,} votes that it takes",), "warn", rank)
     elif poll.winner or not poll.counted:
         yield Headline(elections.verdicts(tally, "wins" if poll.winner else "leads"), "accent", rank)

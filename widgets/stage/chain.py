@@ -366,9 +366,10 @@ class _Painter:
         for y in range(top, bottom):
             if self.sheet.is_free(x, y, 1) or (y == self.y[0] and self.sheet.cells[y][x : x + 1] == ["━"]):
                 self.sheet.put(x, y, FINALITY, "good!")
-        for at, words, ink in ((x - len("final "), "final", "good!"), (x + 2, "may still change", "dim")):
-            if top < self.y[0] - 1 and at >= 0 and self.sheet.is_free(at, top, len(words)):
-                self.sheet.put(at, top, words, ink)
+        left, right = "final ", " may still change"  # the latter alone would seem to be said of a block beside it
+        if top < self.y[0] - 1 and self.sheet.is_free(x - len(left), top, len(left)):
+            self.sheet.put(x - len(left), top, left, "good!")
+            self._say(x + 1, top, (right,), "dim")
 
     def _hatch(self) -> None:
         """While the network is cut, a hatched band between the canonical chain and what is believed beyond the cut."""
@@ -417,9 +418,10 @@ class _Painter:
             block.status for block in self.chain.blocks if block.status != "stale" or block.id not in self.believed
         }
         meanings: list[Line] = [[(" 1 ", "dim!/turned"), (" a block and its maker", "dim")]]
-        meanings += [
-            [(f"   {EDGE[one]}1{EDGE[one]} {words}", "dim")] for one, words in MEANING.items() if one in present
-        ]
+        tile = "{0}1{0}"
+        if self.scale.tile == 1:
+            meanings, tile = [[(f"{EDGE['canonical']} a block", "dim")]], "{0}"
+        meanings += [[(f"   {tile.format(EDGE[one])} {MEANING[one]}", "dim")] for one in MEANING if one in present]
         if self.chain.checkpoint_every:
             meanings.append([(f"   {CHECKPOINT} checkpoint", "dim")])
             meanings.append([(f"   {JUSTIFIED}", "accent"), (" justified", "dim")])

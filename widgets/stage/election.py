@@ -106,7 +106,7 @@ def _bar(part: Election, row: RuleRow, width: int) -> Line:
     for at, reached in enumerate(accumulate(row.scores)):
         size, mark = round(max(0, width) * reached / full) - start, clean(part.marks[at])
         label = next((one for one in (f"{mark} {score_in_words(row.scores[at])}", mark) if len(one) < size), "")
-        line.append((label.center(size), f"@{at}!/turned" if at == row.winner else f"@{at}/@{at}~2"))
+        line.append((f"{label:^{size}}", f"@{at}!/turned" if at == row.winner else f"@{at}/@{at}~2"))
         start += size
     return [*line, (OPEN_PART * (width - start), "faint")]
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from engine.duration import SECOND, brief_duration
 from engine.views.stage import Ledgers
+from widgets.kit.glyphs import FOLD
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip
 from widgets.kit.viewport import Hotspot, Picture, Viewport
@@ -29,6 +30,7 @@ class LedgerRow(NamedTuple):
     key: str
     agent: int
     cells: bytes
+    agents: int = 1
 
 
 def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
@@ -42,11 +44,16 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
     # However many of them agree just now, together they are as high, so that the axis stays put.
     deep = min(room, len(part.rows) * max(1, min(TALLEST, room // max(1, len(part.rows)))))
     tops = [1 + ceil(deep * place / len(rows)) for place in range(len(rows))] + [1 + deep]
-    left = min(LONGEST_NAME, max([len(row.name) for row in rows], default=0)) + 1
+    others = f" +{len(part.rows) - 1}" if len(part.rows) > room else ""  # and as far from the left
+    names = [*[row.name for row in rows], *[name + others for name in part.rows]]
+    left = min(LONGEST_NAME, max(map(len, names), default=0)) + 1
     across = width - left
     size = next((size for size in SIZES if size * len(part.times) <= across), 1)
     first = max(0, len(part.times) - across // size)
-    _draw_shares(sheet, part, width)
+    seen = sum([row.agents for row in rows])
+    counted = f"  {seen} of {len(part.rows)} shown" if seen < len(part.rows) else ""
+    sheet.put(width - len(counted), 0, counted, "dim")
+    _draw_shares(sheet, part, width - len(counted))
     items = []
     for row, (top, bottom) in zip(rows, pairwise(tops), strict=True):
         sheet.put(0, top, clip(row.name, left - 1), "chosen!" if row.key == viewport.selected else f"@{row.agent}!")
@@ -56,6 +63,8 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
             text = (cell.glyph * max(1, size - 1)).ljust(size) * len(things)
             for y in range(top, bottom):
                 sheet.put(left + size * things[0], y, text, cell.tone)
+    for y in range(1, 1 + deep) if first else ():
+        sheet.put(left, y, FOLD, "dim")
     shown = part.times[first:]
     row_of = {row.agent: top for row, top in zip(rows, tops, strict=False)}
     numbers = []
@@ -69,7 +78,8 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
 
 
 def _rows(part: Ledgers, room: int) -> list[LedgerRow]:
-    """A row an agent; where there is no room for all, those whose ledgers say the same share one."""
+    """A row an agent; where there is no room for all, those whose ledgers say the same share one, and the smallest
+    groups are left out."""
     rows = [
         LedgerRow(("✕ " if agent in part.down else "") + clean(name), name, agent, cells)
         for name, agent, cells in zip(part.rows, part.row_ids, part.cells, strict=True)
@@ -81,7 +91,7 @@ def _rows(part: Ledgers, room: int) -> list[LedgerRow]:
         alike.setdefault(row.cells, []).append(row)
     groups = sorted(sorted(alike.values(), key=len, reverse=True)[:room], key=lambda group: group[0].agent)
     return [
-        group[0]._replace(name=f"{group[0].name} +{len(group) - 1}") if len(group) > 1 else group[0] for group in groups
+        one._replace(name=f"{one.name} +{len(rest)}", agents=1 + len(rest)) if rest else one for one, *rest in groups
     ]
 
 
@@ -96,10 +106,12 @@ def _draw_shares(sheet: Sheet, part: Ledgers, width: int) -> None:
         said = [f"{share.count:,} {share.text.partition(', ')[0]}" for share in shares]
     x = 0
     for share, words in zip(shares, said, strict=True):
-        if x + 2 + len(words) <= width:
-            sheet.put(x, 0, share.glyph, share.tone)
-            sheet.put(x + 2, 0, words, f"{share.tone}!")
-            x += len(words) + 2 + gap
+        if x + 2 + len(words) + 2 * (share is not shares[-1]) > width:
+            sheet.put(max(0, x - gap + 1), 0, FOLD, "dim")
+            break
+        sheet.put(x, 0, share.glyph, share.tone)
+        sheet.put(x + 2, 0, words, f"{share.tone}!")
+        x += len(words) + 2 + gap
 
 
 def _draw_times(sheet: Sheet, part: Ledgers, left: int, size: int, first: int, y: int) -> None:

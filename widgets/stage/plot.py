@@ -230,7 +230,9 @@ def _dots(curve: Curve, across: int, rows: int, spans: tuple[float, float, float
 def _x_axis(plot: Plot, low: float, high: float, gutter: int, across: int) -> list[Line]:
     """The axis with its ticks; below it their values, and what they count where that fits between two of them."""
     values = ticks(low, high, max(2, across // 8))
-    marked = labels(values)
+    marked, name = labels(values), clean(plot.x_label)
+    if marked and name == "s":  # a unit belongs to its number
+        marked[-1], name = f"{marked[-1]} s", ""
     axis = ["─"] * across
     words = [" "] * (gutter + 1 + across)
     free = 0
@@ -244,7 +246,6 @@ def _x_axis(plot: Plot, low: float, high: float, gutter: int, across: int) -> li
             gaps.append((free, start))
             free = start + len(label) + 1
     gaps.append((free, len(words) + 1))
-    name = clean(plot.x_label)
     size = cells(name)
     for start, end in reversed(gaps[1:]):
         if name and size == len(name) and end - start >= size + 2:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
+from string import ascii_letters
 
 from engine.views.stage import MatrixCell, Poll, Polls
 from widgets.kit.glyphs import FOLD
@@ -13,7 +14,7 @@ from widgets.kit.viewport import Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 36
 GAP = 2  # columns between the parts of a row
-WORDS = 16  # columns for what has come of a poll, at least
+WORDS = 15  # columns for what has come of a poll, at least
 AROUND = 44  # columns for all but the votes, unless more are needed: so what stands beside it does not jump
 
 
@@ -35,11 +36,11 @@ def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
     shown = part.polls[-max(1, height - 2) :]
     hidden = len(part.polls) - len(shown)
     more = f"{FOLD} {count(hidden)} before" if hidden else ""
-    _draw_legend(sheet, part.legend, width, cells(title), more)
+    _draw_legend(sheet, part.legend, b"".join([poll.votes for poll in shown]), cells(title), more)
     groups = max([cells(clean(poll.group)) for poll in shown])
     names = max([cells(clean(poll.name)) for poll in shown])
     left = groups + GAP + names + GAP
-    each, heads = _columns(part.voters, width - left - WORDS)
+    each, heads = _columns(part.voters, width - left - GAP - WORDS)
     for at, head in enumerate(heads):
         sheet.put(left + at * each, 1, head, "dim")
     items, group = [], ""
@@ -56,11 +57,15 @@ def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
 
 def _columns(voters: tuple[str, ...], room: int) -> tuple[int, list[str]]:
     """The columns of each voter and their heads: names, what tells them apart, or none; 0 where they have no room."""
-    for names in ([clean(one) for one in voters], [clean(one).rpartition("-")[2] for one in voters]):
+    short = [clean(one).rpartition("-")[2] for one in voters]
+    short = [one.lstrip(ascii_letters) or one for one in short]
+    for names in ([clean(one) for one in voters], short):
         each = max(map(cells, names)) + 1
         if each * len(voters) <= room:
             return each, names
-    return (1 if len(voters) <= room else 0), []
+    if len(voters) > room:
+        return 0, []
+    return 1, short if max(map(cells, short)) == 1 else []
 
 
 def _draw_votes(sheet: Sheet, part: Polls, poll: Poll, x: int, y: int, each: int) -> int:
@@ -78,13 +83,18 @@ def _draw_votes(sheet: Sheet, part: Polls, poll: Poll, x: int, y: int, each: int
     return x - start
 
 
-def _draw_legend(sheet: Sheet, marks: Sequence[MatrixCell], width: int, taken: int, more: str) -> None:
+def _draw_legend(sheet: Sheet, marks: Sequence[MatrixCell], votes: bytes, taken: int, more: str) -> None:
+    """Where not all marks have room: those that are to be seen, from the last one, which is hardest to guess."""
     legend: Line = [(f"  {more}", "dim")] if more else []
-    for cell in marks:
-        entry: Line = [("  ", "plain"), (cell.glyph, cell.tone), (f" {clean(cell.meaning)}", "dim")]
-        if taken + 1 + line_cells(legend) + line_cells(entry) <= width:
-            legend += entry
-    x = width - line_cells(legend)
+    entries: dict[int, Line] = {}
+    room = sheet.width - taken - 1 - line_cells(legend)
+    for at in sorted(range(len(marks)), key=lambda at: (at not in votes, -at)):
+        entry = [("  ", "plain"), (marks[at].glyph, marks[at].tone), (f" {clean(marks[at].meaning)}", "dim")]
+        room -= line_cells(entry)
+        if room >= 0:
+            entries[at] = entry
+    legend += [piece for at in sorted(entries) for piece in entries[at]]
+    x = sheet.width - line_cells(legend)
     for text, ink in legend:
         sheet.put(x, 0, text, ink)
         x += cells(text)

@@ -7,7 +7,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from engine.views.stage import Chain, ChainBlock, Reorganisation
-from widgets.kit.glyphs import CROWN
+from widgets.kit.glyphs import CROWN, FOLD
 from widgets.kit.text import Line, cells, clean, count, fit, seconds
 
 MOST_MARKS = 16  # cells of the agents that believe in something
@@ -59,10 +59,16 @@ def fork_of(chain: Chain, blocks: Mapping[str, ChainBlock]) -> Fork | None:
 
 def race(chain: Chain, blocks: Mapping[str, ChainBlock], fork: Fork | None, width: int, height: int) -> list[Line]:
     """How many blocks each history has since the fork, by who made them; else what was undone after earlier forks."""
+    hidden = len(fork.histories if fork else chain.reorganisations) - height
+    more = f"  {FOLD} {count(hidden)} more" if hidden > 0 else ""
     if fork is None:
-        return _undone(chain, blocks, width, max(0, height))
-    is_voted = any(block.id in chain.justified for block in fork.histories[0].blocks)
-    return _bars(fork, width, height, is_voted=is_voted) if height > 1 else []
+        lines = _undone(chain, blocks, width - len(more), max(0, height))
+    else:
+        is_voted = any(block.id in chain.justified for block in fork.histories[0].blocks)
+        lines = _bars(fork, width - len(more), height, is_voted=is_voted) if height > 1 else []
+    if lines and more:
+        lines[-1].append((more, "dim"))
+    return lines
 
 
 def _bars(fork: Fork, width: int, height: int, *, is_voted: bool) -> list[Line]:

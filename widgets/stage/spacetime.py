@@ -80,7 +80,8 @@ def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Pictur
     if rows < 3 or width < LEAST_WIDTH or not part.lanes:
         return Picture(sheet.lines(), [])
     tracks = arrange(part, rows, viewport.selected)
-    left = 4 + min(NAME, max(3, *[len(_name(track)) for track in tracks.shown]))
+    sample = f"{len(part.lanes)} of {part.agents:,} " if len(part.lanes) < part.agents else ""
+    left = max(len(sample), 4 + min(NAME, max(3, *[len(_name(track)) for track in tracks.shown])))
     across = width - left - min(NOTE, max(LEAST_NOTE, width // 10))  # whatever is said, so that now stays put
     kinds, (passages, whose) = {one.kind: one for one in part.kinds}, _followed(part, viewport.selected)
     plan = SpaceTimeLayout(part, left, across, FoldedAxis(part, 2 * across), tracks, kinds, passages)
@@ -89,6 +90,7 @@ def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Pictur
     _draw_ground(sheet, plan, rows)
     _draw_lines(sheet, plan, flights, chain, rows)
     sheet.put(1, 0, clip(whose, left - 1), "dim")
+    sheet.put(0, height - 1, sample, "dim")
     _name_bursts(sheet, plan)
     _draw_ends(sheet, plan, flights, chain)
     for track in tracks.shown:

@@ -43,3 +43,9 @@ def mallows(candidates: Sequence[str], rng: Stream, dispersion: float) -> Iterat
                 passed = rng.below(len(order) + 1)
             order.insert(len(order) - passed, one)
         yield strict(order)
+
+
+def by_name(name: str, candidates: Sequence[str], rng: Stream, dispersion: float) -> Iterator[Ranking]:
+    """The rankings of one of these cultures, which is not looked up before the first is asked for."""
+    plain = {"impartial": impartial, "spatial": spatial, "single-peaked": single_peaked}
+    yield from mallows(candidates, rng, dispersion) if name == "mallows" else plain[name](candidates, rng)
