@@ -151,3 +151,12 @@ def test_where_there_can_be_no_shelf_it_is_said_in_a_sentence() -> None:
     shelf().write_text("in the way", encoding="utf-8")
     with pytest.raises(FileError, match=r"shelf cannot be made: File exists$"):
         leave(1, "crash a-03")
+
+
+def test_a_figure_says_its_moment_where_the_run_was_left_before_its_end() -> None:
+    session, driver = Session("gossip", {}, 1), Driver(launch("gossip", {}, 1), clock=Clock())
+    driver.history.go_on(8 * SECOND, 10**6)
+    driver.history.go_to_time(3 * SECOND)
+    Leaving(driver, session, LiveRecording(driver, session, pytest.fail), label="mine").put_away("Gossip")
+    [run] = recent_runs()
+    assert (run.about, run.figure[-6:]) == ("mine, 8s", " at 3s")

@@ -57,7 +57,7 @@ class Leaving:
             file = recording.free_name(str(shelf()))
             recording.begin(file)
         recording.end()
-        remember(session, title, file, first_figure(driver.sim), _about(driver.history, self._label))
+        remember(session, title, file, _figure(driver), _about(driver.history, self._label))
 
 
 def _made(history: History) -> int:
@@ -71,10 +71,20 @@ def _was_seen(sim: Simulation, session: Session) -> bool:
     return sim.now > max([one.at or 0 for one in session.script], default=0)
 
 
+def _length(history: History) -> int:
+    return max(one.now for one in history.tree.branches.values())
+
+
+def _figure(driver: Driver) -> str:
+    """The first figure, and of which moment it is where the run was not left at its end."""
+    figure, now = first_figure(driver.sim), driver.sim.now
+    return f"{figure} at {brief_duration(now)}" if figure and now < _length(driver.history) else figure
+
+
 def _about(history: History, label: str) -> str:
     branches = history.tree.branches
     given = _made(history) - len(branches)
-    words = [*([label] if label else []), brief_duration(max(one.now for one in branches.values()))]
+    words = [*([label] if label else []), brief_duration(_length(history))]
     words += [f"{len(branches)} branches"] if len(branches) > 1 else []
     return ", ".join([*words, *([plural(given, "command")] if given else [])])
 
