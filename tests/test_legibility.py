@@ -11,6 +11,7 @@ from textual.pilot import Pilot
 
 from engine.duration import NEVER, SECOND
 from tests.app_fixtures import live, playing, press, settle, shown
+from widgets.kit.drawing import Drawing
 from widgets.kit.sheet import Sheet
 from widgets.stage.numbering import put_numbers
 
@@ -73,3 +74,13 @@ async def test_a_narrow_pane_says_what_its_filter_hides() -> None:
         await shown_at(pilot, 1.0)
         await press(pilot, "5", "/", *"r2", "enter")
         assert re.search(r"/r2  \d+ of \d+ hidden", shown(pilot.app))
+
+
+async def test_without_colour_nothing_bad_or_selected_is_dim(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("NO_COLOR", "1")
+    async with playing() as (screen, _):
+        ink = screen.query(Drawing).first().ink
+        assert ink("bad") == ink("plain") != ink("dim")
+        assert ink("dim/cursor") == ink("plain/cursor")

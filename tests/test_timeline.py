@@ -64,8 +64,8 @@ def drawn(view: TimelineView, width: int, most: int = 4, **how: Any) -> list[str
 
 def test_a_run_without_branches_takes_one_line() -> None:
     assert [drawn(ALONE, width) for width in WIDTHS] == [
-        [" ├━━━━✂━━━━━━✕━━━━⑂━━━━⑂━━━━▌┤ 184.2s   ✕ crash ✂ partition"],
-        [" ├━━━━━━━✂━━━━━━━━━✕━━━━━━⑂━━━━━━━━⑂━━━━━━▌┤ 184.2s   ✕ crash ✂ partition"],
+        [" ├━━━━✂━━━━━━✕━━━━⑂━━━━⑂━━━━▌┤ 184.2s   ✕ crash ✂ partition…"],
+        [" ├━━━━━━━✂━━━━━━━━━✕━━━━━━⑂━━━━━━━━⑂━━━━━━▌┤ 184.2s   ✕ crash ✂ partition …"],
         [" ├━━━━━━━━━━✂━━━━━━━━━━━━━━━━✕━━━━━━━━━⑂━━━━━━━━━━━━⑂━━━━━━━━━━━▌┤ 184.2s   ✕ crash ✂ partition ⑂ fork"],
         [
             " ├━━━━━━━━━━━━━━━━━━✂━━━━━━━━━━━━━━━━━━━━━━━━━━━✕━━━━━━━━━━━━━━━━⑂━━━━━━━━━━━━━━━━━━━━━━⑂"
@@ -75,7 +75,7 @@ def test_a_run_without_branches_takes_one_line() -> None:
 
 
 def test_what_lies_ahead_is_light_and_the_end_is_told() -> None:
-    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━✂━━━━━━✕━▌──⑂────⑂─────┤ 92.1s of 184.2s   ✕ crash"]
+    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━✂━━━━━━✕━▌──⑂────⑂─────┤ 92.1s of 184.2s   ✕ crash …"]
     assert drawn(replace(ALONE, now=0), 60)[0].startswith(" ├▌───✂──────✕────⑂────⑂─────┤ 0.0s of 184.2s")
 
 
@@ -88,7 +88,7 @@ def test_branches_hang_from_where_they_left_their_parent() -> None:
     ]
     assert drawn(TREE, 120) == [
         " 1 ├━━━━━━┯━━━✂━━━━━━━━┯━─────✕─────────⑂────────────⑂───────────┤ 140.0s of 160.0s   ✕ crash ⑂ fork"
-        "      branch 3 of 4",
+        " …    branch 3 of 4",
         " 2        │            ╰✕━━━━┯━──────○ heal─┤                      from 60.0s: crash m-4, heal",
         "▸3        │                  ╰≈ loss 20%━━━━━━━━━━▌──────┤         from 80.0s: loss 20%",
         " 4        ╰────┤                                                   from 20.0s",

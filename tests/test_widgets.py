@@ -266,15 +266,16 @@ def test_columns_that_do_not_fit_are_left_out_from_the_right() -> None:
         "alpha",
         "beta",
     ]
-    assert [field.title for field in lay_out(40, widths, columns)] == ["agent", "role", "state", "load", "alpha"]
-    assert [field.title for field in lay_out(12, widths, columns)] == ["agent"]
+    assert [field.title for field in lay_out(40, widths, columns)] == ["agent", "role", "state", "load", "alpha", "⋯"]
+    assert [field.title for field in lay_out(12, widths, columns)] == ["agent", "⋯"]
+    assert [field.title for field in lay_out(26, widths, columns)] == ["agent", "state", "load", "⋯"]
 
 
 def test_columns_that_say_the_same_of_all_give_way_to_telling_ones() -> None:
     widths = {"name": 5, "role": 4, "state": 8, "load": 6}
     columns = tuple([Column(name, name, width=8) for name in ("view", "mode", "done")])
-    assert [field.title for field in lay_out(50, widths, columns)][-2:] == ["view", "mode"]
-    assert [field.title for field in lay_out(50, widths, columns, telling={2})][-2:] == ["view", "done"]
+    assert [field.title for field in lay_out(50, widths, columns)][-3:-1] == ["view", "mode"]
+    assert [field.title for field in lay_out(50, widths, columns, telling={2})][-3:-1] == ["view", "done"]
 
 
 async def test_a_column_is_telling_once_agents_have_differed_in_it() -> None:

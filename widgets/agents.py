@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from itertools import accumulate
 from typing import Any, ClassVar, NamedTuple
 
 from textual.message import Message
 
 from engine.views.panes import AgentRow, AgentsView, Column
 from engine.views.tone import Health
-from widgets.kit.glyphs import HEALTH, HEALTH_TONE
+from widgets.kit.glyphs import FOLD, HEALTH, HEALTH_TONE
 from widgets.kit.linelist import LineList
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line, cells, clean, fit
@@ -19,7 +20,7 @@ _EMPTY = AgentsView(columns=(), rows=())
 
 
 class _Field(NamedTuple):
-    """A column as it is drawn: `key` is name, role, state, load, or the number of the scenario's own."""
+    """A column as it is drawn: `key` is name, role, state, load, more, or the number of the scenario's own."""
 
     key: str | int
     title: str
@@ -200,6 +201,8 @@ class AgentsTable(LineList):
                 return [(" " * width, "plain")]
             filled, free = load_bar(row.load, width)
             return [(filled, "warn" if row.load >= 0.9 else "accent"), (free, "faint")]
+        if field.key == "more":
+            return []
         at = int(field.key)
         text = clean(row.cells[at]) if at < len(row.cells) else ""
         return [(fit(text, width, field.align), "plain" if row.health == Health.UP else "dim")]
@@ -208,11 +211,11 @@ class AgentsTable(LineList):
 def lay_out(
     width: int, widths: dict[str, int], columns: tuple[Column, ...], telling: Collection[int] = ()
 ) -> tuple[_Field, ...]:
-    """The columns that fit in `width` cells; those that do not fit are left out. Of the scenario's own, those that are
-    not `telling`, since they say the same of all, give way to the others.
+    """The columns that fit in `width` cells; a sign at the end says that some do not. Of the scenario's own, those that
+    are not `telling`, since they say the same of all, give way to the others.
 
     `widths` gives what name, role, state and load would take; 0 leaves one out. The name is cut before it is left out,
-    and where the role would take the state's place it goes.
+    and where the role would take the place of the state, or of all that follows that, it goes.
     """
     fields = [_Field("name", "agent", min(widths["name"], max(4, width // 2)), "left")]
     wanted = [
@@ -226,17 +229,18 @@ def lay_out(
         wanted.append(_Field(at, column.title, size, column.align))
     room = width - 3 - max(fields[0].width, 5) - 1
     fields[0] = fields[0]._replace(width=max(fields[0].width, 5))
-    role, state = wanted[:2]
-    if role.width + 1 <= room < role.width + 1 + state.width + 1 <= room + role.width + 1:
-        wanted.remove(role)
-    for field in wanted:
-        if not field.width:
-            continue
-        if field.width + 1 > room:
-            break
-        fields.append(field)
-        room -= field.width + 1
-    return tuple(sorted(fields, key=lambda field: field.key if isinstance(field.key, int) else -1))
+    wanted = [field for field in wanted if field.width]
+    shown, more = _fitting(wanted, room), []
+    if shown != wanted:
+        shown, more = _fitting(wanted, room - 1), [_Field("more", FOLD, 1, "left")]
+        if widths["role"] and len(shown) <= min(2, len(others := _fitting(wanted[1:], room - 1))):
+            shown = others
+    return (*sorted(fields + shown, key=lambda field: field.key if isinstance(field.key, int) else -1), *more)
+
+
+def _fitting(fields: list[_Field], room: int) -> list[_Field]:
+    """The first ones, as many as have room."""
+    return fields[: sum([end <= room for end in accumulate([field.width + 1 for field in fields])])]
 
 
 class AgentsPane(Pane):

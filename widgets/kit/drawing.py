@@ -36,6 +36,8 @@ ASIDE = 0.62
 """How much of the ground is in everything that steps back."""
 TINTED = (0.0, 0.58, 0.80, 0.88, 0.94)
 """How much of the ground is in a ground that is a tint."""
+ON_CURSOR = {"faint": "dim", "dim": "plain"}
+"""The inks that take the place of those which are too like the ground of a cursor."""
 
 
 def is_a_click(marked: Selection) -> bool:
@@ -142,6 +144,10 @@ class Drawing(Widget):
         bold = "!" in front
         front, _, faded = front.replace("!", "").partition("~")
         theme = self.app.current_theme
+        if front == "bad" and self.app.no_color:  # as a grey, red is as dark as what does not matter
+            front = "plain"
+        elif ground in ("cursor", "blurred"):
+            front = ON_CURSOR.get(front, front)
         style = self._plain_style_of(front)
         if theme.ansi and front in ("dim", "faint"):  # the terminal's own colours have no half-tones
             style += Style(dim=True, color=Color.parse("bright_black") if front == "faint" else None)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.views.panes import Landmark, TimelineView
-from widgets.kit.glyphs import AHEAD, COMMAND, CURSOR, HAPPENED, STANDS
+from widgets.kit.glyphs import AHEAD, COMMAND, CURSOR, ELLIPSIS, HAPPENED, STANDS
 from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, line_cells, seconds
 from widgets.timeline.branching import BranchRow, lineage, rows
 from widgets.timeline.chances import odds_line
@@ -114,11 +114,16 @@ class Timelines:
                 for name, tone in self._marks_of(branch.number, branch.landmarks).kinds.items():
                     kinds[name] = min(rank(tone), kinds.get(name, rank(tone)))
         line: Line = []
+        is_whole = True
         for glyph, kind in sorted(kinds, key=lambda name: kinds[name]):
             gap = " " if line else ""
             words = f" {clean(kind)}"
             if line_cells(line) + len(gap) + 1 + cells(words) <= room:
                 line += [(gap, "plain"), (one_cell(glyph), RANKS[kinds[glyph, kind]]), (words, "dim")]
+            else:
+                is_whole = False
+        if line and not is_whole:  # if need be in the margin
+            line.append((" " * (line_cells(line) < room) + ELLIPSIS, "dim"))
         return line
 
 
