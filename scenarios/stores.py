@@ -87,7 +87,7 @@ class Client(Agent):
     that none is done twice however often it asks."""
 
     durable = ("command", "operation", "since", "serial", "made", "todo", "seen")
-    shown_as: ClassVar = {"agent": "leader", "time": "since", "duration": "patience"}
+    shown_as: ClassVar = {"agent": "leader", "time": "since", "duration": "patience waited"}
 
     def __init__(self, params: StoreParams) -> None:
         self.given, self.patience = params, params.patience

@@ -6,8 +6,11 @@ from msgspec.structs import replace
 
 from engine.views.stage import LogRow, Logs
 from engine.views.tone import Health
+from scenarios.launch import launch
+from scenarios.raft.views import stage
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import AT_EASE
+from widgets.stage.layout import compose
 from widgets.stage.logs import draw
 
 ROWS = (
@@ -55,4 +58,23 @@ def test_it_fits_any_room() -> None:
         lines = draw(many, width, height, AT_EASE).lines
         assert len(lines) <= height
         assert all(line_cells(line) <= width for line in lines)
-    assert text(many, 118, 12)[-1].startswith("+20 ")
+    assert text(many, 118, 12)[-1].startswith("20 more ")
+
+
+def test_with_one_line_each_nothing_is_lost() -> None:
+    rows = replace(ROWS[0], health=Health.BYZANTINE), ROWS[1], replace(ROWS[1], votes=(2, 1, 3), matched=-1)
+    assert text(Logs("logs", rows, ()), 58, 5)[:4] == [
+        " 1  committed   ░1░ not yet   ▴ as the leader knows",
+        "♛☠s1 leads term 2    1     1     2   ░ 2 ░",
+        "  s2 term 2          1     1   ░ 2 ░▴",
+        "  s2 ●●○✕            1     1   ░ 2 ░",
+    ]
+
+
+def test_messages_below_the_logs_have_a_lane_for_each_server_or_are_not_shown() -> None:
+    sim = launch("raft", {}, 1, "at 1s partition leader | *")
+    sim.run(until=2)
+    for height in range(7, 30):
+        picture = compose(stage(sim).parts, 80, height)
+        shown = "".join(piece for line in picture.lines for piece, _ in line)
+        assert {shown.count(word) for word in ("♛", "s1", "s2", "s3", "s4", "s5")} == {1 if height < 16 else 2}

@@ -13,7 +13,7 @@ from engine.views.stage import Polls
 from scenarios.launch import launch
 from scenarios.paxos.roles import Acceptor, Learner, Proposer
 from scenarios.paxos.scenario import Paxos
-from scenarios.paxos.views import CHOSEN
+from scenarios.paxos.views import CHOSEN, agent_row, ballots, headlines
 
 SAFETY = [one.name for one in Paxos.invariants if one.kind == "safety"]
 
@@ -222,3 +222,12 @@ def test_a_value_that_nobody_had_is_not_valid(lie: str) -> None:
     sim = launch("paxos", {"proposers": 1, "requests": 1}, 1, f"byzantine p-1 {lie}")
     sim.run(until=2.0)
     assert broken(sim) == ["validity"]
+
+
+def test_a_proposer_that_is_cut_off_lacks_promises_and_is_in_no_duel() -> None:
+    sim = launch("paxos", {}, 1, "partition p-1,a-1 | *")
+    sim.run(until=20)
+    assert {one.words for one in ballots(sim).polls if one.agent == 0} == {"1 of 3 promises"}
+    assert next(headlines(sim)).texts[0].endswith("too few acceptors answer")
+    rows = [agent_row(sim, one) for one in sim.agents[:4]]
+    assert [one.state for one in rows] == ["waits", "idle", "promised", "accepted"]

@@ -461,3 +461,9 @@ def test_a_client_that_is_down_does_not_wait() -> None:
     sim = play(8, script="at 2s crash c-2")
     assert measures.clients(sim)[1].pending
     assert [lane.note for lane in pbft_views.exchange(sim).lanes if lane.name == "c-2"] == ["down"]
+
+
+def test_requests_without_a_bar_are_counted() -> None:
+    sim = play(10)
+    bars = pbft_views.waits(sim)
+    assert len(bars.rows) < len(bars.rows) + bars.others == sim.metrics()["requests"]

@@ -35,7 +35,7 @@ def test_each_poll_has_a_row_and_each_voter_a_column() -> None:
 
 def test_the_latest_have_room_first_and_name_what_they_are_about() -> None:
     lines = drawn(PART, 60, 4)
-    assert "⋯ 1 before" in lines[0]
+    assert lines[1].startswith("⋯ earlier")
     assert lines[2].startswith("slot 1  p-2 2")
 
 

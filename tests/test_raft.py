@@ -15,7 +15,7 @@ from scenarios.launch import launch
 from scenarios.raft.measures import leader, servers
 from scenarios.raft.messages import Snapshot, Vote
 from scenarios.raft.tours import FIGURE_8_SCRIPT
-from scenarios.raft.views import logs
+from scenarios.raft.views import agent_row, logs
 from tests.raft_fixtures import TIMEOUT, Group
 
 BY_HAND: dict[str, Any] = {"latency_model": "constant", "clients": 2, "rate": 0.001, "election_timeout": "2s-4s",
@@ -315,3 +315,9 @@ def test_a_stale_read_is_shown_right_below_the_logs_with_what_came_before_it() -
 
 def test_a_change_of_members_is_marked_only_in_the_logs_that_have_it() -> None:
     assert [row.name for row in logs(after("changes-at-once")).rows if row.signs] == ["s1", "s4", "s5"]
+
+
+def test_a_client_has_nothing_in_the_columns_of_servers() -> None:
+    sim = after("answers-alone")
+    cells = zip(sim.scenario.columns, agent_row(sim, sim.agents[-1]).cells, strict=True)
+    assert [column.title for column, cell in cells if cell] == ["asked"]

@@ -14,6 +14,7 @@ from widgets.kit.text import line_cells
 from widgets.kit.viewport import Picture, Viewport
 from widgets.stage import spacetime
 from widgets.stage.folding import FoldedAxis
+from widgets.stage.tracks import arrange
 
 MS = 1_000
 KINDS = (MessageKind("ask", "◇", "violet"), MessageKind("tell", "○", "blue"), MessageKind("beat", "·", "dim", True))
@@ -167,3 +168,24 @@ def test_any_diagram_fits_any_size(agents: int, width: int, height: int, talk: l
     assert len(picture.lines) == height
     assert all(line_cells(line) <= width for line in picture.lines)
     assert all(0 <= item.y < height and 0 <= item.x < width for item in picture.items)
+
+
+@given(st.integers(2, 14), st.integers(0, 7), st.integers(5, 20))
+def test_no_two_lanes_have_one_row_and_nobody_is_folded_alone(agents: int, apart: int, rows: int) -> None:
+    sides = tuple([TimeLane(at, f"p{at}", Health.UP, group=int(at < apart)) for at in range(agents)])
+    shown, _, torn = arrange(diagram(lanes=sides), rows, "")
+    assert len({one.row for one in shown}) == len(shown)
+    assert all(one.rest != 1 for one in shown)
+    assert torn is None or torn[0] < torn[1]
+
+
+def test_a_name_stands_above_its_own_burst_or_nowhere() -> None:
+    talk = [sent(200 + 20 * at, 20, 0, 1, f"kind-{at}", number=at) for at in range(9)]
+    picture = drawn(diagram(*talk))
+    ends, names = {item.key: item.x for item in picture.items}, text(picture)[0]
+    offsets = [ends[f"message {at}"] - names.index(f"kind-{at}") for at in range(9) if f"kind-{at}" in names]
+    assert len(offsets) > 3 and all(-2 <= one <= len("kind-0") for one in offsets)
+
+
+def test_the_silence_up_to_now_says_its_length_in_a_narrow_picture_too() -> None:
+    assert " 1.65s " in text(drawn(diagram(sent(300, 50, 0, 1), now=2_000), width=44))[-1]

@@ -548,6 +548,7 @@ class Bars(Struct, frozen=True):
     rows: tuple[BarRow, ...]
     note: str = ""  # beside the title
     full: float = 0.0  # what fills the room; 0: the most that there is
+    others: int = 0  # how many more there are than rows
 
 
 StagePart = (

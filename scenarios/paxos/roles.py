@@ -29,6 +29,8 @@ LONGEST_BACKOFF = 6  # times that the backoff is doubled
 class Member(Agent):
     """Whoever takes part: acceptors are those there were at the start, so that quorums stay what they are."""
 
+    shown_as: ClassVar = {"agent": "owner leader", "time": "since begun", "duration": "waited"}
+
     def __init__(self, params: PaxosParams) -> None:
         self.given = params
 

@@ -53,13 +53,14 @@ class Paxos(Scenario):
     unsafe = ("leave", "unsafe=yes")
     experiments = EXPERIMENTS
     columns = (
-        Column("ballot", "ballot", "right", 6, "the highest ballot that it has promised; for a proposer its own"),
-        Column("knows", "knows", "right", 5, "slots of which it knows what was chosen; for an acceptor: has accepted"),
+        Column("ballot", "ballot", "right", 6, "what it has promised in its newest slot; for a proposer its own"),
+        Column("knows", "knows", "right", 5, "slots of which it knows what was chosen"),
+        Column("votes", "votes", "right", 5, "slots in which it has accepted a value"),
         Column("waits", "waits", "right", 5, "values that it still wants to have chosen"),
     )
     message_kinds = (
         MessageKind("prepare", "△", "warn"), MessageKind("promise", "▲", "warn"), MessageKind("accept", "○"),
-        MessageKind("accepted", "●", "good"), MessageKind("refuse", "✕", "bad"), MessageKind("ask", "◇", "dim"),
+        MessageKind("accepted", "●", "good"), MessageKind("refuse", "▽", "rose"), MessageKind("ask", "◇", "dim"),
         MessageKind("missing", "·", "dim", quiet=True), MessageKind("chosen", "·", "dim", quiet=True),
     )  # fmt: skip
     params: PaxosParams
@@ -123,7 +124,7 @@ class Paxos(Scenario):
 
     @metric(unit="values")
     def decided(self, sim: Simulation) -> int:
-        """values that were chosen"""
+        """values known to be chosen"""
         return sim.meters.value("decided")
 
     @metric(theory="1 without rivals")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import islice
 from statistics import mode
 from typing import Any
 
@@ -28,12 +29,12 @@ DUEL, COLLIDED = 50, 40  # ranks of headlines
 SEVERAL = 2  # ballots overtaken in one slot, after which it is a duel
 
 LEGEND = (
-    MatrixCell("·", "not asked", "dim"),
+    MatrixCell("·", "no word", "dim"),
     MatrixCell("◐", "promised", "warn"),
     MatrixCell("✕", "refuses", "bad"),
     MatrixCell("●", "accepted", "accent"),
     MatrixCell("★", "chosen", "good"),
-    MatrixCell("○", "another value", "warn"),
+    MatrixCell("○", "other value", "warn"),
 )
 ASKED, PROMISED, REFUSED, ACCEPTED, CHOSEN, OTHER = range(len(LEGEND))
 _STATE = {m.Promised: PROMISED, m.Votes: ACCEPTED, m.Refuses: REFUSED}
@@ -79,6 +80,7 @@ def _poll(sim: Simulation, ballot: Try, states: dict[int, int], value: str, acce
     slot, number, owner = ballot
     given, counts = sim.params, Counter(states.values())
     enough = given.fast if owner == NOBODY else given.accepting
+    askers = sim.agents[: given.proposers] if owner == NOBODY else [sim.agents[owner]]
     tone: Tone = "plain"
     if counts[ACCEPTED] >= enough:
         words, tone = f"“{value}” chosen", "good"
@@ -87,7 +89,7 @@ def _poll(sim: Simulation, ballot: Try, states: dict[int, int], value: str, acce
         words, tone = "values collide", "warn"
     elif counts[REFUSED]:
         words, tone = "overtaken", "bad"
-    elif any(slot in one.chosen for one in sim.agents[: given.proposers] if isinstance(one, Learner)):
+    elif any(slot in one.chosen for one in askers if isinstance(one, Learner)):
         words, tone = "not needed", "dim"
     elif counts[ACCEPTED]:
         words = f"{counts[ACCEPTED]} of {enough} for “{value}”"
@@ -120,24 +122,32 @@ def leads(sim: Simulation, agent: Agent) -> bool:
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """The agent's line in the agents pane."""
     if isinstance(agent, Acceptor):
-        highest = max([agent.onwards, *list(agent.promised.values())[-1:]])
-        return row_of(sim, agent, "", highest.round if highest.round > 0 else "", len(agent.accepted), "")
+        slot = next(reversed(agent.promised), 0)
+        promise = agent.promise(slot)
+        has_voted = slot in agent.accepted and agent.accepted[slot][0] == promise
+        state = "accepted" if has_voted else "idle" if promise == m.NONE else "promised"
+        return row_of(sim, agent, state, promise.round if promise.round > 0 else "", "", len(agent.accepted), "")
     assert isinstance(agent, Learner)
     if not isinstance(agent, Proposer):
-        return row_of(sim, agent, "", "", len(agent.chosen), "")
-    state = {"asks": "asks for promises", "proposes": "asks for votes", "leads": "leads"}.get(agent.phase, "")
-    tone: Tone = "accent" if state else "plain"
-    ballot = agent.ballot.round if state else ""
-    return row_of(sim, agent, state, ballot, len(agent.chosen), len(agent.waiting) or "", tone=tone)
+        return row_of(sim, agent, "listens", "", len(agent.chosen), "", "")
+    state = "prepares" if agent.phase == "asks" else agent.phase or ("waits" if agent.waiting else "idle")
+    tone: Tone = "accent" if agent.phase else "plain"
+    ballot = agent.ballot.round if agent.phase else ""
+    return row_of(sim, agent, state, ballot, len(agent.chosen), "", len(agent.waiting) or "", tone=tone)
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """That proposers overtake one another, again and again."""
+    """That ballots come to nothing, again and again, and why."""
     duellists = [one for one in sim.alive(Proposer) if one.tries >= SEVERAL]
     if len(duellists) > 1 or any(one.tries > 2 * SEVERAL for one in duellists):
         slot, tries = min(one.upto for one in duellists), sum(one.tries for one in duellists)
         brief = f"{tries:,} ballots in vain for slot {slot}"
-        yield Headline((f"{brief}: proposers overtake one another", brief), "warn", DUEL)
+        ids = {one.id for one in duellists}
+        theirs = (note.data for note in reversed(sim.trace.notes) if note.agent in ids)
+        latest = islice((one for one in theirs if isinstance(one, (m.Begins, m.Preempted))), 2 * len(ids))
+        is_duel = any(isinstance(one, m.Preempted) for one in latest)
+        why = "proposers overtake one another" if is_duel else "too few acceptors answer"
+        yield Headline((f"{brief}: {why}", brief), "warn", DUEL)
 
 
 def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:

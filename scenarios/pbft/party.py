@@ -25,6 +25,7 @@ class Party(Agent):
         ": agent:": "checkpoints claims",
         "agent, ": "timed",
         "time": "time since",
+        "duration": "waited",
     }
 
     def __init__(self, params: PbftParams) -> None:

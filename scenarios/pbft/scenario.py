@@ -74,11 +74,12 @@ class Pbft(Scenario):
     experiments = EXPERIMENTS
     columns = (
         Column("view", "view", "right", 4, "its view; → while it waits for that view to begin"),
-        Column("executed", "exec", "right", 6, "blocks that it has carried out; for a client: answers"),
+        Column("executed", "exec", "right", 6, "blocks that it has carried out; for a client: its requests that were"),
         Column("stable", "stable", "right", 6, "its last stable checkpoint"),
         Column("log", "log", "right", 4, "numbers in its log"),
         Column("waits", "waits", "right", 5, "requests that it waits for"),
-        Column("head", "head", "left", 6, "its last block; for a client: its last answer"),
+        Column("head", "head", "left", 4, "its last block"),
+        Column("answer", "answer", "left", 7, "the last one that a client has got"),
     )
     params: PbftParams
 

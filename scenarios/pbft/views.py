@@ -58,14 +58,14 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         state = f"waits {brief_duration(since)}" if agent.pending else "idle"
         if agent.pending and since > agent.given.overdue:
             tone = "warn"
-        waits, answer = len(agent.backlog) or "", agent.last_result[:6]
-        return row_of(sim, agent, state, "", agent.answered, "", "", waits, answer, tone=tone)
+        waits, answer = len(agent.backlog) or "", agent.last_result.partition(":")[0]
+        return row_of(sim, agent, state, "", agent.answered, "", "", waits, "", answer, tone=tone)
     assert isinstance(agent, Replica)
     state, tone = _state(agent)
     view = f"{'→' if agent.changing else ''}{agent.view}"
     head = short(agent.head)[:LABEL] if agent.executed else ""
     waits = len(agent.waiting) or ""
-    return row_of(sim, agent, state, view, agent.executed, agent.stable, len(agent.log), waits, head, tone=tone)
+    return row_of(sim, agent, state, view, agent.executed, agent.stable, len(agent.log), waits, head, "", tone=tone)
 
 
 def _state(agent: Replica) -> tuple[str, Tone]:
@@ -125,7 +125,8 @@ def waits(sim: Simulation) -> Bars:
     for note in latest:
         name, took = f"{sim.names[note.agent]} #{note.data.timestamp}", note.data.waited
         rows.append(BarRow(name, took, f"{took / SECOND:.2f} s", tone="warn" if note.data.late else "plain"))
-    return Bars("how long each request took", tuple(rows))
+    made = len(waiting) + sum([one.answered for one in measures.clients(sim)])
+    return Bars("how long requests took", tuple(rows), others=max(0, made - len(rows)))
 
 
 def grid(sim: Simulation) -> PhaseGrid:

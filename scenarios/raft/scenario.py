@@ -45,9 +45,10 @@ class Raft(Stores):
     titles = (Title("leader", "who leads the latest term", lambda sim, agent: leader(sim) is agent),)
     columns = (
         Column("term", "term", "right", 5, "the latest term that it knows"),
-        Column("log", "log", "right", 6, "its last entry; for a client: requests that it has made"),
+        Column("log", "log", "right", 6, "its last entry"),
         Column("commit", "commit", "right", 6, "entries that it knows to be committed"),
         Column("vote", "vote", "left", 5, "whom it has voted for in this term"),
+        Column("asked", "asked", "right", 6, "requests that a client has made"),
     )
     misbehaviours = MISBEHAVIOURS
     invariants = (*Stores.invariants, linearizable())

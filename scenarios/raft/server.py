@@ -46,7 +46,7 @@ class Server(Agent):
     durable = ("term", "voted_for", "log", "snapshot")
     shown_as: ClassVar = {
         "agent": "voted_for leader heir votes refusals probing wanted voters old learners",
-        "time": "since heard handing_until",
+        "time": "since heard handing_until sent",
         "duration": "least most patience pulse",
         "agent: time": "answered",
     }

@@ -39,12 +39,11 @@ KINDS = (
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """The agent's line in the agents pane."""
     if isinstance(agent, Client):
-        return row_of(sim, agent, "waits" if agent.command else "idle", "", agent.serial, "", "")
+        return row_of(sim, agent, "waits" if agent.command else "idle", "", "", "", "", agent.serial)
     assert isinstance(agent, Server)
     vote = sim.name_of(agent.voted_for) if agent.voted_for != NOBODY else ""
-    return row_of(
-        sim, agent, agent.standing, agent.term, agent.log.last, agent.commit, vote, tone=node_style(sim, agent)[0]
-    )
+    tone = node_style(sim, agent)[0]
+    return row_of(sim, agent, agent.standing, agent.term, agent.log.last, agent.commit, vote, "", tone=tone)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
@@ -59,7 +58,9 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 
 def stage(sim: Simulation) -> StageView:
     """The logs, and the messages that make them alike."""
-    return StageView("Logs, and who tells whom what", (logs(sim), spacetime(sim, [one.id for one in _shown(sim)])))
+    part = logs(sim)
+    crowns = {row.id: ("", row.tone, row.leads) for row in part.rows}
+    return StageView("How the logs become one", (part, spacetime(sim, list(crowns), notes=crowns)))
 
 
 def _shown(sim: Simulation) -> list[Server]:

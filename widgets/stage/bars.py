@@ -37,7 +37,8 @@ def draw(part: Bars, width: int, height: int, viewport: Viewport) -> Picture:
     across = max(1, min((width + GAP) // (COLUMN + GAP), ceil(len(part.rows) / room)))
     each = (width + GAP) // across - GAP
     shown = part.rows[: across * room]
-    left = f"{FOLD} {count(len(part.rows) - len(shown))} more" if len(shown) < len(part.rows) else ""
+    hidden = len(part.rows) - len(shown) + part.others
+    left = f"{FOLD} {count(hidden)} more" if hidden else ""
     if sheet.is_free(width - cells(left) - 1, 0, cells(left) + 1):
         sheet.put(width - cells(left), 0, left, "dim")
     if sheet.is_free(cells(title), 0, cells(note) + 4):

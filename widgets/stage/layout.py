@@ -33,6 +33,7 @@ TIERS = 32  # lines from which ledgers, blocks and all the rest stand one below 
 LEAST_HERO = 8  # lines that a picture that runs through time keeps for itself
 LEAST_CHAIN, LEAST_PLOT = 6, 7  # and those that a fork view or a plot needs
 BELOW_SPACETIME = 7  # lines that a space-time diagram leaves to the others, where a fifth is less
+LEAST_LANES = 5  # without which messages are not worth showing below the logs of as many servers, or more
 WIDE_CHAIN = 100  # columns that a fork view wants before a plot may stand beside it
 
 BESIDE_CHAIN = 56  # columns that a plot gets at most beside a fork view
@@ -76,8 +77,10 @@ def _led(
         )
     elif isinstance(hero, Lifelines) and not hero.curves:  # each agent has its line first
         room = min(room, max(LEAST_HEIGHT, height - 3 - len(hero.lines)))
-    elif isinstance(hero, Logs):  # and each server two
-        room = min(room, max(LEAST_HEIGHT, height - 3 - 2 * len(hero.rows)))
+    elif isinstance(hero, Logs):  # and each server two, or one where its messages would else have no lane
+        spare = [height - 3 - tall * len(hero.rows) for tall in (2, 1)]
+        least = 0 if all(isinstance(part, SpaceTime) for part in others) else min(room, LEAST_HEIGHT)
+        room = next((lines for lines in spare if lines >= 3 + min(LEAST_LANES, len(hero.rows))), least)
     elif isinstance(hero, SpaceTime):  # the steeper its messages, the better they are told apart
         room = min(room, max(BELOW_SPACETIME, height // 5))
     elif isinstance(hero, Election):  # and each rule one

@@ -11,13 +11,14 @@ from widgets.kit.viewport import LIT, Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 30
 LONGEST_NAME = 8
-NOTES = 16  # columns for what is said of a server below its name
+NOTES = 13  # columns for what is said of a server, at least
+WIDE = 56  # columns from which that stands beside its name, where it has no line below
 EDGE, CROWN, REACHED = "░", "♛", "▴"
 ROOMY = (6, 4)  # columns for an entry while all of them have room
 LEGEND = (
-    (" 1 ", "plain/turned", "committed, of term 1"),
-    (f"{EDGE}1{EDGE}", "plain", "not committed yet"),
-    (REACHED, "accent!", "the leader knows that it has all up to here"),
+    (" 1 ", "plain/turned", ("committed, of term 1", "committed")),
+    (f"{EDGE}1{EDGE}", "plain", ("not committed yet", "not yet")),
+    (REACHED, "accent!", ("the leader knows that it has all up to here", "as the leader knows")),
 )
 MARKED_EVERY = 5  # entries with a number on the axis
 
@@ -31,7 +32,9 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
         return Picture(sheet.lines(), [])
     tall = 2 if room >= 2 * len(rows) else 1
     names = min(LONGEST_NAME, max([len(row.name) for row in rows])) + 3
-    left = max(names, NOTES) if tall > 1 else names
+    notes = max(NOTES, *[len(row.note) for row in rows]) if tall > 1 or width >= WIDE else 0
+    indent = 2 if tall > 1 else names
+    left = max(names, indent + notes + bool(notes))
     last = max([row.first + len(row.terms) for row in rows]) - 1
     size = 2 + max([len(str(max(row.terms, default=1))) for row in rows])
     since = min([row.first for row in rows])
@@ -42,14 +45,16 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
     _draw_head(sheet, part)
     for place, row in enumerate(rows):
         y = 1 + tall * place
-        _draw_name(sheet, row, y, tall, left, viewport)
+        _draw_name(sheet, row, y, viewport)
+        _draw_note(sheet, row, indent, y + tall - 1, notes)
         items.append(Hotspot(y, 2, min(len(row.name), names - 3), row.name))
         for index in range(first, min(first + shown, row.first + len(row.terms))):
             x, key = left + size * (index - first), f"entry {index}"
             _draw_entry(sheet, row, index, x, y, size, leaders, chosen=key == viewport.selected)
             items.append(Hotspot(y, x, size - 1, key))
-        if tall > 1:
-            _draw_reached(sheet, row, left + size * (row.matched - first), y + 1, left)
+        if row.matched >= first:  # below that entry, or in the gap behind it
+            x = left + size * (row.matched - first)
+            sheet.put(x if tall > 1 else x + size - 1, y + tall - 1, REACHED, "accent!")
     _draw_axis(sheet, first, last, left, size, 1 + tall * len(rows), len(part.rows) - len(rows) + part.others)
     for number, cause in viewport.numbered:
         for place, row in enumerate(rows):
@@ -72,28 +77,34 @@ def _draw_head(sheet: Sheet, part: Logs) -> None:
     if part.banner:
         sheet.put(0, 0, clip(clean(part.banner), sheet.width), "warn!")
         return
-    x = 0
-    for sign, ink, words in LEGEND:
+    x, is_brief = 0, sum([len(sign) + len(texts[0]) + 4 for sign, _, texts in LEGEND]) > sheet.width
+    for sign, ink, texts in LEGEND:
+        words = texts[is_brief]
         if x + len(sign) + 1 + len(words) <= sheet.width:
             sheet.put(x, 0, sign, ink)
             sheet.put(x + len(sign) + 1, 0, words, "dim")
             x += len(sign) + len(words) + 4
 
 
-def _draw_name(sheet: Sheet, row: LogRow, y: int, tall: int, left: int, viewport: Viewport) -> None:
-    """Who it is and how it is; below, what it does, or the votes that it has."""
-    sign, ink = (CROWN, "accent!") if row.leads else (HEALTH[row.health], HEALTH_TONE[row.health])
-    sheet.put(0, y, sign if row.leads or ink != "plain" else " ", ink)
+def _draw_name(sheet: Sheet, row: LogRow, y: int, viewport: Viewport) -> None:
+    """Who it is, whether it leads, and how it is."""
+    if row.leads:
+        sheet.put(0, y, CROWN, "accent!")
+    if row.health != "up":
+        sheet.put(int(row.leads), y, HEALTH[row.health], HEALTH_TONE[row.health])
     name = clip(clean(row.name), LONGEST_NAME)
     sheet.put(2, y, name, "chosen!" if row.name == viewport.selected else f"@{row.id}!")
+
+
+def _draw_note(sheet: Sheet, row: LogRow, x: int, y: int, room: int) -> None:
+    """The votes that it has, or what it does."""
     have, against, need = row.votes
     votes = "●" * min(have, need) + "○" * max(0, need - have)
-    if need and len(votes) + min(against, 3) <= left - 3 - len(name) * (tall < 2):
-        x, y = (2, y + 1) if tall > 1 else (3 + len(name), y)
+    if need and len(votes) + min(against, 3) <= room:
         sheet.put(x, y, votes, "warn!")
         sheet.put(x + len(votes), y, "✕" * min(against, 3), "bad!")
-    elif tall > 1:
-        sheet.put(2, y + 1, clip(clean(row.note), left - 3), row.tone)
+    else:
+        sheet.put(x, y, clip(clean(row.note), room), row.tone)
 
 
 def _draw_entry(
@@ -120,12 +131,6 @@ def _draw_entry(
     else:
         text = f"{EDGE}{text}" if wide <= len(text) + 1 else f"{EDGE}{text.center(wide - 2)}{EDGE}"
         sheet.put(x, y, text[:wide], "chosen!" if chosen else hue)
-
-
-def _draw_reached(sheet: Sheet, row: LogRow, x: int, y: int, left: int) -> None:
-    """Up to where the leader knows the log."""
-    if row.matched >= 0 and x >= left:
-        sheet.put(x, y, REACHED, "accent!")
 
 
 def _draw_axis(sheet: Sheet, first: int, last: int, left: int, size: int, y: int, others: int) -> None:

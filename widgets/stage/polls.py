@@ -35,12 +35,13 @@ def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
         return Picture(sheet.lines(), [])
     shown = part.polls[-max(1, height - 2) :]
     hidden = len(part.polls) - len(shown)
-    more = f"{FOLD} {count(hidden)} before" if hidden else ""
-    _draw_legend(sheet, part.legend, b"".join([poll.votes for poll in shown]), cells(title), more)
+    _draw_legend(sheet, part.legend, b"".join([poll.votes for poll in shown]), cells(title))
     groups = max([cells(clean(poll.group)) for poll in shown])
     names = max([cells(clean(poll.name)) for poll in shown])
     left = groups + GAP + names + GAP
     each, heads = _columns(part.voters, width - left - GAP - WORDS)
+    if hidden and height > 2:  # not how many: the view itself has the latest only
+        sheet.put(0, 1, clip(f"{FOLD} earlier", left - 1), "dim")
     for at, head in enumerate(heads):
         sheet.put(left + at * each, 1, head, "dim")
     items, group = [], ""
@@ -83,17 +84,16 @@ def _draw_votes(sheet: Sheet, part: Polls, poll: Poll, x: int, y: int, each: int
     return x - start
 
 
-def _draw_legend(sheet: Sheet, marks: Sequence[MatrixCell], votes: bytes, taken: int, more: str) -> None:
+def _draw_legend(sheet: Sheet, marks: Sequence[MatrixCell], votes: bytes, taken: int) -> None:
     """Where not all marks have room: those that are to be seen, from the last one, which is hardest to guess."""
-    legend: Line = [(f"  {more}", "dim")] if more else []
     entries: dict[int, Line] = {}
-    room = sheet.width - taken - 1 - line_cells(legend)
+    room = sheet.width - taken - 1
     for at in sorted(range(len(marks)), key=lambda at: (at not in votes, -at)):
         entry = [("  ", "plain"), (marks[at].glyph, marks[at].tone), (f" {clean(marks[at].meaning)}", "dim")]
         room -= line_cells(entry)
         if room >= 0:
             entries[at] = entry
-    legend += [piece for at in sorted(entries) for piece in entries[at]]
+    legend = [piece for at in sorted(entries) for piece in entries[at]]
     x = sheet.width - line_cells(legend)
     for text, ink in legend:
         sheet.put(x, 0, text, ink)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from engine.duration import SECOND, brief_duration
@@ -91,7 +92,7 @@ def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Pictur
     _draw_lines(sheet, plan, flights, chain, rows)
     sheet.put(1, 0, clip(whose, left - 1), "dim")
     sheet.put(0, height - 1, sample, "dim")
-    _name_bursts(sheet, plan)
+    _name_bursts(sheet, plan, flights)
     _draw_ends(sheet, plan, flights, chain)
     for track in tracks.shown:
         _name_lane(sheet, plan, track, viewport.selected)
@@ -171,15 +172,16 @@ def _draw_ground(sheet: Sheet, plan: SpaceTimeLayout, rows: int) -> None:
         sheet.put(3, (first + last) // 2, "cut", "bad!")
     sheet.put(left, rows + 1, "─" * (sheet.width - left), "faint")
     words = f"now {seconds(axis.time)}s"
-    sheet.put(min(now, sheet.width - len(words)), rows + 1, words, "title!")
+    ends = min(now, sheet.width - len(words))
+    sheet.put(ends, rows + 1, words, "title!")
     for fold in axis.folds:
         start, end = max(left, plan.column(fold.start) + 1), plan.column(fold.end)
         length, words = fold.end - fold.start, f" {brief_duration(fold.end - fold.start)} "
         if end - start < 2:
             continue
         sheet.ground(start, 1, end - start, rows, "plain~4")
-        at = (start + end - len(words)) // 2
-        if at >= left and _is_axis(sheet, at, len(words)):
+        at = max(left, min((start + end - len(words)) // 2, ends - len(words) - 1))
+        if _is_axis(sheet, at, len(words)):
             sheet.put(at, rows + 1, words, "warn!" if length >= SECOND else "dim")
     step = next((step for step in STEPS if axis.width_of(step * SECOND) >= 2 * TICK), STEPS[-1])
     places = max(0, -math.floor(math.log10(step)))
@@ -242,27 +244,32 @@ def _draw_ends(sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight], c
     put_numbers(sheet, [(number, plan.left + x, 1 + y) for number, x, y in starts])
 
 
-def _name_bursts(sheet: Sheet, plan: SpaceTimeLayout) -> None:
-    """Above each burst of messages of a kind, its name; the newest first, where there is room."""
-    bursts: list[tuple[int, str]] = []
-    last: dict[str, tuple[int, int]] = {}  # of each kind: where it was named last, and until when it was on its way
-    row_of = plan.tracks.row_of
-    for one in sorted(plan.passages, key=lambda one: one.sent):
-        kind = plan.kinds.get(one.kind)
-        if kind is None or kind.quiet or one.sent < plan.axis.first or not {one.source, one.target} <= row_of.keys():
+def _bursts(plan: SpaceTimeLayout, flights: Sequence[Flight]) -> list[tuple[int, int, str]]:
+    """The first and the last column of messages of a kind that are on their way together, and that kind; in order."""
+    spans: dict[tuple[int, str], int] = {}  # until when each is on its way
+    latest: dict[str, int] = {}  # where the latest of each kind begins
+    for one in sorted(flights, key=lambda one: one.of.sent):
+        kind, x = one.of.kind, plan.left + int(one.x0) // 2
+        if one.x0 < 0 or plan.kinds[kind].quiet:
             continue
-        x = plan.column(one.sent)
-        named, until = last.get(one.kind, (0, -1))
-        if one.sent > until or x - named > AGAIN * plan.across:
-            bursts.append((x, one.kind))
-            named = x
-        last[one.kind] = named, max(until, one.due)
-    for x, name in sorted(bursts, reverse=True):
-        words = f"{plan.kinds[name].glyph} {clean(name)}"
-        for at in range(min(x, sheet.width - len(words)), max(plan.left, x - len(words) - 2) - 1, -1):
-            if sheet.is_free(at, 0, len(words)) and sheet.is_free(at + len(words), 0, at + len(words) < sheet.width):
-                sheet.put(at, 0, words, plan.kinds[name].tone)
-                break
+        if kind not in latest or one.of.sent > spans[latest[kind], kind] or x - latest[kind] > AGAIN * plan.across:
+            latest[kind] = x
+        spans[latest[kind], kind] = max(spans.get((latest[kind], kind), 0), one.of.due)
+    return [(x, plan.column(until), kind) for (x, kind), until in spans.items()]
+
+
+def _name_bursts(sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight]) -> None:
+    """Above each burst its name, where there is room. Names make way for one another, but never so far that they leave
+    their own burst: without colours nothing else says which is meant."""
+    free, named = plan.left, set[str]()
+    for (first, last, kind), (following, _, _) in pairwise([*_bursts(plan, flights), (sheet.width + 1, 0, "")]):
+        words = f"{plan.kinds[kind].glyph} {clean(kind)}"
+        at = max(free, first - len(words) // 2, min(first, following - len(words) - 1))
+        is_in_the_way = kind in named and at + len(words) >= following
+        if at <= min(last, sheet.width - len(words)) and not is_in_the_way:
+            sheet.put(at, 0, words, plan.kinds[kind].tone)
+            free = at + len(words) + 1
+            named.add(kind)
 
 
 def _name(track: Track) -> str:

@@ -33,13 +33,15 @@ def arrange(part: SpaceTime, rows: int, selected: str) -> Tracks:
     """Spread the lanes over so many rows, the side of the first agent above all others."""
     first = part.lanes[0].group
     sides = [side for side in (_side(part, first, True), _side(part, first, False)) if side]
-    room = min(rows - 2 * (len(sides) > 1), max(MOST_LANES, rows // 2))
+    room = min(rows - (len(sides) > 1), max(MOST_LANES, rows // 2))
     kept = {lane.id for lane in part.lanes}
     if len(part.lanes) > room:
         kept = _most_telling(part.lanes, max(1, room - len(sides)), selected)
     entries: list[tuple[float, list[TimeLane], bool]] = []
     place = 0.5
     for side in sides:
+        if sum([lane.id not in kept for lane in side]) == 1:  # it would have the shared lane for itself
+            kept.update([lane.id for lane in side])
         for lane in side:
             if lane.id in kept:
                 entries.append((place, [lane], False))
