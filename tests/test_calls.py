@@ -54,10 +54,10 @@ def test_few_agents_have_large_places_with_names_and_many_share_lines() -> None:
     names = tuple(f"a{agent}" for agent in range(8))
     many = CallsView(names, tuple(range(8)), (4, 4), ((0, 1, 0.1, False), (1, 2, 0.1, False), (7, 0, 0.1, True)), 1)
     assert texts(many, 20, 6)[2:] == [
-        "a0  ▀▄              ",
-        "a2                  ",
-        "a4                  ",
-        "a6 ╱                ",
+        "a0 a1  ▀▄           ",
+        "a2 a3               ",
+        "a4 a5               ",
+        "a6 a7 ╱             ",
     ]
 
 
@@ -67,7 +67,7 @@ def test_more_agents_than_places_share_them() -> None:
     lines = texts(view, 44, 30)
     assert all(len(line) == 44 for line in lines)
     assert sum(line.count("▀") + line.count("▄") for line in lines) == 1
-    assert "agents" in texts(view, 80, 30)[0]
+    assert "callers a line" in texts(view, 80, 30)[0]
 
 
 def test_the_legend_is_whole_and_a_stopped_call_is_not_hidden_by_those_that_share_its_place() -> None:
@@ -75,4 +75,4 @@ def test_the_legend_is_whole_and_a_stopped_call_is_not_hidden_by_those_that_shar
     view = CallsView(tuple(f"a-{agent:02}" for agent in range(40)), tuple(range(40)), (), calls, 1)
     for size in ((33, 18), (58, 12)):
         shown = "".join(texts(view, *size))
-        assert shown.count("╱") == shown.count("▸") == 2 and "2 agents a place" in shown
+        assert shown.count("╱") == shown.count("▸") == 2 and "4 callers a line" in shown

@@ -148,6 +148,13 @@ def test_who_asks_at_regular_times_waits_no_longer_than_one_of_them() -> None:
     assert by_chance[-1] - by_chance[bisect_left(those, 0.99)] > 4
 
 
+def test_who_has_heard_by_asking_tells_only_an_interval_later() -> None:
+    """Against the medians of 20 runs of 1,000 agents; were it to tell at any time, half would know after 3.7 s."""
+    times, shares = theory.spreading(1000, "push-pull", 1.0, 0.0, 0.05, regular=True)
+    reached = [times[bisect_left(shares, share)] for share in (0.1, 0.5, 0.9)]
+    assert reached == pytest.approx([3.07, 4.33, 5.25], abs=0.1)
+
+
 def test_several_questions_at_a_time_are_less_than_as_many_one_by_one() -> None:
     together = theory.spreading(1000, "pull", 3.0, fanout=3)[0][-1]
     assert together > 1.5 * theory.spreading(1000, "pull", 3.0)[0][-1]
@@ -166,7 +173,7 @@ def test_behind_a_cut_news_spreads_as_slowly_as_measured() -> None:
     for count in (10, 15, 18, 21, 30, 39):
         measured = statistics.median([times[count - 1] for times in heard])
         assert times[bisect_left(shares, count / 40)] == pytest.approx(measured, rel=0.15), count
-    assert times[bisect_left(shares, 18 / 40)] == pytest.approx(5.74, abs=0.05), "without a cut it would take 1.9 s"
+    assert times[bisect_left(shares, 18 / 40)] == pytest.approx(6.0, abs=0.05), "without a cut it would take 2 s"
 
 
 def test_a_cut_that_comes_later_leaves_each_side_to_itself() -> None:

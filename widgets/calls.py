@@ -22,6 +22,7 @@ _AGES = (0.25, 0.6)  # the oldest call of each shade but the last
 _UPPER = ("accent", "accent~3", "accent~4")
 _LOWER = ("accent~0", "accent~1", "accent~2")  # the same as grounds
 _STOPPED, _MOVING = ("╱", "bad"), ("▸", "title!")
+_AXES = "from ↓ to →"  # above the names, where they are as long
 _LARGEST = 8  # columns of a place
 _NAME = 12  # most columns of a name
 
@@ -105,10 +106,12 @@ def draw(view: CallsView, width: int, height: int, selected: int | None = None) 
     names = [clip(clean(name), _NAME) for name in view.agents]
     left = max(map(cells, names)) + 1
     scale = _scale(agents, width - left, height - 2)
+    is_paired = scale == (1, 1) and 2 * left + agents <= width  # both callers of a line have their names
+    left *= 1 + is_paired
     _legend(sheet, scale, left, agents)
     places = {agent: number for number, agent in enumerate(view.ids)}
     chosen = places.get(selected, -1) if selected is not None else -1
-    _names(sheet, names, view.sides, chosen, scale, left)
+    _names(sheet, names, view.sides, chosen, scale, left, is_paired=is_paired)
     if scale.across > 1:
         _large(sheet, view, scale, left)
     else:
@@ -125,14 +128,13 @@ def _scale(agents: int, width: int, height: int) -> CellSize:
 
 def _legend(sheet: Sheet, scale: CellSize, left: int, agents: int) -> None:
     """What is what: above the grid, and what has no room there below it, or else beside it."""
-    entries = [
-        ("", "", "caller ↓ called →"),
-        ("█", "accent", "arrived"),
-        (*_STOPPED, "stopped"),
-        (*_MOVING, "on its way"),
-    ]
-    if scale.fold > 1:
-        entries.append(("", "", f"{count(scale.fold)} agents a place"))
+    entries = [("█", "accent", "arrived"), (*_STOPPED, "stopped"), (*_MOVING, "on its way")]
+    if scale.across == 1:
+        entries.append(("", "", f"{count(2 * scale.fold)} callers a line"))
+    if left > len(_AXES):
+        sheet.put(0, 1, _AXES, "dim")
+    else:
+        entries.insert(0, ("", "", "caller ↓ called →"))
     across = ceil(agents / scale.fold) * scale.across
     below = 2 + ceil(across / 2)
     free = {0: 0} | dict.fromkeys(range(below, sheet.height), 0) | dict.fromkeys(range(2, below), left + across + 1)
@@ -145,15 +147,16 @@ def _legend(sheet: Sheet, scale: CellSize, left: int, agents: int) -> None:
             free[y] += len(text) + 2
 
 
-def _names(sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, scale: CellSize, left: int) -> None:
+def _names(sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, scale: CellSize, left: int, *, is_paired: bool) -> None:
     """The callers' names, as far as there are lines for them: the chosen one, and who is the first on a side, before
     all others."""
-    written: dict[int, int] = {}
+    written: dict[tuple[int, int], int] = {}
     firsts = [0, *accumulate(sides)][:-1] if sides else [0]
     for place in ([chosen] if chosen >= 0 else []) + firsts + list(range(len(names))):
         y = 2 + (place * scale.across // 2 if scale.across > 1 else place // scale.fold // 2)
-        if place < len(names) and written.setdefault(y, place) == place:
-            sheet.put(0, y, names[place], "chosen!" if place == chosen else "dim")
+        x = left // 2 if is_paired and place % 2 else 0
+        if place < len(names) and written.setdefault((x, y), place) == place:
+            sheet.put(x, y, names[place], "chosen!" if place == chosen else "dim")
     fit = max(map(cells, names)) < scale.across
     for place in range(len(names)) if fit else [chosen]:
         x = left + place // scale.fold * scale.across

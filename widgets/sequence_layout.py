@@ -202,7 +202,8 @@ class SequenceLayout:
         if cells(kind) > room:
             wordings = (*[f"{kind}: {why}" for why in wordings], kind)
         elif wordings:
-            wordings += ("",)  # the head says enough
+            is_named = item.source not in self.column or item.target not in self.column  # no sentence about that name
+            wordings = (*[f"({why})" if is_named else why for why in wordings], "")
         return _beside(first, last, wordings or ("",), self.left, self.width)
 
     def _reach(self, item: SequenceArrow) -> tuple[int, int, int]:

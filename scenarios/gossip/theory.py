@@ -11,6 +11,7 @@ all n as before, and their calls to another side are in vain.
 from __future__ import annotations
 
 import math
+from collections import deque
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import count, islice
@@ -192,8 +193,9 @@ def spreading(
 
     A call passes on what was known when the news was sent, one delay ago, whether it was told or asked for; without
     delay, with Poisson calls one at a time, this is the logistic curve. Who is told depends on the others' calls, which
-    come evenly at either timing; but who asks at regular times never waits for longer than an interval. Ends when less
-    than a hundredth of an agent is left.
+    come evenly at either timing; but who asks at regular times never waits for longer than an interval, and who has
+    heard by asking has just had its turn, and tells nobody for nearly a whole one. Ends when less than a hundredth
+    of an agent is left.
     """
     among = drawn_among(n, partner)
     speed = growth(mode, rate, loss) * n / among
@@ -210,6 +212,7 @@ def spreading(
         fanout=fanout,
         turn=fanout / rate / step,
         regular=regular,
+        lag=lag,
     )
     split = Split(0.0, 0.0, (n,)) if split is None else split
     sides = [_Side(size / n, 0.0 if number else 1.0 / n, calls) for number, size in enumerate(split.sides)]
@@ -232,8 +235,10 @@ def spreading(
                 ahead = math.fsum([side.known[at - lag + 1] for side in group])
             else:
                 ahead = known + known * (math.fsum([side.size for side in group]) - known) * speed * step
+            reached = (known + ahead) / 2.0
+            resting = math.fsum([side.resting[0] for side in group])
             for side in group:
-                side.go_on((known + ahead) / 2.0)
+                side.go_on(reached, max(0.0, reached - resting))
         shares.append(math.fsum([side.known[-1] for side in sides]))
     stride = max(1, len(shares) // POINTS)
     # A small side can take so long that all the rest would lie within one stride.
@@ -250,6 +255,7 @@ class _Calls(NamedTuple):
     fanout: int
     turn: float  # steps between the times at which an agent calls
     regular: bool
+    lag: int  # steps that a message takes
 
 
 class _Side:
@@ -258,6 +264,8 @@ class _Side:
     def __init__(self, size: float, known: float, calls: _Calls) -> None:
         self.size = size
         self.known = [known]  # after each step
+        # By how many fewer know of those whose turn it is than of all, in each step whose calls are still on their way.
+        self.resting = deque([0.0] * (calls.lag + 1), calls.lag + 1)
         self._calls = calls
         self._untold, self._in_vain = 1.0 - known / size, 1.0
         phases = round(calls.turn) if calls.regular and calls.answers else 0
@@ -270,8 +278,8 @@ class _Side:
         """How many do not know."""
         return self.size - self.known[-1]
 
-    def go_on(self, reached: float) -> None:
-        """A step in which so many know whose calls arrive."""
+    def go_on(self, reached: float, telling: float) -> None:
+        """A step in which so many know of those who answer, and so many of those whose calls arrive."""
         calls, asking = self._calls, self._asking
         learns = calls.answers * reached
         if calls.fanout > 1:
@@ -281,9 +289,11 @@ class _Side:
             before = asking[turn]
             asking[turn] = after = before * max(0.0, 1.0 - learns)
             self._in_vain -= (before - after) / len(asking)
+            callers = asking[(turn + 1 + 2 * calls.lag) % len(asking)]  # their answers come two delays later
+            self.resting.append(self.size * self._untold * (callers - self._in_vain))
         else:
             self._in_vain *= math.exp(-learns / calls.turn)
-        self._untold *= math.exp(-calls.told * reached)
+        self._untold *= math.exp(-calls.told * telling)
         self.known.append(self.size * (1.0 - max(0.0, self._untold * self._in_vain)))
 
 

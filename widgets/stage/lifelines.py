@@ -22,6 +22,7 @@ from widgets.stage.plot import labels, ticks
 
 LEAST_WIDTH = 40
 NAME, NOTE = 12, 26  # most columns of a name, and of a note
+LEAST_LEGEND = 16  # columns that the title leaves
 ROOMY = 44  # columns of time that notes leave
 SHARE, MOST = 0.42, 0.65  # of the height is for the curves, at least and at most
 ENOUGH = 12  # lines of curves, for more than which no lifeline is left out
@@ -145,7 +146,7 @@ def _fitting(part: Lifelines, room: int, selected: str) -> tuple[list[Lifeline],
 
 def _draw_head(sheet: Sheet, part: Lifelines, width: int) -> None:
     """The title, and at the right what the marks mean; where not all have room, those of trouble."""
-    title = clip_clauses(clean(part.title), width)
+    title = clip_clauses(clean(part.title), min(width, max(LEAST_WIDTH, width - LEAST_LEGEND)))
     sheet.put(0, 0, title, "title!")
     seen = {stretch.state for line in part.lines for stretch in line.stretches}
     states, room = [part.legend[number] for number in sorted(seen)], width - cells(title) - 1
