@@ -13,6 +13,7 @@ from engine.views.stage import Board, Lifelines
 from scenarios.auction.views import SHOWN_BIDS, SHOWN_ENDED, SHOWN_TASKS
 from scenarios.launch import launch
 from swarmscope import simulate
+from widgets.stage.layout import compose
 
 SETTINGS: list[dict[str, Any]] = [
     {},
@@ -261,3 +262,10 @@ def test_the_board_counts_by_the_books_that_it_shows() -> None:
     found = board(play(10, "at 4s partition m-1,c-01,c-02,c-03 | *"))
     assert found.title.startswith("s-1's books")
     assert (found.total, found.closed) == (24, sum(task.state == "done" for task in found.tasks))
+
+
+def test_a_stage_knows_how_many_of_its_parts_have_room() -> None:
+    sim = play(5)
+    stage = sim.scenario.stage(sim)
+    assert stage is not None
+    assert [compose(stage.parts, 58, height).parts for height in (12, 24)] == [1, 2]

@@ -76,3 +76,7 @@ def test_the_legend_is_whole_and_a_stopped_call_is_not_hidden_by_those_that_shar
     for size in ((33, 18), (58, 12)):
         shown = "".join(texts(view, *size))
         assert shown.count("╱") == shown.count("▸") == 2 and "4 callers a line" in shown
+
+
+def test_an_empty_grid_says_why() -> None:
+    assert "no call in the last 6s" in texts(CallsView(("p", "q"), (0, 1), (), (), 6_000_000), 30, 6)[0]

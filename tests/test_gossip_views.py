@@ -14,6 +14,7 @@ from engine.views.stage import Curve, Matrix, Spread, StageView
 from scenarios.gossip import theory, views
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
+from widgets.kit.placing import place
 
 
 def watch(until: float, script: str = "", seed: int = 1, **params: Any) -> tuple[Simulation, Framer]:
@@ -588,3 +589,14 @@ def test_the_curve_starts_again_where_its_premises_change_and_runs_follow_it(com
         said = next(y for x, y in zip(part.theory.xs, part.theory.ys, strict=True) if x >= 4.5)
         misses.append(len(part.hearings) / part.agents - said)
     assert abs(sum(misses) / len(misses)) < 0.05
+
+
+@pytest.mark.parametrize("size", [(68, 32), (50, 24), (58, 12)])
+def test_no_name_in_the_ring_stands_as_if_it_were_a_neighbours(size: tuple[int, int]) -> None:
+    view = Framer(launch("gossip", {}, 1)).frame(["network"]).network
+    assert view is not None
+    placing = place(view.layout, view.nodes, *size)
+    assert len(placing.names) >= 20
+    for agent, (x, y, name) in placing.names.items():
+        if y != placing.spots[agent][1]:
+            assert {(x - 2, y), (x + len(name) + 1, y)}.isdisjoint(placing.spots.values())

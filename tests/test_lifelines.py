@@ -225,3 +225,8 @@ def test_what_came_of_a_task_is_not_covered_by_the_next() -> None:
 def test_a_legend_without_room_keeps_the_trouble_and_says_that_there_is_more() -> None:
     line = Lifeline(0, "w-1", strip((0, 3, IDLE), (3, 6, BUSY), (6, 10, DOWN)))
     assert rows(drawn(view(line), width=20))[0] == "a title     ✕ down ⋯"
+
+
+def test_rows_without_room_are_counted_also_where_nothing_goes_on() -> None:
+    lines = [Lifeline(at, f"w-{at}", strip((0, 10 if at == 3 else 5, BUSY))) for at in range(4)]
+    assert rows(drawn(view(*lines), height=4))[-1] == "⋯ 3 more: 1 busy"

@@ -10,6 +10,7 @@ from app.live.driver import Driver
 from engine.duration import SECOND
 from engine.simulation import Simulation
 from engine.views.framing import Framer
+from engine.views.sequence import sequence
 from engine.views.stage import Journey, Journeys, Matrix, Pool
 from scenarios.launch import launch
 from scenarios.messaging.scenario import Messaging
@@ -190,3 +191,17 @@ def test_a_queue_is_told_beside_it() -> None:
     assert isinstance(stage.parts[1], Pool) and stage.parts[1].queue > 20
     words = sim.scenario.detail(sim, "a-01")
     assert words is not None and words.lines[0][0].endswith("from b-1")
+
+
+def test_the_formulas_are_withheld_once_something_but_loss_stops_letters() -> None:
+    sim = launch("messaging", {}, 1)
+    assert sim.scenario.theories(sim, {}) is None
+    sim.apply("crash a-02")
+    assert (sim.scenario.theories(sim, {}) or {})["transmissions"].withheld.startswith("crash since")
+
+
+def test_timers_and_letters_name_agents_in_the_sequence() -> None:
+    sim = launch("messaging", {"rate": 0}, 1, "at 0s crash a-04\nat 0s tell a-01 a-04 tea", record=True)
+    sim.run(until=1)
+    said = repr(sequence(sim, 0).items)
+    assert "send again a-04, a-01 1 0" in said and "to=a-04" in said

@@ -10,6 +10,7 @@ from typing import ClassVar, NamedTuple
 
 from textual.binding import Binding, BindingType
 
+from engine.duration import brief_duration
 from engine.views.panes import CallsView
 from widgets.kit.drawing import Drawing
 from widgets.kit.sheet import Sheet
@@ -108,7 +109,10 @@ def draw(view: CallsView, width: int, height: int, selected: int | None = None) 
     scale = _scale(agents, width - left, height - 2)
     is_paired = scale == (1, 1) and 2 * left + agents <= width  # both callers of a line have their names
     left *= 1 + is_paired
-    _legend(sheet, scale, left, agents)
+    if view.calls:
+        _legend(sheet, scale, left, agents)
+    else:
+        sheet.put(0, 0, clip(f"no call in the last {brief_duration(view.window)}", width), "dim")
     places = {agent: number for number, agent in enumerate(view.ids)}
     chosen = places.get(selected, -1) if selected is not None else -1
     _names(sheet, names, view.sides, chosen, scale, left, is_paired=is_paired)
@@ -147,7 +151,9 @@ def _legend(sheet: Sheet, scale: CellSize, left: int, agents: int) -> None:
             free[y] += len(text) + 2
 
 
-def _names(sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, scale: CellSize, left: int, *, is_paired: bool) -> None:
+def _names(
+    sheet: Sheet, names: list[str], sides: tuple[int, ...], chosen: int, scale: CellSize, left: int, *, is_paired: bool
+) -> None:
     """The callers' names, as far as there are lines for them: the chosen one, and who is the first on a side, before
     all others."""
     written: dict[tuple[int, int], int] = {}

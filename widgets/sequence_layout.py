@@ -509,7 +509,7 @@ def _values(kind: str, summary: str) -> list[str]:
             values[-1] += f" {name}"
             continue
         named = named or bool(sign)
-        if sign and value in ("False", name):  # `outcome=outcome result=5` is a record of that kind
+        if sign and value in ("False", "None", name):  # `outcome=outcome result=5` is a record of that kind
             continue
         value = value if sign and value != "True" else name
         if value.startswith("(") and value.endswith(")"):

@@ -135,7 +135,7 @@ def _mark(sim: Simulation, event: TraceEvent, serial: int = 0) -> SequenceMark:
         agent=EVERYONE if nobody else event.agent_id,
         who=event.agent,
         kind=event.kind,
-        text=event_in_words(sim, event) if event.kind == "timer" else event.summary,
+        text=event_in_words(sim, event) if nobody or event.kind == "timer" else event.summary,
         cause=event.cause,
         tone=tone,
     )

@@ -78,7 +78,7 @@ def _timer_in_words(sim: Simulation, event: TraceEvent) -> str:
 
 
 @lru_cache(maxsize=256)
-def _meanings_of_parameters(kind: type[Any], method: object) -> tuple[str, ...]:
+def _meanings_of_parameters(kind: Any, method: object) -> tuple[str, ...]:
     code = getattr(getattr(kind, str(method).replace(" ", "_"), None), "__code__", None)
     return tuple([_meanings(kind).get(name, "") for name in code.co_varnames[1 : code.co_argcount]]) if code else ()
 
@@ -91,7 +91,7 @@ def with_names(sim: Simulation, summary: str, agent: int) -> str:
 
 
 @lru_cache(maxsize=256)
-def _fields_of_agents(kind: type[Any]) -> re.Pattern[str]:
+def _fields_of_agents(kind: Any) -> re.Pattern[str]:
     names = [re.escape(name) for name, meaning in _meanings(kind).items() if meaning == "agent"]
     return re.compile(rf"( (?:{'|'.join(names)})=)(\d+)(?= |$)")
 

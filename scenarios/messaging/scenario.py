@@ -12,6 +12,7 @@ from engine.duration import SECOND, seconds
 from engine.errors import CommandError
 from engine.history.trace import Noted
 from engine.misbehaviour import Misbehaviour
+from engine.premises import Theory, broken_premise, first_broken
 from engine.scenario import Scenario
 from engine.views.panes import Column
 from engine.views.stage import MessageKind
@@ -127,6 +128,15 @@ class Messaging(Scenario):
         return hits / (hits + sim.meters.value("asked")) if self.params.cache and hits else None
 
     connections = counter(mail.Connected, "connections that were opened")
+
+    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory] | None:
+        given = self.params
+        premises = {
+            "it is for single, direct letters": (given.pattern, given.batch, given.steps) == ("direct", 1, False),
+            "it is for letters that are sent until they come": given.delivery != "at-most-once" and not given.ttl,
+        }
+        why = first_broken(premises) or broken_premise(sim.disturbed, ("tell",))
+        return dict.fromkeys(("transmissions", "duplicates"), Theory(withheld=why)) if why else None
 
     # What is promised
 

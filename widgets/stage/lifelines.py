@@ -22,7 +22,8 @@ from widgets.stage.plot import labels, ticks
 
 LEAST_WIDTH = 40
 NAME, NOTE = 12, 26  # most columns of a name, and of a note
-LEAST_LEGEND = 16  # columns that the title leaves
+GOOD_NOTE = 20  # columns in which most notes are whole
+LEAST_LEGEND = 16  # columns for which the title does without its second half
 ROOMY = 44  # columns of time that notes leave
 SHARE, MOST = 0.42, 0.65  # of the height is for the curves, at least and at most
 ENOUGH = 12  # lines of curves, for more than which no lifeline is left out
@@ -104,8 +105,8 @@ def _columns(part: Lifelines, width: int, above: int) -> tuple[int, int]:
     names = [min(NAME, cells(clean(line.name))) for line in part.lines]
     names += [max(cells(_value(curve)), cells(f"999 {curve.label}")) + 2 for curve in part.curves if above]
     gutter = max(names, default=0) + 1
-    beside = min(NOTE, width // 5) + 2
-    return gutter, beside if width - gutter - beside >= ROOMY else 0
+    spare, least = width - gutter - ROOMY, min(NOTE, width // 5) + 2
+    return gutter, max(least, min(spare, GOOD_NOTE + 2)) if spare >= least else 0
 
 
 def _axis(part: Lifelines, across: int, left: int) -> LinearAxis:
@@ -121,18 +122,21 @@ def _fitting(part: Lifelines, room: int, selected: str) -> tuple[list[Lifeline],
     """The lines that have room, the selected one among them, and what the last line says: of the others, and of all."""
     lines, others = part.lines, list(part.others) or [0] * len(part.legend)
     besides = 0  # rows without a name: what those above them are at, too
+    past = 0  # those who are at nothing any more
     if len(lines) > room or any(others) or part.notes:
         claims = [(not selected or line.name != selected, -line.weight) for line in lines]
         kept = frozenset(sorted(range(len(lines)), key=claims.__getitem__)[: max(0, room - 1)])
         for line in [line for at, line in enumerate(lines) if at not in kept]:
             last = [stretch.state for stretch in line.stretches if stretch.end >= part.now][-1:]
             besides += len(last) * (not line.name)
+            past += bool(line.name) and not last
             for state in last if line.name else ():
                 others[state] += 1
         lines = tuple([line for at, line in enumerate(lines) if at in kept])
     said = [f"{count(many)} {state.meaning}" for many, state in zip(others, part.legend, strict=True) if many]
-    words = [f"{count(sum(others))} more: {', '.join(said)}"] if said else []
-    if len(said) == 1:
+    more = f"{count(sum(others) + past)} more"
+    words = [f"{more}: {', '.join(said)}"] if said else [more] if past else []
+    if len(said) == 1 and not past:
         words = [said[0].replace(" ", " more ", 1)]
     words += [f"{count(besides)} more at the same time"] if besides else []
     tail: Line = [(f"{FOLD} {'; '.join(words)}", "dim")] if words else []
@@ -146,7 +150,8 @@ def _fitting(part: Lifelines, room: int, selected: str) -> tuple[list[Lifeline],
 
 def _draw_head(sheet: Sheet, part: Lifelines, width: int) -> None:
     """The title, and at the right what the marks mean; where not all have room, those of trouble."""
-    title = clip_clauses(clean(part.title), min(width, max(LEAST_WIDTH, width - LEAST_LEGEND)))
+    title = clean(part.title)
+    title = clip_clauses(title if cells(title) + LEAST_LEGEND <= width else title.partition("; ")[0], width)
     sheet.put(0, 0, title, "title!")
     seen = {stretch.state for line in part.lines for stretch in line.stretches}
     states, room = [part.legend[number] for number in sorted(seen)], width - cells(title) - 1
