@@ -47,7 +47,7 @@ def test_of_too_many_voters_it_is_said_how_many_voted_how() -> None:
 
 def test_in_little_room_voters_keep_their_numbers_and_the_legend_what_is_seen() -> None:
     part = Polls("votes of all of them", ("v1", "v2", "v3"), (Poll("slot 10", "p-1 1", bytes([2, 2, 1]), ""),), LEGEND)
-    assert drawn(part, 36, 3) == ["votes of all of them     ● yes  ✕ no", "                123", "slot 10  p-1 1  ✕✕●"]
+    assert drawn(part, 36, 3) == ["votes of all of them     ● yes  ✕ no", "               v123", "slot 10  p-1 1  ✕✕●"]
 
 
 def test_what_polls_are_about_can_be_selected() -> None:

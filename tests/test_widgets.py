@@ -846,13 +846,13 @@ async def test_a_long_explanation_of_a_figure_takes_the_lines_that_are_free() ->
         assert " ".join(" ".join(lines[len(make.metrics_view()) :]).split()).endswith(words)
 
 
-def test_a_course_is_drawn_from_nothing_when_that_is_near() -> None:
+def test_a_course_is_drawn_from_nothing_as_in_its_picture() -> None:
     def first_dot(*series: float) -> int:
         (cell, _), *_ = draw_course(series, (), 1)
         return (ord(cell) - 0x2800) & 0x47  # the left column of the cell
 
     assert first_dot(1.9, 4.0) == 0x04  # the third row: 1.9 of 4, from nothing
-    assert first_dot(2.1, 4.0) == 0x40  # the lowest row
+    assert first_dot(2.1, 4.0) == 0x02
     assert draw_course((), (), 3) == [("···", "faint")]
 
 

@@ -127,6 +127,9 @@ class MetricTable(LineList):
         """Label, course, value with that of the other run and unit, theory."""
         metric = self._metrics[index]
         label, course, value, rival, unit, theory = self._widths
+        if not course:  # a long name has what a short value leaves
+            spare = max(0, value - cells(clean(metric.value)))
+            label, value = label + spare, value - spare
         line: Line = [(" " + fit(clean(metric.label), label) + " ", "plain")]
         if course:
             if metric.rival_series:
@@ -141,7 +144,7 @@ class MetricTable(LineList):
             said = unit_of(metric)
             line.append((" " + fit("" if unit <= SYMBOL < len(said) else said, unit), "dim"))
         if metric.theory and theory:
-            line.append((self._before_theory, "faint"))
+            line.append((self._before_theory, "dim"))
             line.append((fit(clean(metric.theory), theory, "right"), "dim"))
         return line
 
@@ -214,9 +217,8 @@ def _numbers(values: tuple[float, ...]) -> tuple[float, ...]:
 
 
 def _scale(values: tuple[float, ...]) -> tuple[float, float]:
-    """The values at the bottom and at the top; a course that comes near to nothing is drawn from nothing."""
-    low, high = min(values), max(values)
-    return 0.0 if 0 <= low < 0.5 * high else low, high
+    """The values at the bottom and at the top: from nothing, as in the pictures."""
+    return min(0.0, *values), max(0.0, *values)
 
 
 def _beside(metric: MetricView, width: int) -> Line:

@@ -148,7 +148,7 @@ class NarrationList(LineList):
         tone = row.tone if row.tone != "plain" or row.newest else "dim"
         strong = "!" if row.newest else ""
         return [
-            (row.time + " ", "accent" if row.newest else "faint"),
+            (row.time + " ", "accent" if row.newest else "dim"),
             (fit(row.mark, 1) + " ", row.tone),
             (row.text, tone + strong),
         ]

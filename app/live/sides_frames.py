@@ -11,10 +11,12 @@ from engine.history.causes import Find, last_of
 from engine.simulation import Simulation
 from engine.views.framing import PARTS, Framer
 from engine.views.headline import headline
-from engine.views.panes import AgentsView, Frame, Headline, Inspection, MetricView, NarrationLine, StatusView
+from engine.views.panes import AgentsView, Column, Frame, Headline, Inspection, MetricView, NarrationLine, StatusView
 from engine.views.stage import Chain, Ledgers, SpaceTime, StageView, Words
 from engine.views.tone import Health
 from scenarios.sides import SideBySide
+
+STATE = 13  # columns for what an agent does in another run
 
 
 class RunsFramer(Framer):
@@ -55,12 +57,12 @@ class RunsFramer(Framer):
         named = [{row.name: row for row in crowd.rows} for crowd in crowds]
         rows = []
         for row in crowds[0].rows:
-            same = [one[row.name] for one in named if row.name in one]
-            state = " · ".join(dict.fromkeys([one.state for one in same]))
+            same = [one.get(row.name) or replace(row, state="", cells=("", "")) for one in named]
             health = next((one.health for one in same if one.health != Health.UP), Health.UP)  # whatever befalls any
-            cells = tuple([cell for one in same for cell in one.cells[:2]])
-            rows.append(replace(row, health=health, state=state, cells=cells))
-        columns = [
+            cells = (*[one.state for one in same[1:]], *[cell for one in same for cell in one.cells[:2]])
+            rows.append(replace(row, health=health, cells=cells))
+        columns = [Column(name, f"in {name}", width=STATE, help="its state there") for name in self.names[1:]]
+        columns += [
             replace(column, key=f"{name} {column.key}", title=f"{name} {column.title}")
             for name, crowd in zip(self.names, crowds, strict=True)
             for column in crowd.columns[:2]

@@ -84,7 +84,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     assert isinstance(agent, Miner)
     state, tone = _standing(sim, agent)
     lag = measures.canon(sim).tip.height - agent.tree.tip.height
-    return tone, "" if lag <= 0 or state == "mines" else f"-{lag}" if lag < 10 else "≪"  # there is room for two cells
+    return tone, "" if lag <= 0 or state == "mines" else f"-{lag}" if lag < 10 else "«"  # there is room for two cells
 
 
 # --- the stage ------------------------------------------------------------------------------------

@@ -106,7 +106,11 @@ def _bar(part: Election, row: RuleRow, width: int) -> Line:
     for at, reached in enumerate(accumulate(row.scores)):
         size, mark = round(max(0, width) * reached / full) - start, clean(part.marks[at])
         label = next((one for one in (f"{mark} {score_in_words(row.scores[at])}", mark) if len(one) < size), "")
-        line.append((f"{label:^{size}}", f"@{at}!/turned" if at == row.winner else f"@{at}/@{at}~2"))
+        if at == row.winner:
+            line.append((f"{label:^{size}}", f"@{at}!/turned"))
+        elif size:  # a line and a gap show how long it is where tints are lost
+            label = f" {label} ".center(size - 1, "─") if label and len(label) + 4 < size else label or "─"
+            line.append((f"{label:^{size}}", f"@{at}/@{at}~2"))
         start += size
     return [*line, (OPEN_PART * (width - start), "faint")]
 

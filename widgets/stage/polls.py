@@ -42,6 +42,8 @@ def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
     each, heads = _columns(part.voters, width - left - GAP - WORDS)
     if hidden and height > 2:  # not how many: the view itself has the latest only
         sheet.put(0, 1, clip(f"{FOLD} earlier", left - 1), "dim")
+    if heads and len(letter := clean(part.voters[0]).removesuffix(heads[0])) == 1:  # v1 is not 1
+        sheet.put(left - 1, 1, letter, "dim")
     for at, head in enumerate(heads):
         sheet.put(left + at * each, 1, head, "dim")
     items, group = [], ""
