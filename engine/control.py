@@ -18,7 +18,6 @@ from engine.envelope import Envelope
 from engine.errors import CommandError, ScenarioError, SwarmscopeError
 from engine.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TIME, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
-from engine.history.trace import CAPACITY, MASK
 from engine.lies import misbehaviour_of
 from engine.misbehaviour import Dictated, Misbehaviour
 from engine.reseeding import reseed
@@ -69,9 +68,8 @@ class Control:
     def _times(self, command: c.Command) -> int:
         """How many times the same command has come at this moment, the present one included."""
         trace, now, times = self._sim.trace, self._sim.now, 0
-        for index in range(trace.total, max(0, trace.total - CAPACITY), -1):
-            event = trace.ring[index & MASK]
-            if event is None or event[TIME] != now:
+        for event in reversed(trace.ring):
+            if event[TIME] != now:
                 break
             times += event[KIND] == Kind.COMMAND and event[MESSAGE] == command
         return times

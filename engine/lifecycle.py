@@ -17,7 +17,6 @@ from engine.envelope import Envelope
 from engine.errors import ScenarioError, StateError
 from engine.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.failures import AUTHORS_FAULTS, error_in_words
-from engine.history.trace import MASK
 from engine.lies import misbehaviour_of
 from engine.misbehaviour import Acknowledgement, Misbehaviour, Urge
 from engine.premises import FAILED
@@ -374,9 +373,9 @@ class Lifecycle:
         network.dropped += 1
         network.not_delivered += 1
         ring, index = self._sim.trace.ring, self._sim.calendar.index
-        event = ring[index & MASK]
+        event = ring.at(index)
         assert event is not None
-        ring[index & MASK] = (*event[:TARGET], NOBODY, event[SOURCE], int(Kind.DROPPED), *event[MESSAGE:])
+        ring.put(index, (*event[:TARGET], NOBODY, event[SOURCE], int(Kind.DROPPED), *event[MESSAGE:]))
 
     def _hold(self, source: int, message: Any) -> None:
         self.hold()
@@ -398,9 +397,9 @@ class Lifecycle:
     def _relabel(self, kind: Kind) -> Event:
         """Give the present event another kind in the trace; returns it as it was."""
         ring, index = self._sim.trace.ring, self._sim.calendar.index
-        event = ring[index & MASK]
+        event = ring.at(index)
         assert event is not None
-        ring[index & MASK] = (*event[:KIND], int(kind), *event[MESSAGE:])
+        ring.put(index, (*event[:KIND], int(kind), *event[MESSAGE:]))
         return event
 
     def is_alive(self, agent: int) -> bool:

@@ -37,8 +37,9 @@ from engine.failures import AUTHORS_FAULTS, Failure, Failures
 from engine.history.checkpoints import Checkpoint as Checkpoint
 from engine.history.checkpoints import gather
 from engine.history.digest import BLOCK, RECORD, Digest
+from engine.history.ring import CAPACITY, MASK
 from engine.history.snapshot import Savable, restore, take
-from engine.history.trace import CAPACITY, MASK, Noted, Trace
+from engine.history.trace import Noted, Trace
 from engine.invariants import Invariants
 from engine.judge.operations import Operations
 from engine.lifecycle import Lifecycle
@@ -250,8 +251,8 @@ class Simulation:
             if is_repeated and not said.times:
                 said = replace(said, times=self.meters.count(f"times {kind} {said.per and said[said.per]}"))
         trace, calendar = self.trace, self.calendar
-        trace.note_count += is_kept
-        note = Noted(trace.note_count, calendar.index, calendar.now, NOBODY if agent is None else agent, kind, said)
+        serial = trace.notes.total + is_kept
+        note = Noted(serial, calendar.index, calendar.now, NOBODY if agent is None else agent, kind, said)
         if is_kept:
             trace.add(note)
         if kind in self._observers:
@@ -394,7 +395,7 @@ class Simulation:
                 return True
 
     def _stand_still(self) -> None:
-        last = self.trace.ring[self.events & MASK]
+        last = self.trace.ring.at(self.events)
         agent = NOBODY if last is None else last[TARGET]
         self.failed(agent, self._standstill.words)
         self.note(agent if agent < len(self.names) else None, "standstill", {"text": self._standstill.words})
@@ -402,7 +403,7 @@ class Simulation:
     def _event_loop(self, until: int, stop: int, asked: Callable[..., object] | None) -> bool:
         """The hot path: process events up to time `until` or index `stop`; True if `asked` ended it."""
         calendar, trace, digest = self.calendar, self.trace, self._digest
-        ring, handlers, special = trace.ring, self.handlers, self._special
+        slots, handlers, special = trace.ring.slots, self.handlers, self._special
         pending, pack = digest.pending, RECORD.pack if self._digesting else None
         watch = self._watch(asked)
         index = calendar.index
@@ -415,7 +416,7 @@ class Simulation:
                     now, number, target, source, kind, message, _cause, _sent = event
                     calendar.now = now
                     calendar.index = index = index + 1
-                    ring[index & MASK] = event
+                    slots[index & MASK] = event
                     if pack is not None:
                         pending += pack(now, number, target, source, kind)
                     elif target < 0:  # which `pack` would have refused
@@ -432,7 +433,7 @@ class Simulation:
                 self._blame(event, error)
                 is_over = watch and watch(event)
             finally:
-                trace.total = calendar.index
+                trace.ring.total = calendar.index
             if len(pending) >= BLOCK:
                 digest.fold()
             if is_over:
@@ -545,7 +546,7 @@ class Simulation:
 
     def _last_time(self) -> int:
         """When the last event happened; 0 before the first."""
-        last = self.trace.ring[self.events & MASK] if self.events else None
+        last = self.trace.ring.at(self.events) if self.events else None
         return 0 if last is None else last[TIME]
 
     def _timed(self, command: Command | ScheduledCommand | str) -> ScheduledCommand | None:
@@ -573,15 +574,15 @@ class Simulation:
             text = str(ScheduledCommand(command, at=now))
         index = before + 1
         event: Event = (now, 0, NOBODY, NOBODY, int(Kind.COMMAND), command, 0, now)
-        overwritten = trace.ring[index & MASK]
+        overwritten = trace.ring.at(index - CAPACITY)
         self._count(+1)
-        trace.ring[index & MASK] = event
+        trace.ring.put(index, event)
         self._is_acting = True
         try:
             self._control.execute(command)
         except CommandError as error:
             self._count(-1)
-            trace.ring[index & MASK] = overwritten
+            trace.ring.put(index, overwritten)
             self.note(None, "refused", {"text": f"{command}: {error.message}"})
             message = error.message if timed.at is None else f"{timed}: {error.message}"
             raise CommandError(message, column=error.column, command=text) from None
@@ -603,7 +604,7 @@ class Simulation:
         self.calendar.index += one
         self.calendar.base -= one
         self.network.not_delivered += one
-        self.trace.total = self.calendar.index
+        self.trace.ring.total = self.calendar.index
 
     @property
     def pending(self) -> list[ScheduledCommand]:

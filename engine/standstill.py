@@ -10,7 +10,8 @@ from typing import Any
 
 from engine.duration import NEVER, format_duration
 from engine.events import TIME
-from engine.history.trace import CAPACITY, MASK, Trace
+from engine.history.ring import CAPACITY
+from engine.history.trace import Trace
 
 LIMIT = 1_000_000
 """So many events within one microsecond of virtual time end a run. A broadcast among 1,000 agents makes 999,000."""
@@ -46,7 +47,7 @@ class Standstill:
         """How many of the latest events happened at this time, which differs from that of the previous check."""
         ring = self._trace.ring
         for back in range(CAPACITY):
-            event = ring[(index - back) & MASK]
+            event = ring.at(index - back)
             if event is None or event[TIME] != now:
                 return back
         return CAPACITY

@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from engine.history.trace import CAPACITY, Trace
+from engine.history.ring import CAPACITY
+from engine.history.trace import Trace
 from engine.simulation import Simulation
 from engine.views.framing import LAST_EVENTS, PARTS, SHOWN_MESSAGES, STORY_LINES, Framer, letters_for
 from engine.views.panes import AgentRow, MovingMessage, NarrationLine

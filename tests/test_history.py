@@ -16,7 +16,7 @@ from engine.commands.grammar import parse, parse_script
 from engine.commands.vocabulary import ScheduledCommand
 from engine.duration import NEVER
 from engine.errors import CommandError
-from engine.history.trace import CAPACITY
+from engine.history.ring import CAPACITY
 from engine.simulation import Simulation
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch

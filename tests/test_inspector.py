@@ -14,7 +14,7 @@ import pytest
 from app.keys import INSPECT
 from app.screens.inspecting import InspectScreen
 from engine.history.causes import last_taken
-from engine.history.trace import CAPACITY
+from engine.history.ring import CAPACITY
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.panes import Item

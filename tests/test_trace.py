@@ -8,7 +8,7 @@ import pytest
 
 from engine.envelope import Envelope
 from engine.history.describe import kind_of, letter_of, summary_of
-from engine.history.trace import CAPACITY
+from engine.history.ring import CAPACITY
 from engine.notes import AgentId, Note
 from tests.engine_fixtures import MS, Do, Parcel, heard, hive, theatre, why
 

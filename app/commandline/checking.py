@@ -29,7 +29,6 @@ from engine.commands.grammar import parse
 from engine.commands.selection import suggest
 from engine.errors import CommandError, ParameterError, ScenarioError, SwarmscopeError
 from engine.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TARGET
-from engine.history.trace import MASK
 from engine.params import specs
 from engine.scenario import Scenario
 from engine.simulation import Simulation
@@ -110,7 +109,7 @@ def _found(check: Check, subject: Subject) -> Problem | None:
 def _endless(subject: Subject) -> Problem:
     """The event of the present run that does not come to an end."""
     for sim in subject.begun:
-        event = sim.trace.ring[sim.events & MASK]
+        event = sim.trace.ring.at(sim.events)
         if event is not None and event[TARGET] != NOBODY:
             words = (
                 f"{sim.names[event[TARGET]]} does not come to an end with event {sim.events}; does it go in a circle?"
@@ -223,7 +222,7 @@ def leaves_messages_alone(subject: Subject) -> Problem | None:
                 sent[event[NUMBER]] = event[MESSAGE], pickle.dumps(event[MESSAGE])
         if not sim.step():
             break
-        happened = sim.trace.ring[sim.events & MASK]
+        happened = sim.trace.ring.at(sim.events)
         assert happened is not None
         for message, before in sent.values():
             if pickle.dumps(message) != before:

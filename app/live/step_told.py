@@ -12,7 +12,7 @@ from engine.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Kind
 from engine.failures import AUTHORS_FAULTS
 from engine.history.describe import kind_of, plural, some, summary_of
 from engine.history.strides import sent_last
-from engine.history.trace import MASK, Noted, TraceEvent
+from engine.history.trace import Noted, TraceEvent
 from engine.notes import Note, told_fields
 from engine.simulation import Simulation
 from engine.views.panes import Headline, Item
@@ -63,7 +63,7 @@ def _what(sim: Simulation, event: TraceEvent) -> str:
             return f"start of {event.agent}"
         case "timer":
             return f"timer {event.summary.strip()} of {event.agent}"
-    raw = sim.trace.ring[event.index & MASK]
+    raw = sim.trace.ring.at(event.index)
     assert raw is not None
     words = f"{kind_of(raw[MESSAGE])} from {event.peer} to {event.agent}"
     return words if event.kind == "deliver" else f"{words}, {reason_of(cast(Fate, event.kind), event.agent)}"

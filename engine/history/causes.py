@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 from engine.duration import brief_duration
 from engine.events import KIND, NOBODY, NUMBER, TARGET, Kind
-from engine.history.trace import CAPACITY, MASK, Noted, Trace, TraceEvent
+from engine.history.trace import Noted, Trace, TraceEvent
 from engine.views.passages import Fate
 from engine.views.sequence import reason_of
 
@@ -48,10 +48,7 @@ def last_of(trace: Trace, agent: int) -> int:
     which most agents have one that beats, that is the last only where nothing else is known."""
     noted = next((note.index for note in reversed(trace.notes) if note.agent == agent), 0)
     timer = 0
-    for index in range(trace.total, max(noted, trace.total - CAPACITY), -1):
-        event = trace.ring[index & MASK]
-        if event is None:
-            break
+    for index, event in trace.ring.newest(trace.total - noted):
         if event[TARGET] == agent and event[KIND] not in _MISSED:
             if event[KIND] != Kind.TIMER:
                 return index
@@ -62,9 +59,8 @@ def last_of(trace: Trace, agent: int) -> int:
 def last_taken(trace: Trace, agent: int) -> int:
     """The index of the last event that an agent took, timers included, or that was done to it; 0 where none is kept."""
     noted = next((note.index for note in reversed(trace.notes) if note.agent == agent), 0)
-    for index in range(trace.total, max(noted, trace.total - CAPACITY), -1):
-        event = trace.ring[index & MASK]
-        if event is not None and event[TARGET] == agent and event[KIND] not in _MISSED:
+    for index, event in trace.ring.newest(trace.total - noted):
+        if event[TARGET] == agent and event[KIND] not in _MISSED:
             return index
     return noted
 

@@ -79,8 +79,8 @@ def _dictionary(base: Checkpoint | None) -> ZstdCompressionDict | None:
     return ZstdCompressionDict(base.unpacked(), DICT_TYPE_RAWCONTENT) if base else None
 
 
-def write(state: dict[str, Any]) -> bytes:
-    """A run's state as bytes."""
+def write(state: object) -> bytes:
+    """A run's state, or a part of it, as bytes."""
     return pickle.dumps(state, protocol=pickle.HIGHEST_PROTOCOL)
 
 

@@ -63,8 +63,7 @@ def _told(sim: Simulation) -> Iterator[tuple[str, str, Any]]:
     for note in sim.trace.notes:
         yield names.get(note.agent, ""), f"the note {note.kind!r}", note.data
     for event in (*sim.trace.ring, *sim.calendar):
-        if event is not None:
-            yield names.get(event[SOURCE], ""), "a timer" if event[KIND] == Kind.TIMER else "a message", event[MESSAGE]
+        yield names.get(event[SOURCE], ""), "a timer" if event[KIND] == Kind.TIMER else "a message", event[MESSAGE]
 
 
 def _state(sim: Simulation) -> dict[str, Any]:

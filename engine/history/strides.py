@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from engine.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.history.describe import kind_of
-from engine.history.trace import CAPACITY, MASK
+from engine.history.ring import CAPACITY
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -54,7 +54,7 @@ class OfAgent(Stride):
         self._agent = agent
 
     def is_there(self, sim: Simulation) -> bool:
-        event = sim.trace.ring[sim.events & MASK]
+        event = sim.trace.ring.at(sim.events)
         if event is None:
             return False
         if event[TARGET] == self._agent and event[KIND] not in _NOT_TAKEN | {Kind.TIMER}:
@@ -69,7 +69,7 @@ class OfAgent(Stride):
         telling = {note.index for note in sim.trace.notes if note.agent == agent}
         telling |= {event[CAUSE] for event in _messages(sim) if event[SOURCE] == agent}
         for index in range(sim.events - 1, max(0, sim.events - CAPACITY), -1):
-            event = ring[index & MASK]
+            event = ring.at(index)
             if event is not None and event[TARGET] == agent and event[KIND] not in _NOT_TAKEN:
                 if event[KIND] != Kind.TIMER or index in telling:
                     return index
@@ -109,5 +109,5 @@ def sent_last(sim: Simulation) -> Iterator[Event]:
 
 def _messages(sim: Simulation) -> Iterator[Event]:
     """All messages that are kept, arrived or on their way."""
-    yield from (event for event in sim.trace.ring if event is not None and event[KIND] not in _ALONE)
+    yield from (event for event in sim.trace.ring if event[KIND] not in _ALONE)
     yield from (event for event in sim.calendar if event[KIND] in IN_FLIGHT)

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import starmap
 from operator import attrgetter
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import astuple
 
 from engine.envelope import Envelope
 from engine.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
-from engine.history.checkpoints import columns, rows
 from engine.history.describe import kind_of, summary_of
+from engine.history.ring import CAPACITY, MASK, Page, Ring
 from engine.notes import Note, agents_in
-
-CAPACITY = 4096  # events kept; a power of two
-MASK = CAPACITY - 1
 
 
 class Noted(Struct, frozen=True):
@@ -53,23 +50,58 @@ class TraceEvent(Struct, frozen=True):
     note: bool = False
 
 
-class Trace:
-    """A ring of the last events (the run's loop writes into it) and a bounded list of notes."""
+class Notes(Ring[Noted]):
+    """The last notes, numbered by their serials."""
 
-    __slots__ = ("_names", "note_count", "notes", "overheard", "ring", "total")
+    __slots__ = ()
+
+    def since(self, serial: int, unless: Callable[[type], bool]) -> Iterator[Noted]:
+        """Those after one, oldest first, `unless` something holds of the type of what they say. A page that has no
+        others is not read."""
+        for page in self._span(serial):
+            if page not in self._unread or not all(map(unless, self._unread[page].types)):
+                notes = self._items(page, serial)
+                unwanted = set(filter(unless, _types(notes)))
+                yield from [note for note in notes if type(note.data) not in unwanted]
+
+    def _write(self, first: int, items: Sequence[Noted]) -> Page:
+        return super()._write(first, list(map(astuple, items)))._replace(types=_types(items))
+
+    def _read(self, page: Page) -> Iterable[Noted]:
+        return starmap(Noted, super()._read(page))
+
+
+def _types(notes: Iterable[Noted]) -> tuple[type, ...]:
+    return tuple({type(note.data): None for note in notes})
+
+
+class Trace:
+    """A ring of the last events (the run's loop writes into it) and one of the last notes."""
+
+    __slots__ = ("_names", "notes", "overheard", "ring")
 
     def __init__(self, names: Sequence[str]) -> None:
-        self.ring: list[Event | None] = [None] * CAPACITY
-        self.notes: deque[Noted] = deque(maxlen=CAPACITY)
-        self.note_count = 0
-        self.total = 0  # events so far; the simulation keeps it up to date
+        self.ring: Ring[Event] = Ring()
+        self.notes = Notes()
         self.overheard: list[Noted] | None = None
         """Where every note goes as well, for whoever must not miss one; None where nobody does."""
         self._names = names
 
+    @property
+    def total(self) -> int:
+        """Events so far."""
+        return self.ring.total
+
+    @property
+    def note_count(self) -> int:
+        """Notes so far."""
+        return self.notes.total
+
     def add(self, note: Noted) -> None:
-        """Keep a note."""
-        self.notes.append(note)
+        """Keep the note with the next serial."""
+        notes = self.notes
+        notes.total = serial = note.serial
+        notes.slots[serial & MASK] = note
         if self.overheard is not None:
             self.overheard.append(note)
 
@@ -88,17 +120,13 @@ class Trace:
 
     def event(self, index: int) -> TraceEvent | None:
         """The event with this index; None when it is not kept any more, or has not happened."""
-        event = self.ring[index & MASK] if self.total - CAPACITY < index <= self.total and index > 0 else None
+        event = self.ring.at(index) if self.total - CAPACITY < index <= self.total and index > 0 else None
         return None if event is None else self.describe(index, event)
 
     def raw(self, last: int = CAPACITY) -> list[tuple[int, int, Event | Noted]]:
         """The last events and notes as (index, notes after their event, what), oldest first; not yet in words."""
         first = max(1, self.total - min(last, CAPACITY) + 1)
-        items: list[tuple[int, int, Event | Noted]] = []
-        for index in range(first, self.total + 1):
-            event = self.ring[index & MASK]
-            if event is not None:
-                items.append((index, 0, event))
+        items: list[tuple[int, int, Event | Noted]] = [(index, 0, event) for index, event in self.ring.newest(last)]
         earliest = first if first > 1 else 0  # before the first event there may be notes on how the run was set up
         items.extend((note.index, note.serial, note) for note in self.notes if note.index >= earliest)
         items.sort(key=lambda item: item[:2])
@@ -118,7 +146,7 @@ class Trace:
                 if note.agent == agent:
                     found.append((index, note))
                 note = next(notes, None)
-            event = self.ring[index & MASK] if index else None
+            event = self.ring.at(index) if index else None
             if event is not None and agent in event[TARGET:KIND]:
                 found.append((index, event))
             if len(found) >= most:
@@ -178,17 +206,11 @@ class Trace:
         return self._names[agent] if agent < len(self._names) else ""
 
     def state(self) -> tuple[Any, ...]:
-        """Plain data for a checkpoint, in columns."""
-        oldest = (self.total + 1) & MASK
-        kept = [event for event in (*self.ring[oldest:], *self.ring[:oldest]) if event is not None]
-        notes = [(note.serial, note.index, note.time, note.agent, note.kind, note.data) for note in self.notes]
-        return columns(kept), columns(notes), self.note_count, self.total
+        """Plain data for a checkpoint."""
+        return self.ring.state(), self.notes.state()
 
     def load(self, state: tuple[Any, ...]) -> None:
         """Become what `state` says."""
-        events, notes, self.note_count, self.total = state
-        kept: list[Event | None] = list(rows(events))
-        kept[:0] = [None] * (CAPACITY - len(kept))
-        newest = CAPACITY - ((self.total + 1) & MASK)
-        self.ring[:] = kept[newest:] + kept[:newest]
-        self.notes = deque(starmap(Noted, rows(notes)), maxlen=CAPACITY)
+        events, notes = state
+        self.ring.load(events)
+        self.notes.load(notes)

@@ -13,7 +13,7 @@ from engine.duration import MILLISECOND, SECOND, seconds
 from engine.errors import CommandError
 from engine.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, Kind
 from engine.history.describe import kind_of_type
-from engine.history.trace import MASK
+from engine.history.ring import MASK
 from engine.simulation import Simulation
 
 MOST_EVENTS = 400  # of the run that is looked at
@@ -81,9 +81,8 @@ def look_at(begin: Callable[[], Simulation]) -> Survey:
 
 def _listen(sim: Simulation, said: dict[str, dict[str, dict[Field, str]]]) -> None:
     """Add what was said in a run, by role and kind of message."""
-    for index in range(max(1, sim.events - MASK), sim.events + 1):
-        event = sim.trace.ring[index & MASK]
-        if event is not None and event[KIND] == Kind.DELIVER and event[SOURCE] < len(sim.agents):
+    for event in sim.trace.ring:
+        if event[KIND] == Kind.DELIVER and event[SOURCE] < len(sim.agents):
             fields = said.setdefault(sim.lifecycle.roles[event[SOURCE]], {}).setdefault(
                 kind_of_type(type(event[MESSAGE])), {}
             )
@@ -120,7 +119,7 @@ def _lineages(sim: Simulation) -> Iterator[tuple[Delivery, ...]]:
         found: list[Delivery] = []
         index = note.index if _is_good(note.data) else 0
         while index > max(0, sim.events - MASK) and len(found) < RESTS_ON:
-            event = ring[index & MASK]
+            event = ring.at(index)
             if event is None:
                 break
             if event[KIND] in (Kind.DELIVER, Kind.ENVELOPE) and NOBODY not in (event[TARGET], event[SOURCE]):

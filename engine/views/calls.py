@@ -6,7 +6,6 @@ from itertools import islice
 
 from engine.duration import SECOND
 from engine.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Kind
-from engine.history.trace import CAPACITY, MASK
 from engine.simulation import Simulation
 from engine.views.panes import CallsView, Layout
 
@@ -26,10 +25,9 @@ def calls(sim: Simulation, layout: Layout) -> CallsView:
     for one in islice(sim.calendar, MOST_MOVING):
         if one[KIND] in IN_FLIGHT and one[SOURCE] in place and one[TARGET] in place:
             found[place[one[SOURCE]], place[one[TARGET]]] = 0.0, False
-    ring, now = sim.trace.ring, sim.now
-    for index in range(sim.events, max(0, sim.events - CAPACITY), -1):
-        event = ring[index & MASK]
-        if event is None or event[TIME] < now - window:
+    now = sim.now
+    for event in reversed(sim.trace.ring):
+        if event[TIME] < now - window:
             break
         if event[KIND] in _ENDS and event[SOURCE] in place and event[TARGET] in place:
             pair = place[event[SOURCE]], place[event[TARGET]]

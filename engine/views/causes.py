@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from engine.events import NOBODY, TARGET, TIME
 from engine.history.causes import Find, chain, first_about
-from engine.history.trace import CAPACITY, MASK, TraceEvent
+from engine.history.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.views.passages import Cause, Passage
 from engine.views.stage import Chain, Journeys, Lifelines, SpaceTime, Spread, StagePart, Tree
@@ -110,9 +110,8 @@ def _without_returns(way: Sequence[int]) -> list[int]:
 
 def _event_at(sim: Simulation, time: int, agent: int) -> int:
     """The event of an agent at a moment; 0 where it is not kept any more."""
-    for index in range(sim.events, max(0, sim.events - CAPACITY), -1):
-        event = sim.trace.ring[index & MASK]
-        if event is None or event[TIME] < time:
+    for index, event in sim.trace.ring.newest():
+        if event[TIME] < time:
             break
         if event[TIME] == time and event[TARGET] == agent:
             return index

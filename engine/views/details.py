@@ -6,7 +6,7 @@ from engine.duration import SECOND, brief_duration
 from engine.envelope import Envelope
 from engine.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, SENT, SOURCE, TARGET, Event, Kind
 from engine.history.describe import kind_of, summary_of
-from engine.history.trace import CAPACITY, MASK
+from engine.history.ring import CAPACITY
 from engine.simulation import Simulation
 from engine.views.judged import operation_named, operation_words
 from engine.views.rows import plain_row
@@ -54,7 +54,7 @@ def agent_words(sim: Simulation, agent: int) -> Words:
 
 def message_words(sim: Simulation, number: int) -> Words | None:
     """What has become of a message, what it carries, and which messages led to it, the last of them first."""
-    event = next((one for one in _latest(sim) if one[NUMBER] == number), None)
+    event = next((one for one in sim.trace.ring if one[NUMBER] == number), None)
     moving = None if event is not None else sim.calendar.find(number)
     found = event or moving
     if found is None or found[KIND] not in _FATES or found[SOURCE] == NOBODY or not sim.network.is_agent(found[TARGET]):
@@ -75,15 +75,11 @@ def message_words(sim: Simulation, number: int) -> Words | None:
     return Words(_route(sim, found), tuple(lines))
 
 
-def _latest(sim: Simulation) -> list[Event]:
-    return [event for event in sim.trace.ring if event is not None]
-
-
 def _causes(sim: Simulation, event: Event) -> list[Event]:
     """The last messages that led to one, as far as they are remembered, the last one first."""
     found: list[Event] = []
     while len(found) < SHOWN_CAUSES and (at := (found or [event])[-1][6]) > max(0, sim.events - CAPACITY):
-        cause = sim.trace.ring[at & MASK]
+        cause = sim.trace.ring.at(at)
         if cause is None or cause[KIND] not in (Kind.DELIVER, Kind.ENVELOPE) or cause[SOURCE] == NOBODY:
             break
         found.append(cause)

@@ -298,10 +298,8 @@ class Framer:
             self._restores, self._told = sim.restores, 0
             self._story.clear()
         by_notes = type(sim.scenario).narrate is Scenario.narrate
-        news = list(islice(reversed(trace.notes), max(0, trace.note_count - self._told)))
-        mute = set(filter(never_tells, {type(note.data) for note in news}))
-        for note in reversed(news):
-            if not (by_notes and (type(note.data) in mute or is_silent(note.data))):
+        for note in trace.notes.since(self._told, unless=lambda said: by_notes and never_tells(said)):
+            if not (by_notes and is_silent(note.data)):
                 self._tell(trace.describe_note(note))
         self._told = trace.note_count
         return self._story.lines()

@@ -9,7 +9,8 @@ from itertools import islice
 
 from engine.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.history.describe import kind_of, summary_of
-from engine.history.trace import CAPACITY, MASK, Noted, Trace, TraceEvent
+from engine.history.ring import CAPACITY
+from engine.history.trace import Noted, Trace, TraceEvent
 from engine.simulation import Simulation
 from engine.views.panes import SequenceArrow, SequenceItem, SequenceLane, SequenceMark, SequenceView
 from engine.views.passages import Fate
@@ -143,21 +144,16 @@ def _mark(sim: Simulation, event: TraceEvent, serial: int = 0) -> SequenceMark:
 
 def _ranked(trace: Trace, who: list[int], agent: int | None) -> list[int]:
     """The ids of those who matter most, the most important first."""
-    ring, total = trace.ring, trace.total
-    recent = [ring[index & MASK] for index in range(max(1, total - RECENT + 1), total + 1)]
-    lately, ever = _partners(recent, agent), _partners(ring, agent)
-    busy = Counter([event[TARGET] for event in ring if event is not None]) if len(who) > LANES else Counter[int]()
+    ring = list(trace.ring)
+    lately, ever = _partners(ring[-RECENT:], agent), _partners(ring, agent)
+    busy = Counter([event[TARGET] for event in ring]) if len(who) > LANES else Counter[int]()
     return nsmallest(LANES, who, key=lambda a: (a != agent, -lately[a], -ever[a], -busy[a], a))
 
 
-def _partners(events: Iterable[Event | None], agent: int | None) -> Counter[int]:
+def _partners(events: Iterable[Event], agent: int | None) -> Counter[int]:
     """With whom an agent exchanged how many of these messages."""
     return Counter(
-        [
-            e[SOURCE] if e[TARGET] == agent else e[TARGET]
-            for e in events
-            if e and (e[TARGET] == agent or e[SOURCE] == agent)
-        ]
+        [e[SOURCE] if e[TARGET] == agent else e[TARGET] for e in events if e[TARGET] == agent or e[SOURCE] == agent]
     )
 
 
@@ -167,10 +163,7 @@ def _happened(sim: Simulation, lanes: frozenset[int], chosen: frozenset[int]) ->
     ring, total = trace.ring, trace.total
     earliest = max(1, total - CAPACITY + 1)
     found: list[tuple[int, int, Event | Noted]] = []
-    for index in range(total, earliest - 1, -1):
-        event = ring[index & MASK]
-        if event is None:
-            continue
+    for index, event in ring.newest(total - earliest + 1):
         target, source = event[TARGET], event[SOURCE]
         if target in lanes:
             shown = target in chosen or source in lanes or event[KIND] in _MARKS

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import cycle, islice
+from collections.abc import Collection, Mapping, Sequence
+from itertools import cycle, islice, takewhile
 from typing import TYPE_CHECKING
 
 from engine.agent import Agent
 from engine.duration import SECOND
 from engine.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, TIME, Event, Kind
 from engine.history.describe import kind_of
-from engine.history.trace import CAPACITY, MASK, Noted
+from engine.history.ring import CAPACITY
+from engine.history.trace import Noted
+from engine.notes import Note
 from engine.views.passages import Fate, Passage
 from engine.views.stage import MessageKind, SpaceTime, TimeLane, TimeMark
 from engine.views.tone import Health, Tone
@@ -48,7 +50,7 @@ FATES: dict[int, Fate] = {
 def recent(sim: Simulation, since: int, most: int = CAPACITY) -> list[Passage]:
     """The messages that ended after the time `since` (µs), oldest first, as far as the trace remembers them."""
     found: list[Passage] = []
-    for index, event in latest_events(sim, most):
+    for index, event in sim.trace.ring.newest(most):
         if event[TIME] < since:
             break
         if event[KIND] in FATES and event[SOURCE] != NOBODY and 0 <= event[TARGET] < len(sim.names):
@@ -74,22 +76,12 @@ def _passage(event: Event, index: int = 0) -> Passage:
     return Passage(sent, due, source, target, kind_of(message), fate, index, cause, number)
 
 
-def latest_events(sim: Simulation, most: int = CAPACITY) -> Iterator[tuple[int, Event]]:
-    """The last events with their indices, the newest first."""
-    ring = sim.trace.ring
-    for index in range(sim.events, max(0, sim.events - min(most, CAPACITY)), -1):
-        event = ring[index & MASK]
-        if event is None:
-            return
-        yield index, event
-
-
 def _lately(sim: Simulation, lanes: Collection[int], quiet: Collection[str], window: int) -> list[Passage]:
     """What some agents have sent one another in the last `window` µs in which there was more than upkeep, oldest first.
     Silence counts as less than what the diagram makes of it when it folds it."""
     found: list[Passage] = []
     left, last = window, sim.now
-    for index, event in latest_events(sim):
+    for index, event in sim.trace.ring.newest():
         if event[KIND] not in FATES or event[TARGET] not in lanes or event[SOURCE] not in lanes:
             continue
         one = _passage(event, index)
@@ -128,23 +120,30 @@ def spacetime(
     groups: dict[int, int] = {}
     if sim.network.cuts:
         groups = {agent: number for number, group in enumerate(sim.reachability().groups) for agent in group}
-    down: dict[int, int] = {}
     cut = sim.network.outages[-1].start if sim.network.cuts else -1
-    found: list[TimeMark] = []
-    for note in sim.trace.notes:
-        if note.kind in ("crash", "failed"):
-            down[note.agent] = note.time
-        if note.agent in on and note.time >= since and (sign := _sign(sim, note, marks)) is not None:
-            found.append(TimeMark(note.time, note.agent, *sign))
+    found = [
+        TimeMark(note.time, note.agent, *sign)
+        for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes))
+        if note.agent in on and (sign := _sign(sim, note, marks)) is not None
+    ][::-1]
+    down = _down_since(sim, lanes)
     tracks = []
     for agent in lanes:
         words, tone, leads = _title(sim, agent) if notes is None else notes.get(agent, ("", "dim", False))
-        state = sim.health(agent)
-        since = down.get(agent, 0) if state in (Health.CRASHED, Health.FAILED) else -1
-        tracks.append(TimeLane(agent, sim.names[agent], state, words, tone, leads, since, groups.get(agent, 0)))
+        state, fell = sim.health(agent), down.get(agent, -1)
+        tracks.append(TimeLane(agent, sim.names[agent], state, words, tone, leads, fell, groups.get(agent, 0)))
     return SpaceTime(
         "messages", tuple(tracks), tuple(passages), tuple(found), tuple(kinds), sim.now, window, cut, len(present)
     )
+
+
+def _down_since(sim: Simulation, agents: Sequence[int]) -> dict[int, int]:
+    """When those of some agents that are down fell; 0 where the trace has forgotten it."""
+    down = {agent: 0 for agent in agents if sim.health(agent) in (Health.CRASHED, Health.FAILED)}
+    for note in sim.trace.notes.since(0, unless=lambda said: issubclass(said, Note)) if down else ():
+        if note.kind in ("crash", "failed") and note.agent in down:
+            down[note.agent] = note.time
+    return down
 
 
 def kinds_of(sim: Simulation) -> Sequence[MessageKind]:

@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.events import MESSAGE
-from engine.history.trace import MASK
 from engine.simulation import Simulation
 from engine.views.headline import NEWS, NOW
 from engine.views.kept import kept_while, moment_of
@@ -73,7 +72,7 @@ def tree(sim: Simulation) -> Tree:
 @kept_while(lambda sim: (sim.restores, sim.events))
 def _arrivals(sim: Simulation) -> dict[tuple[int, int, Path], int]:
     """The latest events by which words arrived, by campaign, hearer and path."""
-    events = [(one, sim.trace.ring[one.index & MASK]) for one in recent(sim, 0)]
+    events = [(one, sim.trace.ring.at(one.index)) for one in recent(sim, 0)]
     return {(event[MESSAGE].campaign, one.target, event[MESSAGE].path): one.index for one, event in events if event}
 
 

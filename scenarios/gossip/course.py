@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import NamedTuple, cast
 
 from engine.events import NOBODY
-from engine.history.trace import MASK, Noted
+from engine.history.trace import Noted
 from engine.network import Outage
 from engine.simulation import Simulation
 from scenarios.gossip.gossiper import Gossiper
@@ -77,7 +77,7 @@ def hear(sim: Simulation, noted: Noted, news: Version) -> None:
     """An agent hears of something. Who told it stands in the event that brought the news."""
     table, agent = tellings(sim), noted.agent
     if agent not in table and news == followed(sim):
-        event = sim.trace.ring[noted.index & MASK]
+        event = sim.trace.ring.at(noted.index)
         came = event is not None and event[3] not in (NOBODY, agent)
         table[agent] = (noted.time, event[3], event[7]) if event and came else (noted.time, -1, noted.time)
 

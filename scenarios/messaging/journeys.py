@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from engine.duration import SECOND
 from engine.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TIME, Event, Kind
 from engine.history.describe import kind_of
-from engine.history.trace import MASK, Noted
+from engine.history.trace import Noted
 from engine.views.passages import Passage
 from engine.views.stage import Journey, Journeys, Share, Stay, Words
 from engine.views.tone import Tone
-from engine.views.traffic import FATES, latest_events
+from engine.views.traffic import FATES
 from scenarios.messaging import mail
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.courier import Courier
@@ -55,7 +55,7 @@ class Traffic:
         self.dead: dict[Hop, tuple[int, mail.GivenUp | mail.Expired]] = {}  # and when
         self.again: set[tuple[int, mail.Id]] = set()  # who acted twice on which letter
         ended = []
-        for index, event in latest_events(sim, MOST):
+        for index, event in sim.trace.ring.newest(MOST):
             if event[TIME] < since:
                 break
             if type(event[MESSAGE]) in WANTED and event[KIND] in FATES:
@@ -89,7 +89,7 @@ def journeys(sim: Simulation) -> Journeys:
     given = sim.params
     window, lately = _window(given), sim.now - round(LATELY * given.timeout * SECOND)
     since = lately - window
-    if sim.events > MOST and (oldest := sim.trace.ring[(sim.events - MOST) & MASK]) is not None:
+    if sim.events > MOST and (oldest := sim.trace.ring.at(sim.events - MOST)) is not None:
         since = max(since, oldest[TIME])
     traffic, every = Traffic(sim, since), _every(given)
     special, rough, smooth, rest = [list[tuple[int, Hop]]() for _ in range(4)]

@@ -109,16 +109,20 @@ class Dots:
         """The same, `thick` dots high, or only the first `part` of it. Its shape is kept, so that a picture that
         scrolls costs little."""
         x, y = int(x0 + 0.5), int(y0 + 0.5)
-        shape = _shape(x & 1, y & 3, int(x1 + 0.5) - x, int(y1 + 0.5) - y, every, thick)
+        to_x, to_y = int(x1 + 0.5), int(y1 + 0.5)
+        shape = _shape(x & 1, y & 3, to_x - x, to_y - y, every, thick, self.width)
         if part < 1.0:
             shape = shape[: max(1, round(part * len(shape)))]
         bits, ranks, inks, width, size = self.bits, self.ranks, self.inks, self.width, len(self.bits)
-        left, top = x >> 1, (y >> 2) * width
-        for across, down, dots in shape:
-            if 0 <= left + across < width and 0 <= (at := top + down * width + left + across) < size:
-                bits[at] |= dots
-                if rank > ranks[at]:
-                    ranks[at], inks[at] = rank, ink
+        left, start = x >> 1, (y >> 2) * width + (x >> 1)
+        lowest = 4 * self.height - thick
+        if not (0 <= x < 2 * width and 0 <= to_x < 2 * width and 0 <= y <= lowest and 0 <= to_y <= lowest):
+            shape = tuple([one for one in shape if 0 <= left + one[0] < width and 0 <= start + one[1] < size])
+        for _, offset, dots in shape:
+            at = start + offset
+            bits[at] |= dots
+            if rank > ranks[at]:
+                ranks[at], inks[at] = rank, ink
 
     def onto(self, sheet: Sheet, left: int = 0, top: int = 0) -> None:
         """Put the dots on a sheet, over whatever is there; grounds stay."""
@@ -136,8 +140,11 @@ class Dots:
 
 
 @lru_cache(maxsize=8_192)
-def _shape(x: int, y: int, across: int, down: int, every: int, thick: int) -> tuple[tuple[int, int, int], ...]:
-    """The cells that a line touches, from the cell on in which it begins at the dot (x, y), each with its dots."""
+def _shape(
+    x: int, y: int, across: int, down: int, every: int, thick: int, width: int
+) -> tuple[tuple[int, int, int], ...]:
+    """The cells that a line touches, from the cell on in which it begins at the dot (x, y): how far across
+    each lies, how far on in rows of `width` cells, and its dots."""
     found: dict[tuple[int, int], int] = {}
     steps = max(abs(across), abs(down), 1)
     for step in range(0, steps + 1, every):
@@ -146,4 +153,4 @@ def _shape(x: int, y: int, across: int, down: int, every: int, thick: int) -> tu
             to = y + (2 * down * step + steps) // (2 * steps) + row
             cell = at >> 1, to >> 2
             found[cell] = found.get(cell, 0) | DOT_BITS[to & 3][at & 1]
-    return tuple([(*cell, dots) for cell, dots in found.items()])
+    return tuple([(column, row * width + column, dots) for (column, row), dots in found.items()])

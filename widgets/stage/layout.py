@@ -3,6 +3,7 @@ stand below it; without one they stand side by side where there is room, else on
 
 from __future__ import annotations
 
+from functools import cache
 from typing import Any
 
 from engine.views.stage import (
@@ -112,22 +113,21 @@ def _led(
     if not others:
         return _indented(_cached(hero, inner, height, viewport, drawn, first))
     widths = _side_by_side(others, inner, room) or []
-    below = _beside(others, widths, room, viewport, drawn, first + 1)
+    below = cache(lambda lines: _beside(others, widths, lines, viewport, drawn, first + 1))
     # A space-time diagram would stretch with every line that the others gain or lose; and its axis is a rule already.
-    used = room if isinstance(hero, SpaceTime) else _used(below)
+    used = room if any(isinstance(part, SpaceTime) for part in (hero, *others)) else _used(below(room))
     rule: list[Line] = [] if isinstance(hero, SpaceTime) else [[(" " + "─" * inner, "faint")]]
     above = _indented(_cached(hero, inner, height - used - len(rule), viewport, drawn, first))
     kept = max(_used(above), LEAST_CHAIN if isinstance(hero, Chain) else 0)  # so that the others do not jump
     above = above._replace(lines=above.lines[:kept] + rule)
     if height - len(above.lines) > used:  # the others can use what the first leaves
-        used = height - len(above.lines)
-        below = _beside(others, widths, used, viewport, drawn, first + 1)
-    return _joined(above, below._replace(lines=below.lines[:used]))
+        used = room = height - len(above.lines)
+    return _joined(above, below(room)._replace(lines=below(room).lines[:used]))
 
 
 def _joined(above: Picture, below: Picture) -> Picture:
     """One picture below another."""
-    lowered = [item._replace(y=item.y + len(above.lines)) for item in below.items if item.y < len(below.lines)]
+    lowered = [Hotspot(y + len(above.lines), x, size, key) for y, x, size, key in below.items if y < len(below.lines)]
     has_older = above.has_older or below.has_older
     return Picture([*above.lines, *below.lines], [*above.items, *lowered], has_older, above.parts + below.parts)
 
@@ -154,7 +154,7 @@ def _used(picture: Picture) -> int:
 
 def _indented(picture: Picture) -> Picture:
     lines: list[Line] = [[(" ", "plain"), *line] for line in picture.lines]
-    return picture._replace(lines=lines, items=[item._replace(x=item.x + 1) for item in picture.items])
+    return picture._replace(lines=lines, items=[Hotspot(y, x + 1, size, key) for y, x, size, key in picture.items])
 
 
 def _beside(
@@ -220,7 +220,9 @@ def _with_cursor(picture: Picture, key: str) -> list[Line]:
 def _marked(line: Line, start: int, width: int) -> Line:
     marked: Line = []
     x = 0
-    for text, ink in line:
+    for at, (text, ink) in enumerate(line):
+        if x >= start + width:
+            return marked + line[at:]
         for character in text:
             size = cells(character)
             on = start <= x < start + width and "/" not in ink
