@@ -219,3 +219,9 @@ def test_the_tree_has_a_node_for_each_message_unless_they_are_too_many() -> None
 def test_whoever_dictates_without_quotes_is_told_of_them() -> None:
     with pytest.raises(CommandError, match="in one pair of quotes"):
         fought().apply("byzantine g3 says attack to g1")
+
+
+def test_a_commander_that_is_down_is_marked_before_the_verdict() -> None:
+    sim = launch("generals", {"traitors": 0}, 1, "crash g0")
+    sim.run(until=0.2)
+    assert views.tree(sim).roots[0].label == "g0 ✕ commands"

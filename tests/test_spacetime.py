@@ -189,3 +189,8 @@ def test_a_name_stands_above_its_own_burst_or_nowhere() -> None:
 
 def test_the_silence_up_to_now_says_its_length_in_a_narrow_picture_too() -> None:
     assert " 1.65s " in text(drawn(diagram(sent(300, 50, 0, 1), now=2_000), width=44))[-1]
+
+
+def test_upkeep_in_a_long_silence_is_no_crowd() -> None:
+    beats = [sent(400 + at, 10, 0, 1, "beat") for at in range(700)]
+    assert "message 12" in {item.key for item in drawn(diagram(*TALK, *beats, now=2_000)).items}

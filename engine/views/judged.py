@@ -9,8 +9,8 @@ from engine.simulation import Simulation
 from engine.views.stage import Lifeline, Lifelines, LifeState, StateSpan, Words
 
 MARGIN = 1.2  # the axis moves in steps, which must not cut the first bar off
-LEGEND = (LifeState("▂", "asked and answered", "accent"), LifeState("▂", "not answered", "warn"),
-          LifeState("▂", "breaks it", "bad"))  # fmt: skip
+LEGEND = (LifeState("▂", "asked and answered", "accent"), LifeState("░", "not answered", "warn"),
+          LifeState("▆", "breaks it", "bad"))  # fmt: skip
 
 
 def broken_promise(sim: Simulation) -> Lifelines | None:

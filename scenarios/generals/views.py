@@ -49,7 +49,7 @@ def tree(sim: Simulation) -> Tree:
     """A root for each general; among few, that of the first loyal lieutenant is unfolded."""
     commander, *lieutenants = army(sim)
     wants = SIGNS[commander.campaign.heard[()][0].order]
-    roots = [TreeNode(commander.name, f"{_called(commander)} commands", wants, agent=COMMANDER)]
+    roots = [TreeNode(commander.name, f"{_called(sim, commander)} commands", wants, agent=COMMANDER)]
     shown = lieutenants[:BRANCHES]
     first = next((one for one in shown if one.campaign.standing != "traitor"), None) if len(shown) <= FEW else None
     for one in shown:
@@ -63,7 +63,7 @@ def tree(sim: Simulation) -> Tree:
         tone = SIGNS[order].tone
         if campaign.standing in ("traitor", "down") or not (campaign.decision or sim.lifecycle.is_alive(one.id)):
             outcome, tone = "is a traitor" if campaign.standing == "traitor" else "drops out", "dim"
-        label = f"{_called(one)} heard g0 say"
+        label = f"{_called(sim, one)} heard g0 say"
         roots.append(replace(root, label=label, outcome=outcome, tone=tone, agent=one.id, is_open=one is first))
     heads = ("what", "votes" if sim.params.algorithm == "om" else "signed", "outcome")
     return Tree("who said that who said", tuple(roots), heads, len(lieutenants) - len(shown))
@@ -80,7 +80,7 @@ def _node(sim: Simulation, hearer: General, path: Path, rounds: int, room: int) 
     """What a lieutenant has heard by a path in so many rounds, with at most `room` nodes below it."""
     campaign, speaker, depth = hearer.campaign, army(sim)[path[-1]], len(path)
     key = " ← ".join([sim.names[one] for one in (hearer.id, *path[:0:-1])])
-    label = f"{_called(speaker)} says " + " ".join([f"{sim.names[one]} said" for one in path[-2::-1]])
+    label = f"{_called(sim, speaker)} says " + " ".join([f"{sim.names[one]} said" for one in path[-2::-1]])
     value, arrivals = _heard(hearer, speaker, path) if depth <= rounds else SIGNS[None], _arrivals(sim)
     hops = [arrivals.get((campaign.number, to, path[:at])) for at, to in enumerate((*path[1:], hearer.id), 1)]
     node = TreeNode(key, label, value, agent=speaker.id, events=tuple(filter(None, hops)))
@@ -112,8 +112,8 @@ def _heard(hearer: General, speaker: General, path: Path) -> MatrixCell:
     return sign if words[0].order in (truth or [DEFAULT]) else MatrixCell(sign.glyph, f"{sign.meaning}, a lie", "bad")
 
 
-def _called(general: General) -> str:
-    return general.name + _STANDINGS[general.campaign.standing]
+def _called(sim: Simulation, general: General) -> str:
+    return general.name + _STANDINGS[general.campaign.standing if sim.lifecycle.is_alive(general.id) else "down"]
 
 
 def detail(sim: Simulation, key: str) -> Words | None:

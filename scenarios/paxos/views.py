@@ -29,7 +29,7 @@ DUEL, COLLIDED = 50, 40  # ranks of headlines
 SEVERAL = 2  # ballots overtaken in one slot, after which it is a duel
 
 LEGEND = (
-    MatrixCell("·", "no word", "dim"),
+    MatrixCell("·", "silent", "dim"),
     MatrixCell("◐", "promised", "warn"),
     MatrixCell("✕", "refuses", "bad"),
     MatrixCell("●", "accepted", "accent"),
@@ -44,8 +44,10 @@ Try = tuple[int, int, int]  # slot, ballot, owner
 
 def stage(sim: Simulation) -> StageView:
     """The latest ballots, and who told whom what."""
-    lanes = sim.present()
-    return StageView("Ballots", (ballots(sim), spacetime(sim, lanes[:LANES])), height="low")
+    lanes, given = sim.present(), sim.params
+    fast = f", {given.fast} if fast" if given.variant == "fast" else ""
+    title = f"Ballots: {given.promising} must promise, {given.accepting} accept{fast}"
+    return StageView(title, (ballots(sim), spacetime(sim, lanes[:LANES])), height="low")
 
 
 def ballots(sim: Simulation) -> Polls:
@@ -73,7 +75,8 @@ def ballots(sim: Simulation) -> Polls:
         if poll.tone == "good" and chosen.setdefault(ballot[0], value) != value:
             poll = replace(poll, words=f"! “{value}” too", tone="bad")  # which must never be
         polls.append(poll)
-    return Polls("ballots", tuple([one.name for one in acceptors]), tuple(polls), LEGEND)
+    legend = LEGEND if sim.params.variant == "fast" or any(OTHER in one.votes for one in polls) else LEGEND[:OTHER]
+    return Polls("", tuple([one.name for one in acceptors]), tuple(polls), legend)
 
 
 def _poll(sim: Simulation, ballot: Try, states: dict[int, int], value: str, acceptors: Sequence[Acceptor]) -> Poll:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from engine.agent import Agent
 from engine.duration import seconds
 from engine.protocols.membership import Membership, majority
@@ -43,7 +45,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     assert isinstance(agent, Server)
     vote = sim.name_of(agent.voted_for) if agent.voted_for != NOBODY else ""
     tone = node_style(sim, agent)[0]
-    return row_of(sim, agent, agent.standing, agent.term, agent.log.last, agent.commit, vote, "", tone=tone)
+    state = agent.standing if agent.members.has_vote(agent.id) or agent.standing != "follower" else "non-voter"
+    return row_of(sim, agent, state, agent.term, agent.log.last, agent.commit, vote, "", tone=tone)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
@@ -60,7 +63,8 @@ def stage(sim: Simulation) -> StageView:
     """The logs, and the messages that make them alike."""
     part = logs(sim)
     crowns = {row.id: ("", row.tone, row.leads) for row in part.rows}
-    return StageView("How the logs become one", (part, spacetime(sim, list(crowns), notes=crowns)))
+    talk = replace(spacetime(sim, list(crowns), notes=crowns), agents=len(crowns) + part.others)  # not the clients
+    return StageView("How the logs become one", (part, talk))
 
 
 def _shown(sim: Simulation) -> list[Server]:
@@ -124,8 +128,8 @@ def _change(leads: Server | None) -> str:
     """A change of members that is under way."""
     if leads is None or leads.members == Membership(leads.wanted):
         return ""
-    both = ", by a majority of both" if leads.members.old else ""
-    return f"⇄ the members change{both}: {leads.told(leads.members)}"
+    what = "a majority of both" if leads.members.old else "the members change"
+    return f"⇄ {what}: {leads.told(leads.members)}"
 
 
 def detail(sim: Simulation, key: str) -> Words | None:

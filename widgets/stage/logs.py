@@ -18,8 +18,9 @@ ROOMY = (6, 4)  # columns for an entry while all of them have room
 LEGEND = (
     (" 1 ", "plain/turned", ("committed, of term 1", "committed")),
     (f"{EDGE}1{EDGE}", "plain", ("not committed yet", "not yet")),
-    (REACHED, "accent!", ("the leader knows that it has all up to here", "as the leader knows")),
+    (REACHED, "accent!", ("the leader knows that it has all up to here", "leader knows")),
 )
+CHANGE = ("⇄", "plain", ("the members change", "members"))
 MARKED_EVERY = 5  # entries with a number on the axis
 
 
@@ -77,8 +78,9 @@ def _draw_head(sheet: Sheet, part: Logs) -> None:
     if part.banner:
         sheet.put(0, 0, clip(clean(part.banner), sheet.width), "warn!")
         return
-    x, is_brief = 0, sum([len(sign) + len(texts[0]) + 4 for sign, _, texts in LEGEND]) > sheet.width
-    for sign, ink, texts in LEGEND:
+    legend = (*LEGEND, CHANGE) if any(row.signs for row in part.rows) else LEGEND
+    x, is_brief = 0, sum([len(sign) + len(texts[0]) + 4 for sign, _, texts in legend]) > sheet.width
+    for sign, ink, texts in legend:
         words = texts[is_brief]
         if x + len(sign) + 1 + len(words) <= sheet.width:
             sheet.put(x, 0, sign, ink)

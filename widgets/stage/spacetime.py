@@ -84,8 +84,9 @@ def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Pictur
     sample = f"{len(part.lanes)} of {part.agents:,} " if len(part.lanes) < part.agents else ""
     left = max(len(sample), 4 + min(NAME, max(3, *[len(_name(track)) for track in tracks.shown])))
     across = width - left - min(NOTE, max(LEAST_NOTE, width // 10))  # whatever is said, so that now stays put
-    kinds, (passages, whose) = {one.kind: one for one in part.kinds}, _followed(part, viewport.selected)
-    plan = SpaceTimeLayout(part, left, across, FoldedAxis(part, 2 * across), tracks, kinds, passages)
+    axis = FoldedAxis(part, 2 * across)
+    kinds, (passages, whose) = {one.kind: one for one in part.kinds}, _followed(part, axis, viewport.selected)
+    plan = SpaceTimeLayout(part, left, across, axis, tracks, kinds, passages)
     flights = [flight for one in passages if (flight := _flight(plan, one)) is not None]
     chain = {number: flight for number, one in _causes(part, viewport) if (flight := _flight(plan, one)) is not None}
     _draw_ground(sheet, plan, rows)
@@ -99,12 +100,16 @@ def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Pictur
     return Picture(sheet.lines(), _items(plan, flights))
 
 
-def _followed(part: SpaceTime, selected: str) -> tuple[Sequence[Passage], str]:
+def _followed(part: SpaceTime, axis: FoldedAxis, selected: str) -> tuple[Sequence[Passage], str]:
     """The messages to draw: in a crowd only those of the agent that is selected or leads; and whose they are, then."""
-    if len(part.passages) <= CROWD:
-        return part.passages, ""
+    passages = part.passages
+    if len(passages) > CROWD:  # upkeep that is folded away makes no crowd
+        quiet = {one.kind for one in part.kinds if one.quiet}
+        passages = tuple([one for one in passages if one.kind not in quiet or not axis.is_folded(one.sent, one.due)])
+    if len(passages) <= CROWD:
+        return passages, ""
     lane = max(part.lanes, key=lambda lane: (lane.name == selected, lane.leads))
-    return [one for one in part.passages if lane.id in (one.source, one.target)], f"{clean(lane.name)}'s"
+    return [one for one in passages if lane.id in (one.source, one.target)], f"{clean(lane.name)}'s"
 
 
 def _causes(part: SpaceTime, viewport: Viewport) -> list[tuple[int, Passage]]:
@@ -248,7 +253,7 @@ def _bursts(plan: SpaceTimeLayout, flights: Sequence[Flight]) -> list[tuple[int,
     """The first and the last column of messages of a kind that are on their way together, and that kind; in order."""
     spans: dict[tuple[int, str], int] = {}  # until when each is on its way
     latest: dict[str, int] = {}  # where the latest of each kind begins
-    for one in sorted(flights, key=lambda one: one.of.sent):
+    for one in sorted(flights, key=lambda one: (one.of.sent, one.of.number)):
         kind, x = one.of.kind, plan.left + int(one.x0) // 2
         if one.x0 < 0 or plan.kinds[kind].quiet:
             continue
@@ -261,11 +266,11 @@ def _bursts(plan: SpaceTimeLayout, flights: Sequence[Flight]) -> list[tuple[int,
 def _name_bursts(sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight]) -> None:
     """Above each burst its name, where there is room. Names make way for one another, but never so far that they leave
     their own burst: without colours nothing else says which is meant."""
-    free, named = plan.left, set[str]()
-    for (first, last, kind), (following, _, _) in pairwise([*_bursts(plan, flights), (sheet.width + 1, 0, "")]):
+    free, edge, named = plan.left, sheet.width + 1, set[str]()
+    for (first, last, kind), (following, latest, _) in pairwise([*_bursts(plan, flights), (edge, edge, "")]):
         words = f"{plan.kinds[kind].glyph} {clean(kind)}"
         at = max(free, first - len(words) // 2, min(first, following - len(words) - 1))
-        is_in_the_way = kind in named and at + len(words) >= following
+        is_in_the_way = kind in named and at + len(words) >= (following + latest) // 2
         if at <= min(last, sheet.width - len(words)) and not is_in_the_way:
             sheet.put(at, 0, words, plan.kinds[kind].tone)
             free = at + len(words) + 1

@@ -114,16 +114,13 @@ class Timelines:
                 for name, tone in self._marks_of(branch.number, branch.landmarks).kinds.items():
                     kinds[name] = min(rank(tone), kinds.get(name, rank(tone)))
         line: Line = []
-        is_whole = True
         for glyph, kind in sorted(kinds, key=lambda name: kinds[name]):
             gap = " " if line else ""
             words = f" {clean(kind)}"
-            if line_cells(line) + len(gap) + 1 + cells(words) <= room:
-                line += [(gap, "plain"), (one_cell(glyph), RANKS[kinds[glyph, kind]]), (words, "dim")]
-            else:
-                is_whole = False
-        if line and not is_whole:  # if need be in the margin
-            line.append((" " * (line_cells(line) < room) + ELLIPSIS, "dim"))
+            left = room - line_cells(line)
+            if len(gap) + 1 + cells(words) > left:  # the sign for the rest may stand in the margin
+                return [*line, (gap[:left] + ELLIPSIS, "dim")] if line else []
+            line += [(gap, "plain"), (one_cell(glyph), RANKS[kinds[glyph, kind]]), (words, "dim")]
         return line
 
 
