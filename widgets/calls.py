@@ -20,8 +20,7 @@ from widgets.network import NetworkPane
 
 _EMPTY = CallsView(agents=(), ids=(), sides=(), calls=(), window=1)
 _AGES = (0.25, 0.6)  # the oldest call of each shade but the last
-_UPPER = ("accent", "accent~3", "accent~4")
-_LOWER = ("accent~0", "accent~1", "accent~2")  # the same as grounds
+_SHADES = ("accent", "accent~3", "accent~4")
 _STOPPED, _MOVING = ("╱", "bad"), ("▸", "title!")
 _AXES = "from ↓ to →"  # above the names, where they are as long
 _LARGEST = 8  # columns of a place
@@ -182,7 +181,7 @@ def _large(sheet: Sheet, view: CallsView, scale: CellSize, left: int) -> None:
                 sheet.ground(x, y, across, down, "bad~4")
     for row, column, age, is_stopped in view.calls:
         for y in range(2 + row * down, 2 + (row + 1) * down):
-            text, ink = _STOPPED if is_stopped else _MOVING if not age else ("█", _UPPER[_shade(age)])
+            text, ink = _STOPPED if is_stopped else _MOVING if not age else ("█", _SHADES[_shade(age)])
             sheet.put(left + column * across, y, text * (across - 1), ink)
 
 
@@ -203,15 +202,15 @@ def _small(sheet: Sheet, view: CallsView, scale: CellSize, left: int) -> None:
     for x, y in _apart(side):
         sheet.ground(left + x, 2 + y, 1, 1, "bad~4")
     for (row, column), shade in seen.items():
-        other = seen.get((row ^ 1, column))
-        if (row // 2, column) in marked:
+        other, half = seen.get((row ^ 1, column)), "▄" if row % 2 else "▀"
+        if (row // 2, column) in marked or (other is not None and other < shade):
             continue
         if other is None:
-            sheet.put(left + column, 2 + row // 2, "▄" if row % 2 else "▀", _UPPER[shade])
-        elif other == shade:
-            sheet.put(left + column, 2 + row // 2, "█", _UPPER[shade])
-        elif not row % 2:
-            sheet.put(left + column, 2 + row // 2, "▀", f"{_UPPER[shade]}/{_LOWER[other]}")
+            sheet.put(left + column, 2 + row // 2, half, _SHADES[shade])
+        elif other and not shade:
+            sheet.put(left + column, 2 + row // 2, half, "accent/accent~1")
+        else:  # two faded shades are one grey with 16 colours
+            sheet.put(left + column, 2 + row // 2, "█", _SHADES[shade])
     for (row, column), mark in marked.items():
         sheet.put(left + column, 2 + row, *mark)
 

@@ -131,7 +131,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         return replace(row, health=health, load=load)
     if not isinstance(agent, Manager):
         return row_of(sim, agent, "", *[""] * 6, tone="accent")
-    state = "saturated" if agent.degraded else f"{agent.waiting} wait here" if agent.waiting else "no queue"
+    state = "saturated" if agent.degraded else f"{agent.waiting} unsent" if agent.waiting else "no queue"
     done = measures.done(sim) if agent.id == COORDINATOR else 0
     tone = "warn" if agent.degraded else "accent"
     return row_of(sim, agent, state, len(agent.open), done or "", *[""] * 4, tone=tone)

@@ -215,14 +215,16 @@ def _draw_curves(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> 
             if number == 1 and before is not None:
                 dots.line(2 * x, before, 2 * x, y, ink, rank)
             x, before = end, y
-    _fill(sheet, values[0], max(top, *values[0]), axis, dots)
+    first = part.curves[0]
+    most = max([*values[0], *first.ys[bisect_left(first.xs, axis.start / MICROS) :]])  # also between two columns
+    _fill(sheet, values[0], most, max(top, most), axis, dots)
     dots.onto(sheet, axis.left, 1)
     for row, curve in enumerate(part.curves[:rows], 1):
         sheet.put(0, row, SAMPLES[row - 1], INKS[row - 1])
         sheet.put(2, row, _value(curve), f"{INKS[row - 1]}!")
 
 
-def _fill(sheet: Sheet, values: list[float], highest: float, axis: LinearAxis, dots: Dots) -> None:
+def _fill(sheet: Sheet, values: list[float], most: float, highest: float, axis: LinearAxis, dots: Dots) -> None:
     """The ground below a curve, and above it how high it was at most. The first row is left for words."""
     rows = dots.height
     eighths = [max(round(value / highest * 8 * (rows - 1)), value > 0) for value in values]
@@ -233,7 +235,7 @@ def _fill(sheet: Sheet, values: list[float], highest: float, axis: LinearAxis, d
         if level % 8 >= 4 and dots.bits[(rows - crest - 1) * dots.width + x - axis.left]:
             sheet.ground(x, rows - crest, 1, 1, ink)  # dots take the place of the crest, which would look like a gap
     peak = values.index(max(values))
-    row, words = rows - ceil(eighths[peak] / 8), count(round(values[peak]))
+    row, words = rows - ceil(eighths[peak] / 8), f"peak {count(round(most))}"
     if row < 1 or not eighths[peak]:
         return
     for x in range(axis.left + peak, axis.left + peak + 3):  # it may cover a line, but touch no word
