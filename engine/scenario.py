@@ -207,7 +207,7 @@ class Scenario:
         """The landmark that a note is, or None for what one need not go back to. Faults, heals and broken invariants
         are landmarks already; a scenario adds its own: forks, view changes. Asked once for each note, some time after
         it was made: what it says must come from the note alone. The base class asks the note itself."""
-        if not isinstance(note.data, Note):
+        if not isinstance(note.data, Note) or not note.data.marks():
             return None
         glyph, words = note.data.mark(sim.name_of(note.agent), sim.name_of)
         kind = note.kind.replace("-", " ")

@@ -2,54 +2,80 @@
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Iterable
+from typing import Any, NamedTuple
 
-from rich.cells import cell_len
+from textual import events
 from textual.app import App
 from textual.binding import Binding
-from textual.content import Content
-from textual.widgets import Static
 
 from app.keys import Action
+from widgets.kit.lined import LinedDrawing
+from widgets.kit.text import Line, cells, line_cells
 
 GAP = 2  # cells between two keys
 
 
-class KeyHints(Static):
+class Hint(NamedTuple):
+    """A key, and what it does."""
+
+    key: str
+    action: Action
+
+    @property
+    def width(self) -> int:
+        """Its cells, with the gap to the next one."""
+        return GAP + cells(f"{self.key} {self.action.label}")
+
+
+class KeyHints(LinedDrawing):
     """One line of keys and what they do; each can be clicked. The order is that of the list of actions."""
 
-    DEFAULT_CSS = "KeyHints { height: 1; background: $panel; padding: 0 1; }"
+    DEFAULT_CSS = "KeyHints { height: 1; width: 1fr; background: $panel; }"
 
     def __init__(self, actions: tuple[Action, ...]) -> None:
         super().__init__()
         self._actions = actions
+        self._places: dict[range, Action] = {}  # by their columns
 
-    def on_resize(self) -> None:
-        """Other keys may fit."""
-        self.update(self._line(self.content_size.width))
+    def lay_out(self, width: int, height: int) -> list[Line]:
+        """The line, with a blank at either end."""
+        self._places = {}
+        line: Line = [(" ", "plain")]
+        self._fill(line, width - 2)
+        return [line]
 
-    def _line(self, width: int) -> Content:
-        keys = {action.id: key_of(self.app, action) for action in self._actions}
-        kept: set[str] = set()
-        room = width
-        for action in sorted(self._actions, key=lambda action: action.rank):
-            room -= cell_len(f"{keys[action.id]} {action.label}") + (GAP if kept else 0)
+    async def on_click(self, event: events.Click) -> None:
+        """A click on a key is the key."""
+        if action := next((action for place, action in self._places.items() if event.x in place), None):
+            await self.run_action(f"screen.{action.action}")
+
+    def _fill(self, line: Line, width: int) -> None:
+        """Add what there is to say in so many cells."""
+        self._add(line, self._fitting(self._actions, width))
+
+    def _fitting(self, actions: Iterable[Action], width: int) -> list[Hint]:
+        """The most useful ones that fit into so many cells, in their order."""
+        hints = [Hint(key_of(self.app, action), self._meant_now(action)) for action in actions]
+        kept, room = set(), width + GAP
+        for hint in sorted(hints, key=lambda hint: hint.action.rank):
+            room -= hint.width
             if room < 0:
                 break
-            kept.add(action.id)
-        shown = [self._meant_now(action) for action in self._actions if action.id in kept]
-        return Content(" " * GAP).join([clickable(action, keys[action.id]) for action in shown])
+            kept.add(hint.action.id)
+        return [hint for hint in hints if hint.action.id in kept]
+
+    def _add(self, line: Line, hints: Iterable[Hint]) -> None:
+        """Write hints at the end of the line, each with a gap behind it."""
+        x = line_cells(line)
+        for hint in hints:
+            line += [(hint.key, "accent!"), (f" {hint.action.label}" + " " * GAP, "plain")]
+            self._places[range(x, x + hint.width - GAP)] = hint.action
+            x += hint.width
 
     def _meant_now(self, action: Action) -> Action:
         """The action, by what it would do just now."""
         return action
-
-
-def clickable(action: Action, key: str) -> Content:
-    """A key and what it does, to be clicked."""
-    return Content.assemble((key, "b $accent"), (f" {action.label}", "$foreground")).stylize(
-        f"@click=screen.{action.action}"
-    )
 
 
 def key_of(app: App[Any], action: Action) -> str:

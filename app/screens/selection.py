@@ -6,11 +6,10 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from rich.cells import cell_len
-from textual.content import Content
 
 from app.keys import BY_ID, Action
-from app.screens.key_hints import GAP, KeyHints, clickable, key_of
-from widgets.kit.text import clean, clip
+from app.screens.key_hints import GAP, Hint, KeyHints, key_of
+from widgets.kit.text import Line, clean, clip, line_cells
 
 MARK, BETWEEN = "▌", " · "
 LEAST_FACT = 8  # cells below which a fact is left out
@@ -46,7 +45,6 @@ class SelectionLine(KeyHints):
         self._widest_fact = 0  # since this was selected: the keys behind it must not move to and fro
         self._paused = False
         self._idle: frozenset[str] = frozenset()
-        self._all = actions
         self._own = {action.id for action in actions}
 
     def show(self, selection: Selection, *, paused: bool, idle: frozenset[str] = frozenset()) -> None:
@@ -57,33 +55,34 @@ class SelectionLine(KeyHints):
         now = selection, paused, idle, begins
         if now != (self._selection, self._paused, self._idle, self._begins):
             self._selection, self._paused, self._idle, self._begins = now
-            self.update(self._line(self.content_size.width))
+            self.draw_again()
 
-    def _line(self, width: int) -> Content:
+    def _fill(self, line: Line, width: int) -> None:
         name, fact, actions, *_ = self._selection
         left_out = {*self._idle, *(("inspect",) if self._selection.lit else ())}
         keys = [self._key(id) for id in actions if id in self._own - left_out]
-        self._actions = tuple([one for one in self._all if one.id not in {*ON_UP, *ON_DOWN, *actions, *self._idle}])
+        elsewhere = {*ON_UP, *ON_DOWN, *actions, *self._idle}
         name = clip(clean(name), width // 3)
-        room = (
-            width - cell_len(f"{MARK} {name}") - sum(key.cell_length + GAP for key in keys[:3]) - 2 * GAP - LEAST_REST
-        )
+        room = width - cell_len(f"{MARK} {name}") - sum(key.width for key in keys[:3]) - 2 * GAP - LEAST_REST
         fact = whole(clean(fact), min(MOST_FACT, room)) if room >= LEAST_FACT else ""
         self._widest_fact = max(cell_len(fact), min(self._widest_fact, room))
         fact += " " * (self._widest_fact - cell_len(fact))
-        left = Content.assemble((f"{MARK} {name}", "b"), (f"  {fact}" if fact else "", "$foreground"))
+        named: Line = [(f"{MARK} {name}", "chosen!"), ((f"  {fact}" if fact else "") + " " * GAP, "plain")]
+        line += named
+        rest = width - line_cells(named)
         for key in keys:
-            if left.cell_length + GAP + key.cell_length + GAP + LEAST_REST > width:
+            if key.width + LEAST_REST > rest:
                 break
-            left = Content.assemble(left, " " * GAP, key)
-        rest = width - left.cell_length - GAP
-        right = super()._line(rest) if rest > 0 else Content("")
-        return Content.assemble(left, " " * (width - left.cell_length - right.cell_length), right)
+            self._add(line, [key])
+            rest -= key.width
+        others = self._fitting([one for one in self._actions if one.id not in elsewhere], rest)
+        line.append((" " * (rest + GAP - sum(key.width for key in others)), "plain"))
+        self._add(line, others)
 
     def _meant_now(self, action: Action) -> Action:
         return action._replace(label="Go on") if action.id == "pause" and self._paused else action
 
-    def _key(self, id: str) -> Content:
+    def _key(self, id: str) -> Hint:
         action, struck = BY_ID[id], self._selection.struck
         if id == "why" and self._selection.lit:
             action = action._replace(label="again: why in words")
@@ -93,7 +92,7 @@ class SelectionLine(KeyHints):
             action = action._replace(label=f"{action.label} {struck}")
         if id in ("crash", "restart") and self._begins:
             action = action._replace(label=f"{action.label} → branch {self._begins}")
-        return clickable(action, key_of(self.app, action))
+        return Hint(key_of(self.app, action), action)
 
 
 def whole(text: str, width: int) -> str:
