@@ -28,6 +28,7 @@ class Case:
     walked: SearchStrategy[dict[str, Any]] | None = None  # parameters for random walks through time and branches
     commands: Sequence[str] = ()  # its own, given on those walks
     snapshot: tuple[str, float] | None = None  # an experiment, and the second at which its screen is compared
+    faults: Sequence[tuple[float, str]] = ()  # commands while it is watched for flicker, by the second of watching
     stories: Sequence[Story] = ()  # that need each of its durable names (tests/test_durable.py)
     untold: Mapping[str, str] = field(default_factory=dict)  # durable names that no story needs, and what they are for
 
@@ -52,6 +53,11 @@ def crashes(who: str, start: float, every: float, down: float, times: int) -> st
         agent, at = agents[number % len(agents)], start + number * every
         lines += [f"at {at:.3f}s crash {agent}", f"at {at + down:.3f}s restart {agent}"]
     return "\n".join(lines)
+
+
+def three_faults(who: str, side: str, last: str, at: Sequence[float] = (5, 9, 10, 15, 16)) -> list[tuple[float, str]]:
+    """A crash and a partition, each put right again, and a last one."""
+    return [*zip(at, (f"crash {who}", "restart *", f"partition {side} | *", "heal", last), strict=True)]
 
 
 def script(*parts: str) -> str:

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 TASKS = {"tasks": 24, "contractors": 6, "gap": 1.0, "managers": 1, "deadline": 200.0}
 HALF, REST = "c-01,c-02,c-03", "c-04,c-05,c-06"
@@ -62,6 +62,7 @@ CASE = Case(
     walked=st.fixed_dictionaries({}, optional={"mode": st.sampled_from(["contract-net", "neighbours"])}),
     commands=["announce manager", "bidding 1 truthful"],
     snapshot=("winners-crash", 9.0),
+    faults=three_faults("m-1", "m-1,c-01,c-02,c-03", "byzantine c-01 defaulter"),
     stories=STORIES,
     untold={
         "auction Contractor.terms": "a fence against a manager whose clock is wrong",

@@ -1,7 +1,7 @@
 """What the tests of every scenario need to know of `finality`."""
 
 from scenarios.finality import NodesThatMine, NodesThatVote
-from tests.cases import Case, Story, crashes
+from tests.cases import Case, Story, crashes, three_faults
 from tests.cases.pow import CHAIN
 
 STORIES = (
@@ -16,4 +16,4 @@ STORIES = (
     ),
 )  # fmt: skip
 
-CASE = Case(snapshot=("cut", 158.0), stories=STORIES)
+CASE = Case(snapshot=("cut", 158.0), stories=STORIES, faults=three_faults("node-1", "node-[1-4]", "loss 30%"))

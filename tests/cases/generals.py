@@ -1,6 +1,6 @@
 """What the tests of every scenario need to know of `generals`."""
 
-from tests.cases import Case, Story, crashes
+from tests.cases import Case, Story, crashes, three_faults
 
 STORIES = (
     # A lieutenant is down for a moment
@@ -16,5 +16,6 @@ CASE = Case(
     smallest={"generals": 2, "m": 0},
     short={},
     snapshot=("seven", 0.25),
+    faults=three_faults("g1", "g0,g1,g2", "loss 30%", at=(1, 2, 3, 5, 6)),
     stories=STORIES,
 )

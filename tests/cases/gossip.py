@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 STORIES = (
     Story(
@@ -33,5 +33,10 @@ CASE = Case(
         },
     ),
     commands=["rumour 1 news", "byzantine 1 liar"],
+    faults=(
+        *three_faults("a-01", "a-0*,a-1*", "byzantine a-05 liar"),
+        (11, "rumour a-02 rain"),
+        (17, "rumour a-05 snow"),
+    ),
     stories=STORIES,
 )

@@ -1,6 +1,6 @@
 """What the tests of every scenario need to know of `hybrid`."""
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 from tests.cases.pow import CHAIN
 
 STORIES = (
@@ -34,5 +34,6 @@ CASE = Case(
     short={"mining": "sampled", "interval": 1.0, "blocks": 8},
     checkpointed={"mode": "committee", "mining": "sampled", "interval": 1.0},
     snapshot=("silent", 110.0),
+    faults=three_faults("v1", "miner-1,miner-2,v1", "byzantine v2 silent"),
     stories=STORIES,
 )

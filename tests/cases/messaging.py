@@ -1,6 +1,6 @@
 """What the tests of every scenario need to know of `messaging`."""
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 LETTERS = {"agents": 4, "delivery": "exactly-once", "loss": 0.2, "retries": 20, "backoff": 1.0}
 
@@ -32,4 +32,4 @@ STORIES = (
     ),
 )  # fmt: skip
 
-CASE = Case(stories=STORIES)
+CASE = Case(stories=STORIES, faults=three_faults("2", "1,2,3", "loss 30%"))

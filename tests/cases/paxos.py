@@ -1,6 +1,6 @@
 """What the tests of every scenario need to know of `paxos`."""
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 STORIES = (
     # Ballots: acceptors crash; proposers; all of them in turn; with a leader, whose mail comes twice
@@ -40,5 +40,6 @@ CASE = Case(
     short={"requests": 6},
     checkpointed={},
     snapshot=("collision", 3.0),
+    faults=three_faults("p-1", "p-1,a-1,a-2", "loss 30%"),
     stories=STORIES,
 )

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 REPLICAS = {"requests": 40, "rate": 2.0, "timeout": 0.5}
 
@@ -62,5 +62,6 @@ CASE = Case(
     walked=st.fixed_dictionaries({}, optional={"loss": st.sampled_from([0.0, 0.1])}),
     commands=["byzantine 1 silent"],
     snapshot=("crash", 5.07),
+    faults=three_faults("r0", "r0,r1,c-1", "byzantine r2 liar", at=(6, 13, 14, 17, 17)),
     stories=STORIES,
 )

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 CHAIN = {"miners": 4, "transactions": 0.5, "interval": 4.0, "bits": 6.0}
 
@@ -75,5 +75,6 @@ CASE = Case(
     ),
     commands=["byzantine 1 selfish"],
     snapshot=("partition", 285.0),
+    faults=three_faults("miner-1", "miner-[1-5]", "loss 30%"),
     stories=STORIES,
 )

@@ -1,7 +1,7 @@
 """What the tests of every scenario need to know of `raft`."""
 
 from scenarios.registry import find
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 STORIES = (
     # Replicated logs: servers crash one after another, then all at once; clients do; clients that are told what to ask
@@ -31,6 +31,7 @@ STORIES = (
 
 CASE = Case(
     snapshot=("minority", 2.0),
+    faults=three_faults("leader", "s1,s2,c-1", "loss 30%", at=(6, 13, 14, 17, 17)),
     stories=STORIES,
     untold={"stores Client.operation": "its outcome would be unknown to the judge, who allows more then"},
 )

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 POOL = {"horizon": 40.0, "retries": 10, "startup": 1.0}
 
@@ -75,6 +75,7 @@ CASE = Case(
     walked=st.fixed_dictionaries({}, optional={"arrival_rate": st.sampled_from([2.0, 5.0])}),
     commands=["spike x3 for 10s", "kill 2", "policy fixed"],
     snapshot=("startup", 38.0),
+    faults=three_faults("w-1", "w-1,w-3", "byzantine w-2 hoarder"),
     stories=STORIES,
     untold={
         "scaling Dispatcher.refused": "a hello would have to come after its sender was sent away, and a crash later"

@@ -1,6 +1,6 @@
 """What the tests of every scenario need to know of `voting`."""
 
-from tests.cases import Case, Story, crashes, script
+from tests.cases import Case, Story, crashes, script, three_faults
 
 STORIES = (
     # Votes: all voters crash before they are asked, while they think, and after the result; the chair in between
@@ -22,5 +22,6 @@ CASE = Case(
     short={},
     checkpointed={"voters": 200, "strategic": 0.3, "delegation": 0.3},
     snapshot=("rules", 4.5),
+    faults=(*three_faults("v-1", "v-1,v-2,v-3", "loss 30%"), (11, "propose"), (17, "propose")),
     stories=STORIES,
 )
