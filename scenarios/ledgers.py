@@ -137,7 +137,8 @@ def _ledgers(
     waiting = [one.time for one, state in zip(payments, most, strict=True) if state in (WAITS, TAKEN_BACK)]
     settled = sum([state in (SETTLED, AFTER_ALL) for state in most])
     between = sum([state in (IN_BLOCK, DEEPER, AGAIN) for state in most])
-    longest = f", up to {age}s" if waiting and (age := (sim.now - waiting[0]) // SECOND) else ""
+    age = (sim.now - waiting[0]) // SECOND if waiting else 0
+    longest = f", up to {age}s" if age else ", just now"  # of one length, so that what follows stays put
     shares = [
         Share("settled", settled, "good", "█"),
         Share("taken back", undone, "bad" if undone else "good", "✕" if undone else "✓"),

@@ -84,10 +84,10 @@ def told_of(part: Lifelines, name: str) -> list[str]:
 
 def test_a_task_is_called_bid_for_won_worked_on_and_paid() -> None:
     sim = play(0.03, seed=7)
-    assert lives(sim).title == "Who does t-01? 0 bids so far"
+    assert lives(sim).head == "bids for t-01"
     assert {line.note for line in lives(sim).lines if line.name.startswith("c-")} == {"no answer"}
     sim.run(until=0.12)
-    assert lives(sim).title == "Who does t-01? 7 bids so far"
+    assert sum(line.note[:1].isdigit() for line in lives(sim).lines) == 7
     sim.run(until=2.7)
     assert lives(sim).title == "The lowest bid wins, at the next best price"
     sim.run(until=3.0)
@@ -151,7 +151,7 @@ def test_a_sale_shows_the_highest_bid_first() -> None:
     assert amounts == sorted(amounts, reverse=True)
 
 
-def test_what_ended_comes_last_and_only_the_latest_of_it() -> None:
+def test_of_what_ended_only_the_latest_is_shown() -> None:
     sim = play(60, tasks=60)
     tasks = board(sim).tasks
     assert [task.id for task in tasks] == [f"t-{number}" for number in range(60, 60 - SHOWN_ENDED, -1)]

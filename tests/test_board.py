@@ -86,7 +86,7 @@ def test_a_winner_has_a_line_with_its_work_and_its_lease() -> None:
 
 
 def test_agents_have_their_own_colour_and_a_lease_that_runs_out_warns() -> None:
-    lines = board.draw(Board("Tasks", (OPEN, AWARDED), 2), 80, 20)
+    lines = board.draw(Board("Tasks", (OPEN, AWARDED), 2), 80, 41)
     assert inks(lines, "c-2") == {"@2"}
     assert inks(lines, "c-1") == {"@1"}
     assert inks(lines, "0.9s") == {"warn"}
@@ -120,19 +120,26 @@ def test_thirty_columns_and_five_lines_say_what_matters_and_what_is_left_out() -
     assert drawn(part, 30, 5) == [
         "Tasks   2 open, 20 closed",
         "▸ task-31 bidding weld, size 4",
-        "· task-32 awarded c-3  58 %  …",
+        "· task-32 awarded c-3 ! lease…",
         "✓ task-30 done    drill",
         "⋯ 19 more, all closed",
     ]
 
 
-def test_closed_tasks_have_a_line_each_behind_the_open_ones() -> None:
-    lines = drawn(Board("Tasks", (done(7), AWARDED, done(5)), 40), 60)
-    assert lines[0] == "Tasks   1 open, 2 closed, 40 in all   bids: the lowest wins"
-    assert lines[1].startswith("· task-32")
-    assert lines[-2:] == [
-        "✓ task-7   done     drill  c-7 2.5  in 1.2s",
-        "✓ task-5   done     drill  c-5 2.5  in 1.2s",
+def test_a_task_keeps_its_place_whatever_becomes_of_the_others() -> None:
+    def places(*tasks: BoardTask) -> list[tuple[int, int]]:
+        return [(one.x, one.y) for one in board.items(Board("", tasks, 3), 110, 7) if one.key == "task-5"]
+
+    assert places(OPEN, AWARDED, done(5)) == places(done(7), OPEN, done(5)) == [(0, 6)]
+
+
+def test_an_old_task_that_is_open_stays_in_sight() -> None:
+    lines = drawn(Board("Tasks", (*map(done, range(60, 40, -1)), AWARDED), 40), 60)
+    assert lines[0] == "Tasks   1 open, 20 closed, 40 in all   bids: the lowest wins"
+    assert lines[-3:] == [
+        "✓ task-49  done     drill             c-4 2.5  in 1.2s",
+        "· task-32  awarded  paint, size 2     c-3 ! lease 0.9s",
+        "⋯ 8 more, all closed",
     ]
 
 
@@ -168,36 +175,31 @@ def test_where_most_tasks_have_a_line_the_first_have_ladders() -> None:
     lines = drawn(part, 60, 20)
     assert lines[0] == "Lots   300 open, 0 closed, 1,000 in all"
     assert lines[2].split()[0] == "a-0"
-    assert lines[4].strip() == "⋯ 7 more bids"
-    assert lines[10] == "· t-3    bidding  lot  best a-0 10  9 bids"
-    assert lines[-1] == "⋯ 288 more, all open"
+    assert lines[6].strip() == "⋯ 5 more bids"
+    assert lines[9] == "· t-3    bidding  lot               best a-0 10  9 bids"
+    assert lines[-1] == "⋯ 287 more, all open"
 
 
 def test_what_has_no_room_behind_a_number_is_left_out_whole() -> None:
     lots = Board("Lots", (BoardTask("t", "lot", "bidding", (BoardBid(0, "a-0", "best", 0.94),)),), 1)
-    assert drawn(lots, 37, 2)[1] == "· t bidding lot  best a-0 0.94  1 bid"
-    assert drawn(lots, 36, 2)[1] == "· t bidding lot  best a-0 0.94"
+    assert drawn(lots, 48, 2)[1] == "· t bidding lot             best a-0 0.94  1 bid"
+    assert drawn(lots, 47, 2)[1] == "· t bidding lot             best a-0 0.94"
 
 
 def test_the_rule_of_the_auction_is_told() -> None:
     assert drawn(Board("Lots", (OPEN,), 1, "coins", rising=True))[0].endswith("bids in coins: the highest wins")
 
 
-def test_tasks_stand_side_by_side_where_that_shows_more() -> None:
-    part = Board("Tasks", (OPEN, AWARDED, done(1)), 3)
-    assert len(drawn(part, 110, 20)) > len(drawn(part, 110, 7)) == 7
-    lines = drawn(part, 110, 7)
-    assert "task-31" in lines[1]
-    assert "task-32" in lines[1]
-    assert not any("⋯" in line for line in lines)
+def test_tasks_go_on_in_the_next_column() -> None:
+    part = Board("Tasks", (OPEN, AWARDED, done(2), done(1)), 4)
     places = {item.key: (item.x, item.y) for item in reversed(board.items(part, 110, 7))}
-    assert places == {"task-31": (0, 1), "task-32": (56, 1), "task-1": (56, 6)}
+    assert places == {"task-31": (0, 1), "task-32": (0, 5), "task-2": (0, 6), "task-1": (56, 1)}
 
 
 def test_every_line_of_a_task_can_be_clicked() -> None:
     part = Board("Tasks", (OPEN, AWARDED), 2)
     items = board.items(part, 60, 20)
-    assert [item.key for item in items if item.y in (1, 6, 8)] == ["task-31", "task-31", "task-32"]
+    assert [item.key for item in items if item.y in (1, 6, 7)] == ["task-31", "task-31", "task-32"]
     assert all(item.x >= 0 and item.x + item.width <= 60 for item in items)
 
 
@@ -232,16 +234,6 @@ def test_only_nothing_is_an_empty_bar_and_only_all_a_full_one() -> None:
     assert bar(1.0, 4) == ("▓▓▓▓", "")
     assert bar(math.nan, 2) == bar(None, 2) == ("", "░░")
     assert bar(7.0, -3) == bar(0.5, 0) == ("", "")
-
-
-def test_the_natural_width_shows_everything() -> None:
-    part = Board("Tasks", (OPEN, AWARDED, done(1)), 3, "s")
-    for height in (7, 12, 30):
-        width = board.natural_width(part, height)
-        lines = drawn(part, width, height)
-        assert not any("⋯" in line or "…" in line for line in lines)
-    assert board.natural_width(part, 7) > board.natural_width(part, 30)
-    assert board.natural_width(Board("", (), 0), 5) >= board.LEAST_WIDTH
 
 
 WORDS = st.text(max_size=20) | st.sampled_from(
@@ -281,7 +273,6 @@ def test_any_board_fits_any_size(part: Board, width: int, height: int) -> None:
     for item in board.items(part, width, height):
         assert 0 <= item.y < len(lines)
         assert 0 <= item.x < item.x + item.width <= width
-    assert board.natural_width(part, height) >= 1
 
 
 @given(st.integers(0, 300), st.integers(0, 300), st.integers(30, 190), st.integers(3, 40))

@@ -4,37 +4,60 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import groupby
+from itertools import groupby, pairwise
+from typing import Any
 
 import pytest
+from textual.pilot import Pilot
+from textual.widget import Widget
 
-from app.screens.live import LiveScreen
+from app.screens.live import CROWD, LiveScreen
 from engine.duration import NEVER, SECOND
-from scenarios.registry import SCENARIOS
+from engine.views.stage import SpaceTime, Spread
+from scenarios.launch import read_script
+from scenarios.registry import SCENARIOS, find
 from tests.app_fixtures import playing, settle, shown
+from tests.cases import cases
 from widgets.banner import BAR
 
 RATE = 8  # frames a second, as the stage has them
-FRAMES = range(2 * RATE, 12 * RATE)  # in the first seconds figures take their places, as they get something to say
+FRAMES = 20 * RATE
 MOMENT = 4  # frames
+TASK = r"[·▸✓✗!] (t-\d+) +[a-z]+  "  # on the board
 
 
 def flickers(values: Sequence[object]) -> list[tuple[object, object]]:
-    """Each value that gave way to another one for just a moment, with that other one."""
+    """Each value that gave way to another one for just a moment, with that other one; None is none."""
     runs = [(value, len([*same])) for value, same in groupby(values)]
     triples = zip(runs, runs[1:], runs[2:], strict=False)
-    return [(old, new) for (old, _), (new, frames), (then, _) in triples if old == then and frames <= MOMENT]
+    return [
+        (old, new)
+        for (old, _), (new, frames), (then, _) in triples
+        if old == then and old is not None and frames <= MOMENT
+    ]
 
 
 def places(pattern: str, lines: Sequence[str]) -> list[tuple[int, int, int]]:
     return [(y, *found.span()) for y, line in enumerate(lines) for found in re.finditer(pattern, line)]
 
 
+def within(pane: Widget, lines: Sequence[str]) -> list[str]:
+    x, y, width, height = pane.region
+    return [line[x : x + width] for line in lines[y : y + height]]
+
+
+def words(line: str) -> list[tuple[int, str]]:
+    """With their columns; numbers and the s of a plural may change."""
+    return [(found.start(), found[0].rstrip("s")) for found in re.finditer("[a-z]{3,}", line)]
+
+
 def frame_of(screen: LiveScreen) -> dict[str, object]:
     """Where all stands that no single event should move."""
     lines = shown(screen.app).splitlines()
-    x, y, width, height = screen._stage.region
-    stage = [line[x : x + width] for line in lines[y + 1 : y + height]]
+    stage, rule = within(screen._stage, lines)[1:], "".join(within(screen._messages, lines)[:1])
+    has_legend = not isinstance(screen._stage._stage._view.parts[0], SpaceTime | Spread)  # their labels move
+    figures = [metric.name for metric, _ in screen._metrics.figures._order]
+    tasks = [(found[1], found.start(), y) for y, line in enumerate(stage) for found in re.finditer(TASK, line)]
     return {
         "header": places("✓|seed", lines[:1]),
         "tint of the headline": lines[1].startswith(BAR),
@@ -43,9 +66,25 @@ def frame_of(screen: LiveScreen) -> dict[str, object]:
         "rules and axes of the stage": [(y, end) for y, _, end in places("^[ └]+[─┴][─┴0-9.s]{30,}(?= |$)", stage)
                                         if "now" not in stage[y]],
         "columns of the agents": [line[:40] for line in lines if line.startswith("    agent ")],
-        "order of the figures": [metric.name for metric, _ in screen._metrics.figures._order],
+        "legend of the network": words(rule),
+        "legends of the stage": [(y, x) for y, x, _ in places(r"[^\w\s] [\d ]*[a-z]{2}", stage[:1]) if has_legend],
+        "ticks of the stage": [(places("┴", [axis]), re.findall(r"┴[\d.]+", axis) or re.findall(r"[\d.]+", below))
+                               for axis, below in pairwise([*stage, ""]) if "┴" in axis and "now" not in axis],
+        **{f"task {name}": place for name, *place in tasks},
+        **{f"figure {name}": at for at, name in enumerate(figures)},
+        "figures in sight": screen._metrics.figures.counted,
         "grid of the figures": screen._metrics.figures._grid,
     }  # fmt: skip
+
+
+async def play_to(screen: LiveScreen, pilot: Pilot[Any], seconds: float, *, everything: bool) -> None:
+    """The frame after so many seconds of watching."""
+    for history in screen.driver.runs.histories:
+        history.go_on(round(seconds * screen.scenario.default_speed * SECOND), NEVER)
+    screen.driver._paused = False  # it looks as if it played, but only we move it
+    screen.draw(everything=everything)
+    screen.driver._paused = True
+    await settle(pilot, 1)
 
 
 def test_only_what_comes_back_soon_flickers() -> None:
@@ -53,17 +92,33 @@ def test_only_what_comes_back_soon_flickers() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", [(80, 24), (120, 40), (200, 60)], ids=lambda size: f"{size[0]}x{size[1]}")
+@pytest.mark.parametrize("size", [(60, 18), (80, 24), (120, 40), (200, 60)], ids=lambda size: f"{size[0]}x{size[1]}")
 @pytest.mark.parametrize("scenario", SCENARIOS)
 async def test_nothing_goes_to_and_fro(scenario: str, size: tuple[int, int]) -> None:
-    frames = []
-    async with playing({}, scenario=scenario, size=size) as (screen, pilot):
-        for number in FRAMES:
-            for history in screen.driver.runs.histories:
-                history.go_on(round(number * screen.scenario.default_speed * SECOND / RATE), NEVER)
-            screen.driver._paused = False  # it looks as if it played, but only we move it
-            screen.draw(everything=True)
-            screen.driver._paused = True
-            await settle(pilot, 1)
+    kind, frames = find(scenario), []
+    script = "\n".join(f"at {at * kind.default_speed:.3f}s {command}" for at, command in cases()[scenario].faults)
+    async with playing({}, scenario=scenario, size=size, script=tuple(read_script(script, kind))) as (screen, pilot):
+        screen.driver.frame = 1 / RATE
+        for number in range(FRAMES):
+            await play_to(screen, pilot, number / RATE, everything=True)
             frames.append(frame_of(screen))
-    assert not {name: found for name in frames[0] if (found := flickers([frame[name] for frame in frames]))}
+    names = {name for frame in frames for name in frame}
+    assert not {name: found for name in names if (found := flickers([frame.get(name) for frame in frames]))}
+
+
+@pytest.mark.parametrize("agents", [40, CROWD])
+async def test_panes_that_take_turns_agree_on_how_many_know(agents: int) -> None:
+    counts = set()
+    async with playing({"agents": agents}) as (screen, pilot):
+        for number in range(45, 75):
+            await play_to(screen, pilot, number / 30, everything=not counts)
+            lines = shown(screen.app).splitlines()
+            text = "\n".join([lines[1], *within(screen._stage, lines), *within(screen._messages, lines)])
+            said = [int(many) for many in re.findall(rf"(\d+) of {agents}", text)]
+            if agents >= CROWD:
+                said.append(sum(node.tone != "dim" for node in screen._messages.network._view.nodes))
+                coverage = next(one.value for one in screen._metrics._metrics if one.name == "coverage")
+                said.append(round(float(coverage.rstrip("%")) * agents / 100))
+            assert len(said) >= 3 and len(set(said)) == 1
+            counts.add(said[0])
+    assert len(counts) > 2

@@ -34,6 +34,7 @@ from widgets.figures import Figures
 from widgets.inspector import Inspector
 from widgets.kit import glyphs
 from widgets.kit.drawing import Drawing
+from widgets.kit.legend import legend
 from widgets.kit.linelist import LineList
 from widgets.kit.motion import nearest_towards, progress
 from widgets.kit.palette import AS_ANSI, agent_colour, ansi_colour, nearest_by_hue
@@ -618,12 +619,17 @@ async def test_arrow_keys_walk_the_network_and_enter_inspects() -> None:
 
 async def test_the_rule_counts_what_is_on_its_way_in_fewer_words_where_there_is_less_room() -> None:
     view = replace(network_at(8), kinds=(("▸", "push", 3), ("◂", "answer", 12), ("◇", "pull", 0)))
-    for width, words in ((100, "◂ answer 12  ◇ pull 0   ▸ push 3 "), (51, " ◂ 12  ◇ 0  ▸ 3 ")):
+    for width, words in ((100, "▸ push 3   ◂ answer 12  ◇ pull 0 "), (51, " ▸ push  ◂ answer ⋯ "), (39, " 3 kinds ")):
         pane = MessagesPane()
         async with bench(pane, size=(width, 24)) as (_, pilot):
             pane.show_network(view)
             await pilot.pause()
             assert words in screen(pane)[0]
+
+
+def test_a_mark_stands_once_in_the_legend_and_with_a_name() -> None:
+    view = replace(network_at(8), kinds=(("·", "ping", 3), ("▸", "push", 100), ("·", "pong", 1)), is_lossy=True)
+    assert legend(view)[:2] == ["· ping/pong 4   ▸ push 100 ✕ lost ", "· ping/pong  ▸ push  ✕ lost"]
 
 
 async def test_a_thousand_agents_are_drawn_as_clusters() -> None:

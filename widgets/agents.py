@@ -10,6 +10,7 @@ from textual.message import Message
 
 from engine.views.panes import AgentRow, AgentsView, Column
 from engine.views.tone import Health
+from widgets.kit.calm import Calm
 from widgets.kit.glyphs import FOLD, HEALTH, HEALTH_TONE
 from widgets.kit.linelist import LineList
 from widgets.kit.pane import Pane
@@ -49,6 +50,7 @@ class AgentsTable(LineList):
         self._fields: tuple[_Field, ...] = ()
         self._fields_for: Any = None
         self._telling: set[int] = set()  # the scenario's columns in which agents have differed
+        self.calm = Calm()
         self._widths: dict[str, int] = {}
         self._widths_for: Any = None
 
@@ -136,7 +138,7 @@ class AgentsTable(LineList):
             widths["role"] = max(map(cells, roles)) if len(roles) > 1 else 0
             widths["load"] = _LOAD if any(row.load is not None for row in rows) else 0
         seen = self._shown_rows[self.top : self.top + self.room]
-        for at in range(len(view.columns)):
+        for at in range(len(view.columns)) if self.calm.allows_change() else ():
             if at not in self._telling and len({row.cells[at] for row in seen if at < len(row.cells)}) > 1:
                 self._telling.add(at)
         for row in seen:
@@ -266,6 +268,7 @@ class AgentsPane(Pane):
         self, *, number: int | None = 1, name: str | None = None, id: str | None = None, classes: str | None = None
     ) -> None:
         self._table = AgentsTable()
+        self.calm = self._table.calm
         super().__init__(self._table, number=number, name=name, id=id, classes=classes)
         self._filter = ""
 

@@ -13,6 +13,7 @@ from engine.views.panes import MetricView
 from engine.views.tone import Tone
 from engine.views.words import NO_VALUE
 from widgets.kit.area import BAND, Area
+from widgets.kit.calm import Calm
 from widgets.kit.glyphs import CURSOR, DIFFERS, GAUGE
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.numerals import NUMERALS, numeral
@@ -162,6 +163,8 @@ class Figures(LinedDrawing, can_focus=True):
         self.first: tuple[str, ...] = ()
         """The names of the figures that stand before all others."""
         self._order: list[tuple[MetricView, Tone]] = []
+        self.calm = Calm()
+        self._placed: dict[str, MetricView] = {}  # the figures in their order, as they were when they got it
         self._grid = FigureGrid(1, 1)
         self._cell = (1, 1)  # columns and lines from one figure to the next
         self._top = 0  # the first row of figures in sight
@@ -171,8 +174,12 @@ class Figures(LinedDrawing, can_focus=True):
 
     def show(self, metrics: tuple[MetricView, ...]) -> None:
         """Draw these figures."""
-        rank = {name: at for at, name in enumerate(self.first)}
-        self._order = sorted(most_telling(metrics), key=lambda one: rank.get(one[0].name, len(rank)))
+        telling = most_telling(metrics)
+        fresh = {metric.name: metric for metric, _ in telling}
+        if self.calm.allows_change() or fresh.keys() != self._placed.keys() or not self._worth_seeing():
+            self._placed = fresh
+        names = [*self.first, *self._placed]
+        self._order = sorted(telling, key=lambda one: names.index(one[0].name))
         self.draw_again()
 
     # drawing
@@ -189,7 +196,7 @@ class Figures(LinedDrawing, can_focus=True):
         self._top = max(0, row - grid.down + 1, min(self._top, row))
         first = self._top * grid.across
         shown = self._order[first : first + grid.across * grid.down]
-        while len(shown) > max(1, place + 1 - first) and says_nothing(shown[-1][0]):
+        while len(shown) > max(1, place + 1 - first) and says_nothing(self._placed[shown[-1][0].name]):
             shown.pop()  # a blank is better than a picture of nothing
         self._tell(len(shown))
         self._cell = across, down = width // grid.across, (room + 1) // grid.down  # with the blanks between them
@@ -215,8 +222,8 @@ class Figures(LinedDrawing, can_focus=True):
 
     def _worth_seeing(self) -> int:
         """How many figures there should be room for: those that have changed, and a few in any case."""
-        changed = sum(1 for metric, _ in self._order if has_changed(metric))
-        return max(changed, min(FEW, sum(1 for metric, _ in self._order if metric.series)))
+        changed = sum(map(has_changed, self._placed.values()))
+        return max(changed, min(FEW, sum(1 for metric in self._placed.values() if metric.series)))
 
     def _help(self, width: int, lines: int) -> tuple[str, ...]:
         """What the chosen figure means, in so many lines at most; of more than fits, the beginning."""

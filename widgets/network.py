@@ -385,7 +385,7 @@ class NetworkPane(Drawing, can_focus=True):
         width, height = self.size
         size = width * height
         view = self._view
-        if view.news is not None:
+        if not view.in_a_hurry:
             self._draw_counts()
         dots, colours = bytearray(self._dots), self._ground.copy()
         heads: list[tuple[int, str, int]] = []

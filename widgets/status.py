@@ -104,7 +104,9 @@ def _right(view: StatusView, pace: str, paused: bool, failed: Sequence[str], lev
         line.append((f"{PLAY} {clean(pace)}", "accent"))
     line.append(gap)
     words = level < 3
-    line.append((f"{YES} {view.holding}" + (" hold" if words else ""), "good"))
+    # A promise that waits for a moment may take a digit from those that hold.
+    digits = len(str(view.holding + len(view.waiting)))
+    line.append((f"{YES} {view.holding:>{digits}}" + (" hold" if words else ""), "good"))
     # Also where none waits: that comes and goes, and all before it would move.
     line.append((f"  {WAITING} {len(view.waiting)}" + (" wait" if words else ""), "dim" if view.waiting else "faint"))
     if failed:

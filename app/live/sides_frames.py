@@ -127,8 +127,10 @@ class RunsFramer(Framer):
 
     def headline(self) -> Headline:
         """What is decisive in any of them, and in which."""
+        # News of a side that is slow by itself would flash by.
+        speed = max(sim.scenario.default_speed for sim in self.sims) if self.is_playing else 0
         told = [
-            (label, headline(sim, story[-1] if story else None, is_playing=self.is_playing))
+            (label, headline(sim, story[-1] if story else None, is_playing=self.is_playing, speed=speed))
             for label, sim, story in zip(self.labels, self.sims, self.stories(), strict=True)
         ]
         label, found = max(told, key=lambda item: item[1].rank)

@@ -58,12 +58,17 @@ LEAST_WHOLE = 24  # rows from which on each has room for more than its first pic
 NAMES = ("Agents", "Messages", "Stage", "Metrics", "Story")
 TURNS = {
     "network": (1, 0), "calls": (4, 2), "agents": (4, 0), "sequence": (4, 0), "log": (4, 0), "metrics": (8, 1),
-    "stage": (4, 2), "narration": (4, 3), "headline": (4, 3), "promises": (4, 1),
+    "stage": (4, 2), "narration": (4, 3), "headline": (4, 2), "promises": (4, 2),
 }  # fmt: skip
 """How many frames apart each part is drawn while the run goes on, and in which of these: not all in the same one, so
-that no frame takes much longer than others. Where there are fewer frames a second than usual, each of them has more."""
+that no frame takes much longer than others. Where there are fewer frames a second than usual, each of them has more.
+Stage, headline and the network's counts (which go with the promises) say the same numbers, and so have one turn."""
 CROWD = 500
-"""With so many agents each part has its turn half as often, but for the network."""
+CROWD_TURNS = {
+    "network": (1, 0), "calls": (10, 8), "agents": (10, 5), "sequence": (10, 0), "log": (10, 0), "metrics": (10, 2),
+    "stage": (10, 2), "narration": (10, 2), "headline": (10, 2), "promises": (10, 2),
+}  # fmt: skip
+"""With so many agents turns are rare enough for numbers to be compared: all that counts agents is of one moment."""
 BEHIND = 10
 """How many frames apart all are drawn behind a dialog."""
 
@@ -97,7 +102,6 @@ class LiveScreen(
         self.leaving = Leaving(driver, session, self.recording)
         self._face = FACES[0]
         self._last_status: StatusView | None = None
-        self._informed = 0  # how many had the news when the network was drawn last
         self._told_of_end = False
         self._stopped = self.sim.stops.last
         self._headline = Headline(("",), rank=0)
@@ -179,9 +183,9 @@ class LiveScreen(
             return
         stands = self.driver.is_searching and not everything  # there is nothing new but how far it has looked
         everything = everything or self.driver.paused or behind
-        share = min(1.0, FRAME / self.driver.frame) * (2 if len(self.sim.agents) >= CROWD else 1)
-        turns = {part: (max(1, round(every * share)), turn) for part, (every, turn) in TURNS.items()}
-        turns["network"] = TURNS["network"]
+        share = min(1.0, FRAME / self.driver.frame)
+        usual = CROWD_TURNS if len(self.sim.agents) >= CROWD else TURNS
+        turns = {part: (max(1, round(every * share)), turn) for part, (every, turn) in usual.items()}
         due = {part for part, (every, turn) in turns.items() if everything or self._frames % every == turn % every}
         self._framer.in_a_hurry = "promises" not in due
         before, self._wanted = self._wanted, frozenset(filter(self._is_wanted, TURNS.keys() - {"promises"}))
@@ -189,6 +193,8 @@ class LiveScreen(
         self._framer.watched = self._selected
         self._metrics.put_first(self._lesson.guide.figures if self._lesson else ())
         self._framer.is_playing = not self.driver.paused
+        for calm in (self._metrics.figures.calm, self._agents.calm):
+            calm.played = None if self.driver.paused else self._frames * self.driver.frame
         self._framer.is_led = self._lesson is not None
         self._framer.is_guessed = self.closer.is_guessed = bool(self._lesson and self._lesson.guide.is_asking)
         self._show("", self._timeline, lambda: self._timeline.show(self._with_odds(self.branch_shown.view())))
@@ -223,11 +229,6 @@ class LiveScreen(
                 place.fail(self._reason(part, failed[part]))
             else:
                 self._show(part, place, partial(self._show_sifted, show, part, getattr(frame, part)))
-        if frame.network and frame.network.news:  # the headline counts them too, and cannot wait for its turn
-            informed, self._informed = self._informed, len(frame.network.news.tellers)
-            if informed != self._informed and "headline" not in parts:
-                self._show("headline", self._headline_bar, lambda: self._show_headline(self._framer.headline()))
-
         self.show_selection()
         if self._lesson:
             self._lesson.draw()

@@ -208,14 +208,20 @@ class Framer:
         kinds = Counter(kind_of(event[MESSAGE]) for event in moving)
         ended = tuple(recent(sim, sim.now - glow, LINGERING))
         kinds.update({one.kind: 0 for one in ended})
+        is_lossy = any(event[KIND] in (Kind.LOST, Kind.CUT) for event in moving)
+        is_lossy = is_lossy or any(one.fate in ("lost", "cut", "dropped") for one in ended)
+        if self.is_playing and before:  # what the legend has named stays, or it would change with every message
+            kinds.update({kind: 0 for _, kind, _ in before.kinds})
+            is_lossy = is_lossy or before.is_lossy
         looks = self.looks()
         letters = {kind: one.glyph for kind, one in looks.items()} | letters_for(kinds.keys() - looks.keys())
+        named = [(letter, kind, kinds[kind]) for kind, letter in letters.items() if kind in kinds]
         self._network = NetworkView(
             layout=layout,
             nodes=nodes,
             moving=tuple([_moving(event, letters) for event in islice(moving, SHOWN_MESSAGES)]),
             moving_total=len(moving),
-            kinds=tuple((letters[kind], kind, count) for kind, count in sorted(kinds.items())),
+            kinds=tuple(named if self.is_playing else sorted(named, key=lambda one: not one[2])),
             cuts=cuts,
             now=sim.now,
             ended=ended,
@@ -223,6 +229,8 @@ class Framer:
             causes=self._causes_so_far(),
             tones={kind: one.tone for kind, one in looks.items()},
             news=news,
+            is_lossy=is_lossy,
+            in_a_hurry=self.in_a_hurry,
         )
         return self._network
 

@@ -21,14 +21,21 @@ UNDOES = {"heal": "partition", "restart": "crash", "thaw": "freeze"}  # kinds of
 
 
 def headline(
-    sim: Simulation, story: NarrationLine | None = None, *, goes_on: bool = False, is_playing: bool = False
+    sim: Simulation,
+    story: NarrationLine | None = None,
+    *,
+    goes_on: bool = False,
+    is_playing: bool = False,
+    speed: float = 0,
 ) -> Headline:
     """The headline of the highest rank; `story` is the newest sentence of the run's story. A run that `goes_on` is
-    never said to be over. Of one that `is_playing` the last event is nothing special: it would be for one frame."""
+    never said to be over. Of one that `is_playing` the last event is nothing special: it would be for one frame.
+    `speed` is that at which it is usually watched, where that is not its scenario's."""
+    since = sim.now - round(READING * (speed or sim.scenario.default_speed) * SECOND)
     own = sim.scenario.headlines(sim) or ()
     found = [one for one in _headlines(sim) if not (goes_on and one.rank == ENDED)]
     return max(
-        [*found, *own, *_news(sim, 0 if is_playing else sim.events), _quiet(sim, story)],
+        [*found, *own, *_news(sim, since, 0 if is_playing else sim.events), _quiet(sim, since, story)],
         key=lambda headline: headline.rank,
     )
 
@@ -65,10 +72,9 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((long, f"the network is cut: {sides}", "the network is cut"), "warn", CUT, "heal")
 
 
-def _news(sim: Simulation, stands_at: int) -> Iterator[Headline]:
+def _news(sim: Simulation, since: int, stands_at: int) -> Iterator[Headline]:
     """The last landmark, as long as people need to read it, and it has not been put right. One of the event
     that the run `stands_at` comes first."""
-    since = sim.now - round(READING * sim.scenario.default_speed * SECOND)
     undone: set[tuple[str, int]] = set()
     for note in reversed(sim.trace.notes):
         if note.time < since or not note.time:
@@ -88,11 +94,10 @@ def _news(sim: Simulation, stands_at: int) -> Iterator[Headline]:
             return
 
 
-def _quiet(sim: Simulation, story: NarrationLine | None) -> Headline:
+def _quiet(sim: Simulation, since: int, story: NarrationLine | None) -> Headline:
     """The newest sentence, with its time once it may no longer be true; before the first, what is on its way."""
     if story is not None:
-        is_old = sim.now - story.time > READING * sim.scenario.default_speed * SECOND
-        text = f"at {story.time / SECOND:,.1f}s · {story.text}" if is_old else story.text
+        text = f"at {story.time / SECOND:,.1f}s · {story.text}" if story.time < since else story.text
         return Headline((text,), "dim", QUIET, index=story.index)
     moving = Counter([kind_of(event[MESSAGE]) for event in sim.calendar if event[KIND] in IN_FLIGHT])
     if moving:

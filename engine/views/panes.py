@@ -140,7 +140,7 @@ class NetworkView(Struct, frozen=True):
     nodes: tuple[NetworkNode, ...]
     moving: tuple[MovingMessage, ...]  # bounded: the soonest few hundred; `moving_total` says how many there are
     moving_total: int
-    kinds: tuple[tuple[str, str, int], ...]  # letter, kind, how many move now
+    kinds: tuple[tuple[str, str, int], ...]  # letter, kind, how many move now; those to be named first, first
     cuts: tuple[str, ...]  # partitions in force, in words
     now: int
     ended: tuple[Passage, ...] = ()  # messages that arrived or were lost just now, oldest first
@@ -148,6 +148,8 @@ class NetworkView(Struct, frozen=True):
     causes: tuple[Cause, ...] = ()  # what led to what is selected, where that was asked for
     tones: Mapping[str, Tone] = {}  # of kinds of messages; those that are not there are in the accent
     news: News | None = None
+    is_lossy: bool = False  # whether the mark of a lost message is to be explained
+    in_a_hurry: bool = False  # the other panes are not drawn in this frame: what they count as well stays as it is
 
 
 class CallsView(Struct, frozen=True):

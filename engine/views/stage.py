@@ -154,7 +154,7 @@ class BoardTask(Struct, frozen=True):
 
 
 class Board(Struct, frozen=True):
-    """Tasks and the bids for them; those that need attention first."""
+    """Tasks and the bids for them; the newest first, whatever has become of them."""
 
     title: str
     tasks: tuple[BoardTask, ...]
@@ -398,6 +398,7 @@ class Journeys(Struct, frozen=True):
     now: int
     window: int  # µs from the beginning of each that are shown
     outages: tuple[Stay, ...] = ()
+    longest: int = 0  # µs that any has taken of late: the axis does not shrink as soon as it is out of sight
 
 
 class Ledgers(Struct, frozen=True):

@@ -10,7 +10,6 @@ from collections import defaultdict
 from msgspec.structs import replace
 
 from engine.duration import SECOND
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.simulation import Simulation
 from engine.views.stage import Lifeline, Lifelines, LifeState, StateSpan
@@ -200,7 +199,7 @@ def _bids(sim: Simulation, record: TaskRecord) -> dict[int, tuple[str, Tone]]:
 
 
 def _headline(sim: Simulation, record: TaskRecord | None) -> str:
-    """What the latest call asks; once it is answered, by what rule. Who won is said above the stage, and beside it."""
+    """By what rule calls are answered. They are over too soon to be read of here: the latest stands at the side."""
     if sim.params.trades:
         trade = next((note for note in reversed(sim.trace.notes) if note.kind == "traded"), None)
         if trade is None:
@@ -209,9 +208,4 @@ def _headline(sim: Simulation, record: TaskRecord | None) -> str:
         return f"{giver} hands {trade.data.task} to {taker}, which does it for less"
     if record is None:
         return "No task yet"
-    name, sold = record.task.id, sim.params.sells
-    if record.state == "bidding":
-        return f"Who {'buys' if sold else 'does'} {name}? {plural(len(record.bids), 'bid')} so far"
-    if record.state not in ("awarded", "done"):
-        return f"{name} is {record.state}"
-    return f"The {'highest' if sold else 'lowest'} bid wins, at {PRICES[sim.params.rule]}"
+    return f"The {'highest' if sim.params.sells else 'lowest'} bid wins, at {PRICES[sim.params.rule]}"

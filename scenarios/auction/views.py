@@ -112,7 +112,7 @@ def _policy(sim: Simulation) -> str:
 
 
 def board(sim: Simulation) -> Board:
-    """Tasks that are open, the one that was called last first; and the latest that ended."""
+    """Tasks that are open, and the latest that ended; the newest first."""
     given: AuctionParams = sim.params
     found = {task.id: (task.number, state in ENDED, row) for task, state, row in _known(sim)}
     newest = sorted(found.values(), key=lambda one: -one[0])
@@ -123,8 +123,8 @@ def board(sim: Simulation) -> Board:
         title = f"{whose} books: {given.rule}, bids {_policy(sim)}"
         total = sum([len(one.tasks) for one in chiefs])
         closed = total - len(open_)
-    tasks = tuple([row() for _, _, row in open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED]])
-    return Board(title, tasks, total, rising=given.sells, closed=closed)
+    shown = sorted(open_[:SHOWN_TASKS] + ended[:SHOWN_ENDED], key=lambda one: -one[0])
+    return Board(title, tuple([row() for _, _, row in shown]), total, rising=given.sells, closed=closed)
 
 
 def _known(sim: Simulation) -> Iterator[Known]:

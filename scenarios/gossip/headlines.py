@@ -31,6 +31,8 @@ def _spreading(sim: Simulation, news: course.Version, told: course.Tellings) -> 
         since = sum([heard > healed for heard, _, _ in told.values()])
         long = f"✓ healed: {since:,} more heard within {brief_duration(time - healed)}, and {brief}"
         yield Headline((long, f"✓ healed: {brief}"), "good", HEALED)
+    elif healed > time:  # nobody has heard since
+        yield Headline((f"✓ healed: {brief}",), "good", HEALED)
     elif teller >= 0:
         yield Headline(
             (f"{brief}; the last to hear was {sim.names[last]}, from {sim.names[teller]}", brief), "dim", QUIET

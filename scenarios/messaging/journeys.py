@@ -93,11 +93,13 @@ def journeys(sim: Simulation) -> Journeys:
         since = max(since, oldest[TIME])
     traffic, every = Traffic(sim, since), _every(given)
     special, rough, smooth, rest = [list[tuple[int, Hop]]() for _ in range(4)]
+    longest = 0
     for hop, went in traffic.hops.items():
         source, target, id = hop
         letter, first, last, tasks = traffic.letters.get(id), went[0][1], went[-1][1], traffic.tasks.get(id)
         if tasks:
             last = max(last, tasks[-1][1])
+        longest = max(longest, last[TIME] - first[SENT])
         if letter is None or first[SOURCE] != source or last[TIME] < lately:
             continue  # it began before, or ended
         is_slow = bool(tasks) and min(last[TIME], sim.now) - first[SENT] > SLOW * given.work * SECOND
@@ -114,7 +116,7 @@ def journeys(sim: Simulation) -> Journeys:
     ranked += [(SAMPLED * 3.0 + place, *one) for place, one in enumerate(sorted(rest)[: max(0, FEWEST - len(ranked))])]
     ranked.sort(key=lambda entry: (entry[0], -entry[1], entry[2]))
     shown = tuple([_journey(sim, hop, traffic) for _, _, hop in ranked[:SHOWN]])
-    return Journeys("letters", shown, _shares(sim), sim.now, window, _outages(sim, since))
+    return Journeys("letters", shown, _shares(sim), sim.now, window, _outages(sim, since), longest)
 
 
 def detail(sim: Simulation, key: str) -> Words | None:

@@ -169,6 +169,7 @@ def lives(sim: Simulation) -> Lifelines:
     }
     gone = [agent for agent, time in left.items() if time > since and isinstance(sim.agents[agent], Worker)]
     dead = [one.id for one in measures.workers(sim) if not sim.lifecycle.is_alive(one.id)]
+    gone += [one.id for one in measures.workers(sim) if one.id not in weights and one.id not in left]  # given up
     weights |= dict.fromkeys(gone, 0) | dict.fromkeys(dead, 2)
     shown = sorted(sorted(weights, key=lambda agent: (-weights[agent], agent))[:LINES])
     drawn = frozenset(shown)

@@ -2,24 +2,28 @@
 
 from __future__ import annotations
 
-from collections import Counter
-
 from engine.views.panes import NetworkView
-from widgets.kit.glyphs import LOST
+from widgets.kit.glyphs import ELLIPSIS, FOLD, LOST
 from widgets.kit.text import clean, count
 
-_KINDS = 4  # the most frequent ones
+
+def legend(view: NetworkView) -> list[str]:
+    """For the rule above the drawing, ever shorter: marks with names and counts; without counts; only the first marks.
+    None grows with its counts, or another one would fit from frame to frame."""
+    by_mark: dict[str, dict[str, int]] = {}  # several kinds may have the same
+    for glyph, kind, number in view.kinds:
+        by_mark.setdefault(glyph[:1], {})[clean(kind)] = number
+    names = [f"{glyph} {_as_one([*kinds])}" for glyph, kinds in by_mark.items()]
+    counts = [count(sum(kinds.values())).ljust(5 if view.layout.clusters else 3) for kinds in by_mark.values()]
+    if view.is_lossy:  # a count of those just now would be taken for that of all
+        names, counts = [*names, f"{LOST} lost"], [*counts, ""]
+    return [
+        " ".join([f"{name} {number}" for name, number in zip(names, counts, strict=True)]),
+        "  ".join(names),
+        *[f"{'  '.join(names[:many])} {FOLD}" for many in range(len(names) - 1, 0, -1)],
+        f"{len(view.kinds)} kind" + "s" * (len(view.kinds) != 1),
+    ]
 
 
-def legend(view: NetworkView) -> tuple[str, str]:
-    """What is on its way, for the rule above the drawing; and the same without the names of the kinds."""
-    # A kind stays as long as its ways glow, and in its place: else the legend would change with every message.
-    moving = sorted(sorted(view.kinds, key=lambda one: -one[2])[:_KINDS], key=lambda one: one[1])
-    lost = sum(message.lost for message in view.moving)
-    if lost or view.cuts or any(one.fate == "lost" for one in view.ended):
-        moving.insert(0, (LOST, "lost", lost))
-    long = "  ".join(f"{glyph[:1]} {clean(kind)} {count(number):<2}" for glyph, kind, number in moving)
-    by_mark = Counter[str]()  # several kinds may have the same
-    for glyph, _, number in moving:
-        by_mark[glyph[:1]] += number
-    return long, "  ".join(f"{glyph} {count(number)}" for glyph, number in by_mark.items())
+def _as_one(kinds: list[str]) -> str:
+    return "/".join(kinds if len(kinds) <= 2 else (kinds[0], ELLIPSIS))

@@ -57,7 +57,7 @@ class Pane(Drawing):
         self.faces = faces
         self._face = faces[0] if faces else ""
         self._heading = title or self.PANE_TITLE
-        self._corner = ("", "")
+        self._corner: tuple[str, ...] = ("",)
         self._notice = self._filtered = ""
         self._is_spoken_of = False
         self._rule: LeanStrip | None = None
@@ -82,12 +82,12 @@ class Pane(Drawing):
 
     @corner.setter
     def corner(self, text: str) -> None:
-        self.set_corner(text, "")
+        self.set_corner(text)
 
-    def set_corner(self, text: str, short: str) -> None:
+    def set_corner(self, text: str, *shorter: str) -> None:
         """Say something in the corner, or in fewer words where there is less room."""
-        if (text, short) != self._corner:
-            self._corner = text, short
+        if (text, *shorter) != self._corner:
+            self._corner = text, *shorter
             self._redraw()
 
     @property

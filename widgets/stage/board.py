@@ -1,14 +1,14 @@
-"""The auction's board: a block for each open task, with its bids as a ladder; a line for each that is closed."""
+"""The auction's board: a block for each of the newest tasks, with its bids as a ladder; a line for each of the others.
+
+The places follow from the size alone, and tasks pass through them in their order: no bid and no award moves anything.
+"""
 
 from __future__ import annotations
 
 import math
-from bisect import bisect_left
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple
-
-from msgspec.structs import replace
 
 from engine.views.stage import BidStatus, Board, BoardBid, BoardTask
 from engine.views.tone import Tone
@@ -20,12 +20,13 @@ LEAST_WIDTH = 30
 _COLUMN = 50  # the least columns of a task where several stand side by side
 _GAP = 3  # columns between tasks that stand side by side
 _MOST_ACROSS = 4
-_ID, _STATE, _NAME, _ABOUT = 14, 14, 12, 48  # most columns of each
+_ID, _STATE, _NAME, _ABOUT = 14, 14, 12, 28  # most columns of each
 _LADDER_BAR = 24  # columns of a bid's bar, unless there are many to spare
 _WORK_BAR, _LEASE_BAR = 12, 6
 _LEASE_LOW = 0.3
-_SAMPLE = 24  # tasks, and bids of each, that say how wide all are
-_PREVIEW = 4  # lines of a task where most have one
+_LEAST_STATE = len("bidding")
+_LEAST_BLOCK, _BLOCK = 3, 10  # lines of a task with a ladder, at least and at most
+_NEWEST = 8  # tasks that stay in sight though they are closed
 _ENDED = {"abandoned", "cancelled", "canceled", "closed", "completed", "done", "dropped", "expired", "failed"}
 _ENDED |= {"finished", "refused", "unsold", "withdrawn"}
 
@@ -37,21 +38,6 @@ _STATUS: dict[BidStatus, tuple[str, Tone]] = {
     "refused": ("refused", "dim"),
     "late": ("late", "warn"),
 }
-
-
-def natural_width(board: Board, height: int) -> int:
-    """The columns beyond which more room gains nothing."""
-    tasks = board.tasks[:_SAMPLE]
-    if not tasks:
-        return max(LEAST_WIDTH, line_cells(_title(board, 10_000)))
-    shape = _shape(board)
-    one = max(_COLUMN, *(_natural(board, task, shape) for task in tasks))
-    room = max(1, height - 1)
-    for across in range(1, min(_MOST_ACROSS, len(board.tasks)) + 1):
-        width = across * (one + _GAP) - _GAP
-        if _arrange(board, shape, one, across, room, spaced=False) is not None:
-            break
-    return max(width, line_cells(_title(board, 10_000)))
 
 
 def draw(board: Board, width: int, height: int) -> list[Line]:
@@ -103,17 +89,15 @@ def fill(start: Line, parts: Sequence[Line], width: int) -> Line:
 
 
 class _Shape(NamedTuple):
-    """How wide the columns are that all tasks share; `about` in the lines of open ones and of closed ones."""
+    """How wide the columns are that all tasks share."""
 
     id: int
     state: int
-    about: tuple[int, int]
 
 
 class _TaskBox(NamedTuple):
     """Where a task stands, and in how many lines."""
 
-    task: BoardTask
     column: int
     y: int
     size: int
@@ -130,18 +114,21 @@ def picture(board: Board, width: int, height: int) -> Picture:
     if height == 1:
         return Picture(lines, [])
     shape = _shape(board)
-    across, places = _choose(board, shape, width, height - 1)
+    across = max(1, min(_MOST_ACROSS, (width + _GAP) // (_COLUMN + _GAP)))
+    known = sum(_counts(board))
+    places = _places(across, height - 1) if known > 1 else [_TaskBox(0, 0, height - 1)]
+    tasks = _in_sight(board.tasks, len(places) - (known > len(places)))
     each = (width - _GAP * (across - 1)) // across
     columns: list[list[Line]] = [[] for _ in range(across)]
     found: list[Hotspot] = []
-    for place in places:
+    for task, place in zip(tasks, places, strict=False):
         column = columns[place.column]
         column += [[] for _ in range(place.y - len(column))]
-        block = _block(board, place.task, shape, each, place.size)
+        block = _block(board, task, shape, each, place.size)
         x = place.column * (each + _GAP)
-        found += [Hotspot(1 + place.y + at, x, each, place.task.id) for at in range(len(block))]
+        found += [Hotspot(1 + place.y + at, x, each, task.id) for at in range(len(block))]
         column += block
-    if len(columns[-1]) < height - 1 and (left_out := _left_out(board, places, each)):
+    if left_out := _left_out(board, tasks, each):
         columns[-1] += [[] for _ in range(height - 2 - len(columns[-1]))]
         columns[-1].append(left_out)
     for y in range(max(len(column) for column in columns)):
@@ -161,10 +148,10 @@ def _counts(board: Board) -> tuple[int, int]:
     return max(len(board.tasks) - held, board.total - ended if board.closed else 0), ended
 
 
-def _left_out(board: Board, places: list[_TaskBox], width: int) -> Line:
+def _left_out(board: Board, drawn: Sequence[BoardTask], width: int) -> Line:
     """How many of the tasks that the title counts are not drawn."""
     waiting, ended = _counts(board)
-    hidden, hidden_open = waiting + ended - len(places), waiting - sum(not _ended(one.task) for one in places)
+    hidden, hidden_open = waiting + ended - len(drawn), waiting - sum(not _ended(task) for task in drawn)
     detail = f": {count(hidden_open)} open, {count(hidden - hidden_open)} closed"
     if hidden_open in (0, hidden):
         detail = ", all open" if hidden_open else ", all closed"
@@ -193,140 +180,34 @@ def _says_ended(state: str) -> bool:
 
 
 def _shape(board: Board) -> _Shape:
-    tasks = board.tasks
-    about = [0, 0]
-    for task in tasks:
-        ended = _ended(task)
-        about[ended] = max(about[ended], min(_ABOUT, cells(clean(task.about))))
     return _Shape(
-        min(_ID, max((cells(clean(task.id)) for task in tasks), default=0)),
-        min(_STATE, max((cells(clean(task.state)) for task in tasks), default=0)),
-        (about[0], about[1]),
+        min(_ID, max(cells(clean(task.id)) for task in board.tasks)),
+        min(_STATE, max(_LEAST_STATE, *[cells(clean(task.state)) for task in board.tasks])),
     )
 
 
-def _choose(board: Board, shape: _Shape, width: int, height: int) -> tuple[int, list[_TaskBox]]:
-    """As few tasks side by side as show everything, else as many as have room."""
-    most = max(1, min(_MOST_ACROSS, (width + _GAP) // (_COLUMN + _GAP), len(board.tasks)))
-    for across in range(1, most + 1):
-        each = (width - _GAP * (across - 1)) // across
-        for spaced in (True, False):
-            places = _arrange(board, shape, each, across, height, spaced)
-            if places is not None:
-                return across, places
-    each = (width - _GAP * (most - 1)) // most
-    return most, _squeeze(board, shape, each, most, height)
-
-
-def _arrange(board: Board, shape: _Shape, width: int, across: int, height: int, spaced: bool) -> list[_TaskBox] | None:
-    """Every task in full, or None when they do not fit; `spaced` with a line between blocks."""
-    if len(board.tasks) > across * height:
-        return None
-    tasks = _sorted(board)
-    return _pack(tasks, [_full(task, shape, width) for task in tasks], across, height, spaced)
-
-
-def _squeeze(board: Board, shape: _Shape, width: int, across: int, height: int) -> list[_TaskBox]:
-    """Shorter ladders, then a line for each open task, then fewer tasks. Closed ones keep a quarter of the room."""
+def _places(across: int, height: int) -> list[_TaskBox]:
+    """Column by column: blocks in up to half of the room, then single lines."""
     room = across * height
-    tasks = _sorted(board)
-    waiting = sum(not _ended(task) for task in tasks)
-    kept = min(len(tasks) - waiting, max(1, room // 4) if room > 4 else 0)
-    crowded = waiting + kept > room or _most_even(tasks[:waiting], kept, shape, width, across, height) < _PREVIEW
-    if crowded:
-        tasks = sorted(tasks, key=lambda task: (_ended(task), _worked_on(task)))
-    fold = int(crowded or waiting + kept < len(tasks))
-    waiting = min(waiting, room - fold)
-    kept = min(kept, room - fold - waiting)
-    full = [_full(task, shape, width) for task in tasks[:waiting]]
-    places: list[_TaskBox] | None = None
-    if crowded:  # not all can be seen, so let the first ones at least be seen well
-        sizes = [min(size, _PREVIEW) if at < room // (2 * _PREVIEW) else 1 for at, size in enumerate(full)]
-        # One after another they take more lines: so many as have room before the last one, which counts the others.
-        waiting = bisect_left(
-            range(1, len(sizes) + 1),
-            True,
-            key=lambda many: _pack(tasks[: many + 1], [*sizes[:many], 1], across, height, False) is None,
-        )
-        places = _pack(tasks[:waiting], sizes[:waiting], across, height, False)
-    else:
-        for most in range(min(height, max(full, default=1)), 0, -1):
-            sizes = [min(size, most) for size in full]
-            if _pack(tasks[: waiting + kept + fold], [*sizes, *[1] * (kept + fold)], across, height, False) is not None:
-                places = _pack(tasks[:waiting], sizes, across, height, False)
-                break
-    places = places or []
-    column, y = (places[-1].column, places[-1].y + places[-1].size) if places else (0, 0)
-    free = (across - column) * height - y
-    rest = len(tasks) - waiting
-    kept = rest if rest <= free else max(0, free - 1)
-    for task in tasks[waiting : waiting + kept]:
-        if y == height:
-            column, y = column + 1, 0
-        places.append(_TaskBox(task, column, y, 1))
-        y += 1
-    return _grow(places, full, across, height, int(len(places) < len(tasks)))
-
-
-def _most_even(tasks: Sequence[BoardTask], closed: int, shape: _Shape, width: int, across: int, height: int) -> int:
-    """How many lines each of these open tasks could get, at most, beside so many closed ones; 0 where not even one."""
-    full = [_full(task, shape, width) for task in tasks]
-    if not full or max(full) < _PREVIEW:
-        return _PREVIEW  # nobody has a ladder to be cut
-    room = across * height - closed - 1
-    return room // len(full)
-
-
-def _grow(places: list[_TaskBox], full: list[int], across: int, height: int, fold: int) -> list[_TaskBox]:
-    """The lines that are still free below the tasks of a column go to those of its ladders that were cut."""
-    grown: list[_TaskBox] = []
-    at = 0
+    block = max(1, min(_BLOCK, room // 3))
+    blocks = iter([block] * (room // (2 * block)))
+    places = []
     for column in range(across):
-        here = [place for place in places if place.column == column]
-        free = height - sum(place.size for place in here) - (fold if column == across - 1 else 0)
         y = 0
-        for place in here:
-            more = max(0, min(free, full[at] - place.size)) if at < len(full) else 0
-            grown.append(place._replace(y=y, size=place.size + more))
-            y += place.size + more
-            free -= more
-            at += 1
-    return grown
-
-
-def _sorted(board: Board) -> list[BoardTask]:
-    return sorted(board.tasks, key=_ended)
-
-
-def _pack(
-    tasks: Sequence[BoardTask], sizes: list[int], across: int, height: int, spaced: bool
-) -> list[_TaskBox] | None:
-    """The tasks one below another, and on in the next column; None when they do not fit."""
-    places: list[_TaskBox] = []
-    column = y = before = 0
-    for task, size in zip(tasks, sizes, strict=False):
-        gap = int(spaced and y > 0 and (size > 1 or before > 1))
-        if y + gap + size > height:
-            column, y, gap = column + 1, 0, 0
-        if column >= across or size > height:
-            return None
-        places.append(_TaskBox(task, column, y + gap, size))
-        y += gap + size
-        before = size
+        while y < height:
+            size = min(next(blocks, 1), height - y)
+            places.append(_TaskBox(column, y, size if size >= _LEAST_BLOCK else 1))
+            y += places[-1].size
     return places
 
 
+def _in_sight(tasks: Sequence[BoardTask], places: int) -> list[BoardTask]:
+    """Those that get a place, in their order: old closed ones give way first."""
+    claims = sorted(range(len(tasks)), key=lambda at: at >= _NEWEST and _ended(tasks[at]))
+    return [tasks[at] for at in sorted(claims[:places])]
+
+
 # one task
-
-
-def _full(task: BoardTask, shape: _Shape, width: int) -> int:
-    """The lines that a task takes when nothing of it is left out."""
-    if _ended(task):
-        return 1
-    reasons = {bid.text for bid in task.bids if bid.status == "refused"}
-    offers = sum(bid.status != "refused" for bid in task.bids)
-    below = _about_below(task, shape, width) + _note_below(task, shape, width)
-    return 1 + below + _worked_on(task) + offers + len(reasons)
 
 
 def _worked_on(task: BoardTask) -> bool:
@@ -343,17 +224,8 @@ def _note_below(task: BoardTask, shape: _Shape, width: int) -> bool:
     return bool(task.note) and line_cells(_head(task, shape, width)) + 2 + cells(clean(task.note)) > width
 
 
-def _natural(board: Board, task: BoardTask, shape: _Shape) -> int:
-    head = 2 + shape.id + 2 + shape.state + 2 + cells(clean(task.about)) + 2 + cells(clean(task.note))
-    if _ended(task):
-        return 2 + shape.id + 2 + shape.state + 2 + shape.about[1] + 2 + line_cells(fill([], _brief(task, 99), 10_000))
-    few = replace(task, bids=task.bids[:_SAMPLE])
-    ladder = [line_cells(line) for line in _ladder(board, few, 10_000, _SAMPLE)]
-    return max([head, line_cells(_work(task, 10_000)), *ladder])
-
-
 def _block(board: Board, task: BoardTask, shape: _Shape, width: int, size: int) -> list[Line]:
-    if size <= 1 or _ended(task):
+    if size <= 1:
         return [trim(_one_line(task, shape, width), width)]
     head = _head(task, shape, width)
     lines = [head]
@@ -397,7 +269,7 @@ def _one_line(task: BoardTask, shape: _Shape, width: int) -> Line:
         telling = task.progress is not None or not task.about
         return fill(front, brief, 10_000) if telling else [*front, (clip(clean(task.about), room), ink)]
     # The same for all tasks, so that what follows stands in a column.
-    about = min(shape.about[_ended(task)], max(12, room * 11 // 20)) if brief else room
+    about = min(_ABOUT, room * 2 // 5) if brief else room
     words = clip_clauses(clean(task.about), about)
     line: Line = [*front, (fit(words, about), ink), ("  ", "plain"), *fill([], brief[:1], 10_000)]
     return fill(line, brief[1:], width)  # a part less is better than half a number
@@ -418,7 +290,7 @@ def _brief(task: BoardTask, room: int) -> list[Line]:
         parts.append([_agent(task.winner, task.winner_name), (" " + full, "accent"), (empty, "faint")])
         parts[-1].append((f" {share(part_of(task.progress))}", "plain"))
         if task.lease is not None and part_of(task.lease) < _LEASE_LOW:
-            parts.append([(f"! lease {clean(task.lease_text)}".rstrip(), "warn")])
+            parts[-1][1:] = [(f" ! lease {clean(task.lease_text)}".rstrip(), "warn")]  # there is seldom room for both
     elif _worked_on(task):
         parts.append([("to ", "dim"), _agent(task.winner, task.winner_name)])
     elif offers and not _ended(task):
@@ -441,7 +313,7 @@ def _work(task: BoardTask, width: int) -> Line:
     name, colour = _agent(task.winner, task.winner_name)
     start: Line = [("  ", "plain"), ("└ ", "faint"), (clip(name, _NAME if width >= 40 else 8), colour)]
     if task.progress is None and task.lease is None:
-        return [*start, (" has it", "dim")]
+        return [*start, (" had it" if _ended(task) else " has it", "dim")]
     left = part_of(task.lease)
     tone: Tone = "warn" if left < _LEASE_LOW else "plain"
     text = clean(task.lease_text) or share(left)

@@ -67,7 +67,7 @@ def draw(part: Journeys, width: int, height: int, viewport: Viewport) -> Picture
     left = min(LONGEST_NAME, max(map(len, names), default=0)) + 1
     words = min(WORDS, width // 3)
     across = width - left - words - 2
-    window = _window(part, shown)
+    window = _window(part)
     dots = Dots(across, rows)
     marks: list[Label] = []
     items = []
@@ -133,10 +133,10 @@ def _over(part: Journeys, journey: Journey) -> int:
     return part.now if -1 in ends else max([*ends, *[one.due for one in journey.passages]])
 
 
-def _window(part: Journeys, shown: list[Journey]) -> int:
-    """The time that is shown: in steps, as much as the journeys take, and no more than is followed."""
-    longest = max([_over(part, one) - one.begun for one in shown], default=0)
-    return next((1_000 * one for one in STEPS if longest * ROOM <= 1_000 * one < part.window), part.window)
+def _window(part: Journeys) -> int:
+    """The time that is shown: in steps, as much as the journeys take, and from half on all that is followed."""
+    longest = max([part.longest, *[_over(part, one) - one.begun for one in part.journeys]])
+    return next((1_000 * one for one in STEPS if longest * ROOM <= 1_000 * one < part.window / 2), part.window)
 
 
 def _shade_outages(

@@ -19,6 +19,7 @@ from widgets.stage.plot import ticks
 LEAST_WIDTH = 40
 LONGEST_NAME = 12
 SIZES = (6, 4, 3, 2, 1)  # columns for a thing, with a gap after it
+FEWEST = 3  # lines for agents that share them
 TALLEST = 3  # lines for an agent
 TICK = 8  # columns between times on the axis, about
 
@@ -36,7 +37,9 @@ class LedgerRow(NamedTuple):
 def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
     """The ledgers in at most `height` lines of at most `width` cells."""
     sheet = Sheet(width, height)
-    needed = len(part.rows) if len(part.rows) < height else len(set(part.cells))
+    needed = (
+        len(part.rows) if len(part.rows) < height else FEWEST
+    )  # not as many as differ just now: the axis would blink
     room = height - 1 - (needed < height - 1)  # rather no axis than too few lines
     if room < 1:
         return Picture(sheet.lines(), [])
@@ -97,13 +100,18 @@ def _rows(part: Ledgers, room: int) -> list[LedgerRow]:
 
 def _draw_shares(sheet: Sheet, part: Ledgers, width: int) -> None:
     """How many have come to what, each with the sign that stands for it; where there is little room, in fewer words."""
-    shares, gap = part.shares, 3
+    shares, gap = list(part.shares), 3
     said = [f"{share.count:,} {share.text}" for share in shares]
     if sum(map(len, said)) + (2 + gap) * len(said) - gap > width:
         said = [words.partition(", ")[0] for words in said]
-    if sum(map(len, said)) + (2 + gap) * len(said) - gap > width:  # rather what there is than what there is not
-        shares, gap = tuple([share for share in shares if share.count]) or shares, 2
-        said = [f"{share.count:,} {share.text.partition(', ')[0]}" for share in shares]
+    while sum(map(len, said)) + (2 + gap) * len(said) - gap > width:  # rather what there is than what there is not
+        none = next((at for at, share in enumerate(shares) if not share.count), None)
+        if gap > 2:
+            gap = 2
+        elif none is None:
+            break
+        else:  # one by one: the later ones come and go
+            del shares[none], said[none]
     x = 0
     for share, words in zip(shares, said, strict=True):
         if x + 2 + len(words) + 2 * (share is not shares[-1]) > width:

@@ -80,13 +80,12 @@ def draw(part: Spread, width: int, height: int, viewport: Viewport) -> Picture:
 
 def _axes(part: Spread, across: int, down: int) -> Axes:
     start = part.hearings[0].time if part.hearings else part.now
-    wanted = 1.04 * (part.now - start)
+    wanted = 1.15 * (part.now - start)
     if len(part.hearings) >= part.agents:  # the picture waits a while, and stands
         wanted = min(wanted, STANDS * (part.hearings[-1].time - start))
-    elif 2 * len(part.hearings) < part.agents:  # beside now there is room to say how many have heard
-        wanted *= min(1.4, across / max(1, across - 2 * LABEL))
-    else:  # later there is above the edge
-        wanted *= 1.1
+    # Until half have heard, their count needs room beside now. That is not taken back: the axis would go to and fro.
+    half = part.hearings[(part.agents - 1) // 2].time if 2 * len(part.hearings) >= part.agents > 0 else part.now
+    wanted = max(wanted, 1.04 * (half - start) * min(1.4, across / max(1, across - 2 * LABEL)))
     span = next((round(one * MICROS) for one in SPANS if one * MICROS >= wanted), round(wanted) + 1)
     return Axes(start, span, part.agents, across, down)
 
