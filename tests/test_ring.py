@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from engine.errors import CommandError
-from engine.history.ring import CAPACITY, PAGE, Ring
+from engine.history.ring import CAPACITY, PAGE, RingBuffer
 from engine.views.framing import Framer
 from scenarios.launch import launch
 
@@ -19,7 +19,7 @@ AMOUNTS = st.sampled_from([0, 1, 2, PAGE - 1, PAGE, PAGE + 1, CAPACITY - PAGE, C
 @settings(max_examples=60, deadline=None)
 @given(st.lists(st.tuples(AMOUNTS, st.sampled_from(["save", "load", "look"]), st.integers(0, CAPACITY)), max_size=12))
 def test_it_is_the_end_of_a_list(steps: list[tuple[int, str, int]]) -> None:
-    ring, model = Ring[tuple[int, int]](), list[tuple[int, int]]()
+    ring, model = RingBuffer[tuple[int, int]](), list[tuple[int, int]]()
     saved = [(pickle.dumps(ring.state()), model.copy())]
     for step, (amount, what, where) in enumerate(steps):
         for number in range(ring.total + 1, ring.total + amount + 1):

@@ -28,7 +28,7 @@ class Page(NamedTuple):
     types: tuple[type, ...] = ()
 
 
-class Ring(Generic[T]):
+class RingBuffer(Generic[T]):
     """The last `CAPACITY` of `total` tuples, which are numbered from 1; iterated from the oldest to the newest.
 
     The item with a number lies in `slots[number & MASK]`. A hot loop may write there itself, and say the `total` later.

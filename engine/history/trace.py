@@ -13,7 +13,7 @@ from msgspec.structs import astuple
 from engine.envelope import Envelope
 from engine.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
 from engine.history.describe import kind_of, summary_of
-from engine.history.ring import CAPACITY, MASK, Page, Ring
+from engine.history.ring import CAPACITY, MASK, Page, RingBuffer
 from engine.notes import Note, agents_in
 
 
@@ -50,7 +50,7 @@ class TraceEvent(Struct, frozen=True):
     note: bool = False
 
 
-class Notes(Ring[Noted]):
+class Notes(RingBuffer[Noted]):
     """The last notes, numbered by their serials."""
 
     __slots__ = ()
@@ -81,7 +81,7 @@ class Trace:
     __slots__ = ("_names", "notes", "overheard", "ring")
 
     def __init__(self, names: Sequence[str]) -> None:
-        self.ring: Ring[Event] = Ring()
+        self.ring: RingBuffer[Event] = RingBuffer()
         self.notes = Notes()
         self.overheard: list[Noted] | None = None
         """Where every note goes as well, for whoever must not miss one; None where nobody does."""

@@ -4,8 +4,9 @@ can be cut off once a snapshot says what came of it."""
 from __future__ import annotations
 
 from typing import Any
+from zlib import crc32
 
-from msgspec import Struct, field
+from msgspec import Struct, field, json
 
 
 class Entry(Struct, frozen=True):
@@ -13,6 +14,11 @@ class Entry(Struct, frozen=True):
 
     term: int
     what: Any = None
+
+    @property
+    def checksum(self) -> int:
+        """32 bits by which it is told from other entries, for whoever remembers hundreds only to compare them."""
+        return crc32(json.encode(self))
 
 
 class Log(Struct):

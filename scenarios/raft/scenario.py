@@ -264,7 +264,7 @@ class Raft(Stores):
         log = one_of(Server, sim, noted.agent).log
         for index in range(max(log.start, min(memory.get(noted.agent, 0), noted.data.first - 1)) + 1, log.last + 1):
             entry = log[index]
-            found = log.term_at(index - 1), entry
+            found = log.term_at(index - 1), entry.checksum
             if memory.setdefault((index, entry.term), found) != found:
                 return (
                     f"{sim.names[noted.agent]} has another entry {index} of term {entry.term} than others, or before it"
@@ -290,8 +290,8 @@ class Raft(Stores):
         """no two servers ever carry out different entries with the same index"""
         log = one_of(Server, sim, noted.agent).log
         for index in range(noted.data.first, noted.data.last + 1):
-            entry = log[index]
-            if memory.setdefault(index, entry) != entry:
+            checksum = log[index].checksum
+            if memory.setdefault(index, checksum) != checksum:
                 return f"{sim.names[noted.agent]} carries out another entry {index} than others did"
             memory.pop(index - KEPT, None)
         return ""

@@ -14,7 +14,7 @@ from typing import Any
 
 from app.commandline.cli import COLLECTING
 from tests.benchmarks.figures import Figure
-from tests.benchmarks.terminal import NothingCameError
+from tests.benchmarks.terminal import NothingCameError, usual_environment
 
 BENCHMARKS = {
     "engine": "deliveries against a bare loop and SimPy",
@@ -116,4 +116,5 @@ def _is_busy() -> bool:
 
 
 if __name__ == "__main__":
+    os.environ.update(usual_environment())  # runs that are measured are not among the user's own
     sys.exit(main())

@@ -11,6 +11,7 @@ over one without, both going on in turns.
 from __future__ import annotations
 
 import asyncio
+import os
 import sys
 import time
 from typing import Any
@@ -26,6 +27,7 @@ from engine.duration import NEVER
 from engine.streams import Stream
 from scenarios.launch import launch
 from tests.benchmarks.figures import Figure, percentile
+from tests.benchmarks.terminal import usual_environment
 
 MILLION = 1_000_000
 SIZES = ((50, 50.0), (500, 100.0), (5000, 300.0))  # agents of gossip, and the aim in ms
@@ -167,4 +169,5 @@ def main(arguments: list[str]) -> None:
 
 
 if __name__ == "__main__":
+    os.environ.update(usual_environment())
     main(sys.argv[1:])

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from functools import lru_cache
+from itertools import compress, count, pairwise
+from operator import ne
 
 from widgets.kit.canvas import BRAILLE, DOT_BITS
 from widgets.kit.text import Line
@@ -27,8 +29,7 @@ class Sheet:
         for character in text:
             if 0 <= x < self.width:
                 cells[x] = character
-                _, slash, ground = inks[x].partition("/")
-                inks[x] = f"{ink}/{ground}" if keeps and slash else ink
+                inks[x] = _on_ground(ink, inks[x]) if keeps and "/" in inks[x] else ink
             x += 1
 
     def is_free(self, x: int, y: int, width: int) -> bool:
@@ -48,14 +49,13 @@ class Sheet:
         return [_line(cells, inks) for cells, inks in zip(self.cells, self.inks, strict=True)]
 
 
+def _on_ground(ink: str, below: str) -> str:
+    return ink + below[below.index("/") :]
+
+
 def _line(cells: list[str], inks: list[str]) -> Line:
-    line: Line = []
-    start = 0
-    for at in range(1, len(cells) + 1):
-        if at == len(cells) or inks[at] != inks[start]:
-            line.append(("".join(cells[start:at]), inks[start]))
-            start = at
-    return line
+    starts = compress(count(), map(ne, inks, ["", *inks]))  # where the ink is another than in the cell before
+    return [("".join(cells[start:end]), inks[start]) for start, end in pairwise([*starts, len(cells)])]
 
 
 class Dots:
@@ -134,8 +134,8 @@ class Dots:
                 for x, bits in enumerate(row, left):
                     if bits and 0 <= x < sheet.width:
                         cells[x] = BRAILLE[bits]
-                        ink, (_, slash, ground) = self.inks[at + x - left], inks[x].partition("/")
-                        inks[x] = f"{ink}/{ground}" if slash else ink
+                        ink = self.inks[at + x - left]
+                        inks[x] = _on_ground(ink, inks[x]) if "/" in inks[x] else ink
             at += self.width
 
 

@@ -60,6 +60,8 @@ def fit(text: str, width: int, align: str = "left") -> str:
 
 def fit_line(line: Line, width: int, ink: str = "plain") -> Line:
     """The line cut, with an ellipsis, or padded to exactly `width` cells."""
+    if (spare := width - line_cells(line)) >= 0:
+        return [*line, (" " * spare, ink)] if spare else [*line]
     fitted: Line = []
     room = width
     for index, (text, name) in enumerate(line):
@@ -72,14 +74,12 @@ def fit_line(line: Line, width: int, ink: str = "plain") -> Line:
             return fitted
         fitted.append((text, name))
         room -= size
-    if room > 0:
-        fitted.append((" " * room, ink))
     return fitted
 
 
 def line_cells(line: Line) -> int:
     """How many cells a line takes."""
-    return sum(cells(text) for text, _ in line)
+    return cells("".join([text for text, _ in line]))
 
 
 @lru_cache(maxsize=1024)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from msgspec import Struct
+
 from engine.views.passages import Cause
 from widgets.kit.text import Line
 
@@ -36,13 +38,17 @@ AT_EASE = Viewport()
 """Near, at the newest, with nothing selected."""
 
 
-class Hotspot(NamedTuple):
+class Hotspot(Struct, frozen=True, order=True):
     """Something on the stage that can be selected: where it was drawn, and the key that names it."""
 
     y: int
     x: int
     width: int
     key: str
+
+    def moved(self, across: int, down: int = 0) -> Hotspot:
+        """The same, so many cells further right and down."""
+        return Hotspot(self.y + down, self.x + across, self.width, self.key)
 
 
 class Picture(NamedTuple):

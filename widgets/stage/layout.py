@@ -127,7 +127,7 @@ def _led(
 
 def _joined(above: Picture, below: Picture) -> Picture:
     """One picture below another."""
-    lowered = [Hotspot(y + len(above.lines), x, size, key) for y, x, size, key in below.items if y < len(below.lines)]
+    lowered = [item.moved(0, len(above.lines)) for item in below.items if item.y < len(below.lines)]
     has_older = above.has_older or below.has_older
     return Picture([*above.lines, *below.lines], [*above.items, *lowered], has_older, above.parts + below.parts)
 
@@ -154,7 +154,7 @@ def _used(picture: Picture) -> int:
 
 def _indented(picture: Picture) -> Picture:
     lines: list[Line] = [[(" ", "plain"), *line] for line in picture.lines]
-    return picture._replace(lines=lines, items=[Hotspot(y, x + 1, size, key) for y, x, size, key in picture.items])
+    return picture._replace(lines=lines, items=[item.moved(1) for item in picture.items])
 
 
 def _beside(
@@ -174,7 +174,7 @@ def _beside(
         lines.append(line)
     left, items = 1, []
     for at, picture in enumerate(pictures):
-        items += [Hotspot(y, x + left, size, key) for y, x, size, key in picture.items]
+        items += [item.moved(left) for item in picture.items]
         left += widths[at] + GAP
     return Picture(lines, items, any(picture.has_older for picture in pictures), len(parts))
 
@@ -190,7 +190,7 @@ def _above(parts: tuple[StagePart, ...], inner: int, height: int, viewport: View
             lines.append([(" " + "─" * inner, "faint")])
             part_height -= 1
         picture = _cached(part, inner, part_height, viewport, drawn, at)
-        items += [Hotspot(y + len(lines), x + 1, size, key) for y, x, size, key in picture.items]
+        items += [item.moved(1, len(lines)) for item in picture.items]
         has_older = has_older or picture.has_older
         block = picture.lines + [[] for _ in range(part_height - len(picture.lines))]
         lines.extend([[(" ", "plain"), *fit_line(line, inner)] for line in block[:part_height]])

@@ -9,7 +9,9 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import astuple
 
 from engine.duration import SECOND, brief_duration
 from engine.views.passages import Passage
@@ -35,7 +37,7 @@ BROAD = 90  # and up to which fresh ones are two dots thick
 GONE = ("lost", "cut", "dropped")
 
 
-class SpaceTimeLayout(NamedTuple):
+class SpaceTimeLayout(Struct, frozen=True):
     """What goes where: `left` columns for names, then `across` up to now, and the rest for notes."""
 
     part: SpaceTime
@@ -55,7 +57,7 @@ class SpaceTimeLayout(NamedTuple):
         return 4 * self.tracks.row_of[agent] + 1
 
 
-class Flight(NamedTuple):
+class Flight(Struct, frozen=True):
     """A message as it is drawn, in dots: from where to where, and the part of the way that it has come; there a glyph,
     where it has one."""
 
@@ -217,7 +219,7 @@ def _draw_lines(
         if end < now:
             dots.stroke(end, y, now, y, "bad~3", 1, 6)
     thick = 2 if sum(one.x1 > (1 - AGES[0]) * now for one in flights) <= BROAD else 1
-    for of, x0, y0, x1, y1, way, glyph, _ in flights:
+    for of, x0, y0, x1, y1, way, glyph, _ in map(astuple, flights):
         kind, age = plan.kinds[of.kind], 1 - x1 / now
         level = 2 + (age >= AGES[0]) if chain else (age >= AGES[0]) + (age >= AGES[1])
         ink = f"{kind.tone}~{level}" if level else kind.tone
