@@ -83,7 +83,7 @@ class NodesThatMine(ProofOfWork):
 
     def stage(self, sim: Simulation) -> StageView:
         """What each node takes for paid, and the chain."""
-        return StageView("who takes which payment for settled", (ledgers.mined(sim), *super().stage(sim).parts))
+        return StageView("who takes what for settled", (ledgers.mined(sim), *super().stage(sim).parts))
 
 
 class Node(Replica):

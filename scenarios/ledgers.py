@@ -25,7 +25,7 @@ LEGEND = (
     MatrixCell("█", "settled", "good"),
     MatrixCell("✕", "taken back", "bad"),
     MatrixCell("▓", "in another block", "warn"),
-    MatrixCell("█", "settled after all", "warn"),
+    MatrixCell("▓", "settled after all", "good"),
 )
 NEVER_ASKED, WAITS, IN_BLOCK, DEEPER, SETTLED, TAKEN_BACK, AGAIN, AFTER_ALL = range(len(LEGEND))
 
@@ -79,7 +79,7 @@ def compare(mining: Simulation, voting: Simulation) -> Iterator[Headline]:
     since = next((time for time, state in zip(votes.times, _most(votes.cells), strict=True) if state == WAITS), -1)
     waited = (voting.now - since) // SECOND if since >= 0 else 0
     if waited >= PATIENT:
-        brief = f"PBFT has settled nothing for {waited} s, proof of work goes on"
+        brief = f"a payment has waited {waited} s for PBFT, proof of work goes on"
         answer = "heal" if voting.network.cuts else ""
         yield Headline((f"{brief}, and may take back what it says", brief, "PBFT waits"), "warn", WAITING, answer)
     ahead, behind = _settled_until(votes), _settled_until(blocks)

@@ -9,12 +9,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from engine.views.stage import BlockStatus, Chain, ChainBlock, Tip
+from engine.views.stage import BlockStatus, Chain, ChainBlock, Tip, Words
 from tests.chain_factory import chain, line, main, reorganised
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import AT_EASE, Viewport
 from widgets.stage.chain import draw, natural_width
 from widgets.stage.lanes import arrange, step
+from widgets.stage.layout import compose
 from widgets.stage.race import fork_of, marks_text, race
 
 
@@ -60,7 +61,7 @@ def test_where_nobody_believes_in_a_branch_any_more_its_tiles_are_outlines() -> 
     view = chain(main(5), line("m1", 2, "s2 s3", "stale", 3), tips={"m4": (0, 1, 3)})
     assert row_of(view, "░").endswith("┗━░4 ░━━░4 ░")
     assert inks(view, "░4 ░━") == set()
-    assert inks(view, "░4 ░") == {"@3~3"}
+    assert inks(view, "░4 ░") == {"@3~2"}
 
 
 def test_branches_take_the_lanes_below_and_above_in_turn() -> None:
@@ -219,7 +220,7 @@ def test_what_was_undone_is_marked_until_the_next_block() -> None:
     news = reorganised("a2", "m3", 1, 5)
     view = chain(main(4), line("m1", 2, "a2", "stale", 1), reorganisations=news)
     assert inks(view, "░2 ░") == {"accent!"}
-    assert inks(replace(view, reorganisations=(replace(news[0], age=1),)), "░2 ░") == {"@1~3"}
+    assert inks(replace(view, reorganisations=(replace(news[0], age=1),)), "░2 ░") == {"@1~2"}
 
 
 # --- words ----------------------------------------------------------------------------------------
@@ -346,3 +347,9 @@ def test_the_race_counts_the_histories_that_have_no_room() -> None:
     view = chain(main(5), *others, tips={"m4": (0,), "a2": (1,), "b2": (2,), "c2": (3,)})
     blocks = {block.id: block for block in view.blocks}
     assert race(view, blocks, fork_of(view, blocks), 60, 2)[-1][-1] == ("  ⋯ 2 more", "dim")
+
+
+def test_what_stands_below_the_chain_stays_when_somebody_is_a_block_behind() -> None:
+    for tips in ({"m3": (0, 1)}, {"m3": (0,), "m2": (1,)}):
+        lines = compose((chain(main(4), tips=tips), Words("below", ())), 58, 12).lines
+        assert any("below" in text for line in lines for text, _ in line)

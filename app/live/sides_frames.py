@@ -61,7 +61,7 @@ class RunsFramer(Framer):
             health = next((one.health for one in same if one.health != Health.UP), Health.UP)  # whatever befalls any
             cells = (*[one.state for one in same[1:]], *[cell for one in same for cell in one.cells[:2]])
             rows.append(replace(row, health=health, cells=cells))
-        columns = [Column(name, f"in {name}", width=STATE, help="its state there") for name in self.names[1:]]
+        columns = [Column(name, f"{name} state", width=STATE) for name in self.names[1:]]
         columns += [
             replace(column, key=f"{name} {column.key}", title=f"{name} {column.title}")
             for name, crowd in zip(self.names, crowds, strict=True)

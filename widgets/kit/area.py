@@ -83,7 +83,7 @@ class Area:
             if at % every or (every == 1 and crest in EIGHTHS[1:8]):
                 continue
             if crest in EIGHTHS[1:8]:
-                self.sheet.put(x, y, crest, f"{ink}~2")  # a block would glare in the ink of a dot
+                self.sheet.put(x, y, crest, f"{ink}~24")  # brighter it would glare, darker it would be a notch
             else:
                 self.sheet.put(x, y, _DOTS[level % 4], ink)
 

@@ -172,11 +172,11 @@ def candidates(text: str, spot: Spot, width: int, height: int, *, outwards: bool
 def _fit_name(
     text: str, spot: Spot, taken: set[Spot], written: set[Spot], width: int, height: int, *, outwards: bool = False
 ) -> tuple[int, int, str] | None:
-    """The best place for a text over nothing that is taken, and a cell apart from what is written beside it."""
+    """The best place for a text over nothing that is taken, and a cell apart from whatever is beside it."""
     for left, row, words in candidates(text, spot, width, height, outwards=outwards):
         size = cells(words)
         beside = {(left - 1, row), (left + size, row)} - {spot}
-        if not (beside.isdisjoint(written) and (beside.isdisjoint(taken) or not outwards)):
+        if not (beside.isdisjoint(written) and beside.isdisjoint(taken)):
             continue
         further = {(left - 2, row), (left + size + 1, row)} - written
         if outwards and row != spot[1] and not further.isdisjoint(taken):  # it would be read as that agent's name

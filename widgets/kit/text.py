@@ -109,7 +109,8 @@ def clip_lines(lines: tuple[str, ...], most: int, width: int) -> tuple[str, ...]
     """The lines of a wrapped text; of more than `most` the first ones, and an ellipsis after a whole word."""
     if len(lines) <= most:
         return lines
-    return (*lines[: most - 1], wrap(lines[most - 1], width - 1)[0].rstrip(",;:.") + ELLIPSIS)
+    last = wrap(lines[most - 1], width - 2)[0].rstrip(",;:.")
+    return (*lines[: most - 1], last + " " * last[-1:].isdigit() + ELLIPSIS)  # the number is whole
 
 
 def seconds(micros: int, places: int = 2) -> str:

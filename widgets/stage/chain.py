@@ -286,7 +286,7 @@ class _Painter:
             return "warn!", "warn~2"
         if block.status == "invalid":
             return "bad!", "bad~2"
-        return (f"@{block.maker}~3", f"@{block.maker}~3") if block.maker >= 0 else ("dim", "faint")
+        return (f"@{block.maker}~2", f"@{block.maker}~2") if block.maker >= 0 else ("dim", "faint")
 
     # Words
 
@@ -311,7 +311,10 @@ class _Painter:
         texts = [marks_text(tip.marks, most) for most in (MOST_MARKS, SHORT, 0)]
         if all(one.blocks[-1] is not block for one in self.branches):
             if self.step > self.deep or lane == max(self.y):
-                self._say(x, y + self.deep, (*[f"{BELOW} {text}" for text in texts], BELOW), "plain")
+                used = self._say(x, y + self.deep, (*[f"{BELOW} {text}" for text in texts], BELOW), "plain")
+                before = x - 1 - cells(texts[1])
+                if used == 1 and self.sheet.is_free(before - 1, y + self.deep, x - before + 1):
+                    self.sheet.put(before, y + self.deep, texts[1], "plain")
             return
         x += self.scale.tile + 1
         x += self.sheet.cells[y][x - 1 : x] != [" "]  # a branch leaves here
@@ -323,7 +326,7 @@ class _Painter:
     def _note(self, x: int, y: int, used: int, notes: list[str]) -> None:
         """What there is to say of a branch at its end, below who stands there or behind it."""
         texts = tuple([", ".join(notes[:many]) for many in range(len(notes), 0, -1)])
-        texts += tuple([note.removesuffix(SINCE) for note in notes[:1]])
+        texts += tuple([note.replace(SINCE, " since") for note in notes[:1]])
         if self.deep > 1:
             self._say(x + 2, y + 1, texts, "dim")
         elif used:
@@ -364,7 +367,7 @@ class _Painter:
         """Across all lanes, behind the last final block; branches and words pass over it."""
         if self.chain.final not in self.left:
             return
-        x = self.left[self.chain.final] + self.scale.cell - 1
+        x = self.left[self.chain.final] + min(self.scale.cell - 1, self.scale.tile + 1)
         for y in range(top, bottom):
             if self.sheet.is_free(x, y, 1) or (y == self.y[0] and self.sheet.cells[y][x : x + 1] == ["━"]):
                 self.sheet.put(x, y, FINALITY, "good!")

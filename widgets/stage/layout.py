@@ -23,6 +23,7 @@ from widgets.kit.text import Line, cells, fit_line
 from widgets.kit.viewport import AT_EASE, Hotspot, Picture, Viewport
 from widgets.stage import election
 from widgets.stage import parts as kinds
+from widgets.stage.chain import BELOW
 from widgets.stage.tree import GOOD_WIDTH
 
 GAP = 3  # columns between parts that stand side by side
@@ -73,9 +74,10 @@ def _led(
     hero, others = parts[0], parts[1:]
     room = min(2 * height // 5, height - LEAST_HERO - 1)
     if isinstance(hero, Chain) and others:  # while it is short, it leaves more
-        room = max(
-            room, height - 1 - max(LEAST_CHAIN, _used(_cached(hero, inner, height, viewport, drawn, -1 - first)))
-        )
+        alone = _cached(hero, inner, height, viewport, drawn, -1 - first)
+        needed = _used(alone)
+        needed -= any(BELOW in text for text, _ in alone.lines[needed - 1])  # some are behind after each block
+        room = max(room, height - 1 - max(LEAST_CHAIN, needed))
     elif isinstance(hero, Lifelines) and not hero.curves:  # each agent has its line first
         room = min(room, max(LEAST_HEIGHT, height - 3 - len(hero.lines)))
     elif isinstance(hero, Logs):  # and each server two, or one where its messages would else have no lane

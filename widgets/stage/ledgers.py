@@ -137,8 +137,9 @@ def _draw_times(sheet: Sheet, part: Ledgers, left: int, size: int, first: int, y
             sheet.put(end, y, "✓ heal", "good!")
     if not shown or y >= sheet.height:
         return
-    for second in ticks(shown[0] // SECOND, shown[-1] / SECOND, 2 + size * len(shown) // TICK):
-        moment = round(second * SECOND)  # it stands before the first thing asked for since
-        x, label = left + size * bisect_left(shown, moment), f"┴{brief_duration(moment)}"
+    seconds = ticks(shown[0] // SECOND, shown[-1] / SECOND, 2 + size * len(shown) // TICK)
+    # A time stands before the first thing asked for since; of several, the nearest.
+    for thing, second in {bisect_left(shown, one * SECOND): one for one in seconds}.items():
+        x, label = left + size * thing, f"┴{brief_duration(round(second * SECOND))}"
         if x + len(label) <= sheet.width and not "".join(sheet.cells[y][x - 1 : x + len(label) + 1]).strip("─ "):
             sheet.put(x, y, label, "dim")

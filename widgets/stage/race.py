@@ -124,7 +124,8 @@ def undone_by(one: Reorganisation) -> str:
 def who_went(chain: Chain, one: Reorganisation) -> str:
     """Who took part in a reorganisation."""
     mark_of = {agent: mark for tip in chain.tips for agent, mark in zip(tip.agents, tip.marks, strict=False)}
-    return marks_text(tuple([mark_of.get(agent, "?") for agent in one.agents]))
+    who = marks_text(tuple([mark_of.get(agent, "?") for agent in one.agents]))
+    return f"no. {who}" if who.isdecimal() else who  # it would be read as how many
 
 
 def maker_ink(block: ChainBlock) -> str:
