@@ -38,14 +38,14 @@ class Distribution:
         self.classes[where] = self.classes.get(where, 0) + 1
 
     def percentile(self, share: float) -> float | None:
-        """The value below which `share` (0 to 1) of the values lie; None while there are none."""
+        """The least value that `share` (0 to 1) of the values do not exceed (nearest rank); None without any."""
         if not self.count:
             return None
-        rank = share * (self.count - 1)
+        rank = share * self.count
         below = 0
         for where in sorted(self.classes):
             below += self.classes[where]
-            if below > rank:
+            if below >= rank:
                 return min(max(_middle_of(where), self.lowest), self.highest)
         return self.highest
 

@@ -29,6 +29,8 @@ def test_percentiles_by_name() -> None:
     assert meters.percentile("wait", 0.5) is None
     meters.observe("wait", 1.5)
     assert meters.percentile("wait", 0.5) == 1.5
+    meters.observe("wait", 0.5)
+    assert [round(meters.percentile("wait", share) or 0, 1) for share in (0.5, 0.95)] == [0.5, 1.5]
 
 
 @given(st.lists(st.floats(0.0, 1e9), min_size=1, max_size=60), st.floats(0.0, 1.0))
@@ -37,7 +39,7 @@ def test_percentiles_are_within_two_per_cent(values: list[float], share: float) 
     for value in values:
         distribution.add(value)
     found = distribution.percentile(share)
-    exact = sorted(values)[math.floor(share * (len(values) - 1))]
+    exact = sorted(values)[max(0, math.ceil(share * len(values)) - 1)]
     assert found is not None
     assert abs(found - exact) <= 0.016 * exact + 1e-6
     assert distribution.percentile(0.0) is not None
