@@ -82,3 +82,7 @@ def test_messages_below_the_logs_have_a_lane_for_each_server_or_are_not_shown() 
 
 def test_a_change_of_members_is_in_the_legend() -> None:
     assert text(LOGS, 58, 8)[0].endswith("⇄ members")
+
+
+def test_a_log_that_ends_out_of_sight_does_not_look_empty() -> None:
+    assert text(Logs("logs", (replace(ROWS[0], terms=(1,) * 50), ROWS[1]), ()), 58, 8)[3].endswith("◂ ends earlier")

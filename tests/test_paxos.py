@@ -161,6 +161,7 @@ def test_a_second_value_that_is_chosen_in_a_slot_is_seen_on_the_stage() -> None:
     picture = next(part for part in Framer(sim).stage().parts if isinstance(part, Polls))
     chosen = [(one.words, one.tone) for one in picture.polls if CHOSEN in one.votes]
     assert chosen[-2:] == [("“p-2.1” chosen", "good"), ("! “p-1.1” too", "bad")]
+    assert [one.data.value for one in sim.trace.notes if one.kind == "proposes"][-1] == "p-1.1"  # as the story says
 
 
 def test_only_proposers_can_be_given_values() -> None:

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from engine.views.stage import MatrixCell, Poll, Polls
+from scenarios.launch import launch
+from scenarios.paxos.views import stage
 from widgets.kit.viewport import AT_EASE
-from widgets.stage import polls
+from widgets.stage import layout, polls
 
 LEGEND = (MatrixCell("·", "not asked", "dim"), MatrixCell("●", "yes", "good"), MatrixCell("✕", "no", "bad"))
 PART = Polls(
@@ -60,3 +62,8 @@ def test_each_size_is_kept_to() -> None:
         lines = polls.draw(PART, width, height, AT_EASE).lines
         assert len(lines) <= height
         assert all(sum(len(text) for text, _ in line) <= width for line in lines)
+
+
+def test_messages_stand_below_them_only_with_enough_lanes() -> None:
+    parts = stage(launch("paxos", {}, 1)).parts
+    assert [layout.compose(parts, 60, height).parts for height in (12, 18)] == [1, 2]

@@ -194,3 +194,10 @@ def test_the_silence_up_to_now_says_its_length_in_a_narrow_picture_too() -> None
 def test_upkeep_in_a_long_silence_is_no_crowd() -> None:
     beats = [sent(400 + at, 10, 0, 1, "beat") for at in range(700)]
     assert "message 12" in {item.key for item in drawn(diagram(*TALK, *beats, now=2_000)).items}
+
+
+def test_no_line_goes_on_into_the_gap() -> None:
+    sides = tuple([TimeLane(at, f"p{at}", Health.UP, group=at // 3) for at in range(6)])
+    talk = [sent(9 * at, 10 + at, at % 6, 5 - at % 6, fate="cut") for at in range(36)]
+    gap = [line for line in text(drawn(diagram(*talk, lanes=sides, cut=0), height=26)) if "╱" in line]
+    assert set("".join(gap)) == set(" cut╱│")

@@ -103,12 +103,12 @@ def _right(view: StatusView, pace: str, paused: bool, failed: Sequence[str], lev
     else:
         line.append((f"{PLAY} {clean(pace)}", "accent"))
     line.append(gap)
-    words = level < 3
+    words, waits = level < 3, " open" if view.over else " wait"
     # A promise that waits for a moment may take a digit from those that hold.
     digits = len(str(view.holding + len(view.waiting)))
     line.append((f"{YES} {view.holding:>{digits}}" + (" hold" if words else ""), "good"))
     # Also where none waits: that comes and goes, and all before it would move.
-    line.append((f"  {WAITING} {len(view.waiting)}" + (" wait" if words else ""), "dim" if view.waiting else "faint"))
+    line.append((f"  {WAITING} {len(view.waiting)}" + (waits if words else ""), "dim" if view.waiting else "faint"))
     if failed:
         who = f": {clip(clean(failed[0]), 20)}" if level < 4 else ""
         line.append((f"  {FAILED} {len(failed)}" + (" failed" if level < 6 else "") + who, "bad!"))

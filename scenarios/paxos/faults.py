@@ -36,11 +36,10 @@ class Secretive(Misbehaviour):
 class Stubborn(Misbehaviour):
     """a proposer that proposes its own value, whatever may have been chosen before"""
 
-    def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
-        if isinstance(agent, Proposer) and isinstance(message, m.Accept) and message.value.owner != agent.id:
-            own = next(iter(agent.waiting.values()), None)
-            return message if own is None else message.but(value=own)
-        return message
+    def choose(self, agent: Agent, question: str, usual: Any) -> Any:
+        if question == "value" and isinstance(agent, Proposer) and usual.owner != agent.id:
+            return next(iter(agent.waiting.values()), usual)
+        return usual
 
 
 MISBEHAVIOURS = (

@@ -330,6 +330,7 @@ class Proposer(Learner):
         self.top = max(self.top, slot)
         if value.owner == self.id:
             self.begun.setdefault(value.number, self.ctx.now)
+        value = self.ctx.choose("value", value)
         self.ctx.note(m.Proposes(slot, ballot.round, value.text))
         self.tell(self.acceptors, m.Accept(slot, ballot, value))
         self.wait()

@@ -79,7 +79,7 @@ class Pbft(Scenario):
         Column("log", "log", "right", 4, "numbers in its log"),
         Column("waits", "waits", "right", 5, "requests that it waits for"),
         Column("head", "head", "left", 4, "its last block"),
-        Column("answer", "answer", "left", 7, "the last one that a client has got"),
+        Column("answer", "last", "left", 7, "the last answer that a client has got"),
     )
     params: PbftParams
 

@@ -35,7 +35,7 @@ TIERS = 32  # lines from which ledgers, blocks and all the rest stand one below 
 LEAST_HERO = 8  # lines that a picture that runs through time keeps for itself
 LEAST_CHAIN, LEAST_PLOT = 6, 7  # and those that a fork view or a plot needs
 BELOW_SPACETIME = 7  # lines that a space-time diagram leaves to the others, where a fifth is less
-LEAST_LANES = 5  # without which messages are not worth showing below the logs of as many servers, or more
+LEAST_LANES = 5  # without which messages are not worth showing below another picture, unless there are no more
 WIDE_CHAIN = 100  # columns that a fork view wants before a plot may stand beside it
 
 BESIDE_CHAIN = 56  # columns that a plot gets at most beside a fork view
@@ -279,4 +279,6 @@ def _stacked(parts: tuple[StagePart, ...], height: int) -> list[int]:
 
 
 def _least_height(part: StagePart) -> int:
+    if isinstance(part, SpaceTime):
+        return 3 + min(LEAST_LANES, len(part.lanes))
     return LEAST_CHAIN if isinstance(part, Chain) else LEAST_PLOT if isinstance(part, Plot) else LEAST_HEIGHT

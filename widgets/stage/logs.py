@@ -53,6 +53,8 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
             x, key = left + size * (index - first), f"entry {index}"
             _draw_entry(sheet, row, index, x, y, size, leaders, chosen=key == viewport.selected)
             items.append(Hotspot(y, x, size - 1, key))
+        if first > 1 and row.first + len(row.terms) <= first:
+            sheet.put(left, y, "◂ ends earlier", "dim")
         if row.matched >= first:  # below that entry, or in the gap behind it
             x = left + size * (row.matched - first)
             sheet.put(x if tall > 1 else x + size - 1, y + tall - 1, REACHED, "accent!")

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
-from itertools import pairwise
 
 from msgspec import Struct
 from msgspec.structs import astuple
@@ -159,6 +158,8 @@ def _flight(plan: SpaceTimeLayout, one: Passage) -> Flight | None:
     glyph, ink = (kind.glyph, "title!") if moves else ("✕" if is_gone else "", "bad!")
     if x > axis.now + 1 or (moves and x < axis.now - 1):  # sent before a fold: time went by faster than it goes on
         return Flight(one, x0, y0, axis.now, y0 + (y1 - y0) * way, 1.0, glyph, ink)
+    if way == stops < 1:  # a part of a stroke is only roughly so long, and would go on beyond the cross
+        return Flight(one, x0, y0, x, round(y0 + (y1 - y0) * way), 1.0, glyph, ink)
     return Flight(one, x0, y0, x1, y1, way, glyph, ink)
 
 
@@ -268,15 +269,16 @@ def _bursts(plan: SpaceTimeLayout, flights: Sequence[Flight]) -> list[tuple[int,
 def _name_bursts(sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight]) -> None:
     """Above each burst its name, where there is room. Names make way for one another, but never so far that they leave
     their own burst: without colours nothing else says which is meant."""
-    free, edge, named = plan.left, sheet.width + 1, set[str]()
-    for (first, last, kind), (following, latest, _) in pairwise([*_bursts(plan, flights), (edge, edge, "")]):
+    names, wanted = [], sheet.width + 1
+    for first, last, kind in reversed(_bursts(plan, flights)):
         words = f"{plan.kinds[kind].glyph} {clean(kind)}"
-        at = max(free, first - len(words) // 2, min(first, following - len(words) - 1))
-        is_in_the_way = kind in named and at + len(words) >= (following + latest) // 2
-        if at <= min(last, sheet.width - len(words)) and not is_in_the_way:
-            sheet.put(at, 0, words, plan.kinds[kind].tone)
+        wanted = max(first - len(words) // 2, min(first, wanted - len(words) - 1))
+        names.append((wanted, min(max(first, last - 2), sheet.width - len(words)), words, plan.kinds[kind].tone))
+    free = plan.left
+    for wanted, furthest, words, tone in reversed(names):
+        if (at := max(free, wanted)) <= furthest:
+            sheet.put(at, 0, words, tone)
             free = at + len(words) + 1
-            named.add(kind)
 
 
 def _name(track: Track) -> str:
