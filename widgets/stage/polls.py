@@ -91,7 +91,7 @@ def _draw_legend(sheet: Sheet, marks: Sequence[MatrixCell], votes: bytes, taken:
     entries: dict[int, Line] = {}
     room = sheet.width - taken - 1
     for at in sorted(range(len(marks)), key=lambda at: (at not in votes, -at)):
-        entry = [("  ", "plain"), (marks[at].glyph, marks[at].tone), (f" {clean(marks[at].meaning)}", "dim")]
+        entry: Line = [("  ", "plain"), (marks[at].glyph, marks[at].tone), (f" {clean(marks[at].meaning)}", "dim")]
         room -= line_cells(entry)
         if room >= 0:
             entries[at] = entry
