@@ -230,3 +230,9 @@ def test_a_legend_without_room_keeps_the_trouble_and_says_that_there_is_more() -
 def test_rows_without_room_are_counted_also_where_nothing_goes_on() -> None:
     lines = [Lifeline(at, f"w-{at}", strip((0, 10 if at == 3 else 5, BUSY))) for at in range(4)]
     assert rows(drawn(view(*lines), height=4))[-1] == "⋯ 3 more: 1 busy"
+
+
+def test_a_period_is_seen_on_the_axis_where_the_curve_covers_it() -> None:
+    curves, periods = (Curve("waiting", (0.0,), (9.0,)),), (Period(SECOND, 4 * SECOND, "a rush"),)
+    shown = rows(drawn(view(curves=curves, periods=periods), width=54, height=16))
+    assert next(row for row in shown if "┴0s" in row).count("━") == 13

@@ -123,7 +123,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         team, cells, load = sim.names[agent.boss] if sim.params.leads else "", ("", "", ""), 0.0
         if (found := _record_of(sim, agent.id)) and sim.lifecycle.is_alive(found[0].id):
             boss, record = found
-            suspicion, is_heard = _suspicion(sim, boss, record), record.state != "suspected"
+            suspicion = _suspicion(sim, boss, record)
+            is_heard = record.state != "suspected" and record.busy is not None
             load = is_heard * (record.busy or 0) / 1000
             pace = "" if record.pace == 1000 else f"{record.pace / 1000:.1f}x"
             cells = f"{100 * load:.0f}%" * is_heard, "" if suspicion is None else f"{suspicion:.1f}", pace

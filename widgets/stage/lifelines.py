@@ -65,7 +65,7 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     axis = _axis(part, across, gutter)
     _draw_head(sheet, part, width)
     _draw_times(sheet, axis, 1 + above)
-    _draw_periods(sheet, part, axis, above or room)
+    _draw_periods(sheet, part, axis, above or room, 1 + above)
     if above:
         _draw_curves(sheet, part, axis, above)
     shown, tail = _fitting(part, room - above, viewport.selected)
@@ -179,14 +179,18 @@ def _draw_times(sheet: Sheet, axis: LinearAxis, row: int) -> None:
             sheet.put(axis.left + x + 1, row, f"{label}s", "dim")
 
 
-def _draw_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> None:
-    """Times that differed lie on a ground of their own, between two thin lines."""
+def _draw_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, times: int) -> None:
+    """Times that differed lie on a ground of their own, between two thin lines; and since a curve may cover both, the
+    axis in the row `times` is heavy there."""
     for period in part.periods:
         left = max(0, axis.column(period.start))
         right = min(axis.now + 1, axis.column(period.end) + 1)
         if right <= left:
             continue
         sheet.ground(axis.left + left, 1, right - left, rows, f"{period.tone}~4")
+        for x in range(axis.left + left, axis.left + right):
+            if sheet.cells[times][x] == "─":
+                sheet.put(x, times, "━", period.tone)
         for x in (left, right - 1):
             for row in range(1, rows + 1):
                 sheet.put(axis.left + x, row, "┊", f"{period.tone}~2")
@@ -231,7 +235,9 @@ def _fill(sheet: Sheet, values: list[float], most: float, highest: float, axis: 
     for x, level in enumerate(eighths, axis.left):
         for row, (glyph, ink) in enumerate(filled_column("rose", rows, level)):
             sheet.put(x, rows - row, glyph, ink)
-        crest = level // 8
+        crest, covered = level // 8, (level + 4) // 8
+        # On the fill a line's own hue is hardly seen.
+        dots.inks[(rows - covered) * dots.width + x - axis.left :: dots.width] = ["title"] * covered
         if level % 8 >= 4 and dots.bits[(rows - crest - 1) * dots.width + x - axis.left]:
             sheet.ground(x, rows - crest, 1, 1, ink)  # dots take the place of the crest, which would look like a gap
     peak = values.index(max(values))
@@ -245,12 +251,12 @@ def _fill(sheet: Sheet, values: list[float], most: float, highest: float, axis: 
 
 
 def _at_columns(curve: Curve, axis: LinearAxis) -> list[float]:
-    """What a curve was at in the middle of each column up to now."""
+    """What a curve was at in the middle of each column, and in the last one what it is at now."""
     found = []
-    for column in range(axis.now + 1):
+    for column in range(axis.now):
         at = bisect_right(curve.xs, axis.middle(column) / MICROS) - 1
         found.append(curve.ys[at] if at >= 0 else 0.0)
-    return found
+    return [*found, curve.ys[-1] if curve.ys else 0.0]
 
 
 # --- the lifelines --------------------------------------------------------------------------------

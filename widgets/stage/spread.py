@@ -174,7 +174,7 @@ def _draw_step(dots: Dots, axes: Axes, place: dict[int, int], one: Hearing, ink:
 def _draw_theory(dots: Dots, theory: Curve, axes: Axes, agents: int) -> None:
     """What a theory expects, dotted, also of the time to come."""
     points = [
-        (axes.x(moment * MICROS), axes.y(share * (agents - 1)))
+        (axes.x(moment * MICROS), axes.y(max(0.0, share * agents - 1)))
         for moment, share in zip(theory.xs, theory.ys, strict=True)
     ]
     ahead = 0.0  # how far the next dot is
