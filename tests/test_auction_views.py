@@ -89,7 +89,7 @@ def test_a_task_is_called_bid_for_won_worked_on_and_paid() -> None:
     sim.run(until=0.12)
     assert sum(line.note[:1].isdigit() for line in lives(sim).lines) == 7
     sim.run(until=2.7)
-    assert lives(sim).title == "The lowest bid wins, at the next best price"
+    assert lives(sim).title == "The lowest bid wins; at the next best price"
     sim.run(until=3.0)
     part = lives(sim)
     assert part.head == "bids for t-04"

@@ -102,14 +102,16 @@ def test_the_curves_share_the_time_of_the_lifelines() -> None:
     assert found[1].index("twice the load") == left + 1
 
 
-@pytest.mark.parametrize(("waiting", "ground"), [(60.0, False), (67.0, True)])
-def test_dots_on_the_crest_of_the_queue_leave_no_gap_in_it(waiting: float, ground: bool) -> None:
-    """A quarter of a cell may go, three quarters may not."""
-    queue = Curve("waiting", (0.0, 1.0), (100.0, waiting))
-    levels = [Curve(name, (0.0,), (height,)) for name, height in (("ready", 6.0), ("wanted", 10.0))]
-    crest = drawn(view(Lifeline(0, "w-1", strip((5, 10, BUSY))), curves=(queue, *levels)), 63, 14).lines[4]
-    last = [ink for text, ink in crest if text[:2] == "⣀⣀"][-1]
-    assert ("/rose" in last) == ground
+@pytest.mark.parametrize("level", [60.0, 70.0])
+def test_a_line_changes_nothing_of_the_crest_of_the_queue(level: float) -> None:
+    queue = Curve("waiting", (0.0, 1.0), (100.0, level))
+
+    def crest(*curves: Curve) -> list[str]:
+        return [glyph for row in rows(drawn(view(curves=curves), height=14)) for glyph in row if glyph in "▁▂▃▄▅▆▇"]
+
+    assert crest(queue)
+    for ready in range(10):
+        assert crest(queue, Curve("ready", (0.0, 1.0), (10.0, float(ready)))) == crest(queue)
 
 
 # --- room -----------------------------------------------------------------------------------------
@@ -236,3 +238,9 @@ def test_a_period_is_seen_on_the_axis_where_the_curve_covers_it() -> None:
     curves, periods = (Curve("waiting", (0.0,), (9.0,)),), (Period(SECOND, 4 * SECOND, "a rush"),)
     shown = rows(drawn(view(curves=curves, periods=periods), width=54, height=16))
     assert next(row for row in shown if "┴0s" in row).count("━") == 13
+
+
+def test_marks_cover_neither_one_another_nor_a_crash() -> None:
+    marks = [StateSpan(5 * SECOND, 5 * SECOND, BUSY, outcome=f"{glyph} t-13") for glyph in "↯↻"]
+    line = Lifeline(0, "m-1", (*strip((0, 5.6, IDLE), (5.6, 10, DOWN)), *marks))
+    assert "↯↻▁▁✕" in row_of(drawn(view(line), width=54), "m-1")

@@ -208,4 +208,4 @@ def _headline(sim: Simulation, record: TaskRecord | None) -> str:
         return f"{giver} hands {trade.data.task} to {taker}, which does it for less"
     if record is None:
         return "No task yet"
-    return f"The {'highest' if sim.params.sells else 'lowest'} bid wins, at {PRICES[sim.params.rule]}"
+    return f"The {'highest' if sim.params.sells else 'lowest'} bid wins; at {PRICES[sim.params.rule]}"

@@ -158,7 +158,7 @@ class Auction(Scenario):
     # Figures
 
     tasks_announced = counter("tasks_announced", "tasks offered so far")
-    tasks_done = counter("tasks_done", "tasks that were done; in single-item, items sold and paid for")
+    tasks_done = counter("tasks_done", "tasks whose result has come; in single-item, items sold and paid for")
     tasks_reawarded = counter("tasks_reawarded", "awards of a task that had been awarded before, and was lost")
     tasks_expired = counter("tasks_expired", "tasks given up because nobody had begun with them by their deadline")
 
@@ -240,9 +240,6 @@ class Auction(Scenario):
     def _mean(self, sim: Simulation, name: str) -> float | None:
         found = sim.meters.distributions.get(name)
         return found.mean if found else None
-
-    def sample(self, sim: Simulation) -> Mapping[str, float]:
-        return {"efficiency": 1.0, **super().sample(sim)}
 
     # What must hold
 

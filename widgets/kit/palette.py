@@ -11,6 +11,9 @@ from rich.color import Color, ColorType
 GOLDEN_ANGLE = 137.50776405003785
 """Degrees. Turning by it gives neighbouring numbers hues far apart, and no two numbers the same."""
 
+AGENT_HUES = (115.0, 420.0)
+"""Degrees, once around but for the yellow of the selection."""
+
 ANSI = (
     "bright_cyan",
     "bright_magenta",
@@ -40,7 +43,8 @@ PALE, DARK, GLARING = 0.14, 0.5, 0.98
 @lru_cache(maxsize=20_000)
 def agent_colour(agent: int, dark: bool = True) -> str:
     """The colour of an agent as `#rrggbb`: equally light and equally vivid for all, only the hue differs."""
-    hue = math.radians((215.0 + agent * GOLDEN_ANGLE) % 360.0)
+    first, last = AGENT_HUES
+    hue = math.radians(first + (115.0 + agent * GOLDEN_ANGLE) % 360.0 / 360.0 * (last - first))
     lightness, chroma = (0.80, 0.095) if dark else (0.48, 0.11)
     return _oklch(lightness, chroma, hue)
 

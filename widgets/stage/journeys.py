@@ -24,7 +24,7 @@ LEAST, TALLEST = 5, 7  # journeys that there is to be room for before they get m
 ROOM = 1.1  # times as much time as the journeys take
 SLANT = 3  # dots that a stroke goes to the side at least
 LEGEND = "╲ sent   1 2 came, and came again   ╱ receipt   ✓ the sender knows   ✕ lost"
-BRIEF_LEGEND = "╲ sent  1 came  2 again  ╱ receipt  ✓ known  ✕ lost"
+BRIEF_LEGEND = "╲ sent  1 2 each copy  ╱ receipt  ✓ known  ✕ lost"
 STEPS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 64_000, 128_000, 256_000)  # ms
 GONE = ("lost", "cut", "dropped")
 
@@ -164,7 +164,7 @@ def _draw_journey(
         is_try = one.source == journey.source
         start = clock.x(one.sent) if is_try else max(arrived, clock.x(one.sent))
         end = max(start + SLANT, clock.x(one.due))
-        way = 1.0 if one.due <= now else (now - one.sent) / max(1, one.due - one.sent)
+        way = 1.0 if one.due <= now else max(0.0, clock.x(now) - start) / (end - start)
         is_gone, is_over = one.fate in GONE, one.due <= now
         if is_try and is_over and not is_gone:
             came, arrived = came + 1, end

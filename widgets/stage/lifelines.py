@@ -235,11 +235,11 @@ def _fill(sheet: Sheet, values: list[float], most: float, highest: float, axis: 
     for x, level in enumerate(eighths, axis.left):
         for row, (glyph, ink) in enumerate(filled_column("rose", rows, level)):
             sheet.put(x, rows - row, glyph, ink)
-        crest, covered = level // 8, (level + 4) // 8
-        # On the fill a line's own hue is hardly seen.
-        dots.inks[(rows - covered) * dots.width + x - axis.left :: dots.width] = ["title"] * covered
-        if level % 8 >= 4 and dots.bits[(rows - crest - 1) * dots.width + x - axis.left]:
-            sheet.ground(x, rows - crest, 1, 1, ink)  # dots take the place of the crest, which would look like a gap
+        full, column = level // 8, x - axis.left
+        # On the fill a line's own hue is hardly seen; and it passes behind the crest, whose height it would hide.
+        dots.inks[(rows - full) * dots.width + column :: dots.width] = ["title"] * full
+        if level % 8:
+            dots.bits[(rows - full - 1) * dots.width + column] = 0
     peak = values.index(max(values))
     row, words = rows - ceil(eighths[peak] / 8), f"peak {count(round(most))}"
     if row < 1 or not eighths[peak]:
@@ -271,14 +271,16 @@ def _draw_line(
     sheet.put(0, row, name, "chosen!" if is_chosen else f"@{line.id}!")
     items = [Hotspot(row, 0, cells(name), line.name)] if name else []
     named = [stretch for stretch in line.stretches if stretch.name or stretch.outcome]
+    falls = [stretch.start for stretch in line.stretches if part.legend[stretch.state].once]
     for at, stretch in enumerate(named):
         goes_on = stretch.end >= part.now and not stretch.outcome
         left = max(0, axis.column(stretch.start))
         right = axis.now + 1 if goes_on else min(axis.now + 1, axis.column(stretch.end))
         free = axis.column(named[at + 1].start) if at + 1 < len(named) else axis.across
+        free = min([free, *[axis.column(fall) for fall in falls if fall > stretch.end]])
         if right < 0 or stretch.end < axis.start:
             continue
-        if stretch.outcome and left < free <= right:  # the next one would cover what came of it
+        if stretch.outcome and max(1, left) <= free <= right:  # the next one would cover what came of it
             right = free - 1
         _draw_named(sheet, part.legend[stretch.state], stretch, row, axis, (left, right, free), viewport)
         if stretch.name and right > left:
