@@ -86,7 +86,7 @@ def test_a_winner_has_a_line_with_its_work_and_its_lease() -> None:
 
 
 def test_agents_have_their_own_colour_and_a_lease_that_runs_out_warns() -> None:
-    lines = board.draw(Board("Tasks", (OPEN, AWARDED), 2), 80, 41)
+    lines = board.draw(Board("Tasks", (OPEN, AWARDED), 2), 200, 20)
     assert inks(lines, "c-2") == {"@2"}
     assert inks(lines, "c-1") == {"@1"}
     assert inks(lines, "0.9s") == {"warn"}

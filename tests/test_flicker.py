@@ -56,6 +56,7 @@ def frame_of(screen: LiveScreen) -> dict[str, object]:
     lines = shown(screen.app).splitlines()
     stage, rule = within(screen._stage, lines)[1:], "".join(within(screen._messages, lines)[:1])
     has_legend = not isinstance(screen._stage._stage._view.parts[0], SpaceTime | Spread)  # their labels move
+    head = stage[0].partition(" │ ")[0]  # of its first picture
     figures = [metric.name for metric, _ in screen._metrics.figures._order]
     tasks = [(found[1], found.start(), y) for y, line in enumerate(stage) for found in re.finditer(TASK, line)]
     return {
@@ -67,7 +68,7 @@ def frame_of(screen: LiveScreen) -> dict[str, object]:
                                         if "now" not in stage[y]],
         "columns of the agents": [line[:40] for line in lines if line.startswith("    agent ")],
         "legend of the network": words(rule),
-        "legends of the stage": [(y, x) for y, x, _ in places(r"[^\w\s] [\d ]*[a-z]{2}", stage[:1]) if has_legend],
+        "legends of the stage": [(y, x) for y, x, _ in places(r"[^\w\s] [\d ]*[a-z]{2}", [head]) if has_legend],
         "ticks of the stage": [(places("┴", [axis]), re.findall(r"┴[\d.]+", axis) or re.findall(r"[\d.]+", below))
                                for axis, below in pairwise([*stage, ""]) if "┴" in axis and "now" not in axis],
         **{f"task {name}": place for name, *place in tasks},
@@ -102,6 +103,7 @@ async def test_nothing_goes_to_and_fro(scenario: str, size: tuple[int, int]) -> 
         for number in range(FRAMES):
             await play_to(screen, pilot, number / RATE, everything=True)
             frames.append(frame_of(screen))
+        assert {"crash", "partition", "heal"} <= {turn.verb for turn in screen.sim.series.turns} or not script
     names = {name for frame in frames for name in frame}
     assert not {name: found for name in names if (found := flickers([frame.get(name) for frame in frames]))}
 

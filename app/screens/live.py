@@ -58,11 +58,11 @@ LEAST_WHOLE = 24  # rows from which on each has room for more than its first pic
 NAMES = ("Agents", "Messages", "Stage", "Metrics", "Story")
 TURNS = {
     "network": (1, 0), "calls": (4, 2), "agents": (4, 0), "sequence": (4, 0), "log": (4, 0), "metrics": (8, 1),
-    "stage": (4, 2), "narration": (4, 3), "headline": (4, 2), "promises": (4, 2),
+    "stage": (4, 2), "narration": (4, 2), "headline": (4, 2), "promises": (4, 2),
 }  # fmt: skip
 """How many frames apart each part is drawn while the run goes on, and in which of these: not all in the same one, so
 that no frame takes much longer than others. Where there are fewer frames a second than usual, each of them has more.
-Stage, headline and the network's counts (which go with the promises) say the same numbers, and so have one turn."""
+Stage, story, headline and the network's counts (which go with the promises) tell of the same, and so have one turn."""
 CROWD = 500
 CROWD_TURNS = {
     "network": (1, 0), "calls": (10, 8), "agents": (10, 5), "sequence": (10, 0), "log": (10, 0), "metrics": (10, 2),

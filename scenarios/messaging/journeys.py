@@ -99,7 +99,8 @@ def journeys(sim: Simulation) -> Journeys:
         letter, first, last, tasks = traffic.letters.get(id), went[0][1], went[-1][1], traffic.tasks.get(id)
         if tasks:
             last = max(last, tasks[-1][1])
-        longest = max(longest, last[TIME] - first[SENT])
+        is_open = isinstance(holder := sim.agents[source], Courier) and (target, id) in holder.unconfirmed
+        longest = max(longest, (sim.now if is_open else last[TIME]) - first[SENT])
         if letter is None or first[SOURCE] != source or last[TIME] < lately:
             continue  # it began before, or ended
         is_slow = bool(tasks) and min(last[TIME], sim.now) - first[SENT] > SLOW * given.work * SECOND

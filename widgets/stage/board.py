@@ -25,7 +25,7 @@ _LADDER_BAR = 24  # columns of a bid's bar, unless there are many to spare
 _WORK_BAR, _LEASE_BAR = 12, 6
 _LEASE_LOW = 0.3
 _LEAST_STATE = len("bidding")
-_LEAST_BLOCK, _BLOCK = 3, 10  # lines of a task with a ladder, at least and at most
+_LEAST_BLOCK, _BLOCK = 3, 10  # lines of a task with a ladder, at least and at best
 _NEWEST = 8  # tasks that stay in sight though they are closed
 _ENDED = {"abandoned", "cancelled", "canceled", "closed", "completed", "done", "dropped", "expired", "failed"}
 _ENDED |= {"finished", "refused", "unsold", "withdrawn"}
@@ -187,17 +187,19 @@ def _shape(board: Board) -> _Shape:
 
 
 def _places(across: int, height: int) -> list[_TaskBox]:
-    """Column by column: blocks in up to half of the room, then single lines."""
-    room = across * height
-    block = max(1, min(_BLOCK, room // 3))
-    blocks = iter([block] * (room // (2 * block)))
+    """Column by column: blocks in all but the last, or in a third of the room where it is scarce; then single lines."""
+    if across > 2:
+        down = max(1, round(height / _BLOCK))
+        blocks = [[height // down + (at < height % down) for at in range(down)]] * (across - 1)
+    else:
+        blocks = [[min(_BLOCK, across * height // 3)]]
     places = []
     for column in range(across):
+        sizes = [size for size in blocks[column] if size >= _LEAST_BLOCK] if column < len(blocks) else []
         y = 0
-        while y < height:
-            size = min(next(blocks, 1), height - y)
-            places.append(_TaskBox(column, y, size if size >= _LEAST_BLOCK else 1))
-            y += places[-1].size
+        for size in [*sizes, *[1] * (height - sum(sizes))]:
+            places.append(_TaskBox(column, y, size))
+            y += size
     return places
 
 
@@ -313,7 +315,7 @@ def _work(task: BoardTask, width: int) -> Line:
     name, colour = _agent(task.winner, task.winner_name)
     start: Line = [("  ", "plain"), ("└ ", "faint"), (clip(name, _NAME if width >= 40 else 8), colour)]
     if task.progress is None and task.lease is None:
-        return [*start, (" had it" if _ended(task) else " has it", "dim")]
+        return [*start, (" got it" if _ended(task) else " has it", "dim")]
     left = part_of(task.lease)
     tone: Tone = "warn" if left < _LEASE_LOW else "plain"
     text = clean(task.lease_text) or share(left)

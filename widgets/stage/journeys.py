@@ -134,9 +134,9 @@ def _over(part: Journeys, journey: Journey) -> int:
 
 
 def _window(part: Journeys) -> int:
-    """The time that is shown: in steps, as much as the journeys take, and from half on all that is followed."""
+    """The time that is shown: in steps, as much as the journeys take, and no more than is followed."""
     longest = max([part.longest, *[_over(part, one) - one.begun for one in part.journeys]])
-    return next((1_000 * one for one in STEPS if longest * ROOM <= 1_000 * one < part.window / 2), part.window)
+    return next((1_000 * one for one in STEPS if longest * ROOM <= 1_000 * one < part.window), part.window)
 
 
 def _shade_outages(
