@@ -13,7 +13,8 @@ from textual.widget import Widget
 
 from app.screens.live import CROWD, LiveScreen
 from engine.duration import NEVER, SECOND
-from engine.views.stage import SpaceTime, Spread
+from engine.views.lifelines import Lifelines
+from engine.views.stage import Journeys, SpaceTime, Spread
 from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
 from tests.app_fixtures import playing, settle, shown
@@ -56,6 +57,7 @@ def frame_of(screen: LiveScreen) -> dict[str, object]:
     lines = shown(screen.app).splitlines()
     stage, rule = within(screen._stage, lines)[1:], "".join(within(screen._messages, lines)[:1])
     has_legend = not isinstance(screen._stage._stage._view.parts[0], SpaceTime | Spread)  # their labels move
+    has_rows = isinstance(screen._stage._stage._view.parts[0], Lifelines | Journeys)
     head = stage[0].partition(" │ ")[0]  # of its first picture
     figures = [metric.name for metric, _ in screen._metrics.figures._order]
     tasks = [(found[1], found.start(), y) for y, line in enumerate(stage) for found in re.finditer(TASK, line)]
@@ -72,6 +74,7 @@ def frame_of(screen: LiveScreen) -> dict[str, object]:
         "ticks of the stage": [(places("┴", [axis]), re.findall(r"┴[\d.]+", axis) or re.findall(r"[\d.]+", below))
                                for axis, below in pairwise([*stage, ""]) if "┴" in axis and "now" not in axis],
         **{f"task {name}": place for name, *place in tasks},
+        **{f"row {item.key}": "in sight" for item in screen._stage._stage._items if has_rows and item.x <= 1},
         **{f"figure {name}": at for at, name in enumerate(figures)},
         "figures in sight": screen._metrics.figures.counted,
         "grid of the figures": screen._metrics.figures._grid,

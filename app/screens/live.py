@@ -310,7 +310,7 @@ class LiveScreen(
         chosen = [stage.selected for stage in self._stages]
         views = (view,) if len(chosen) == 1 else self._framer.stages(chosen, whole=self._whole_stages)
         for stage, shown in zip(self._stages, views, strict=True):
-            stage.show(shown)
+            stage.show(shown, is_playing=not self.driver.paused)
 
     def _is_wanted(self, part: str) -> bool:
         if part in FACES:

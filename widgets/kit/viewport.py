@@ -19,7 +19,10 @@ class Viewport(NamedTuple):
 
     `selected` was `asked` about where it was selected on the stage itself, which then has words on it. `causes` led to
     it: each part numbers those of them that it shows. `unfolded` says of the nodes of a tree that were folded or
-    unfolded by hand, by their keys, whether they are open."""
+    unfolded by hand, by their keys, whether they are open.
+
+    While a run `is_playing`, `displaced` has the keys of what has just lost its place in this part. Where rows are
+    scarce these come last, or two would take turns in one row."""
 
     back: int = 0
     zoom: int = NEAREST
@@ -27,6 +30,8 @@ class Viewport(NamedTuple):
     asked: bool = True
     causes: tuple[Cause, ...] = ()
     unfolded: tuple[tuple[str, bool], ...] = ()
+    is_playing: bool = False
+    displaced: frozenset[str] = frozenset()
 
     @property
     def numbered(self) -> list[tuple[int, Cause]]:

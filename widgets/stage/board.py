@@ -14,7 +14,7 @@ from engine.views.stage import BidStatus, Board, BoardBid, BoardTask
 from engine.views.tone import Tone
 from widgets.kit.glyphs import AMOUNT, DONE_PART, FOLD, NO_AMOUNT, OPEN_PART, TONE, UNHEARD, YES
 from widgets.kit.text import Line, cells, clean, clip, clip_clauses, count, fit, fit_line, line_cells, share
-from widgets.kit.viewport import Hotspot, Picture
+from widgets.kit.viewport import AT_EASE, Hotspot, Picture, Viewport
 
 LEAST_WIDTH = 30
 _COLUMN = 50  # the least columns of a task where several stand side by side
@@ -103,7 +103,7 @@ class _TaskBox(NamedTuple):
     size: int
 
 
-def picture(board: Board, width: int, height: int) -> Picture:
+def picture(board: Board, width: int, height: int, viewport: Viewport = AT_EASE) -> Picture:
     """Both at once: the lines, and what in them can be selected."""
     if height < 1 or width < 1:
         return Picture([], [])
@@ -117,7 +117,7 @@ def picture(board: Board, width: int, height: int) -> Picture:
     across = max(1, min(_MOST_ACROSS, (width + _GAP) // (_COLUMN + _GAP)))
     known = sum(_counts(board))
     places = _places(across, height - 1) if known > 1 else [_TaskBox(0, 0, height - 1)]
-    tasks = _in_sight(board.tasks, len(places) - (known > len(places)))
+    tasks = _in_sight(board.tasks, len(places) - (known > len(places)), viewport.displaced)
     each = (width - _GAP * (across - 1)) // across
     columns: list[list[Line]] = [[] for _ in range(across)]
     found: list[Hotspot] = []
@@ -203,9 +203,9 @@ def _places(across: int, height: int) -> list[_TaskBox]:
     return places
 
 
-def _in_sight(tasks: Sequence[BoardTask], places: int) -> list[BoardTask]:
+def _in_sight(tasks: Sequence[BoardTask], places: int, displaced: frozenset[str]) -> list[BoardTask]:
     """Those that get a place, in their order: old closed ones give way first."""
-    claims = sorted(range(len(tasks)), key=lambda at: at >= _NEWEST and _ended(tasks[at]))
+    claims = sorted(range(len(tasks)), key=lambda at: (tasks[at].id in displaced, at >= _NEWEST and _ended(tasks[at])))
     return [tasks[at] for at in sorted(claims[:places])]
 
 

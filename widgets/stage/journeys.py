@@ -62,7 +62,8 @@ def draw(part: Journeys, width: int, height: int, viewport: Viewport) -> Picture
         sheet.put(0, top + rows // 2, f"nothing has been sent {since}".center(width), "dim")
     apart = max(2, min(TALLEST, rows // max(1, min(LEAST, len(part.journeys)))))  # lines from one to the next
     down = max(1, apart - 2)  # and from a sender to its receiver
-    shown = sorted(part.journeys[: (rows + apart - down - 1) // apart], key=lambda one: -one.begun)
+    claims = [one for one in part.journeys if one.key not in viewport.displaced] or part.journeys
+    shown = sorted(claims[: (rows + apart - down - 1) // apart], key=lambda one: -one.begun)
     names = [clean(name) for one in shown for name in (one.sender, one.receiver)]
     left = min(LONGEST_NAME, max(map(len, names), default=0)) + 1
     words = min(WORDS, width // 3)

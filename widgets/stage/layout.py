@@ -7,8 +7,10 @@ from functools import cache
 from typing import Any
 
 from engine.views.stage import (
+    Board,
     Chain,
     Election,
+    Journeys,
     Ledgers,
     Lifelines,
     Logs,
@@ -40,8 +42,10 @@ WIDE_CHAIN = 100  # columns that a fork view wants before a plot may stand besid
 
 BESIDE_CHAIN = 56  # columns that a plot gets at most beside a fork view
 
-Drawn = dict[int, tuple[Any, Picture]]
-"""What was drawn last, for each part: what it was made of, and the result."""
+LATELY = 16  # pictures, of which there are eight in a second
+
+Drawn = dict[int, tuple[Any, Picture, list[frozenset[str]]]]
+"""What was drawn last, for each part: what it was made of, the result, and the keys in its latest pictures."""
 
 
 def compose(
@@ -116,8 +120,8 @@ def _led(
         return _indented(_cached(hero, inner, height, viewport, drawn, first))
     widths = _side_by_side(others, inner, room) or []
     below = cache(lambda lines: _beside(others, widths, lines, viewport, drawn, first + 1))
-    # A space-time diagram would stretch with every line that the others gain or lose; and its axis is a rule already.
-    used = room if any(isinstance(part, SpaceTime) for part in (hero, *others)) else _used(below(room))
+    # These would stretch with every line that the others gain or lose. A space-time diagram's axis is a rule already.
+    used = room if any(isinstance(part, (SpaceTime, Board)) for part in (hero, *others)) else _used(below(room))
     rule: list[Line] = [] if isinstance(hero, SpaceTime) else [[(" " + "─" * inner, "faint")]]
     above = _indented(_cached(hero, inner, height - used - len(rule), viewport, drawn, first))
     kept = max(_used(above), LEAST_CHAIN if isinstance(hero, Chain) else 0)  # so that the others do not jump
@@ -204,9 +208,15 @@ def _cached(part: StagePart, width: int, height: int, viewport: Viewport, drawn:
     kept = drawn.get(at)
     if kept is not None and kept[0] == made_of:
         return kept[1]
+    has_scarce_rows = viewport.is_playing and isinstance(part, (Board, Journeys, Lifelines))
+    seen = kept[2][-LATELY:] if kept and has_scarce_rows else []
+    if seen:
+        viewport = viewport._replace(displaced=frozenset.union(*seen) - seen[-1])
     picture = kinds.draw(part, width, height, viewport)
     picture = picture._replace(lines=_with_cursor(picture, viewport.selected))
-    drawn[at] = (made_of, picture)
+    if has_scarce_rows:
+        seen.append(frozenset([item.key for item in picture.items]))
+    drawn[at] = (made_of, picture, seen)
     return picture
 
 

@@ -68,7 +68,7 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     _draw_periods(sheet, part, axis, above or room, 1 + above)
     if above:
         _draw_curves(sheet, part, axis, above)
-    shown, tail = _fitting(part, room - above, viewport.selected)
+    shown, tail = _fitting(part, room - above, viewport)
     for row in (*range(1, 1 + above), *range(2 + above, height - bool(tail))):
         if sheet.is_free(gutter + axis.now, row, 1):
             sheet.put(gutter + axis.now, row, "│", "faint")
@@ -118,13 +118,14 @@ def _axis(part: Lifelines, across: int, left: int) -> LinearAxis:
     return LinearAxis(start, span, across, left, min(across - 1, (now - start) * across // span))
 
 
-def _fitting(part: Lifelines, room: int, selected: str) -> tuple[list[Lifeline], Line]:
+def _fitting(part: Lifelines, room: int, viewport: Viewport) -> tuple[list[Lifeline], Line]:
     """The lines that have room, the selected one among them, and what the last line says: of the others, and of all."""
     lines, others = part.lines, list(part.others) or [0] * len(part.legend)
     besides = 0  # rows without a name: what those above them are at, too
     past = 0  # those who are at nothing any more
     if len(lines) > room or any(others) or part.notes:
-        claims = [(not selected or line.name != selected, -line.weight) for line in lines]
+        selected, displaced = viewport.selected, viewport.displaced
+        claims = [(not selected or line.name != selected, line.name in displaced, -line.weight) for line in lines]
         kept = frozenset(sorted(range(len(lines)), key=claims.__getitem__)[: max(0, room - 1)])
         for line in [line for at, line in enumerate(lines) if at not in kept]:
             last = [stretch.state for stretch in line.stretches if stretch.end >= part.now][-1:]

@@ -105,10 +105,10 @@ class Stage(LinedDrawing, can_focus=True):
             return "arrows select a block · < > farther, nearer · page keys look back"
         return "arrows select" if self._items else ""
 
-    def show(self, view: StageView) -> None:
+    def show(self, view: StageView, *, is_playing: bool = False) -> None:
         """Draw this view; only lines that differ from the last one are drawn anew."""
         old, self._view = self._view, view
-        viewport = self._viewport._replace(causes=view.causes)
+        viewport = self._viewport._replace(causes=view.causes, is_playing=is_playing)
         if view.parts == old.parts and viewport == self._viewport:
             return
         self._viewport = viewport
@@ -276,10 +276,10 @@ class StagePane(Pane):
         """Select the next thing whose key has a text in it, or the one before; whether there is any."""
         return self._stage.look_for(text, by)
 
-    def show(self, view: StageView) -> None:
-        """Draw this view."""
+    def show(self, view: StageView, *, is_playing: bool = False) -> None:
+        """Draw this view, of a run that stands or `is_playing`."""
         self.heading = view.title or self.PANE_TITLE
-        self._stage.show(view)
+        self._stage.show(view, is_playing=is_playing)
         self._hint()
 
     def on_descendant_focus(self) -> None:

@@ -68,7 +68,7 @@ _KINDS: dict[type[Any], _Kind] = {
     Logs: _Kind(logs.draw, logs.LEAST_WIDTH, runs=True),
     Tree: _Kind(tree.draw, tree.LEAST_WIDTH),
     Polls: _Kind(polls.draw, polls.LEAST_WIDTH, polls.natural_width),
-    Board: _Kind(lambda part, width, height, _: board.picture(part, width, height), board.LEAST_WIDTH),
+    Board: _Kind(board.picture, board.LEAST_WIDTH),
     PhaseGrid: _Kind(lambda part, width, height, _: phases.picture(part, width, height), phases.LEAST_WIDTH,
                            phases.natural_width),
     Pool: _Kind(lambda part, width, height, _: pool.picture(part, width, height), pool.LEAST_WIDTH,

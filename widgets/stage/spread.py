@@ -141,7 +141,7 @@ def _draw_crowd(sheet: Sheet, dots: Dots, part: Spread, axes: Axes, place: dict[
     for one in newest[:: 1 + len(newest) // max(1, int(FRESH * axes.across / 3))]:
         if one.teller in place:
             _draw_step(dots, axes, place, one, "accent~2", 2)
-    below = axes.y(0)
+    below, offered = axes.y(0), 0
     for x in range(min(axes.across, axes.x(part.now) + 1)):
         moment = axes.start + (x + 1) * axes.span / (axes.across - 2)
         heard = bisect_left(times, moment)
@@ -151,7 +151,8 @@ def _draw_crowd(sheet: Sheet, dots: Dots, part: Spread, axes: Axes, place: dict[
         if x % 2 and heard:
             left, y = GUTTER + x // 2, int(top) // 4
             sheet.ground(left, y + 1, 1, axes.down // 4 - y - 1, "accent~4")
-            items[y, left] = Hotspot(y, left, 1, part.hearings[heard - 1].name)
+            if heard > offered:  # along a level stretch it is the same one
+                items[y, left], offered = Hotspot(y, left, 1, part.hearings[heard - 1].name), heard
 
 
 def _fresh_since(part: Spread, axes: Axes) -> float:
