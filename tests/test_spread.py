@@ -99,9 +99,10 @@ def test_theory_is_drawn_ahead_of_now() -> None:
     assert not any("⠀" < char <= "⣿" for line in lines(without) for char in line[now + 1 :])
 
 
-def test_of_a_crowd_one_in_each_column_can_be_selected() -> None:
+def test_of_a_crowd_one_at_each_rise_can_be_selected() -> None:
     picture = draw(doubling(3000, 3000), 118, 20, Viewport(selected="a-1500"))
-    assert 50 < len(picture.items) <= 118 + 12
+    offered = [item.key for item in draw(doubling(3000, 3000), 118, 20, Viewport()).items]
+    assert len(offered) == len(set(offered)) >= 12, "one for each doubling, and none twice"
     assert "a-1500" in {item.key for item in picture.items}
     assert len({(item.y, item.x) for item in picture.items}) == len(picture.items)
 

@@ -134,7 +134,7 @@ def _draw_telling(dots: Dots, part: Spread, axes: Axes, place: dict[int, int]) -
 
 def _draw_crowd(sheet: Sheet, dots: Dots, part: Spread, axes: Axes, place: dict[int, int], items: Items) -> None:
     """Agents that share their lines with many others are an edge above a tinted ground. Some of those who heard just
-    now have a line from whoever told them, and one in each column can be selected."""
+    now have a line from whoever told them, and one at each rise can be selected."""
     times = [one.time for one in part.hearings]
     fresh = _fresh_since(part, axes)
     newest = part.hearings[bisect_left(times, fresh) :]
