@@ -205,3 +205,13 @@ def test_timers_and_letters_name_agents_in_the_sequence() -> None:
     sim.run(until=1)
     said = repr(sequence(sim, 0).items)
     assert "send again a-04, a-01 1 0" in said and "to=a-04" in said
+
+
+def test_of_letters_that_pile_up_the_one_that_has_waited_longest_is_shown_first() -> None:
+    oldest, newest, *_ = journeys(play(5, script="at 1s partition a-01,a-02,a-03,a-04 | *")).journeys
+    assert fates(oldest) == ["try cut"] * 4 and len(newest.passages) < 3
+
+
+def test_a_letter_is_not_said_to_be_sent_again_before_it_is() -> None:
+    one = only(told("two-generals", 2.4)[0])
+    assert (fates(one), one.why) == (["try arrived", "receipt cut"], "receipt lost")

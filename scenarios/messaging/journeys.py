@@ -85,14 +85,15 @@ class Traffic:
 
 def journeys(sim: Simulation) -> Journeys:
     """Recent letters: those that a person has sent or that were given up, then some of the others, two in trouble for
-    each one that was not. Where these are few, the oldest of the rest, which go one by one."""
+    each one that was not; first of these the one that has waited longest, since the newest have had only a try or two.
+    Where they are few, the oldest of the rest, which go one by one."""
     given = sim.params
     window, lately = _window(given), sim.now - round(LATELY * given.timeout * SECOND)
     since = lately - window
     if sim.events > MOST and (oldest := sim.trace.ring.at(sim.events - MOST)) is not None:
         since = max(since, oldest[TIME])
     traffic, every = Traffic(sim, since), _every(given)
-    special, rough, smooth, rest = [list[tuple[int, Hop]]() for _ in range(4)]
+    special, rough, smooth, rest, waiting = [list[tuple[int, Hop]]() for _ in range(5)]
     longest = 0
     for hop, went in traffic.hops.items():
         source, target, id = hop
@@ -109,10 +110,14 @@ def journeys(sim: Simulation) -> Journeys:
             special.append((first[SENT], hop))
         elif not (31 * source + 17 * target + id[1]) % (max(1, every // ROUGHER) if is_rough else every):
             (rough if is_rough else smooth).append((first[SENT], hop))
+            if is_rough and is_open and letter.born >= max(since, sim.now - window):  # all its tries are in sight
+                waiting.append((first[SENT], hop))
         else:
             rest.append((first[SENT], hop))
+    overdue = min(waiting, default=None)
+    rough.sort(key=lambda one: (one == overdue, one), reverse=True)
     ranked = [(-1.0, *one) for one in special]
-    ranked += [(1.5 * place, *one) for place, one in enumerate(sorted(rough, reverse=True))]
+    ranked += [(1.5 * place, *one) for place, one in enumerate(rough)]
     ranked += [(3.0 * place + 2, *one) for place, one in enumerate(sorted(smooth, reverse=True))]
     ranked += [(SAMPLED * 3.0 + place, *one) for place, one in enumerate(sorted(rest)[: max(0, FEWEST - len(ranked))])]
     ranked.sort(key=lambda entry: (entry[0], -entry[1], entry[2]))
@@ -224,7 +229,8 @@ def _outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Traffi
         if any(one.fate == "arrived" for one in receipts):
             return "answered" if is_question else "came", f"at try {len(tries)}" if len(tries) > 1 else "", "good"
         if missing:
-            return ("no answer", "it was lost", "bad") if unsure else ("came", "receipt lost: sent again", "warn")
+            why = "receipt lost" if tries[-1].fate == "arrived" else "receipt lost: sent again"
+            return ("no answer", "it was lost", "bad") if unsure else ("came", why, "warn")
         return "came", "", "good"
     if not lost:
         return "on its way", f"try {len(tries)}" if len(tries) > 1 else "", "plain"

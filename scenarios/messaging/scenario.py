@@ -217,7 +217,7 @@ class Messaging(Scenario):
 
     # What is shown
 
-    message_kinds = MessageKind("letter", "◆"), MessageKind("receipt", "◇", "good")
+    message_kinds = MessageKind("letter", "▸"), MessageKind("receipt", "◂", "good")  # a broker is ◆
     agent_row = staticmethod(views.agent_row)
     stage = staticmethod(views.stage)
     detail = staticmethod(views.detail)
