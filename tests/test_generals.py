@@ -18,6 +18,7 @@ from scenarios.generals.referee import army
 from scenarios.generals.scenario import Generals
 from scenarios.launch import launch
 from tests.app_fixtures import playing, press, shown
+from widgets.stage.layout import compose
 
 FOUR = {"generals": 4, "m": 1, "traitors": 0}
 each_algorithm = pytest.mark.parametrize("algorithm", ["om", "sm"])
@@ -225,3 +226,10 @@ def test_a_commander_that_is_down_is_marked_before_the_verdict() -> None:
     sim = launch("generals", {"traitors": 0}, 1, "crash g0")
     sim.run(until=0.2)
     assert views.tree(sim).roots[0].label == "g0 ✕ commands"
+
+
+def test_a_narrow_tree_still_says_what_is_a_lie() -> None:
+    sim = launch("generals", {"strategy": "flip", "commander": "loyal"}, 1)
+    sim.finish()
+    lines = compose(views.stage(sim).parts, 58, 14).lines
+    assert "▽ a lie" in "".join(text for line in lines for text, _ in line)

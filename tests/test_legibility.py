@@ -7,11 +7,13 @@ from itertools import pairwise
 from typing import Any
 
 import pytest
+from textual.color import Color
 from textual.pilot import Pilot
 
 from engine.duration import NEVER, SECOND
 from tests.app_fixtures import live, playing, press, settle, shown
 from widgets.kit.drawing import Drawing
+from widgets.kit.palette import agent_colour
 from widgets.kit.sheet import Sheet
 from widgets.stage.numbering import put_numbers
 
@@ -84,3 +86,8 @@ async def test_without_colour_nothing_bad_or_selected_is_dim(
         ink = screen.query(Drawing).first().ink
         assert ink("bad") == ink("plain") != ink("dim")
         assert ink("dim/cursor") == ink("plain/cursor")
+
+
+@pytest.mark.parametrize("dark", [True, False])
+def test_no_agent_is_as_yellow_as_the_selection(dark: bool) -> None:
+    assert not [agent for agent in range(100) if 38 < 360 * Color.parse(agent_colour(agent, dark)).hsl.h < 60]

@@ -123,6 +123,9 @@ def draw(tree: Tree, width: int, height: int, viewport: Viewport) -> Picture:
     heads: list[Line] = [[(clean(tree.title), "title!")], *[[(clean(head), "dim")] for head in tree.heads]]
     table = [heads, *map(_columns, shown)]
     widths = _widths(table, width)
+    if widths[1] == 1:  # before values do without words, they do with their last clause
+        table = [heads, *[_columns(row, is_brief=True) for row in shown]]
+        widths = _widths(table, width)
     lines = [fit_line(_joined(columns, widths), width) for columns in table]
     if len(shown) < len(rows):
         hidden = {"above": top, "below": len(rows) - top - room}
@@ -132,7 +135,7 @@ def draw(tree: Tree, width: int, height: int, viewport: Viewport) -> Picture:
     return Picture(lines[:height], items)
 
 
-def _columns(row: TreeRow) -> list[Line]:
+def _columns(row: TreeRow, *, is_brief: bool = False) -> list[Line]:
     """Label, value, marks and outcome."""
     node = row.node
     if node is None:
@@ -143,9 +146,10 @@ def _columns(row: TreeRow) -> list[Line]:
     marks: Line = [(mark.glyph, mark.tone) for mark in node.marks]
     if len(marks) > MOST_MARKS:
         marks = [(f"{glyph}{count(many)} ", tone) for (glyph, tone), many in sorted(Counter(marks).items())]
+    meaning = node.value.meaning.rpartition(", ")[2] if is_brief else node.value.meaning
     return [
         [(row.guides, "faint"), (f"{handle} ", "dim"), *label],
-        [(node.value.glyph, node.value.tone), (f" {clean(node.value.meaning)}", node.value.tone)],
+        [(node.value.glyph, node.value.tone), (f" {clean(meaning)}", node.value.tone)],
         marks,
         [(clean(node.outcome), node.tone if row.parent else f"{node.tone}!")],
     ]
