@@ -110,3 +110,10 @@ def test_of_a_crowd_one_at_each_rise_can_be_selected() -> None:
 def test_who_has_heard_and_is_down_is_not_counted() -> None:
     hearings = Hearing(0, "a-1", 0, down=True), Hearing(1, "a-2", SECOND, 0, SECOND)
     assert "now 1 of 7" in "".join(lines(draw(Spread("", hearings, 8, SECOND), 66, 24, AT_EASE)))
+
+
+def test_no_name_covers_an_agent() -> None:
+    part = doubling(40, 40)
+    for one in part.hearings:
+        picture = draw(part, 42, 12, Viewport(selected=one.name))
+        assert {lines(picture)[item.y][item.x] for item in picture.items} <= set("•●◉"), one.name

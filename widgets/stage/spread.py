@@ -212,7 +212,7 @@ def _draw_tellers(
     for one, (x, y) in zip(chain, cells, strict=True):
         items[y, x] = Hotspot(y, x, 1, one.name)
         sheet.put(x, y, "✕" if one.down else "◉" if one.time >= fresh else "●", "chosen!")
-    taken = set(cells)
+    taken = {(x, y) for y, x in items}
     for one, (x, y) in zip(chain, cells, strict=True):
         _name(sheet, x, y, clean(one.name), taken)
 
@@ -229,11 +229,11 @@ def _cell(axes: Axes, one: Hearing, number: int) -> tuple[int, int]:
 
 
 def _name(sheet: Sheet, x: int, y: int, name: str, taken: set[tuple[int, int]]) -> None:
-    """Write a name beside an agent, where none of `taken` is in the way."""
-    for start in (x - len(name) - 1, x + 2):
-        cells = {(at, y) for at in range(start - 1, start + len(name) + 1)} - {(x, y)}
-        if start > GUTTER and start + len(name) <= sheet.width and not cells & taken:
-            sheet.put(start, y, name, "chosen!")
+    """Write a name beside an agent, or above it, where none of `taken` is in the way."""
+    for start, row in ((x - len(name) - 1, y), (x + 2, y), (max(GUTTER, x - len(name) + 1), y - 1)):
+        cells = {(at, row) for at in range(start - 1, start + len(name) + 1)}
+        if row >= 0 and GUTTER <= start <= sheet.width - len(name) and not cells & taken:
+            sheet.put(start, row, name, "chosen!")
             taken |= cells
             return
 
