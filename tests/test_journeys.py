@@ -107,3 +107,9 @@ def test_it_fits_whatever_the_room(width: int, height: int, count: int) -> None:
 def test_a_small_picture_has_a_whole_legend_and_says_that_it_shows_only_some(size: tuple[int, int]) -> None:
     shown = "".join(texts(draw(view(TWICE), *size, AT_EASE)))
     assert "╲ sent" in shown and "✕ lost" in shown and "1 shown" in shown
+
+
+@pytest.mark.parametrize("name", ["a-01", "a-02"])
+def test_the_selected_agent_is_lit_at_either_end(name: str) -> None:
+    picture = draw(view(TWICE), 118, 12, Viewport(selected=name))
+    assert [text.strip() for line in picture.lines for text, ink in line if ink == "chosen!"] == [name]

@@ -81,8 +81,9 @@ def draw(part: Journeys, width: int, height: int, viewport: Viewport) -> Picture
         marks += _draw_journey(dots, one, clock, part.now, y, y + down, chosen=chosen)
         if chosen:
             marks += _numbers(one, clock, viewport, y, y + down)
-        sheet.put(0, top + y, clip(clean(one.sender), left - 1), "chosen!" if chosen else f"@{one.source}!")
-        sheet.put(0, top + y + down, clip(clean(one.receiver), left - 1), "chosen!" if chosen else "plain")
+        for row, name, ink in ((y, one.sender, f"@{one.source}!"), (y + down, one.receiver, "plain")):
+            is_lit = chosen or name == viewport.selected
+            sheet.put(0, top + row, clip(clean(name), left - 1), "chosen!" if is_lit else ink)
         sheet.put(width - words, top + y, clip(one.outcome, words), f"{one.tone}!")
         sheet.put(width - words, top + y + 1, _shortened(one.why, words), "dim")
         items.append(Hotspot(top + y, 0, left - 1, one.key))
@@ -177,8 +178,8 @@ def _draw_journey(
         if end - start > 2 * SLANT:
             dots.line(start, y0 + 1, x, y + 1, ink, 4)
         if is_over:
-            marks.append(_end(one, int(end) // 2, lower if is_try else upper, came if is_try else 0))
-    return marks + [_stay(stay, clock, now, lower, int(arrived) // 2) for stay in journey.stays]
+            marks.append(_end(one, round(end) // 2, lower if is_try else upper, came if is_try else 0))
+    return marks + [_stay(stay, clock, now, lower, round(arrived) // 2) for stay in journey.stays]
 
 
 def _numbers(journey: Journey, clock: Clock, viewport: Viewport, upper: int, lower: int) -> list[Label]:
