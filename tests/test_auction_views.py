@@ -128,6 +128,12 @@ def test_a_standby_that_takes_over_has_a_row() -> None:
     assert "down" in told_of(lives(sim), "m-1") and told_of(lives(sim), "s-1")[0] == "manages"
 
 
+@pytest.mark.parametrize("side", ["m-1", "m-1 | s-1"])
+def test_a_manager_that_is_cut_off_manages_no_more(side: str) -> None:
+    manages = lives(play(10, f"at 4s partition {side} | *")).lines[0].stretches[0]
+    assert manages.start == 0 and 5e6 < manages.end < 6.5e6
+
+
 def test_the_board_shows_bids_winner_progress_and_lease() -> None:
     sim = play(2.5)
     tasks = board(sim).tasks

@@ -114,6 +114,28 @@ def test_a_line_changes_nothing_of_the_crest_of_the_queue(level: float) -> None:
         assert crest(queue, Curve("ready", (0.0, 1.0), (10.0, float(ready)))) == crest(queue)
 
 
+def test_no_line_covers_the_word_of_the_peak() -> None:
+    queue = Curve("waiting", (0.0, 5.0, 5.01), (0.0, 100.0, 60.0))
+    for ready in range(10):
+        curves = queue, Curve("ready", (0.0, 1.0), (10.0, float(ready)))
+        assert "peak 100" in "".join(rows(drawn(view(curves=curves), height=14)))
+
+
+def test_a_queue_that_stays_near_its_peak_does_not_hide_the_highest_line() -> None:
+    curves = Curve("waiting", (0.0, 1.0), (100.0, 95.0)), Curve("ready", (0.0,), (7.0,))
+    assert "⠶" * 40 in "".join(rows(drawn(view(curves=curves), height=14)))
+
+
+def test_the_legend_explains_an_outcome() -> None:
+    line = Lifeline(0, "w-1", (StateSpan(0, SECOND, BUSY, "t-1", outcome="✕"),))
+    assert rows(drawn(view(line)))[0].endswith("▅ busy  ✕ down")
+
+
+def test_what_is_folded_into_an_agents_first_row_is_counted_also_when_it_is_over() -> None:
+    lines = [Lifeline(0, name, strip((0, 2, BUSY), (3, 5, BUSY))) for name in ("w-1", "", "")]
+    assert rows(drawn(view(*lines), height=4))[-1] == "⋯ 4 more at the same time"
+
+
 # --- room -----------------------------------------------------------------------------------------
 
 

@@ -29,7 +29,7 @@ STATES = (
     LifeState("─", "manages", "dim"),
     LifeState("↻", "calls again", "accent"),
     LifeState("↯", "lease lost", "bad"),
-    LifeState("↶", "given back", "warn"),
+    LifeState("↶", "given up", "warn"),
 )
 MARKS = {"announced": CALLS, "lease-lost": LOST, "given-back": BACK}
 PRICES = {
@@ -121,6 +121,7 @@ class Past:
         elif kind == "restart" and agent in self._fell:
             self.down[agent].append(StateSpan(self._fell.pop(agent), time, DOWN))
         elif kind == "took-over":
+            self._step_down(vars(self._sim.agents[agent])["other"], time)  # whether or not it hears of that
             self._acts[agent] = time
         elif kind == "stepped-down":
             self._step_down(agent, time)
@@ -153,8 +154,8 @@ class Past:
         sim = self._sim
         for (agent, task), start in self._begun.items():
             self.works[agent].append(StateSpan(start, sim.now, WORKS, task, self._about(agent, task)))
-        for agent, start in self._acts.items():
-            self.leads[agent].append(StateSpan(start, sim.now, ACTS))
+        for one in measures.managers(sim):
+            self._step_down(one.id, sim.now - max(0, one.ctx.steady - one.until))  # or until its lease ran out
         for agent, start in self._fell.items():
             self.down[agent].append(StateSpan(start, sim.now, DOWN))
 

@@ -208,7 +208,7 @@ def _ladder(sim: Simulation, manager: Manager, record: TaskRecord) -> tuple[Boar
         BoardBid(bidder, sim.name_of(bidder), "late", amount, "came late") for bidder, amount in record.late.items()
     ]
     refused = [
-        BoardBid(bidder, sim.name_of(bidder), "refused", None, refusal.why)
+        BoardBid(bidder, sim.name_of(bidder), "refused", None, refusal.why.removeprefix("is "))
         for bidder, refusal in sorted(record.refusals.items())
         if bidder not in record.bids
     ]

@@ -68,7 +68,7 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     _draw_periods(sheet, part, axis, above or room, 1 + above)
     if above:
         _draw_curves(sheet, part, axis, above)
-    shown, tail = _fitting(part, room - above, viewport)
+    shown, tail = _fitting(part, room - above, viewport, axis.start)
     for row in (*range(1, 1 + above), *range(2 + above, height - bool(tail))):
         if sheet.is_free(gutter + axis.now, row, 1):
             sheet.put(gutter + axis.now, row, "│", "faint")
@@ -118,10 +118,10 @@ def _axis(part: Lifelines, across: int, left: int) -> LinearAxis:
     return LinearAxis(start, span, across, left, min(across - 1, (now - start) * across // span))
 
 
-def _fitting(part: Lifelines, room: int, viewport: Viewport) -> tuple[list[Lifeline], Line]:
+def _fitting(part: Lifelines, room: int, viewport: Viewport, since: int) -> tuple[list[Lifeline], Line]:
     """The lines that have room, the selected one among them, and what the last line says: of the others, and of all."""
     lines, others = part.lines, list(part.others) or [0] * len(part.legend)
-    besides = 0  # rows without a name: what those above them are at, too
+    besides = 0  # stretches in rows without a name: what those above them were at, too
     past = 0  # those who are at nothing any more
     if len(lines) > room or any(others) or part.notes:
         selected, displaced = viewport.selected, viewport.displaced
@@ -129,7 +129,7 @@ def _fitting(part: Lifelines, room: int, viewport: Viewport) -> tuple[list[Lifel
         kept = frozenset(sorted(range(len(lines)), key=claims.__getitem__)[: max(0, room - 1)])
         for line in [line for at, line in enumerate(lines) if at not in kept]:
             last = [stretch.state for stretch in line.stretches if stretch.end >= part.now][-1:]
-            besides += len(last) * (not line.name)
+            besides += 0 if line.name else sum(stretch.end >= since for stretch in line.stretches)
             past += bool(line.name) and not last
             for state in last if line.name else ():
                 others[state] += 1
@@ -155,6 +155,8 @@ def _draw_head(sheet: Sheet, part: Lifelines, width: int) -> None:
     title = clip_clauses(title if cells(title) + LEAST_LEGEND <= width else title.partition("; ")[0], width)
     sheet.put(0, 0, title, "title!")
     seen = {stretch.state for line in part.lines for stretch in line.stretches}
+    outcomes = {stretch.outcome for line in part.lines for stretch in line.stretches}
+    seen |= {number for number, state in enumerate(part.legend) if state.glyph in outcomes}
     states, room = [part.legend[number] for number in sorted(seen)], width - cells(title) - 1
     more = ""
     while states and sum([cells(state.meaning) + 4 for state in states]) + len(more) > room:
@@ -212,25 +214,27 @@ def _draw_curves(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> 
     values = [_at_columns(curve, axis) for curve in part.curves]
     top = max([1.0, *[value for line in values[1:] for value in line]])
     dots = Dots(axis.across, rows)
+    # Where there is room the lines stay a row below the peak, or a queue that stays long would hide them.
+    rise = 4 * (rows - (rows > 2 * LEAST_CURVES)) - 7
     for number, line in reversed(list(enumerate(values[1:], 1))):
         ink, rank, x, before = INKS[number], 9 - number, 0, None
         for value, same in groupby(line):
-            y, end = 4 * rows - 2 - value / top * (4 * rows - 7), x + len(list(same))
+            y, end = 4 * rows - 2 - value / top * rise, x + len(list(same))
             dots.line(2 * x, y, 2 * end - 1, y, ink, rank, min(number, 2))
-            if number == 1 and before is not None:
-                dots.line(2 * x, before, 2 * x, y, ink, rank)
+            if number == 1:  # heavy, as in the legend: on the fill all lines have one hue
+                dots.line(2 * x, y + 1, 2 * end - 1, y + 1, ink, rank)
+                dots.line(2 * x, y if before is None else before, 2 * x, y, ink, rank)
             x, before = end, y
     first = part.curves[0]
     most = max([*values[0], *first.ys[bisect_left(first.xs, axis.start / MICROS) :]])  # also between two columns
     _fill(sheet, values[0], most, max(top, most), axis, dots)
-    dots.onto(sheet, axis.left, 1)
     for row, curve in enumerate(part.curves[:rows], 1):
         sheet.put(0, row, SAMPLES[row - 1], INKS[row - 1])
         sheet.put(2, row, _value(curve), f"{INKS[row - 1]}!")
 
 
 def _fill(sheet: Sheet, values: list[float], most: float, highest: float, axis: LinearAxis, dots: Dots) -> None:
-    """The ground below a curve, and above it how high it was at most. The first row is left for words."""
+    """The ground below a curve, the lines on it, and over both how high it was at most. The first row is for words."""
     rows = dots.height
     eighths = [max(round(value / highest * 8 * (rows - 1)), value > 0) for value in values]
     for x, level in enumerate(eighths, axis.left):
@@ -241,6 +245,7 @@ def _fill(sheet: Sheet, values: list[float], most: float, highest: float, axis: 
         dots.inks[(rows - full) * dots.width + column :: dots.width] = ["title"] * full
         if level % 8:
             dots.bits[(rows - full - 1) * dots.width + column] = 0
+    dots.onto(sheet, axis.left, 1)
     peak = values.index(max(values))
     row, words = rows - ceil(eighths[peak] / 8), f"peak {count(round(most))}"
     if row < 1 or not eighths[peak]:
