@@ -27,7 +27,6 @@ MEANING: dict[BlockStatus, str] = {
     "invalid": "invalid",
     "orphan": "without parent",
 }
-SINCE = " since the fork"
 TIP, BELOW = "◀", "▲"
 CHECKPOINT, JUSTIFIED, FINAL, FINALITY = "◇", "◈", "◆", "║"
 LEFT, MARGIN = 2, 22  # columns before the first tile, and behind the last one for who believes in it
@@ -320,13 +319,13 @@ class _Painter:
         x += self.sheet.cells[y][x - 1 : x] != [" "]  # a branch leaves here
         used = self._say(x, y, (*[f"{TIP} {text}" for text in texts], TIP), "title!")
         since = [len(one.blocks) for one in self.fork.histories if block in one.blocks[-1:]] if self.fork else []
-        notes = [f"+{many}{SINCE}" for many in since]
-        self._note(x, y, used, notes + [clean(note) for note in (tip.note, block.note) if note])
+        notes = [f"+{many} since the fork" for many in since]
+        notes += [clean(note) for note in (tip.note, block.note) if note]
+        said = [", ".join(notes[:many]) for many in range(len(notes), 0, -1)]
+        self._note(x, y, used, (*said, *[f"+{many} block{'s' * (many > 1)}" for many in since]))
 
-    def _note(self, x: int, y: int, used: int, notes: list[str]) -> None:
+    def _note(self, x: int, y: int, used: int, texts: tuple[str, ...]) -> None:
         """What there is to say of a branch at its end, below who stands there or behind it."""
-        texts = tuple([", ".join(notes[:many]) for many in range(len(notes), 0, -1)])
-        texts += tuple([note.replace(SINCE, " since") for note in notes[:1]])
         if self.deep > 1:
             self._say(x + 2, y + 1, texts, "dim")
         elif used:
