@@ -237,7 +237,7 @@ def test_since_a_fork_histories_race_and_the_longer_one_is_crowned() -> None:
     shown = texts(view)
     at = next(at for at, row in enumerate(shown) if "♛" in row)
     assert shown[at : at + 2] == [
-        "  ♛ 1 2 3      1       +3",
+        "  ♛ 1 2 3  1   1   1   +3",
         "    4 5    4   5   +2",
     ]
     even = chain(main(3), line("m1", 2, "b2", "stale", 3), tips={"m2": (0,), "b2": (3,)})

@@ -492,7 +492,7 @@ class ProofOfWork(Scenario):
     node_style = staticmethod(views.node_style)
     message_kinds: ClassVar[tuple[MessageKind, ...]] = (
         MessageKind("block", "■"),
-        MessageKind("transfer", "◆", "violet"),
+        MessageKind("transfer", "◇", "violet"),
         MessageKind("get-data", "▸", "dim"),
         MessageKind("inv", "·", "dim", quiet=True),
     )

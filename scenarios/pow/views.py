@@ -212,7 +212,8 @@ def _tips(sim: Simulation) -> Iterator[Tip]:
     for name, agents in standing.items():
         down = [mark_of(sim, one) for one in agents if not sim.lifecycle.is_alive(one)]
         note = f"{' '.join(down[:4])}{' …' if len(down) > 4 else ''} down" if down else ""
-        group = max([reach.group_of(one) for one in agents]) if reach else 0  # who is down is in group 0
+        up = [*filter(sim.lifecycle.is_alive, agents)] or [measures.canon(sim).miner.id]  # who is down is not cut off
+        group = max(map(reach.group_of, up)) if reach else 0
         yield Tip(name.hex(), tuple(agents), tuple([mark_of(sim, one) for one in agents]), note, group)
 
 

@@ -46,7 +46,7 @@ class Voting(Scenario):
     hunted: ClassVar[Mapping[str, Any]] = {"weights": "3,2,1,1,1", "candidates": 3, "delegation": 0.4, "deadline": 1.0}
     varied = ("rule", "culture=spatial,single-peaked,mallows", "quorum=0,1", "delegation=0,1", "strategic=0.6")
     columns = (Column("prefers", "prefers", "left", 9, "its true ranking"), Column("votes", "votes", "right", 5))
-    message_kinds = (MessageKind("proposal", "◇"), MessageKind("ballot", "●", "good"), MessageKind("result", "◆"))
+    message_kinds = (MessageKind("proposal", "◇"), MessageKind("ballot", "■", "good"), MessageKind("result", "◆"))
     phases = "proposal", "ballot", "result"
     params: VotingParams
 

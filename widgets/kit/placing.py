@@ -179,7 +179,8 @@ def _fit_name(
         if not (beside.isdisjoint(written) and beside.isdisjoint(taken)):
             continue
         further = {(left - 2, row), (left + size + 1, row)} - written
-        if outwards and row != spot[1] and not further.isdisjoint(taken):  # it would be read as that agent's name
+        follows = not outwards and (left - 2, row) in further & taken
+        if follows or (outwards and row != spot[1] and further & taken):  # it would be read as that agent's name
             continue
         span = [(left + at, row) for at in range(size)]
         if taken.isdisjoint(span):

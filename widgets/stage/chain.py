@@ -13,7 +13,7 @@ from typing import NamedTuple
 from engine.views.stage import BlockStatus, Chain, ChainBlock, Tip
 from widgets.kit.glyphs import FOLD
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, fit, fit_line, line_cells
+from widgets.kit.text import Line, cells, clean, clip_clauses, fit, fit_line, line_cells
 from widgets.kit.viewport import AT_EASE, FARTHEST, LIT, NEAREST, Hotspot, Picture, Viewport
 from widgets.stage.lanes import AROUND, ChainLayout, arrange
 from widgets.stage.race import BACK, MOST_MARKS, Fork, fork_of, maker_ink, marks_text, race, undone_by, who_went
@@ -417,7 +417,8 @@ class _Painter:
         if self.viewport.back:
             facts.append((f"{self.viewport.back} column{'s' if self.viewport.back > 1 else ''} back  ", "accent"))
         if self.chain.hidden_note:
-            facts.append((f"{EDGE['hidden']} {clean(self.chain.hidden_note)}  ", "warn"))
+            plan = clip_clauses(clean(self.chain.hidden_note), self.sheet.width - LEFT - line_cells(facts) - 2)
+            facts.append((f"{EDGE['hidden']} {plan}  ", "warn"))
         present = {
             block.status for block in self.chain.blocks if block.status != "stale" or block.id not in self.believed
         }

@@ -105,7 +105,8 @@ def _bar(part: Election, row: RuleRow, width: int) -> Line:
     line: Line = []
     for at, reached in enumerate(accumulate(row.scores)):
         size, mark = round(max(0, width) * reached / full) - start, clean(part.marks[at])
-        label = next((one for one in (f"{mark} {score_in_words(row.scores[at])}", mark) if len(one) < size), "")
+        label = f"{mark} {score_in_words(row.scores[at])}"
+        label = label if len(label) < size else mark if len(mark) <= size else ""
         if at == row.winner:
             line.append((f"{label:^{size}}", f"@{at}!/turned"))
         elif size:  # a line and a gap show how long it is where tints are lost

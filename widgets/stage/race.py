@@ -92,10 +92,10 @@ def _bars(fork: Fork, width: int, height: int, *, is_voted: bool) -> list[Line]:
 
 
 def _bar(blocks: tuple[ChainBlock, ...], size: float) -> Line:
-    """Blocks of so many cells each, those of one maker together."""
+    """Blocks of so many cells each, those of one maker together unless each has room for its mark."""
     bar: Line = []
     done = 0
-    for _, made in groupby(blocks, lambda block: block.maker):
+    for _, made in groupby(blocks, lambda block: block.id if cells(block.mark) + 1 <= size else block.maker):
         first, *others = made
         begin, done = round(done * size), done + 1 + len(others)
         room, mark = round(done * size) - begin, clean(first.mark)
