@@ -174,7 +174,7 @@ class VoteRequest:
         ({"kind": "rose"}, "dict", "{'kind': 'rose'}"),
         (None, "none-type", ""),
         (7, "int", "7"),
-        (b"\x01\x02\x03\x04\x05", "bytes", "01020304"),
+        (b"\x01\x02\x03\x04\x05", "bytes", "0102…0405"),
         (("many", (1, 2, 3, 4)), "many", "many (4 items)"),
         (("few", [1, "two"]), "few", "few (1, two)"),
         (("set", {"b", "a", "c"}), "set", "set (a, b, c)"),

@@ -514,7 +514,7 @@ def _values(kind: str, summary: str) -> list[str]:
         value = value if sign and value != "True" else name
         if value.startswith("(") and value.endswith(")"):
             value = value[1:-1]
-        if not value or len(value) > 12 or not set(value).isdisjoint("()…"):
+        if not value or len(value) > 12 or value.endswith("…") or not set(value).isdisjoint("()"):
             break
         values.append(value)
     return values

@@ -64,6 +64,9 @@ class SelectionLine(KeyHints):
         elsewhere = {*ON_UP, *ON_DOWN, *actions, *self._idle}
         name = clip(clean(name), width // 3)
         room = width - cell_len(f"{MARK} {name}") - sum(key.width for key in keys[:3]) - 2 * GAP - LEAST_REST
+        needed = max(self._widest_fact, cell_len(fact.partition(BETWEEN)[0]))
+        if LEAST_FACT <= room < needed <= room + sum(key.width for key in keys[2:3]):  # rather a key less than cut
+            room = needed
         fact = whole(clean(fact), min(MOST_FACT, room)) if room >= LEAST_FACT else ""
         self._widest_fact = max(cell_len(fact), min(self._widest_fact, room))
         fact += " " * (self._widest_fact - cell_len(fact))

@@ -84,7 +84,7 @@ def _short(value: Any) -> str:
     if isinstance(value, str):
         return value
     if isinstance(value, bytes):
-        return value.hex()[:8]
+        return value.hex() if len(value) <= 4 else f"{value[:2].hex()}…{value[-2:].hex()}"  # blocks go by their end
     if isinstance(value, float):
         return f"{value:.4g}"
     if isinstance(value, (tuple, list, dict, set, frozenset)) and len(value) > 3:

@@ -25,7 +25,7 @@ class Statement(Authenticated):
 class GetStatements(Message):
     """Send me all statements of this epoch and later ones, unless they have this checksum."""
 
-    since: Number
+    epoch: Number
     checksum: Number
 
 
@@ -56,4 +56,4 @@ class Statements(dict[int, dict[bytes, S]]):
 
     def answer(self, asked: GetStatements) -> list[S]:
         """What a peer may lack."""
-        return [] if asked == self.request(asked.since) else self.since(asked.since)
+        return [] if asked == self.request(asked.epoch) else self.since(asked.epoch)
