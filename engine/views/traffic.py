@@ -28,7 +28,7 @@ _LOOKS: tuple[tuple[str, Tone], ...] = (
     ("▲", "violet"),
     ("○", "blue"),
     ("●", "accent"),
-    ("◆", "rose"),
+    ("◈", "rose"),
     ("□", "plain"),
     ("■", "good"),
     ("◇", "warn"),
