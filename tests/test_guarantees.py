@@ -182,7 +182,7 @@ def test_a_broken_promise_is_drawn_as_bars_and_leads_on_to_the_messages_behind_i
     sim.run(until=2.0)
     framer = Framer(sim)
     picture = next(part for part in framer.stage().parts if isinstance(part, Lifelines))
-    assert picture.title == "linearizable: #8 read x → 5, which has no place in any order"
+    assert picture.title == "linearizable: ✕ read x → 5, which has no place in any order"
     bars = [bar for line in picture.lines for bar in line.stretches]
     assert [(one.name, one.about, one.outcome) for one in bars[-2:]] == [
         ("#7", "write x 7", "7"),

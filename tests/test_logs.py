@@ -44,7 +44,7 @@ def test_an_entry_has_the_colour_of_its_terms_leader() -> None:
 
 def test_votes_fill_while_somebody_wants_to_lead() -> None:
     wants = LogRow(0, "s1", Health.UP, 1, (1,), 0, note="wants term 2", votes=(2, 1, 3))
-    assert text(Logs("logs", (wants,), ()), 60, 6)[2] == "  ●●○✕"
+    assert text(Logs("logs", (wants,), ()), 60, 6)[2] == "  ●●○✕ votes"
 
 
 def test_entries_and_servers_can_be_selected() -> None:
@@ -67,7 +67,7 @@ def test_with_one_line_each_nothing_is_lost() -> None:
         " 1  committed   ░1░ not yet   ▴ leader knows",
         "♛☠s1 leads term 2    1     1     2   ░ 2 ░",
         "  s2 term 2          1     1   ░ 2 ░▴",
-        "  s2 ●●○✕            1     1   ░ 2 ░",
+        "  s2 ●●○✕ votes      1     1   ░ 2 ░",
     ]
 
 

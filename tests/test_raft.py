@@ -15,8 +15,9 @@ from scenarios.launch import launch
 from scenarios.raft.measures import leader, servers
 from scenarios.raft.messages import Snapshot, Vote
 from scenarios.raft.tours import FIGURE_8_SCRIPT
-from scenarios.raft.views import agent_row, logs
+from scenarios.raft.views import agent_row, logs, stage
 from tests.raft_fixtures import TIMEOUT, Group
+from widgets.stage.layout import compose
 
 BY_HAND: dict[str, Any] = {"latency_model": "constant", "clients": 2, "rate": 0.001, "election_timeout": "2s-4s",
                            "heartbeat": 0.1, "servers": 3}  # fmt: skip
@@ -321,3 +322,21 @@ def test_a_client_has_nothing_in_the_columns_of_servers() -> None:
     sim = after("answers-alone")
     cells = zip(sim.scenario.columns, agent_row(sim, sim.agents[-1]).cells, strict=True)
     assert [column.title for column, cell in cells if cell] == ["asked"]
+
+
+def test_a_leader_that_finds_another_majority_was_not_elected_again() -> None:
+    script = "byzantine s1 changes-at-once\nat 100ms campaign s1\nat 400ms add-server\nat 400ms add-server\n"
+    script += "at 500ms partition s2,s3 | *\nat 600ms reconfigure s1,s4,s5"
+    sim = launch("raft", {"servers": 3, "latency_model": "constant", "election_timeout": "2s-4s"}, 1, script)
+    sim.run(until=1.5)
+    found = sim.metrics()
+    assert 0.12 < found["unavailable"] < 1
+    assert (found["elections"], found["election_time_p50"]) == (1, None)
+
+
+def test_a_kind_is_not_named_twice_at_the_cost_of_another() -> None:
+    params = {"servers": 3, "latency_model": "constant", "election_timeout": "2s-4s", "rate": 0}
+    sim = launch("raft", params, 1, "at 100ms campaign s1\nat 130ms put c-1 x 1")
+    sim.run(until=0.4)
+    lines = compose(stage(sim).parts, 78, 18).lines
+    assert "appended" in "".join(text for line in lines for text, _ in line)

@@ -200,6 +200,13 @@ def test_agents_stand_in_cells_of_their_own_inside_the_drawing() -> None:
         assert all(0 <= x < 90 and 0 <= y < 30 for x, y in spots.values())
 
 
+def test_nobody_moves_when_one_is_crowned() -> None:
+    view = make.network_view(7, 0)
+    layout, (first, *others) = replace(view.layout, is_round=True), [replace(one, label="") for one in view.nodes]
+    before, after = (place(layout, (replace(first, label=sign), *others), 40, 10) for sign in ("", "♛"))
+    assert before.spots == after.spots
+
+
 def test_names_overlap_neither_one_another_nor_agents() -> None:
     view = make.network_view(60, 0)
     placing = place(view.layout, view.nodes, 98, 38)

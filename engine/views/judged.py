@@ -23,7 +23,7 @@ def broken_promise(sim: Simulation) -> Lifelines | None:
     misfit, around = broken[name].misfit, broken[name].around
     wrong, start = misfit.operation, around[0].invoked
     lines = tuple([_line(sim, one, misfit) for one in around])
-    title = f"{name}: #{wrong.number} {wrong}, {misfit.why}"
+    title = f"{name}: ✕ {wrong}, {misfit.why}"
     return Lifelines(title, LEGEND, lines, wrong.returned, round(MARGIN * (wrong.returned - start)))
 
 

@@ -59,8 +59,8 @@ class Paxos(Scenario):
         Column("waits", "waits", "right", 5, "values that it still wants to have chosen"),
     )
     message_kinds = (
-        MessageKind("prepare", "△", "warn"), MessageKind("promise", "▲", "warn"), MessageKind("accept", "○"),
-        MessageKind("accepted", "●", "good"), MessageKind("refuse", "▽", "rose"), MessageKind("ask", "◇", "dim"),
+        MessageKind("prepare", "△", "warn"), MessageKind("promise", "▲", "warn"), MessageKind("accept", "□"),
+        MessageKind("accepted", "■", "good"), MessageKind("refuse", "▽", "rose"), MessageKind("ask", "◇", "dim"),
         MessageKind("missing", "·", "dim", quiet=True), MessageKind("chosen", "·", "dim", quiet=True),
     )  # fmt: skip
     params: PaxosParams

@@ -67,13 +67,17 @@ def ballots(sim: Simulation) -> Polls:
             values.setdefault(ballot, {})[note.agent] = data.value
     acceptors = [one for one in sim.agents if isinstance(one, Acceptor)]
     polls, chosen = list[Poll](), dict[int, str]()
+    latest = {(slot, owner): number for slot, number, owner in sorted(found)}
     for ballot in sorted(found):
+        slot, number, owner = ballot
         votes = values.get(ballot, {})
         value = mode(reversed(votes.values())) if votes else ""
         others = {agent: OTHER for agent, vote in votes.items() if vote != value}
         poll = _poll(sim, ballot, found[ballot] | others, value, acceptors)
-        if poll.tone == "good" and chosen.setdefault(ballot[0], value) != value:
+        if poll.tone == "good" and chosen.setdefault(slot, value) != value:
             poll = replace(poll, words=f"! “{value}” too", tone="bad")  # which must never be
+        elif poll.tone in ("plain", "dim") and number < latest[slot, owner]:
+            poll = replace(poll, words="given up", tone="dim")
         polls.append(poll)
     legend = LEGEND if sim.params.variant == "fast" or any(OTHER in one.votes for one in polls) else LEGEND[:OTHER]
     return Polls("", tuple([one.name for one in acceptors]), tuple(polls), legend)
@@ -96,8 +100,10 @@ def _poll(sim: Simulation, ballot: Try, states: dict[int, int], value: str, acce
         words, tone = "not needed", "dim"
     elif counts[ACCEPTED]:
         words = f"{counts[ACCEPTED]} of {enough} for “{value}”"
+    elif counts[PROMISED] > given.promising:
+        words = f"{counts[PROMISED]} promises"
     else:
-        words = f"{min(counts[PROMISED], given.promising)} of {given.promising} promises"
+        words = f"{counts[PROMISED]} of {given.promising} promises"
     name = "fast" if owner == NOBODY else f"{sim.name_of(owner)} {number}"
     votes = bytes([states.get(one.id, ASKED) for one in acceptors])
     return Poll(f"slot {slot}", name, votes, words, tone, -1 if owner == NOBODY else owner)

@@ -154,7 +154,7 @@ class Raft(Stores):
         if since >= 0:
             sim.meters.count("nobody leads", noted.time - since)
             gauges["nobody since"] = -1
-            if noted.kind in FAULTS:  # the same one is there again
+            if noted.kind in FAULTS or isinstance(noted.data, notes.Changes):  # the same one is there again
                 gauges.pop("lost since", None)
         if "lost since" in gauges and is_known(sim, leads):
             sim.meters.observe("election", seconds(noted.time - int(gauges.pop("lost since"))))

@@ -29,7 +29,7 @@ KINDS = (
     MessageKind("request-vote", "△", "warn"),
     MessageKind("vote", "▲", "warn"),
     MessageKind("append-entries", "■", "accent"),
-    MessageKind("appended", "●", "good"),
+    MessageKind("appended", "□", "good"),
     MessageKind("answer", "◆", "plain"),
     MessageKind("install-snapshot", "▣", "violet"),
     MessageKind("timeout-now", "♛", "violet"),

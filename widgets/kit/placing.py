@@ -44,8 +44,9 @@ def place(layout: Layout, nodes: tuple[NetworkNode, ...], width: int, height: in
     nodes = shortened(nodes)
     margin = 1
     if layout.is_round:  # the names stand around the circle
-        longest = max((cells(name_text(node)) for node in nodes), default=0)
-        margin += longest if longest * _AROUND < width else 0
+        bare = max((cells(name_text(replace(node, label=""))) for node in nodes), default=0)
+        kept = bare + 2 * (len(nodes) <= _INSIDE)  # for a sign, or all would move whenever a crown comes or goes
+        margin += max([kept, *[cells(name_text(node)) for node in nodes]]) if bare * _AROUND < width else 0
     spots = _spread(layout.positions, width, height, margin)
     most = _WRITTEN[0 if layout.edges else 1] * width * height
     return Placing(spots, _name(nodes, spots, width, height, most, outwards=layout.is_round), (), {}, False)

@@ -338,10 +338,12 @@ def _draw_named(
     ink = "chosen" if is_chosen else state.tone
     sheet.put(axis.left + left, row, state.glyph * (right - left), ink)
     words = f"{clean(stretch.name)} {clean(stretch.about)}".split()
-    while words and cells(" ".join(words)) > right - left - 1:
+    more = ""
+    while words and cells(" ".join(words) + more) > right - left - 1:
         words.pop()
+        more = "…" * (len(words) > 1)  # a name says enough by itself, half a sentence does not
     if words:
-        text = " ".join(words)
+        text = " ".join(words) + more
         sheet.ground(axis.left + left, row, cells(text), 1, f"{ink}~1")
         sheet.put(axis.left + left, row, text, "chosen!" if is_chosen else "title!")
     outcome = clean(stretch.outcome)

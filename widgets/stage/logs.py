@@ -104,9 +104,11 @@ def _draw_note(sheet: Sheet, row: LogRow, x: int, y: int, room: int) -> None:
     """The votes that it has, or what it does."""
     have, against, need = row.votes
     votes = "●" * min(have, need) + "○" * max(0, need - have)
-    if need and len(votes) + min(against, 3) <= room:
+    if need and (size := len(votes) + min(against, 3)) <= room:
         sheet.put(x, y, votes, "warn!")
         sheet.put(x + len(votes), y, "✕" * min(against, 3), "bad!")
+        if size + len(word := " votes") <= room:
+            sheet.put(x + size, y, word, row.tone)
     else:
         sheet.put(x, y, clip(clean(row.note), room), row.tone)
 

@@ -274,10 +274,14 @@ def _name_bursts(sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight])
         words = f"{plan.kinds[kind].glyph} {clean(kind)}"
         wanted = max(first - len(words) // 2, min(first, wanted - len(words) - 1))
         names.append((wanted, min(max(first, last - 2), sheet.width - len(words)), words, plan.kinds[kind].tone))
-    free = plan.left
-    for wanted, furthest, words, tone in reversed(names):
-        if (at := max(free, wanted)) <= furthest:
+    free, named = plan.left, set[str]()
+    while names:
+        wanted, furthest, words, tone = names.pop()
+        at = max(free, wanted)
+        ousts = any(other not in named and free <= last <= at + len(words) for _, last, other, _ in names[-1:])
+        if at <= furthest and not (ousts and words in named):  # rather each name once than one twice
             sheet.put(at, 0, words, tone)
+            named.add(words)
             free = at + len(words) + 1
 
 
