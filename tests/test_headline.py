@@ -77,7 +77,7 @@ def test_two_runs_are_told_beside_one_another() -> None:
     assert compared(58.0) == "proof of work is 41 s behind PBFT"
     cut = "at 60s partition node-[1-4] | node-[5-7]"
     assert compared(61.0, cut).startswith("PBFT waits: none hears from more than 4 replicas")
-    waits = "PBFT has settled nothing for 55 s, proof of work goes on, and may take back what it says"
+    waits = "a payment has waited 55 s for PBFT, proof of work goes on, and may take back what it says"
     assert compared(120.0, cut) == waits
 
 
@@ -123,3 +123,8 @@ def test_where_there_is_little_room_a_sentence_ends_at_its_colon() -> None:
 def test_what_has_been_put_right_is_no_news_any_more(fault: str, remedy: str, word: str) -> None:
     assert word in said("messaging", 1.9, f"at 1.5s {fault}")[0]
     assert word not in said("messaging", 1.9, f"at 1.5s {fault}\nat 1.6s {remedy}")[0]
+
+
+def test_a_sentence_without_room_ends_with_a_whole_word() -> None:
+    line = compose(Headline(("s1 takes over a snapshot",), "dim", 0), "", "", 24)
+    assert line == [("  s1 takes over a …", "dim")]

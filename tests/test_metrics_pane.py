@@ -203,7 +203,7 @@ def test_a_mark_hides_no_other() -> None:
 
 def test_a_name_that_is_cut_keeps_its_last_word() -> None:
     figure = replace(RISES, label="PBFT: commit latency p50", value="0.26", unit="s")
-    assert drawn(figure, 18, 6, 2)[1] == " laten… p50 0.26 s"
+    assert drawn(figure, 18, 6, 2)[1] == " … p50      0.26 s"
 
 
 def test_before_its_first_value_a_figure_is_not_drawn_as_nothing() -> None:

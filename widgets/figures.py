@@ -18,7 +18,7 @@ from widgets.kit.glyphs import CURSOR, DIFFERS, GAUGE
 from widgets.kit.lined import LinedDrawing
 from widgets.kit.numerals import NUMERALS, numeral
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, fit_line, wrap
+from widgets.kit.text import Line, cells, clean, clip, clip_lines, clip_words, fit, fit_line, wrap
 
 LEAST_WIDTH, LEAST_HEIGHT = 18, 6  # of one of several figures, with two lines of words, and a blank beside and below
 GOOD_WIDTH, GOOD_HEIGHT = 36, 9  # of one of more than …
@@ -135,7 +135,7 @@ def _head(metric: MetricView, width: int, head: int, chosen: str) -> list[Line]:
     free = width - 1 - cells(said) - cells(value)
     front, _, end = name.rpartition(" ")
     if front and cells(name) >= free > cells(end) + 2:  # the last word tells it from its like: p50, p99
-        name = f"{clip(front, free - cells(end) - 2)} {end}"
+        name = f"{(clip_words if above else clip)(front, free - cells(end) - 2)} {end}"
     last: Line = [(fit(name, free - 1) + " " if name else " " * free, ink), (said, "dim"), (value, "title")]
     return [[(mark, ink), (above, ink)], [(" ", ink), *last]] if head > 1 else [[(mark, ink), *last]]
 

@@ -10,7 +10,7 @@ from engine.views.panes import Headline
 from widgets.banner import BAR, compose_banner
 from widgets.kit.drawing import Drawing
 from widgets.kit.strips import LeanStrip
-from widgets.kit.text import Line, cells, clean, clip
+from widgets.kit.text import Line, cells, clean, clip_words
 
 
 class HeadlineBar(Drawing):
@@ -79,7 +79,7 @@ def _brief(text: str, width: int) -> str:
     head = text
     while cells(head) > width and (end := max(head.rfind(": "), head.rfind("; "))) > 0:
         head = head[:end]
-    return head if cells(head) <= width else clip(text, width)
+    return head if cells(head) <= width else clip_words(text, width)
 
 
 def _width(key: str, label: str) -> int:

@@ -24,9 +24,9 @@ from widgets.kit import glyphs
 from widgets.kit.canvas import BRAILLE, DOT_BITS
 from widgets.kit.drawing import Drawing
 from widgets.kit.motion import STOPS, distance, nearest_towards, progress
-from widgets.kit.placing import Placing, Spot, candidates, name_text, place, shortened
+from widgets.kit.placing import Placing, Spot, candidates, gaps_of, name_text, place, shortened
 from widgets.kit.strips import LeanStrip, Piece
-from widgets.kit.text import cells, clean, fit_line
+from widgets.kit.text import cells, clean, fit
 from widgets.kit.viewport import LIT
 from widgets.traffic.waves import waves
 from widgets.traffic.ways import HIDDEN, Dot, Way, Ways
@@ -38,7 +38,6 @@ _GLOWING = 24  # ways that still glow in a crowd, where more would only be a haz
 _NAMED_IN_COLOUR = 12  # with more agents only their marks have colours of their own
 _COUNTED = 12  # with more agents in a circle their count stands in its centre
 _NUMBERED = (0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8)  # parts of a way at which its number may stand, the best first
-_HATCH = 60  # columns from which on a gap is five cells wide, else three
 _EMPTY = NetworkView(
     layout=Layout(version=-1, positions={}, edges=(), edges_total=0),
     nodes=(),
@@ -207,7 +206,8 @@ class NetworkPane(Drawing, can_focus=True):
             self._draw_agent(self.selected)
         if view.cuts and not layout.sides and below:
             words = clean(f" {glyphs.CUT} cut  {'   '.join(view.cuts)}")
-            self._write(0, height - 1, "".join(text for text, _ in fit_line([(words, "")], width)), "warn")
+            brief = f" {glyphs.CUT} some links are cut"
+            self._write(0, height - 1, fit(words if cells(words) <= width else brief, width), "warn")
         self._draw_counts()
         self._ways = Ways(layout, placing.spots, (width, height), self._covered, gaps)
         self._draw_links()
@@ -227,14 +227,13 @@ class NetworkPane(Drawing, can_focus=True):
     def _draw_gaps(self, width: int, height: int) -> set[int]:
         """What a partition has torn is hatched; returns the columns."""
         columns: set[int] = set()
-        for gap in self._view.layout.gaps:
-            middle, reach = round(gap * (width - 1)), 2 if width >= _HATCH else 1
-            for x in range(middle - reach, middle + reach + 1):
+        for gap in gaps_of(self._view.layout, width):
+            for x in gap:
                 columns.add(x)
                 for y in range(height):
                     if (x + y) % 2:
                         self._write(x, y, "╱", "bad~3")
-            self._write(middle - 2, 0, " cut ", "bad!/turned")
+            self._write(gap[len(gap) // 2] - 2, 0, " cut ", "bad!/turned")
         return columns
 
     def _draw_links(self) -> None:

@@ -22,6 +22,7 @@ _FILLED = 0.42  # share of the cells that members of clusters may take
 _ASPECT = 2.0  # a cell is about twice as high as wide
 _AROUND = 5  # names around a circle take at most this part of the width at either side
 _INSIDE = 16  # of so few, one whose name has no room outside of the circle has it inside
+_HATCH = 60  # columns from which on a gap is five cells wide, else three
 _IN_FULL = 8  # so many agents have their names in full
 
 
@@ -49,7 +50,14 @@ def place(layout: Layout, nodes: tuple[NetworkNode, ...], width: int, height: in
         margin += max([kept, *[cells(name_text(node)) for node in nodes]]) if bare * _AROUND < width else 0
     spots = _spread(layout.positions, width, height, margin)
     most = _WRITTEN[0 if layout.edges else 1] * width * height
-    return Placing(spots, _name(nodes, spots, width, height, most, outwards=layout.is_round), (), {}, False)
+    hatched = {(x, y) for gap in gaps_of(layout, width) for x in gap[1:-1] for y in range(height)}
+    return Placing(spots, _name(nodes, spots, hatched, width, height, most, outwards=layout.is_round), (), {}, False)
+
+
+def gaps_of(layout: Layout, width: int) -> list[range]:
+    """The columns of each gap that a partition has torn."""
+    reach = 2 if width >= _HATCH else 1
+    return [range(x - reach, x + reach + 1) for x in [round(gap * (width - 1)) for gap in layout.gaps]]
 
 
 def shortened(nodes: tuple[NetworkNode, ...]) -> tuple[NetworkNode, ...]:
@@ -101,6 +109,7 @@ def _nearest_free(spot: Spot, taken: set[Spot], width: int, height: int) -> Spot
 def _name(
     nodes: Iterable[NetworkNode],
     spots: Mapping[int, Spot],
+    hatched: set[Spot],
     width: int,
     height: int,
     most: float,
@@ -112,7 +121,7 @@ def _name(
     nodes = [node for node in nodes if node.id in spots]
     if sum(cells(name_text(node)) for node in nodes) > most:
         return _mark(nodes, spots, width, height)
-    taken, written = set(spots.values()), set[Spot]()
+    taken, written = {*spots.values(), *hatched}, set(hatched)
     names: dict[int, tuple[int, int, str]] = {}
     marks: dict[int, tuple[int, int, str]] = {}
     for node in nodes:

@@ -38,6 +38,14 @@ def clip(text: str, width: int) -> str:
     return kept.rstrip() + ELLIPSIS
 
 
+def clip_words(text: str, width: int) -> str:
+    """The text if it fits, else as many of its words as do, and an ellipsis: half a word may be another one."""
+    if cells(text) <= width:
+        return text
+    kept = set_cell_size(text, max(0, width - 1)).rpartition(" ")[0].rstrip(",;:.· ")
+    return clip(f"{kept} {ELLIPSIS}".lstrip(), width)
+
+
 def clip_clauses(text: str, width: int) -> str:
     """As many of the text's clauses as fit, from the first on; that one is cut where even it does not."""
     while cells(text) > width and (cut := max(text.rfind(", "), text.rfind("; "))) > 0:
