@@ -218,7 +218,7 @@ def test_the_agents_pane_says_who_acts() -> None:
         ({}, "at 2s crash m-1", ["s-1 takes over as manager, in term 2"]),
         ({}, "at 2s crash m-1\nat 8s restart m-1", ["s-1 takes over"]),
         ({}, "at 2s partition m-1 | s-1,w-1\nat 7s heal", ["m-1 hears that another manager acts, in term 2"]),
-        ({}, "at 1s byzantine c-0* silent\nat 9s byzantine c-0* honest", ["never began: its lease on", "trusts"]),
+        ({}, "at 1s byzantine c-0* silent\nat 9s byzantine c-0* honest", [": it never began, so", "trusts"]),
         ({"skills": 1}, "at 0s byzantine c-01 overbidder", ["gives t-", "after all", "stops working"]),
         ({}, "at 0s byzantine c-01 late", ["comes too late"]),
         ({}, "at 0s byzantine c-0* doubler", ["only its first bid counts"]),

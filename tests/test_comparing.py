@@ -359,7 +359,7 @@ def test_a_course_that_has_ended_leaves_the_other_alone() -> None:
     line = draw_courses(ended, (3.0,) * 40, (), 20)
     assert [ink for _, ink in line[10:]] == ["warn"] * 10
     assert [ink for _, ink in draw_courses((3.0,) * 40, ended, (), 20)[10:]] == ["accent"] * 10
-    assert draw_courses((math.nan,), (math.nan,), (), 5) == [("·····", "faint")]
+    assert draw_courses((math.nan,), (math.nan,), (), 5) == [("     ", "faint")]
 
 
 @given(*[st.lists(FIGURES, max_size=90).map(tuple)] * 3, st.integers(1, 40))

@@ -13,6 +13,7 @@ from engine.simulation import Simulation
 from engine.topology.topology import TOPOLOGIES
 from engine.views.framing import Framer
 from engine.views.stage import Lifelines, Plot, Pool, Words
+from engine.views.state import with_names
 from engine.views.tone import Health
 from scenarios.launch import launch
 from scenarios.scaling import views
@@ -412,3 +413,18 @@ def test_workers_are_shown_as_they_are_and_not_as_a_coordinator_that_is_down_las
 def test_the_curve_of_the_utilisation_ends_at_its_figure() -> None:
     sim = run(10)
     assert sim.scenario.sample(sim)["utilisation"] == sim.metrics()["utilisation"]
+
+
+def test_who_works_has_a_load_also_before_its_first_report() -> None:
+    sim = run(14)
+    row = views.agent_row(sim, sim.agents[sim.ids["w-5"]])
+    assert (row.state, row.load) == ("works", 1.0)
+
+
+def test_all_that_wait_outside_are_counted() -> None:
+    notes = views.lives(run(20, "at 15s crash coordinator")).notes
+    assert notes == (("11 tasks wait outside, for the coordinator", "warn"),)
+
+
+def test_the_work_of_a_task_on_its_way_is_a_time() -> None:
+    assert with_names(run(0.001), "submit task=133 work=186786", 0) == "submit task=133 work=187 ms"

@@ -422,3 +422,8 @@ async def test_an_empty_diagram_says_why(only: str, words: str) -> None:
     async with bench(pane):
         pane.show(SequenceView((), (), (), 0, 0, 0, only))
         assert words in drawn(pane)
+
+
+def test_a_number_and_a_time_do_not_run_into_one() -> None:
+    submit = replace(arrow(1, 0, 1), kind="submit", summary="submit task=133 work=187 ms")
+    assert label(submit, 40) == "submit(133, 187 ms)"

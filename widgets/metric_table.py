@@ -164,7 +164,7 @@ def _course_bits(series: tuple[float, ...], theory: tuple[float, ...], width: in
 def draw_course(series: tuple[float, ...], theory: tuple[float, ...], width: int) -> Line:
     """A series as a row of `width` cells; where theory runs elsewhere it is drawn dim, with gaps."""
     if not any(map(isfinite, series)):
-        return [("·" * width, "faint")]
+        return [(" " * width, "faint")]  # dots would be taken for a level course
     measured, expected = _course_bits(_numbers(series), _numbers(theory), width)
     line: Line = []
     for at in range(width):
@@ -182,7 +182,7 @@ def draw_courses(series: tuple[float, ...], rival: tuple[float, ...], theory: tu
     by cell, the rival's dots one by one where the other's stand close. Where one has ended the other goes on alone."""
     drawn = _both_bits(series, rival, theory, width)
     if drawn is None:
-        return [("·" * width, "faint")]
+        return [(" " * width, "faint")]
     line: Line = []
     for at, (first, second, expected) in enumerate(zip(*drawn, strict=True)):
         thin = second & _THIN or second  # a course that begins or ends within the cell

@@ -84,16 +84,16 @@ def _meanings_of_parameters(kind: Any, method: object) -> tuple[str, ...]:
 
 
 def with_names(sim: Simulation, summary: str, agent: int) -> str:
-    """The summary of a message to an agent, with the agents in it by name: `to=3` would be taken for a-03."""
+    """The summary of a message to an agent, with agents by name and times as times: `to=3` would be taken for a-03."""
     kind: Any = type(sim.agents[agent]) if agent < len(sim.agents) else Agent
-    fields = _fields_of_agents(kind)
-    return fields.sub(lambda found: f"{found[1]}{_Reader(sim, {}).words(int(found[2]), 'agent')}", summary)
+    words, meanings = _Reader(sim, {}).words, _meanings(kind)
+    return _worded_fields(kind).sub(lambda found: f" {found[1]}={words(int(found[2]), meanings[found[1]])}", summary)
 
 
 @lru_cache(maxsize=256)
-def _fields_of_agents(kind: Any) -> re.Pattern[str]:
-    names = [re.escape(name) for name, meaning in _meanings(kind).items() if meaning == "agent"]
-    return re.compile(rf"( (?:{'|'.join(names)})=)(\d+)(?= |$)")
+def _worded_fields(kind: Any) -> re.Pattern[str]:
+    names = [re.escape(name) for name, meaning in _meanings(kind).items() if meaning in ("agent", "time", "duration")]
+    return re.compile(rf" ({'|'.join(names) or '(?!)'})=(\d+)(?= |$)")
 
 
 def content_in_words(sim: Simulation, content: Any, summary: str, agent: int) -> str:

@@ -122,7 +122,7 @@ class LeaseLost(Recurring):
     task: str
     holder: AgentId
     why: str
-    tells = "{holder} {why}: its lease on {task} has run out, so somebody else may do it."
+    tells = "{holder} loses its lease on {task}: it {why}, so somebody else may do the task."
     landmark = "↯ {holder} loses {task}"
     tone = "bad"
 

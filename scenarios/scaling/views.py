@@ -120,12 +120,13 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """An agent's line in the agents pane."""
     if isinstance(agent, Worker):
         health, state, tone = _look(sim, agent)
-        team, cells, load = sim.names[agent.boss] if sim.params.leads else "", ("", "", ""), 0.0
+        team, cells = sim.names[agent.boss] if sim.params.leads else "", ("", "", "")
+        load = float(agent.task is not None and sim.lifecycle.is_alive(agent.id))  # where nobody has its report
         if (found := _record_of(sim, agent.id)) and sim.lifecycle.is_alive(found[0].id):
             boss, record = found
             suspicion = _suspicion(sim, boss, record)
             is_heard = record.state != "suspected" and record.busy is not None
-            load = is_heard * (record.busy or 0) / 1000
+            load = (record.busy or 0) / 1000 if is_heard else load
             pace = "" if record.pace == 1000 else f"{record.pace / 1000:.1f}x"
             cells = f"{100 * load:.0f}%" * is_heard, "" if suspicion is None else f"{suspicion:.1f}", pace
         row = row_of(sim, agent, state, len(agent.held), agent.done, *cells, team, tone=tone)
@@ -293,7 +294,8 @@ def _notes(sim: Simulation) -> list[tuple[str, Tone]]:
         notes.append((f"suspected: {some(suspected)}", "warn"))
     if lost := sim.meters.value("dead-letter"):
         notes.append((f"{lost:,} dead letters", "bad"))
-    if outside := measures.stranded(sim):
+    if measures.stranded(sim):
+        outside = measures.outside(sim)
         notes.append((f"{plural(outside, 'task')} wait{'s' * (outside == 1)} outside, for the coordinator", "warn"))
     if them.closed:
         notes.append((f"no more tasks come; {len(root.open):,} are left", "dim"))

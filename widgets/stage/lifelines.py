@@ -219,10 +219,11 @@ def _draw_curves(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> 
     for number, line in reversed(list(enumerate(values[1:], 1))):
         ink, rank, x, before = INKS[number], 9 - number, 0, None
         for value, same in groupby(line):
-            y, end = 4 * rows - 2 - value / top * rise, x + len(list(same))
+            y, end = 4 * rows - 2 - round(value / top * rise), x + len(list(same))
             dots.line(2 * x, y, 2 * end - 1, y, ink, rank, min(number, 2))
             if number == 1:  # heavy, as in the legend: on the fill all lines have one hue
-                dots.line(2 * x, y + 1, 2 * end - 1, y + 1, ink, rank)
+                beside = y - 1 if y % 4 == 3 else y + 1  # in the same cell, or it would be two lines
+                dots.line(2 * x, beside, 2 * end - 1, beside, ink, rank)
                 dots.line(2 * x, y if before is None else before, 2 * x, y, ink, rank)
             x, before = end, y
     first = part.curves[0]
