@@ -136,6 +136,12 @@ def test_what_is_folded_into_an_agents_first_row_is_counted_also_when_it_is_over
     assert rows(drawn(view(*lines), height=4))[-1] == "⋯ 4 more at the same time"
 
 
+def test_an_outcome_does_not_cover_what_is_folded_into_its_row() -> None:
+    first = Lifeline(0, "w-1", (StateSpan(0, 3 * SECOND, BUSY, "t-1", outcome="✓ 2.56"),))
+    folded = Lifeline(0, "", strip((1, 4, BUSY)))
+    assert "✓▅▅▅" in row_of(drawn(view(first, folded, folded), height=4), "w-1")
+
+
 # --- room -----------------------------------------------------------------------------------------
 
 

@@ -384,9 +384,9 @@ class Auction(Scenario):
     message_kinds = (
         MessageKind("call", "◇"),
         MessageKind("bid", "▸", "blue"),
-        MessageKind("award", "◆", "good"),
-        MessageKind("result", "●", "good"),
-        MessageKind("payment", "○", "violet"),
+        MessageKind("award", "★", "good"),
+        MessageKind("result", "✓", "good"),
+        MessageKind("payment", "$", "violet"),
         *(MessageKind(kind, "·", "dim", quiet=True) for kind in ("rejection", "refusal", "progress", "renewed")),
         *(MessageKind(kind, "·", "dim", quiet=True) for kind in ("heartbeat", "heartbeat-ack", "update", "copied")),
     )

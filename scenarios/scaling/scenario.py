@@ -423,8 +423,8 @@ class Scaling(Scenario):
 
     message_kinds = (
         MessageKind("submit", "▸"),
-        MessageKind("assign", "◆", "blue"),
-        MessageKind("result", "●", "good"),
+        MessageKind("assign", "◇", "blue"),
+        MessageKind("result", "✓", "good"),
         MessageKind("accepted", "·", "dim", quiet=True),
         MessageKind("heartbeat", "·", "dim", quiet=True),
     )

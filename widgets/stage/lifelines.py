@@ -349,7 +349,8 @@ def _draw_named(
         sheet.put(axis.left + left, row, text, "chosen!" if is_chosen else "title!")
     outcome = clean(stretch.outcome)
     if outcome:
-        outcome = outcome if right + cells(outcome) < free else outcome[:1]
+        behind = sheet.cells[row][axis.left + right + 1 : axis.left + right + cells(outcome)]  # a folded row goes on
+        outcome = outcome if right + cells(outcome) < free and state.glyph not in behind else outcome[:1]
         sheet.put(axis.left + min(right, axis.across - 1), row, outcome, stretch.tone)
 
 
