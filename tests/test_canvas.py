@@ -9,10 +9,11 @@ from rich.style import Style
 
 from engine.views.stage import Curve, Matrix, MatrixCell, Plot, Words
 from tests import view_factories as make
+from widgets.kit.area import at_columns
 from widgets.kit.canvas import Raster, resample, spark
 from widgets.kit.glyphs import SHADES, shade
 from widgets.kit.strips import Inks
-from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, line_cells, wrap
+from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, line_cells, seconds, wrap
 from widgets.stage import matrix, plot, words
 from widgets.stage.layout import compose
 
@@ -341,3 +342,17 @@ def test_a_legend_without_room_is_brief_rather_than_cut() -> None:
     )
     lines = plot.draw(Plot("how long a block takes", "s", "", curves), 44, 10)
     assert "".join(text for text, _ in lines[1]).split() == ["⠤⠤", "found", "⠄⠄", "this", "one", "⠤", "theory"]
+
+
+def test_a_peak_stays_while_a_course_grows() -> None:
+    for since in range(10, 60):
+        found = list(at_columns([1.0] * 7 + [9.0] + [1.0] * since + [2.0], 8))
+        assert (found.count(9.0), found[-1]) == (1, 2.0)
+
+
+def test_a_spark_ends_at_the_last_value() -> None:
+    assert spark((0.0,) * 99 + (3.0,), 2, 0.0, 3.0) == spark((0.0, 0.0, 0.0, 3.0), 2, 0.0, 3.0)
+
+
+def test_times_a_tenth_apart_are_written_so() -> None:
+    assert [seconds(ms * 1_000, 1) for ms in (0, 50, 150, 250, 251)] == ["0.0", "0.0", "0.1", "0.2", "0.3"]

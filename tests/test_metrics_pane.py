@@ -228,3 +228,11 @@ async def test_a_narrow_pane_still_says_how_many_figures_there_are() -> None:
         pane.show(make.metrics_view())
         await pilot.pause()
         assert "2 of 6" in screen(pane)[0]
+
+
+async def test_a_narrow_table_still_calls_a_theory_so() -> None:
+    pane = MetricsPane()
+    async with bench(pane, size=(56, 5)) as (_, pilot):
+        pane.show(make.metrics_view())
+        await pilot.pause()
+        assert " theory " in screen(pane.table)[0] and "┈┈" not in screen(pane.table)[0]

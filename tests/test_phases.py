@@ -100,6 +100,7 @@ def test_wrong_votes_are_marked() -> None:
     part = PhaseGrid("", PHASES, ("seq 7",), (PhaseRow(0, "r0", Health.BYZANTINE, False, "", cells),))
     lines = phases.draw(part, 80, 20)
     assert "✗ wrong vote" in text(lines)[0]
+    assert text(phases.draw(part, 28, 4))[0] == "replicas   ✗ wrong vote"
     assert text(lines)[3] == "r0 ☠ ●   ●○○✗ ●●○✗12 ○✗"
     assert inks(lines, "✗12") == {"bad"}
 

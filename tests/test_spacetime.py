@@ -85,8 +85,8 @@ def test_long_silence_is_folded_and_says_how_long_it_was() -> None:
     assert (fold.start, fold.end) == (50 * MS, 2_050 * MS)
     assert FoldedAxis(part, 160).first == 0
     picture = drawn(part)
-    assert " 2s " in text(picture)[-1]
-    assert in_ink(picture, "warn!").strip() == "2s"
+    assert "⋯2s⋯" in text(picture)[-1]
+    assert in_ink(picture, "warn!") == "⋯2s⋯"
 
 
 def test_a_message_on_its_way_is_no_silence_and_upkeep_is() -> None:
@@ -188,7 +188,7 @@ def test_a_name_stands_above_its_own_burst_or_nowhere() -> None:
 
 
 def test_the_silence_up_to_now_says_its_length_in_a_narrow_picture_too() -> None:
-    assert " 1.65s " in text(drawn(diagram(sent(300, 50, 0, 1), now=2_000), width=44))[-1]
+    assert "⋯1.65s⋯" in text(drawn(diagram(sent(300, 50, 0, 1), now=2_000), width=44))[-1]
 
 
 def test_upkeep_in_a_long_silence_is_no_crowd() -> None:
@@ -201,3 +201,21 @@ def test_no_line_goes_on_into_the_gap() -> None:
     talk = [sent(9 * at, 10 + at, at % 6, 5 - at % 6, fate="cut") for at in range(36)]
     gap = [line for line in text(drawn(diagram(*talk, lanes=sides, cut=0), height=26)) if "╱" in line]
     assert set("".join(gap)) == set(" cut╱│")
+
+
+def test_no_message_that_a_cut_stops_ends_on_a_lane() -> None:
+    sides = tuple([TimeLane(at, f"p{at}", Health.UP, group=at // 3) for at in range(6)])
+    part = diagram(sent(200, 50, 0, 5, fate="cut"), sent(300, 50, 5, 0, fate="cut"), lanes=sides, cut=0)
+    for height in range(10, 24):
+        assert sum(line.count("✕") for line in text(drawn(part, height=height)) if "p" not in line) == 2
+
+
+def test_a_lane_is_double_only_since_its_agent_leads() -> None:
+    part = diagram(lanes=lanes(1, leads=True), marks=(TimeMark(300 * MS, 0, "♛"),))
+    _, before, after = next(line for line in text(drawn(part)) if "p0" in line).split("♛")
+    assert "⠶" not in before and "⠶⠶⠶" in after
+
+
+def test_who_was_never_up_has_no_living_lane() -> None:
+    [line] = [line for line in text(drawn(diagram(lanes=lanes(1, down=0), now=100))) if "p0" in line]
+    assert "⠂⠂" not in line

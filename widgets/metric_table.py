@@ -13,7 +13,7 @@ from widgets.kit.glyphs import ALIKE, DIFFERS
 from widgets.kit.linelist import LineList
 from widgets.kit.text import Line, cells, clean, clip_lines, fit, wrap
 
-_THEORY, _THEORY_SHORT = "  ┈┈ theory ", "  ┈┈ "
+_THEORY, _THEORY_SHORT = "  ┈┈ theory ", " theory "
 _VALUE = 16  # most columns of a figure …
 _BRIEF, _ROOMY = 9, 100  # … and of one beside that of another run, where a line has fewer columns than this
 _SPARK = (6, 36)  # least and most columns of a course

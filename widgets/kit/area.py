@@ -131,6 +131,11 @@ def _lighter(ink: str) -> str:
 
 
 def at_columns(values: Sequence[float], width: int) -> Iterable[float]:
-    """The value at the end of each of so many equal parts of the time that a course takes."""
+    """The value at the end of each of so many equal parts of the time that a course takes. Its peak is kept, which
+    would else come and go as the parts grow; but the last value is always that of now."""
     size = len(values)
-    return [values[max(0, ceil((at + 1) * size / width) - 1)] for at in range(width)] if size else ()
+    found = [values[(end - 1) // width] for end in range(size, size * width + 1, size)] if size else []
+    peak = max(filter(isfinite, values), default=None) if size > width else None
+    if peak is not None and peak not in found and (at := values.index(peak) * width // size) < width - 1:
+        found[at] = peak
+    return found

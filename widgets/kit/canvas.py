@@ -66,7 +66,7 @@ def spark(values: tuple[float, ...], width: int, low: float, high: float) -> byt
     (NaN) there is no dot.
     """
     raster = Raster(width, 1)
-    dots = resample(values, 2 * width)
+    dots = [*resample(values, 2 * width)[:-1], *values[-1:]]  # it ends at the figure that stands beside it
     span = high - low
     before: int | None = None
     first = 2 * width - len(dots)

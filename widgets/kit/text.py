@@ -122,8 +122,8 @@ def clip_lines(lines: tuple[str, ...], most: int, width: int) -> tuple[str, ...]
 
 
 def seconds(micros: int, places: int = 2) -> str:
-    """Virtual time in seconds, with thousands separated."""
-    return f"{micros / 1_000_000:,.{places}f}"
+    """Virtual time in seconds, with thousands separated. Halves go down: as floats, 0.05 and 0.15 are both 0.1."""
+    return f"{(micros - 0.25 * (micros > 0)) / 1_000_000:,.{places}f}"
 
 
 def count(number: int) -> str:

@@ -84,7 +84,7 @@ def picture(grid: PhaseGrid, width: int, height: int) -> Picture:
     plan = _plan(grid, width, height)
     there = plan.lines
     lines = _banner(grid, width) if there.banner else []
-    lines += [_title(grid, plan.look, width)] if there.title else []
+    lines += [_title(grid, plan.look, 0 if there.legend else width)] if there.title else []
     lines += [fill([], _legend(grid, plan.look), width)] if there.legend else []
     lines += [_request_heads(grid, plan)] if there.requests else []
     lines += [_phase_heads(grid, plan)] if there.phases else []
@@ -231,9 +231,8 @@ def _banner(grid: PhaseGrid, width: int) -> list[Line]:
 
 def _title(grid: PhaseGrid, look: _Look, width: int) -> Line:
     line: Line = [(clean(grid.title) or "replicas", "title!")]
-    legend = [piece for part in _legend(grid, look) for piece in part]
-    room = width - line_cells(line) - 3
-    return [*line, ("   ", "plain"), *legend] if grid.requests and line_cells(legend) <= room else line
+    legend = fill([], _legend(grid, look), width - line_cells(line) - 3) if grid.requests else []
+    return [*line, ("   ", "plain"), *legend] if legend else line
 
 
 def _legend(grid: PhaseGrid, look: _Look) -> list[Line]:
@@ -245,7 +244,7 @@ def _legend(grid: PhaseGrid, look: _Look) -> list[Line]:
         parts = [[(SHADES, "plain"), (" none to all votes", "dim")], [(YES, "good"), (" done", "dim")]]
     parts.append([(UNHEARD, "dim"), (" nothing heard", "dim")])
     if any(cell is not None and cell.wrong > 0 for row in grid.rows for phases in row.cells for cell in phases):
-        parts.append([(NO, "bad"), (" wrong vote", "dim")])
+        parts.insert(0, [(NO, "bad"), (" wrong vote", "dim")])  # the others can be guessed
     if any(row.crowned for row in grid.rows):
         parts.append([(CROWN, "warn"), (" primary", "dim")])
     return [[("  ", "plain"), *part] if at else part for at, part in enumerate(parts)]

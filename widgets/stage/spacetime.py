@@ -51,6 +51,10 @@ class SpaceTimeLayout(Struct, frozen=True):
         """Of the sheet, in which a moment is; one left of the names' end is not shown."""
         return self.left + math.floor(self.axis.at(moment) / 2)
 
+    def along(self, moment: int) -> float:
+        """The dot of a lane from which on it shows what began at a moment; what was so from the start has all of it."""
+        return max(0.0, min(self.axis.now, self.axis.at(moment))) if moment else 0.0
+
     def height(self, agent: int) -> int:
         """The row of dots of an agent's lane."""
         return 4 * self.tracks.row_of[agent] + 1
@@ -147,6 +151,8 @@ def _flight(plan: SpaceTimeLayout, one: Passage) -> Flight | None:
     stops, torn = 1.0, plan.tracks.torn
     if one.fate == "cut" and torn is not None:
         edge = 4 * torn[0] - 1 if y0 < y1 else 4 * torn[1]
+        if edge // 4 in row_of.values():  # a cross on a lane would say that its agent is down
+            edge += 1 if y0 < y1 else -1
         stops = max(0.05, min(1.0, (edge - y0) / (y1 - y0)))
     elif one.fate in ("lost", "cut"):
         stops = STOPS
@@ -184,7 +190,7 @@ def _draw_ground(sheet: Sheet, plan: SpaceTimeLayout, rows: int) -> None:
     sheet.put(ends, rows + 1, words, "title!")
     for fold in axis.folds:
         start, end = max(left, plan.column(fold.start) + 1), plan.column(fold.end)
-        length, words = fold.end - fold.start, f" {brief_duration(fold.end - fold.start)} "
+        length, words = fold.end - fold.start, f"{FOLD}{brief_duration(fold.end - fold.start)}{FOLD}"
         if end - start < 2:
             continue
         sheet.ground(start, 1, end - start, rows, "plain~4")
@@ -215,8 +221,11 @@ def _draw_lines(
         if lane is None:
             dots.stroke(0, y, now, y, "dim~3", 1, 3)
             continue
-        end = now if lane.down < 0 else max(0.0, min(now, plan.axis.at(lane.down)))
-        dots.stroke(0, y, end, y, f"@{lane.id}~3", 1, 1 if lane.leads else 2, thick=1 + lane.leads)
+        end = now if lane.down < 0 else plan.along(lane.down)
+        crowned = min(end, plan.along(_crowned(plan.part, lane.id))) if lane.leads else end
+        dots.stroke(0, y, crowned, y, f"@{lane.id}~3", 1, 2)
+        if crowned < end:
+            dots.stroke(crowned, y, end, y, f"@{lane.id}~3", thick=2)
         if end < now:
             dots.stroke(end, y, now, y, "bad~3", 1, 6)
     thick = 2 if sum(one.x1 > (1 - AGES[0]) * now for one in flights) <= BROAD else 1
@@ -236,6 +245,11 @@ def _draw_lines(
         for one in chain.values():
             lit.stroke(one.x0, one.y0, one.x1, one.y1, "chosen!", thick=2, part=one.part)
         lit.onto(sheet, plan.left, 1)
+
+
+def _crowned(part: SpaceTime, agent: int) -> int:
+    """When a leader last took the lead; 0 where no mark tells."""
+    return max([mark.time for mark in part.marks if mark.agent == agent and mark.glyph == CROWN], default=0)
 
 
 def _draw_ends(sheet: Sheet, plan: SpaceTimeLayout, flights: Sequence[Flight], chain: Mapping[int, Flight]) -> None:
