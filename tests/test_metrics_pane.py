@@ -236,3 +236,11 @@ async def test_a_narrow_table_still_calls_a_theory_so() -> None:
         pane.show(make.metrics_view())
         await pilot.pause()
         assert " theory " in screen(pane.table)[0] and "┈┈" not in screen(pane.table)[0]
+
+
+async def test_a_theory_gives_way_to_a_name() -> None:
+    pane, view = MetricsPane(), make.metrics_view()
+    async with bench(pane, size=(38, 5)) as (_, pilot):
+        pane.show((replace(view[0], label="commit latency p50", value="43.50", unit="s", theory="9"),))
+        await pilot.pause()
+        assert "commit latency p50" in screen(pane.table)[0]

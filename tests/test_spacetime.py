@@ -85,8 +85,8 @@ def test_long_silence_is_folded_and_says_how_long_it_was() -> None:
     assert (fold.start, fold.end) == (50 * MS, 2_050 * MS)
     assert FoldedAxis(part, 160).first == 0
     picture = drawn(part)
-    assert "⋯2s⋯" in text(picture)[-1]
-    assert in_ink(picture, "warn!") == "⋯2s⋯"
+    assert " +2s " in text(picture)[-1]
+    assert in_ink(picture, "warn!") == " +2s "
 
 
 def test_a_message_on_its_way_is_no_silence_and_upkeep_is() -> None:
@@ -188,7 +188,7 @@ def test_a_name_stands_above_its_own_burst_or_nowhere() -> None:
 
 
 def test_the_silence_up_to_now_says_its_length_in_a_narrow_picture_too() -> None:
-    assert "⋯1.65s⋯" in text(drawn(diagram(sent(300, 50, 0, 1), now=2_000), width=44))[-1]
+    assert " +1.65s " in text(drawn(diagram(sent(300, 50, 0, 1), now=2_000), width=44))[-1]
 
 
 def test_upkeep_in_a_long_silence_is_no_crowd() -> None:

@@ -87,14 +87,14 @@ class MetricTable(LineList):
         value, rival, unit = min(value, most), min(rival, most), min(unit, 14)
         theory = min(theory, max(_VALUE, width // 4))
         rest = width - label - value - unit - 4 - (rival + _BETWEEN if rival else 0)
+        missing = names - label
         self._before_theory = _THEORY
         if theory:
-            if rest - theory - len(_THEORY) < _SPARK[0]:
+            if rest - theory - len(_THEORY) < _SPARK[0] + missing:
                 self._before_theory = _THEORY_SHORT
-            if rest - theory - len(_THEORY_SHORT) < (_SPARK[0] if rival else 0):
+            if rest - theory - len(_THEORY_SHORT) < (_SPARK[0] if rival else missing):
                 theory, self._before_theory = 0, ""  # two courses say more than the words of a theory, and names, too
             rest -= theory + len(self._before_theory)
-        missing = names - label
         if missing > rest:  # a figure says less without its name than without its unit, unless that is a symbol
             symbol = max([len(one.unit) for one in self._metrics if len(one.unit) <= SYMBOL], default=0)
             rest, unit = rest + unit - symbol + (unit > 0 and not symbol), symbol

@@ -190,7 +190,7 @@ def _draw_ground(sheet: Sheet, plan: SpaceTimeLayout, rows: int) -> None:
     sheet.put(ends, rows + 1, words, "title!")
     for fold in axis.folds:
         start, end = max(left, plan.column(fold.start) + 1), plan.column(fold.end)
-        length, words = fold.end - fold.start, f"{FOLD}{brief_duration(fold.end - fold.start)}{FOLD}"
+        length, words = fold.end - fold.start, f" +{brief_duration(fold.end - fold.start)} "
         if end - start < 2:
             continue
         sheet.ground(start, 1, end - start, rows, "plain~4")
