@@ -340,3 +340,10 @@ def test_a_kind_is_not_named_twice_at_the_cost_of_another() -> None:
     sim.run(until=0.4)
     lines = compose(stage(sim).parts, 78, 18).lines
     assert "appended" in "".join(text for line in lines for text, _ in line)
+
+
+def test_a_leader_that_is_cut_off_is_seen_to_go_on_sending() -> None:
+    sim = launch("raft", {"rate": 20}, 1, "at 1s partition leader | *")
+    sim.run(until=4)
+    lines = compose(stage(sim).parts, 198, 36).lines
+    assert "✕" in "".join(text for line in lines for text, _ in line)

@@ -32,7 +32,7 @@ LEGEND = (
     MatrixCell("·", "silent", "dim"),
     MatrixCell("◐", "promised", "warn"),
     MatrixCell("✕", "refuses", "bad"),
-    MatrixCell("●", "accepted", "accent"),
+    MatrixCell("■", "accepted", "accent"),
     MatrixCell("★", "chosen", "good"),
     MatrixCell("○", "other value", "warn"),
 )

@@ -144,7 +144,7 @@ def _flight(plan: SpaceTimeLayout, one: Passage) -> Flight | None:
         return None
     kind = plan.kinds.get(one.kind) or plan.kinds.setdefault(one.kind, MessageKind(one.kind))
     is_gone = one.fate in GONE
-    if kind.quiet and (is_gone or axis.is_folded(one.sent, one.due)):
+    if kind.quiet and axis.is_folded(one.sent, one.due):
         return None
     x0, x1 = axis.at(one.sent), axis.at(one.due)
     y0, y1 = plan.height(one.source), plan.height(one.target)
@@ -234,7 +234,7 @@ def _draw_lines(
         level = 2 + (age >= AGES[0]) if chain else (age >= AGES[0]) + (age >= AGES[1])
         ink = f"{kind.tone}~{level}" if level else kind.tone
         if of.fate in GONE:
-            dots.stroke(x0, y0, x1, y1, f"bad~{max(1, level)}", 3, part=way)
+            dots.stroke(x0, y0, x1, y1, f"bad~{max(1, level)}", 3, 3 if kind.quiet else 1, part=way)
         elif kind.quiet:
             dots.stroke(x0, y0, x1, y1, ink, 2, 3, part=way)
         else:
