@@ -89,7 +89,7 @@ def test_what_is_broken_comes_before_all_else() -> None:
     sim.invariant_checker.broken["agreement"] = Broken(3_000_000, 41, "two blocks under number 4")
     found = headline(sim)
     assert (found.texts[-1], found.answer, found.index) == ("agreement is broken", "cause", 41)
-    assert found.texts[0] == "at 3.0s · agreement is broken: two blocks under number 4"
+    assert found.texts[0] == "at 3.00s · agreement is broken: two blocks under number 4"
 
 
 CUT = Headline(("the network is cut: 21 | 19 agents", "the network is cut", "cut"), "warn")

@@ -11,6 +11,7 @@ from engine.protocols.log import Log
 from engine.simulation import Simulation
 from engine.streams import Stream
 from engine.views.framing import Framer
+from engine.views.traffic import spacetime
 from scenarios.launch import launch
 from scenarios.raft.measures import leader, servers
 from scenarios.raft.messages import Snapshot, Vote
@@ -347,3 +348,10 @@ def test_a_leader_that_is_cut_off_is_seen_to_go_on_sending() -> None:
     sim.run(until=4)
     lines = compose(stage(sim).parts, 198, 36).lines
     assert "✕" in "".join(text for line in lines for text, _ in line)
+
+
+def test_a_lane_still_shows_that_its_server_was_down() -> None:
+    sim = launch("raft", BY_HAND, 1, "at 100ms campaign s1\nat 112ms crash s2\nat 135ms restart s2")
+    sim.run(until=0.15)
+    assert [lane.outages for lane in spacetime(sim, range(3)).lanes] == [(), ((112_000, 135_000),), ()]
+    assert any(ink.startswith("bad~3") for line in compose(stage(sim).parts, 198, 36).lines for _, ink in line)

@@ -207,6 +207,13 @@ def test_nobody_moves_when_one_is_crowned() -> None:
     assert before.spots == after.spots
 
 
+def test_a_gap_lies_between_the_sides_however_wide_the_margin() -> None:
+    view = make.network_view(2, 0)
+    layout = replace(view.layout, is_round=True, positions={0: (0.0, 0.5), 1: (0.4, 0.5)}, gaps=(0.2,))
+    placing = place(layout, view.nodes, 36, 10)
+    assert all(placing.spots[0][0] < x < placing.spots[1][0] for x in placing.gaps[0])
+
+
 def test_names_overlap_neither_one_another_nor_agents() -> None:
     view = make.network_view(60, 0)
     placing = place(view.layout, view.nodes, 98, 38)

@@ -24,7 +24,7 @@ from widgets.kit import glyphs
 from widgets.kit.canvas import BRAILLE, DOT_BITS
 from widgets.kit.drawing import Drawing
 from widgets.kit.motion import STOPS, distance, nearest_towards, progress
-from widgets.kit.placing import Placing, Spot, candidates, gaps_of, name_text, place, shortened
+from widgets.kit.placing import Placing, Spot, candidates, name_text, place, shortened
 from widgets.kit.strips import LeanStrip, Piece
 from widgets.kit.text import cells, clean, fit
 from widgets.kit.viewport import LIT
@@ -198,7 +198,7 @@ class NetworkPane(Drawing, can_focus=True):
         self._placing = placing = place(layout, view.nodes, width, height - below)
         if self.selected in placing.spots and self.selected not in placing.names:
             self._name_chosen(self.selected, width, height - below)
-        gaps = self._draw_gaps(width, height)
+        gaps = self._draw_gaps(height)
         for x, y, text in placing.heads:
             self._write(x, y, text, "title")
         self._draw_agents(placing.spots)
@@ -224,10 +224,10 @@ class NetworkPane(Drawing, can_focus=True):
                 places, key=lambda at: sum((at[0] + n, at[1]) in taken for n in range(cells(at[2])))
             )
 
-    def _draw_gaps(self, width: int, height: int) -> set[int]:
+    def _draw_gaps(self, height: int) -> set[int]:
         """What a partition has torn is hatched; returns the columns."""
         columns: set[int] = set()
-        for gap in gaps_of(self._view.layout, width):
+        for gap in self._placing.gaps:
             for x in gap:
                 columns.add(x)
                 for y in range(height):

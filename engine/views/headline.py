@@ -53,7 +53,7 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         more = f" ({len(broken)} are broken)" if len(broken) > 1 else ""
         brief = f"{name} is broken"
         told = [f"{brief}: {detail}{more}" for detail in dict.fromkeys([first.detail, first.detail.split("; ")[0]])]
-        dated = f"at {first.time / SECOND:,.1f}s · {told[0]}"  # which may be over by now
+        dated = f"at {first.time / SECOND:,.2f}s · {told[0]}"  # which may be over by now
         yield Headline((dated, *told, f"{brief}{more}", brief), "bad", BROKEN, "cause", first.index)
     if sim.failures:
         first_failure = sim.failures[0]

@@ -234,6 +234,7 @@ class TimeLane(Struct, frozen=True):
     leads: bool = False
     down: int = -1  # since when it is down, µs; −1 while it is up
     group: int = 0  # lanes that reach one another share a group
+    outages: tuple[tuple[int, int], ...] = ()  # from when to when it was down before, µs
 
 
 class TimeMark(Struct, frozen=True):

@@ -121,17 +121,18 @@ def spacetime(
     if sim.network.cuts:
         groups = {agent: number for number, group in enumerate(sim.reachability().groups) for agent in group}
     cut = sim.network.outages[-1].start if sim.network.cuts else -1
+    recent = list(takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)))[::-1]
     found = [
         TimeMark(note.time, note.agent, *sign)
-        for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes))
+        for note in recent
         if note.agent in on and (sign := _sign(sim, note, marks)) is not None
-    ][::-1]
-    down = _down_since(sim, lanes)
+    ]
+    down, outages = _down_since(sim, lanes), _outages(recent)
     tracks = []
     for agent in lanes:
         words, tone, leads = _title(sim, agent) if notes is None else notes.get(agent, ("", "dim", False))
-        state, fell = sim.health(agent), down.get(agent, -1)
-        tracks.append(TimeLane(agent, sim.names[agent], state, words, tone, leads, fell, groups.get(agent, 0)))
+        state, fell, before = sim.health(agent), down.get(agent, -1), outages.get(agent, ())
+        tracks.append(TimeLane(agent, sim.names[agent], state, words, tone, leads, fell, groups.get(agent, 0), before))
     return SpaceTime(
         "messages", tuple(tracks), tuple(passages), tuple(found), tuple(kinds), sim.now, window, cut, len(present)
     )
@@ -144,6 +145,17 @@ def _down_since(sim: Simulation, agents: Sequence[int]) -> dict[int, int]:
         if note.kind in ("crash", "failed") and note.agent in down:
             down[note.agent] = note.time
     return down
+
+
+def _outages(notes: Sequence[Noted]) -> dict[int, tuple[tuple[int, int], ...]]:
+    """From when to when agents were down that have started again; from 0 where the notes begin later."""
+    fell, found = dict[int, int](), dict[int, tuple[tuple[int, int], ...]]()
+    for note in notes:
+        if note.kind in ("crash", "failed"):
+            fell[note.agent] = note.time
+        elif note.kind == "restart":
+            found[note.agent] = (*found.get(note.agent, ()), (fell.get(note.agent, 0), note.time))
+    return found
 
 
 def kinds_of(sim: Simulation) -> Sequence[MessageKind]:

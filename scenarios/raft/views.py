@@ -25,12 +25,12 @@ CROWD = 6  # candidates of whom hardly any wins
 POWERLESS, ELECTING = 52, 50  # ranks of headlines
 
 KINDS = (
-    MessageKind("ask", "◇", "plain"),
+    MessageKind("ask", "▸", "plain"),
     MessageKind("request-vote", "△", "warn"),
-    MessageKind("vote", "▲", "warn"),
+    MessageKind("vote", "▼", "warn"),
     MessageKind("append-entries", "■", "accent"),
     MessageKind("appended", "□", "good"),
-    MessageKind("answer", "◆", "plain"),
+    MessageKind("answer", "◂", "plain"),
     MessageKind("install-snapshot", "▣", "violet"),
     MessageKind("timeout-now", "♛", "violet"),
     MessageKind("heartbeat", "·", "dim", quiet=True),

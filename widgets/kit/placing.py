@@ -34,6 +34,7 @@ class Placing(NamedTuple):
     heads: tuple[tuple[int, int, str], ...]  # of clusters
     crowds: dict[Spot, tuple[int, ...]]
     gathered: bool  # in clusters
+    gaps: tuple[range, ...] = ()  # the columns of each that a partition has torn
 
 
 def place(layout: Layout, nodes: tuple[NetworkNode, ...], width: int, height: int) -> Placing:
@@ -47,17 +48,21 @@ def place(layout: Layout, nodes: tuple[NetworkNode, ...], width: int, height: in
     if layout.is_round:  # the names stand around the circle
         bare = max((cells(name_text(replace(node, label=""))) for node in nodes), default=0)
         kept = bare + 2 * (len(nodes) <= _INSIDE)  # for a sign, or all would move whenever a crown comes or goes
-        margin += max([kept, *[cells(name_text(node)) for node in nodes]]) if bare * _AROUND < width else 0
+        longest = max([kept, *[cells(name_text(node)) for node in nodes]])
+        margin += min(longest, width // _AROUND) if bare * _AROUND < width else 0
     spots = _spread(layout.positions, width, height, margin)
     most = _WRITTEN[0 if layout.edges else 1] * width * height
-    hatched = {(x, y) for gap in gaps_of(layout, width) for x in gap[1:-1] for y in range(height)}
-    return Placing(spots, _name(nodes, spots, hatched, width, height, most, outwards=layout.is_round), (), {}, False)
+    gaps = _gaps(layout, width, margin)
+    hatched = {(x, y) for gap in gaps for x in gap[1:-1] for y in range(height)}
+    names = _name(nodes, spots, hatched, width, height, most, outwards=layout.is_round)
+    return Placing(spots, names, (), {}, False, gaps)
 
 
-def gaps_of(layout: Layout, width: int) -> list[range]:
-    """The columns of each gap that a partition has torn."""
+def _gaps(layout: Layout, width: int, margin: int = 1) -> tuple[range, ...]:
+    """Within the same margins as the agents, or those of a small side would stand in the gap."""
     reach = 2 if width >= _HATCH else 1
-    return [range(x - reach, x + reach + 1) for x in [round(gap * (width - 1)) for gap in layout.gaps]]
+    middles = [_to_cell((gap, 0.0), width, 1, margin)[0] for gap in layout.gaps]
+    return tuple([range(x - reach, x + reach + 1) for x in middles])
 
 
 def shortened(nodes: tuple[NetworkNode, ...]) -> tuple[NetworkNode, ...]:
@@ -247,7 +252,7 @@ def _gather(layout: Layout, width: int, height: int) -> Placing:
         waiting = still
         turn += 1
     shared = {spot: group for spot, group in crowds.items() if len(group) > 1}
-    return Placing(spots, {}, tuple(heads), shared, True)
+    return Placing(spots, {}, tuple(heads), shared, True, _gaps(layout, width))
 
 
 @lru_cache(maxsize=4)

@@ -14,7 +14,7 @@ from msgspec.structs import astuple
 
 from engine.duration import SECOND, brief_duration
 from engine.views.passages import Passage
-from engine.views.stage import MessageKind, SpaceTime
+from engine.views.stage import MessageKind, SpaceTime, TimeLane
 from widgets.kit.glyphs import CROWN, FOLD, HEALTH, HEALTH_TONE
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import clean, clip, seconds
@@ -220,14 +220,8 @@ def _draw_lines(
         y = 4 * row + 1
         if lane is None:
             dots.stroke(0, y, now, y, "dim~3", 1, 3)
-            continue
-        end = now if lane.down < 0 else plan.along(lane.down)
-        crowned = min(end, plan.along(_crowned(plan.part, lane.id))) if lane.leads else end
-        dots.stroke(0, y, crowned, y, f"@{lane.id}~3", 1, 2)
-        if crowned < end:
-            dots.stroke(crowned, y, end, y, f"@{lane.id}~3", thick=2)
-        if end < now:
-            dots.stroke(end, y, now, y, "bad~3", 1, 6)
+        else:
+            _draw_lane(dots, plan, lane, y)
     thick = 2 if sum(one.x1 > (1 - AGES[0]) * now for one in flights) <= BROAD else 1
     for of, x0, y0, x1, y1, way, glyph, _ in map(astuple, flights):
         kind, age = plan.kinds[of.kind], 1 - x1 / now
@@ -245,6 +239,21 @@ def _draw_lines(
         for one in chain.values():
             lit.stroke(one.x0, one.y0, one.x1, one.y1, "chosen!", thick=2, part=one.part)
         lit.onto(sheet, plan.left, 1)
+
+
+def _draw_lane(dots: Dots, plan: SpaceTimeLayout, lane: TimeLane, y: int) -> None:
+    """Double since it leads, and sparse wherever it was down."""
+    start, now = 0.0, 2.0 * plan.across
+    crowned = plan.along(_crowned(plan.part, lane.id)) if lane.leads else now
+    outages = [(plan.along(fell), plan.along(rose)) for fell, rose in lane.outages]
+    for end, again in (*outages, (now if lane.down < 0 else plan.along(lane.down), now)):
+        double = max(start, min(end, crowned))
+        dots.stroke(start, y, double, y, f"@{lane.id}~3", 1, 2)
+        if double < end:
+            dots.stroke(double, y, end, y, f"@{lane.id}~3", thick=2)
+        if end < again:
+            dots.stroke(end, y, again, y, "bad~3", 1, 6)
+        start = again
 
 
 def _crowned(part: SpaceTime, agent: int) -> int:
