@@ -873,7 +873,7 @@ def test_a_course_is_drawn_from_nothing_as_in_its_picture() -> None:
 
     assert first_dot(1.9, 4.0) == 0x04  # the third row: 1.9 of 4, from nothing
     assert first_dot(2.1, 4.0) == 0x02
-    assert draw_course((), (), 3) == [("···", "faint")]
+    assert draw_course((), (), 3) == [("   ", "faint")]
 
 
 async def test_narration_keeps_the_newest_sentence_in_sight() -> None:
