@@ -280,7 +280,8 @@ def test_names_keep_the_number_that_tells_them_apart() -> None:
 
 def test_a_label_says_as_much_as_there_is_room_for() -> None:
     one = arrow(7, 0, 1)
-    assert [label(one, room) for room in (20, 8, 7, 3, 1)] == ["vote(0,7)", "vote(0)", "vote(0)", "", ""]
+    assert [label(one, room) for room in (20, 8, 3, 1)] == ["vote(0,7)", "vote", "", ""]
+    assert label(arrow(700, 0, 1), 9) == "vote(0,…)"
 
 
 @pytest.mark.parametrize("width", [32, 36, 46, 57, 77])

@@ -12,7 +12,7 @@ from textual.message import Message
 from engine.views.panes import LogLine, LogView
 from widgets.kit.glyphs import EVENT_TONE, UNKNOWN, event_glyph
 from widgets.kit.linelist import LineList
-from widgets.kit.text import Line, cells, clean, count, fit, seconds
+from widgets.kit.text import Line, cells, clean, clip_words, count, fit, line_cells, seconds
 
 _BUDGET = 256  # lines looked at by the filter in one go
 _LEAST_KIND, _LONGEST_KIND = 9, 12  # columns of an event's kind
@@ -221,7 +221,7 @@ class LogPane(LineList):
             pieces += [("◂ " if line.peer else "  ", "dim"), (f"{peer} ", "plain")]
         if room <= self._kind and event_glyph(line.kind) == UNKNOWN:
             pieces.append((f"{clean(line.kind)} ", tone))
-        pieces.append((clean(line.summary), "plain" if tone == "dim" else tone))
+        pieces.append((clip_words(clean(line.summary), width - line_cells(pieces)), "plain" if tone == "dim" else tone))
         return pieces
 
     def on_line_list_activated(self, event: LineList.Activated) -> None:

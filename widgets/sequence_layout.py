@@ -489,7 +489,7 @@ def label(item: SequenceArrow, room: int) -> str:
     values = _values(kind, clean(item.summary))
     comma = ", " if any(value.endswith((" s", " ms", " µs")) for value in values) else ","  # 133,187 ms is one time
     for count in range(len(values), 0, -1):
-        text = f"{kind}({comma.join(values[:count])})"
+        text = f"{kind}({comma.join([*values[:count], '…'][: len(values)])})"
         if cells(text) <= room:
             return text
     return kind
