@@ -344,10 +344,10 @@ def test_a_legend_without_room_is_brief_rather_than_cut() -> None:
     assert "".join(text for text, _ in lines[1]).split() == ["⠤⠤", "found", "⠄⠄", "this", "one", "⠤", "theory"]
 
 
-def test_a_peak_stays_while_a_course_grows() -> None:
+def test_peaks_stay_while_a_course_grows() -> None:
     for since in range(10, 60):
-        found = list(at_columns([1.0] * 7 + [9.0] + [1.0] * since + [2.0], 8))
-        assert (found.count(9.0), found[-1]) == (1, 2.0)
+        found = list(at_columns([1.0, 5.0] + [1.0] * 12 + [9.0] + [1.0] * since + [2.0], 8))
+        assert (found.count(5.0), found.count(9.0), found[-1]) == (1, 1, 2.0)
 
 
 def test_a_spark_ends_at_the_last_value() -> None:

@@ -268,8 +268,8 @@ class SequenceLayout:
             size = cells(name)
             at = max(free, min(self.column[lane.id] - size // 2, end - size))
             free = at + size + 1
-            strong = "!" if lane.id in self.view.chosen and len(self.view.chosen) == 1 else ""
-            canvas.write(at, name, f"@{lane.id}{strong}")
+            is_chosen = lane.id in self.view.chosen and len(self.view.chosen) == 1
+            canvas.write(at, name, "chosen!" if is_chosen else f"@{lane.id}")
             if sick:
                 canvas.write(at + size - 1, sick, "dim" if lane.gone else HEALTH_TONE[lane.health])
         return canvas.line()

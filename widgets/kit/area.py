@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
+from itertools import pairwise
 from math import ceil, isfinite
 
 from engine.views.tone import Tone
@@ -131,11 +132,10 @@ def _lighter(ink: str) -> str:
 
 
 def at_columns(values: Sequence[float], width: int) -> Iterable[float]:
-    """The value at the end of each of so many equal parts of the time that a course takes. Its peak is kept, which
-    would else come and go as the parts grow; but the last value is always that of now."""
-    size = len(values)
-    found = [values[(end - 1) // width] for end in range(size, size * width + 1, size)] if size else []
-    peak = max(filter(isfinite, values), default=None) if size > width else None
-    if peak is not None and peak not in found and (at := values.index(peak) * width // size) < width - 1:
-        found[at] = peak
-    return found
+    """The highest value in each of so many equal parts of the time that a course takes: with any other, peaks would
+    come and go as the parts grow. But the last value is always that of now."""
+    if not values:
+        return []
+    ends = [ceil(len(values) * part / width) for part in range(width)]
+    parts = [values[min(start, end - 1) : end] for start, end in pairwise(ends)]
+    return [*[max(filter(isfinite, part), default=part[-1]) for part in parts], *values[-1:]]
