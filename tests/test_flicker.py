@@ -13,8 +13,7 @@ from textual.widget import Widget
 
 from app.screens.live import CROWD, LiveScreen
 from engine.duration import NEVER, SECOND
-from engine.views.lifelines import Lifelines
-from engine.views.stage import Journeys, SpaceTime, Spread
+from engine.views.stage import Journeys, Lifelines, SpaceTime, Spread
 from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
 from tests.app_fixtures import playing, settle, shown

@@ -9,7 +9,7 @@ from rich.cells import cell_len
 
 from app.keys import BY_ID, Action
 from app.screens.key_hints import GAP, Hint, KeyHints, key_of
-from widgets.kit.text import Line, clean, clip, line_cells
+from widgets.kit.text import Line, clean, clip, clip_words, line_cells
 
 MARK, BETWEEN = "▌", " · "
 LEAST_FACT = 8  # cells below which a fact is left out
@@ -64,9 +64,6 @@ class SelectionLine(KeyHints):
         elsewhere = {*ON_UP, *ON_DOWN, *actions, *self._idle}
         name = clip(clean(name), width // 3)
         room = width - cell_len(f"{MARK} {name}") - sum(key.width for key in keys[:3]) - 2 * GAP - LEAST_REST
-        needed = max(self._widest_fact, cell_len(fact.partition(BETWEEN)[0]))
-        if LEAST_FACT <= room < needed <= room + sum(key.width for key in keys[2:3]):  # rather a key less than cut
-            room = needed
         fact = whole(clean(fact), min(MOST_FACT, room)) if room >= LEAST_FACT else ""
         self._widest_fact = max(cell_len(fact), min(self._widest_fact, room))
         fact += " " * (self._widest_fact - cell_len(fact))
@@ -102,4 +99,4 @@ def whole(text: str, width: int) -> str:
     """As many of the parts of a text, between `·`, as fit; the first one is cut where it does not."""
     while cell_len(text) > width and BETWEEN in text:
         text = text.rpartition(BETWEEN)[0]
-    return clip(text, width)
+    return clip_words(text, width)

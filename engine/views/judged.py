@@ -24,7 +24,9 @@ def broken_promise(sim: Simulation) -> Lifelines | None:
     wrong, start = misfit.operation, around[0].invoked
     lines = tuple([_line(sim, one, misfit) for one in around])
     title = f"{name}: ✕ {wrong}, {misfit.why}"
-    return Lifelines(title, LEGEND, lines, wrong.returned, round(MARGIN * (wrong.returned - start)))
+    head = "1 2 … an order" if any(one.number in misfit.order for one in around) else ""
+    window, widest = round(MARGIN * (wrong.returned - start)), max(len(head), *[len(line.note) for line in lines])
+    return Lifelines(title, LEGEND, lines, wrong.returned, window, head=head, note_width=widest)
 
 
 def _line(sim: Simulation, one: Operation, misfit: Misfit) -> Lifeline:

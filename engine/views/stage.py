@@ -353,6 +353,7 @@ class Lifelines(Struct, frozen=True):
     others: tuple[int, ...] = ()  # how many agents without a line are at what, by the entries of the legend
     head: str = ""  # of the column of notes
     notes: tuple[tuple[str, Tone], ...] = ()  # what there is to say of all, most important first
+    note_width: int = 0  # cells that the notes of its lines need, where they never change and must not be cut
 
 
 class Stay(Struct, frozen=True):

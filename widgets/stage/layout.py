@@ -209,7 +209,7 @@ def _cached(part: StagePart, width: int, height: int, viewport: Viewport, drawn:
     if kept is not None and kept[0] == made_of:
         return kept[1]
     has_scarce_rows = viewport.is_playing and isinstance(part, (Board, Journeys, Lifelines))
-    seen = kept[2][-LATELY:] if kept and has_scarce_rows else []
+    seen = kept[2][-LATELY:] if kept and has_scarce_rows and kept[0][1:3] == (width, height) else []
     if seen:
         viewport = viewport._replace(displaced=frozenset.union(*seen) - seen[-1])
     picture = kinds.draw(part, width, height, viewport)

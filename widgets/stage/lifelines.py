@@ -105,6 +105,8 @@ def _columns(part: Lifelines, width: int, above: int) -> tuple[int, int]:
     names = [min(NAME, cells(clean(line.name))) for line in part.lines]
     names += [max(cells(_value(curve)), cells(f"999 {curve.label}")) + 2 for curve in part.curves if above]
     gutter = max(names, default=0) + 1
+    if part.note_width:
+        return gutter, min(part.note_width + 2, width // 2)
     spare, least = width - gutter - ROOMY, min(NOTE, width // 5) + 2
     return gutter, max(least, min(spare, GOOD_NOTE + 2)) if spare >= least else 0
 

@@ -155,7 +155,9 @@ def _flight(plan: SpaceTimeLayout, one: Passage) -> Flight | None:
             edge += 1 if y0 < y1 else -1
         stops = max(0.05, min(1.0, (edge - y0) / (y1 - y0)))
     elif one.fate in ("lost", "cut"):
-        stops = STOPS
+        between = set(range(min(y0, y1) // 4, max(y0, y1) // 4)).difference(row_of.values())  # rows without a lane
+        ways = [(4 * row + 1 - y0) / (y1 - y0) for row in sorted(between)]
+        stops = min(ways, key=lambda way: abs(way - STOPS), default=STOPS)
     come = (axis.time - one.sent) / max(1, one.due - one.sent)
     way = min(come, stops)
     x, moves = x0 + (x1 - x0) * way, come < stops
