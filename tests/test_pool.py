@@ -155,7 +155,7 @@ def test_what_has_no_room_is_counted() -> None:
 def test_a_worker_can_be_clicked_where_its_tile_is() -> None:
     items = pool.items(SMALL, 90, 12)
     assert [item.key for item in items] == [worker.name for worker in WORKERS]
-    assert items[1][:3] == (2, 34, 31)
+    assert (items[1].y, items[1].x, items[1].width) == (2, 34, 31)
     lines = drawn(SMALL, 90, 12)
     assert all(lines[item.y][item.x :].startswith(item.key) for item in items)
 
