@@ -11,7 +11,6 @@ from app.travel import prefetching as filling
 from app.travel.history import CHUNK, History
 from app.travel.prefetching import CheckpointPrefetcher
 from engine.duration import NEVER
-from engine.history.checkpoints import DEEPEST
 from scenarios.launch import launch
 from tests.app_fixtures import Clock
 
@@ -104,11 +103,11 @@ def test_a_checkpoint_is_kept_as_its_difference_from_the_one_before() -> None:
     sim = launch("raft", {}, 1, record=True)
     sim.run_to(NEVER, 5_000)
     packed, depths = sim.checkpoint().packed(), []
-    for _ in range(DEEPEST + 1):
+    for _ in range(21):
         sim.run_to(NEVER, 100)
         whole = sim.checkpoint()
         packed = whole.packed(packed)
         depths.append(packed.depth)
         assert packed.unpacked() == whole.data
         assert packed.size < whole.packed().size / 2 or not packed.base
-    assert depths == [*range(1, DEEPEST + 1), 0]
+    assert depths == [1, 2, 3, 4, 5, 1, 2, 3, 4, 5, 2, 3, 4, 5, 3, 4, 5, 4, 5, 5, 0]

@@ -25,6 +25,7 @@ from engine.views.panes import Landmark, TimelineView
 
 LEAST = 0.02  # seconds of running between two checkpoints, at least
 WORTH = 20  # and at least so many times what the last one took to make
+SMOOTHING = 12  # checkpoints over which what is measured of them is averaged
 CHUNK = 2_048  # events between two looks at what is worth seeing, of which the run remembers 4,096
 
 
@@ -58,7 +59,9 @@ class History:
         """Seconds that the last checkpoint took."""
         self._ran = 0.0  # seconds of running since then
         self.rate = 0.0
-        """Events a second, when last measured."""
+        """Events a second of late."""
+        self.usually_spent = 0.0
+        """Seconds that checkpoints took of late. One measurement can be off by half."""
         self._near = 0  # the event of the last checkpoint on the way to here
         self._given = 0  # how many commands of the branch have been given
         self.raised: BaseException | None = None
@@ -405,8 +408,9 @@ class History:
         if near > self._near:  # one was taken here before
             self._near, self._ran = near, 0.0
         else:
-            self.rate = (sim.events - self._near) / self._ran
+            self.rate = _smoothed(self.rate, (sim.events - self._near) / self._ran)
             self.take_checkpoint()
+            self.usually_spent = _smoothed(self.usually_spent, self.spent)
 
     def take_checkpoint(self, *, after: Checkpoint | None = None) -> Checkpoint:
         """Take a checkpoint; packed, if it comes soon `after` one of the tree's."""
@@ -419,6 +423,10 @@ class History:
         self.tree.add_checkpoint(SavedCheckpoint(checkpoint, self.branch.number, self._given))
         self.spent, self._ran = self.clock() - began, 0.0
         return checkpoint
+
+
+def _smoothed(mean: float, value: float) -> float:
+    return mean + (value - mean) / SMOOTHING if mean else value
 
 
 def _index(mark: Landmark) -> int:

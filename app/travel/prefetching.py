@@ -12,14 +12,13 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from app.travel.branches import Branch
-from app.travel.history import CHUNK, History
+from app.travel.history import CHUNK, SMOOTHING, History
 from engine.duration import NEVER
 from engine.history.checkpoints import Checkpoint
 
 WAY = 0.015  # seconds from a checkpoint to any moment, at which nobody waits
 MEMORY = 180_000_000  # bytes of checkpoints up to which more are taken
 MARGIN = 1.04  # by which they may turn out larger than is thought
-SMOOTHING = 12  # checkpoints over which their size is averaged
 UNSEEN = 0.008  # seconds that nobody sees between two frames
 CLOSEST = 256  # events between two checkpoints at least, however slow they are
 SHORT = 5_000  # events of a run that needs none
@@ -102,7 +101,7 @@ class CheckpointPrefetcher:
         """Events between two checkpoints where memory is no concern. Going back to one takes about as long as taking
         it did, and the rest of the way is for running; but more of them would not shorten a way that is all return."""
         history = self._history
-        return max(CLOSEST, round(max(WAY - history.spent, WAY / 2) * history.rate))
+        return max(CLOSEST, round(max(WAY - history.usually_spent, WAY / 2) * history.rate))
 
     def _spacing(self, gaps: Sequence[_Gap]) -> int:
         """How close checkpoints can lie in all these gaps, with the memory that is left."""

@@ -37,6 +37,8 @@ class Checkpoint(Struct, frozen=True):
     is_packed: bool = False
     base: Checkpoint | None = None
     """An earlier one, without which it cannot be unpacked: it holds only what differs."""
+    is_head: bool = True
+    """Whether it begins a row, in which each is the difference from the one before."""
 
     @property
     def size(self) -> int:
@@ -48,16 +50,22 @@ class Checkpoint(Struct, frozen=True):
         """How many others have to be unpacked first."""
         return self.base.depth + 1 if self.base else 0
 
+    @property
+    def _head(self) -> Checkpoint:
+        return self if self.is_head or not self.base else self.base._head
+
     def packed(self, near: Checkpoint | None = None) -> Checkpoint:
         """The same in a third of the memory or so, which is read almost as quickly. As its difference from one that is
-        `near`, it takes a half to a quarter of that."""
+        `near`, it takes a half to a quarter of that. Where that one's row cannot grow, it heads a shorter one, as
+        the difference from the last head: so only one in twenty is whole."""
         if self.is_packed:
             return self
         from zstandard import ZstdCompressor  # which most runs never need
 
-        base = near if near and near.is_packed and near.depth < DEEPEST else None
+        bases = (near, near._head) if near and near.is_packed else ()
+        base = next((one for one in bases if one.depth < DEEPEST), None)
         data = ZstdCompressor(LEVEL, _dictionary(base)).compress(self.data)
-        return Checkpoint(self.index, self.time, data, is_packed=True, base=base)
+        return Checkpoint(self.index, self.time, data, is_packed=True, base=base, is_head=not base or base is not near)
 
     def unpacked(self) -> bytes:
         """What `write` gave."""

@@ -25,7 +25,7 @@ from engine.views.calls import calls
 from engine.views.causes import causes_of
 from engine.views.details import detail_of
 from engine.views.expectation import measured, measured_stage
-from engine.views.headline import headline
+from engine.views.headline import headline, why_over
 from engine.views.judged import broken_promise, operation_named
 from engine.views.layout import make_layout
 from engine.views.log import LogLines, log_line
@@ -140,7 +140,7 @@ class Framer:
             "waiting": tuple(
                 one["name"] for one in report if not one["holds"] and (one["kind"] != "safety" or one["holds"] is None)
             ),
-            "over": "" if self.is_led and not self.sim.failure_count else self.sim.over,
+            "over": "" if self.is_led and not self.sim.failure_count else why_over(self.sim),
         }
 
     def agents(self) -> AgentsView:

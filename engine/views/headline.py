@@ -10,6 +10,7 @@ from engine.events import IN_FLIGHT, KIND, MESSAGE
 from engine.history.describe import kind_of, plural
 from engine.history.landmarks import plain_landmark, teller
 from engine.simulation import Simulation
+from engine.views.kept import kept_while, moment_of
 from engine.views.panes import Headline, NarrationLine
 from engine.views.story import plain_story, tell
 
@@ -40,6 +41,12 @@ def headline(
     )
 
 
+@kept_while(lambda sim: (moment_of(sim), len(sim.pending), sim.failure_count))
+def why_over(sim: Simulation) -> str:
+    """`sim.over`, which may look at every agent, once for header and headline."""
+    return sim.over
+
+
 def overdue(sim: Simulation, invariant: str) -> Headline | None:
     """What a liveness invariant still lacks, for whoever has waited long enough; the run itself cannot know that."""
     missing, brief = sim.invariant_checker.outstanding().get(invariant), f"{invariant} has not come true"
@@ -59,7 +66,7 @@ def _headlines(sim: Simulation) -> Iterator[Headline]:
         first_failure = sim.failures[0]
         who = first_failure.agent or "the scenario"
         yield Headline((f"{who} has failed: {first_failure.error}", f"{who} has failed"), "bad", FAILED)
-    if over := sim.over:
+    if over := why_over(sim):
         yield Headline((f"done: {over}", f"done: {over.partition('; ')[0]}", "done"), "good", ENDED, "over")
     if sim.network.cuts:
         groups = sorted([len(group) for group in sim.reachability().groups], reverse=True)

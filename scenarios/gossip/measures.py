@@ -21,7 +21,7 @@ from scenarios.gossip.params import GossipParams
 def live_agents(sim: Simulation) -> Iterator[Gossiper]:
     """The agents that neither left nor are down, one by one."""
     is_alive = sim.lifecycle.is_alive
-    return (cast("Gossiper", agent) for agent in sim.agents if is_alive(agent.id))
+    return (agent for agent in cast("list[Gossiper]", sim.agents) if is_alive(agent.id))
 
 
 def live_count(sim: Simulation) -> int:

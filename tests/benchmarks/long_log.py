@@ -11,10 +11,10 @@ from tests.benchmarks.travel import MOMENTS, MOST_MEMORY, SIZES, Run
 BUSY = {"clients": 5, "rate": 1000.0}
 LOOKS, STRIDE = 20, 1_024  # times that the state is weighed; events between two looks at what is committed
 MOST_GROWTH = 1.25
-TURNS = 3  # that the two take, so that a slow spell of the machine is slow for both
+TURNS = 12  # that the two take, so that a slow spell of the machine is slow for both
 
 
-def measure(entries: int = 100_000, moments: int = MOMENTS) -> list[Figure]:
+def measure(entries: int = 100_000, moments: int = MOMENTS // 2) -> list[Figure]:
     """The size of the state along the run, and then CPU ms to moments drawn at random."""
     raft, sizes, logs = Run("raft", BUSY), [], []
     sim = raft.history.sim
