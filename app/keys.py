@@ -266,7 +266,7 @@ INSPECT: tuple[Action, ...] = (
     Action("inspect.beside", "d", "beside", "Two agents", "Another agent beside it; [ and ] choose which", LOOK, 2),
     Action("inspect.hold", "h", "hold", "Hold", "Keep it as it is now, beside what becomes of it", LOOK, 3),
     Action("inspect.copy", "y", "copy", "Copy", "Copy all that stands here, as text", LOOK, 8),
-    Action("inspect.pause", "space", "toggle_pause", "Pause", "Pause the run, or let it go on", TIME, 6),
+    Action("inspect.pause", "space", "toggle_pause", "Pause/go", "Pause the run, or let it go on", TIME, 6),
     Action("inspect.step", "full_stop", "step", "Step", "Let one event happen", TIME, 4, "."),
     Action("inspect.back", "comma", "back", "Back", "Go back to the moment before the last event", TIME, 7, ","),
 )

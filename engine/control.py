@@ -246,7 +246,7 @@ class Control:
         args: list[Any] = []
         for spec, value in zip(specs[command.name].args, command.values, strict=False):
             if spec.kind == "agent":
-                args.append(self._one(str(value)))
+                args.append(self._one(str(value), may_have_left=spec.may_have_left))
             else:
                 args.append(self.who(value) if isinstance(value, c.Selector) else value)
         try:
@@ -261,10 +261,10 @@ class Control:
         self._sim.failed(NOBODY, words)
         self._sim.note(None, "refused", {"text": words})
 
-    def _one(self, name: str) -> int:
+    def _one(self, name: str, *, may_have_left: bool = False) -> int:
         """The id of the agent with just this name, or of the only one of whom it is true."""
         agent = self._sim.ids.get(name)
-        if agent is not None and agent not in self._sim.lifecycle.left:
+        if agent is not None and (may_have_left or agent not in self._sim.lifecycle.left):
             return agent
         found = called(self._sim, name) or []
         if len(found) > 1:

@@ -213,10 +213,10 @@ def liveness(method: M) -> M:
     return _marked(lambda found: InvariantSpec(_label(found), "liveness", help_of(found), found.__name__))(method)
 
 
-def arg(kind: ArgKind, help: str, *choices: str) -> ArgSpec:
+def arg(kind: ArgKind, help: str, *choices: str, may_have_left: bool = False) -> ArgSpec:
     """An argument of a command, see `ArgSpec`; the method's signature says what it is called, and whether it may be
     left out."""
-    return ArgSpec("", kind, help, choices=choices)
+    return ArgSpec("", kind, help, choices=choices, may_have_left=may_have_left)
 
 
 def command(example: str, **args: ArgSpec) -> Callable[[M], M]:

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from engine.errors import CommandError
+from engine.history.causes import first_about
 from engine.protocols.log import Log
 from engine.simulation import Simulation
 from engine.streams import Stream
@@ -355,3 +356,23 @@ def test_a_lane_still_shows_that_its_server_was_down() -> None:
     sim.run(until=0.15)
     assert [lane.outages for lane in spacetime(sim, range(3)).lanes] == [(), ((112_000, 135_000),), ()]
     assert any(ink.startswith("bad~3") for line in compose(stage(sim).parts, 198, 36).lines for _, ink in line)
+
+
+def test_a_server_that_has_left_can_be_removed() -> None:
+    sim = launch("raft", {}, 1, "at 1s leave s1\nat 1.5s remove-server s1")
+    sim.run(until=2.5)
+    assert {one.members.voters for one in servers(sim) if one.id} == {(1, 2, 3, 4)}
+
+
+def test_an_entry_comes_from_the_request_of_a_client() -> None:
+    sim = launch("raft", {}, 1)
+    sim.run(until=2)
+    event = sim.trace.event(first_about(sim.trace, "entry 2"))
+    assert event is not None and event.summary.startswith("ask")
+
+
+def test_a_log_that_is_all_snapshot_says_so() -> None:
+    sim = launch("raft", {"snapshot_every": 1, "rate": 0.0}, 1)
+    sim.run(until=2)
+    lines = compose(sim.scenario.stage(sim).parts, 80, 20).lines
+    assert "".join(text for line in lines for text, _ in line).count("a snapshot up to 1") == 5

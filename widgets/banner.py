@@ -22,6 +22,7 @@ ASIDE = " · "
 NUMBER = re.compile(r"(?<![\w.,/-])\d{1,3}(?:,\d{3})*(?:\.\d+)?(?=(?:ms|s|%)?(?:[\s.,;:)]|$))")
 """A number that stands for itself, and is no part of a name such as a-07; nor a name itself, as 2285 is of a block."""
 SHARE = re.compile(rf"{NUMBER.pattern} of {NUMBER.pattern}")
+DATED = re.compile(rf"^(at [\d.,]+s){ASIDE}(.*)")  # the time stands first in a line, and aside in a banner
 CUT = "|"  # in a headline, between the sides of a partition
 CUT_DRAWN = ("  ╱", " ╱ ", "╱  ")
 
@@ -35,6 +36,7 @@ def compose_banner(headline: Headline, key: str, label: str, width: int) -> list
     ground = "" if is_quiet else f"/{headline.tone}~3"
     tone = "accent" if is_quiet else headline.tone
     texts = [clean(text) for text in headline.texts]
+    texts = [DATED.sub(rf"\2{ASIDE}\1", text) for text in texts]
     room = width - 4
     fitting = (found for text in texts for found in _with_numerals(text, tone, room))
     rows = next(fitting, None) or _in_words(texts, room)

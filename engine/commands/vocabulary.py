@@ -429,6 +429,7 @@ class ArgSpec(Struct, frozen=True):
     help: str = ""
     optional: bool = False
     choices: tuple[str, ...] = ()
+    may_have_left: bool = False  # whether an `agent` that is gone for good can be named
 
     @property
     def shown(self) -> str:

@@ -58,6 +58,7 @@ class Paxos(Scenario):
         Column("votes", "votes", "right", 5, "slots in which it has accepted a value"),
         Column("waits", "waits", "right", 5, "values that it still wants to have chosen"),
     )
+    phases = "prepare", "promise", "accept", "accepted"
     message_kinds = (
         MessageKind("prepare", "△", "warn"), MessageKind("promise", "▲", "warn"), MessageKind("accept", "□"),
         MessageKind("accepted", "■", "good"), MessageKind("refuse", "▽", "rose"), MessageKind("ask", "◇", "dim"),

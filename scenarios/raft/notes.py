@@ -57,7 +57,7 @@ class StepsDown(Note):
 class Received(Note):
     """A leader has put an entry into its log."""
 
-    index: int
+    entry: int  # its index, called as on the stage: so `w` finds where an entry came from
 
 
 class Overwrites(Note):

@@ -74,7 +74,8 @@ class Raft(Stores):
         """let a server stand for election now, as if it had waited long enough"""
         found = one_of(Server, sim, server)
         if not found.may_stand or found.standing == "leader" or not sim.lifecycle.is_up(server):
-            raise CommandError(f"{found.name} leads, is down or has no vote, so it cannot stand; name another server")
+            why = "is not up" if not sim.lifecycle.is_up(server) else "leads" if found.may_stand else "has no vote"
+            raise CommandError(f"{found.name} {why}, so it cannot stand; name another server")
         if self.params.reads == "lease" and found.has_leader:
             raise CommandError(
                 f"a leader's lease may rest on {found.name}, so it cannot stand; try transfer {found.name}"
@@ -86,7 +87,7 @@ class Raft(Stores):
         """let the leader hand over to another server"""
         leader, heir = leader_to_tell(sim), one_of(Server, sim, server)
         if heir is leader or not leader.members.has_vote(server):
-            raise CommandError(f"{heir.name} leads, or has no vote; name another server")
+            raise CommandError(f"{heir.name} {'leads' if heir is leader else 'has no vote'}; name another server")
         leader.transfer(server)
 
     @command("add-server")
@@ -94,7 +95,7 @@ class Raft(Stores):
         """start a further server, which asks to become a member"""
         sim.lifecycle.join("server")
 
-    @command("remove-server s1", server=arg("agent", "who goes"))
+    @command("remove-server s1", server=arg("agent", "who goes", may_have_left=True))
     def remove_server(self, sim: Simulation, server: int) -> None:
         """let the leader take a server's vote away"""
         found, wanted = one_of(Server, sim, server), leader_to_tell(sim).wanted
@@ -124,7 +125,7 @@ class Raft(Stores):
 
     @hears(notes.Received)
     def count_receipt(self, sim: Simulation, noted: Noted) -> None:
-        sim.meters.tables.setdefault("received", {})[noted.data.index] = (noted.time,)
+        sim.meters.tables.setdefault("received", {})[noted.data.entry] = (noted.time,)
 
     @hears(notes.Committed)
     def count_commit(self, sim: Simulation, noted: Noted) -> None:
@@ -301,6 +302,7 @@ class Raft(Stores):
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
     message_kinds = views.KINDS
+    phases = "request-vote", "vote", "ask", "append-entries", "appended", "answer"
     stage = staticmethod(views.stage)
     detail = staticmethod(views.detail)
     headlines = staticmethod(views.headlines)

@@ -150,7 +150,7 @@ def _told(sim: Simulation, server: Server, what: object) -> str:
     """What an entry says."""
     if isinstance(what, Command):
         argument = "" if what.argument is None else f" {what.argument}" if isinstance(what.argument, str) else (
-            f" {what.argument[0]} → {what.argument[1]}")  # fmt: skip
+            f" {what.argument[0] or 'nothing'} → {what.argument[1]}")  # fmt: skip
         return f"{what.call} {what.key}{argument} for {sim.name_of(what.client)}"
     return f"members {server.told(what)}" if isinstance(what, Membership) else "empty: the leader's first one"
 

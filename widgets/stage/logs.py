@@ -54,7 +54,12 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
             _draw_entry(sheet, row, index, x, y, size, leaders, chosen=key == viewport.selected)
             items.append(Hotspot(y, x, size - 1, key))
         if first > 1 and row.first + len(row.terms) <= first:
-            sheet.put(left, y, "◂ ends earlier", "dim")
+            sheet.put(
+                left,
+                y,
+                "◂ ends earlier" if row.terms or row.first == 1 else f"◂ a snapshot up to {row.first - 1:,}",
+                "dim",
+            )
         if row.matched >= first:  # below that entry, or in the gap behind it
             x = left + size * (row.matched - first)
             sheet.put(x if tall > 1 else x + size - 1, y + tall - 1, REACHED, "accent!")
