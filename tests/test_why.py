@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import Any
 
@@ -13,6 +14,7 @@ from textual.widgets import Static
 
 from app.screens.live import LiveScreen
 from app.screens.why import Reasons, WhyScreen, liars_behind
+from engine.duration import NEVER, SECOND
 from engine.events import IN_FLIGHT
 from engine.history.causes import BEGINNINGS, chain, in_words, is_cut_off, last_of
 from engine.history.trace import TraceEvent
@@ -21,7 +23,8 @@ from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.panes import NarrationLine, SequenceArrow
 from engine.views.sequence import sequence_of
-from tests.app_fixtures import NARROW, forward, live, playing, press, shown, toasts
+from scenarios.registry import SCENARIOS
+from tests.app_fixtures import NARROW, forward, live, playing, press, settle, shown, toasts
 from tests.engine_fixtures import MS, Do, S, hive, theatre
 from tests.test_widgets import bench, told
 from widgets.messages import MessagesPane
@@ -335,3 +338,25 @@ async def test_it_fits_a_small_terminal() -> None:
         assert box.contains_region(explained(pilot).query_one(Reasons).region)
         assert explained(pilot).query_one(Reasons).size.height >= 4
         assert "this began it" in shown(pilot.app)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("scenario", SCENARIOS)
+async def test_each_kind_of_thing_on_a_stage_has_a_cause(scenario: str) -> None:
+    async with playing({}, scenario=scenario, size=(200, 60)) as (screen, pilot):
+        for history in screen.driver.runs.histories:
+            history.go_on(round(14 * screen.scenario.default_speed * SECOND), NEVER)
+        screen.draw(everything=True)
+        await press(pilot, "3")
+        stage = screen._stage._stage
+        kinds = {re.sub(r"[0-9a-f]{8,}|\d+", "", item.key): item.key for item in reversed(stage._items)}
+        moving = [item.key for item in stage._items if item.key.startswith("message ")][-1:]  # where any is
+        unexplained = []
+        for key in (*kinds.values(), *moving):
+            stage._select(key)
+            await settle(pilot)
+            await press(pilot, "w")
+            if not screen._framer.causes and pilot.app.screen is screen:
+                unexplained.append(key)
+            await press(pilot, "escape")
+        assert kinds and not unexplained

@@ -6,11 +6,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.events import NOBODY, TARGET, TIME
-from engine.history.causes import Find, chain, first_about
+from engine.history.causes import Find, chain, first_about, last_of
 from engine.history.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.views.passages import Cause, Passage
-from engine.views.stage import Chain, Journeys, Lifelines, SpaceTime, Spread, StagePart, Tree
+from engine.views.stage import Chain, Election, Journeys, Lifelines, SpaceTime, Spread, StagePart, Tree
 
 MOST = 9  # steps: each has a digit
 BLOCKS = 4  # of a chain, up to the one that is asked about
@@ -30,6 +30,8 @@ def causes_of(sim: Simulation, picture: StagePart | None, key: str, index: int, 
         case Lifelines():
             begun = [(one.start, row.id) for row in picture.lines for one in row.stretches if key and one.name == key]
             index = (_event_at(sim, *begun[0]) if begun else 0) or index
+        case Election() if any(rule.name == key for rule in picture.rules):
+            index = last_of(sim.trace, picture.chair)
         case Tree() if node := picture.find(key):
             found = [step for event in node.events for step in _steps(sim, event, find)[-1:]]
         case SpaceTime():

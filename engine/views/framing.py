@@ -246,7 +246,8 @@ class Framer:
         except AUTHORS_FAULTS:  # where the stage stands, it is said why it cannot be drawn
             view = None
         parts = () if view is None else view.parts
-        picture = next((part for part in parts if not isinstance(part, Ledgers)), None)
+        pictures = [part for part in parts if isinstance(part, SpaceTime) and key.startswith("message ")] or parts
+        picture = next((part for part in pictures if not isinstance(part, Ledgers)), None)
         if operation := operation_named(self.sim, key):
             picture, index = None, max(operation.invoked_event, operation.returned_event)
         self.causes = causes_of(self.sim, picture, key, index, find)

@@ -530,6 +530,7 @@ class Election(Struct, frozen=True):
     legend: tuple[MatrixCell, ...] = ()
     note: str = ""  # beside the title
     is_final: bool = False  # winners are crowned; until then they only lead
+    chair: int = 0  # the agent whose count it is
 
 
 class BarRow(Struct, frozen=True):
