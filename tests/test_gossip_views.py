@@ -420,7 +420,7 @@ def test_a_row_tells_what_the_agent_knows() -> None:
     rows = {row.name: row for row in framer.agents().rows}
     cells = dict(zip([column.key for column in Gossip.columns], rows["a-03"].cells, strict=True))
     assert rows["a-03"].state == "knows"
-    assert cells["facts"] == "2" and cells["hot"] == "–"
+    assert cells["facts"] == "2" and cells["hot"] == ""
     assert 12.0 <= float(cells["heard"].removesuffix("s")) < 20.0
     assert int(cells["known"]) >= 3
     doubts = {name: row.cells[4] for name, row in rows.items()}

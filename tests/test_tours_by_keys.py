@@ -75,7 +75,7 @@ async def test_a_tour_is_played_by_its_keys(scenario: str, tour: Experiment, siz
             await do(pilot, step)
             if not guide.is_read:
                 latest = screen.sim.now + screen.sim.scenario.horizon * SECOND
-                await press(pilot, "T")  # hurry
+                await screen.run_action(BY_ID["tour.on"].action)  # hurry; a key might come too late, and go on
                 while not screen.driver.paused and screen.sim.now < latest:
                     await pilot.pause(0.02)
             assert guide.is_read, f"“{step.goal}” never comes"

@@ -34,7 +34,7 @@ _STANDINGS = {"loyal": "", "traitor": " ☠", "down": " ✕", "unheard": " ?"}
 
 def stage(sim: Simulation) -> StageView:
     """The tree, and who told whom what."""
-    given, legend = sim.params, " · ? unheard" if army(sim, "unheard") else ""
+    given, legend = sim.params, " · ? = unheard" if army(sim, "unheard") else ""
     title = f"{given.algorithm.upper()}({given.m}) among {given.generals} generals{legend}"
     return StageView(title, (tree(sim), spacetime(sim, sim.present()[:LANES], notes={})), height="low")
 

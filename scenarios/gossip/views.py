@@ -49,7 +49,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         agent,
         state,
         len(agent.facts),
-        len(agent.hot) if rumour else "–",
+        len(agent.hot) if rumour else "",
         "" if heard is None else f"{heard[0] / SECOND:.2f}s",
         len(agent.view),
         measures.distrusted_by(sim, agent.id) or "",
