@@ -16,7 +16,7 @@ from app.screens.dialogs import Dialog
 from app.screens.ticks import Ticks
 from app.travel.branches import Branch
 from engine.commands.vocabulary import ScheduledCommand
-from engine.duration import format_duration, parse_duration
+from engine.duration import brief_duration, format_duration, parse_duration
 from engine.errors import CommandError, ParameterError
 
 _EVENT = re.compile(r"(?:event\s*|#)\s*([0-9]{1,15})")
@@ -145,5 +145,5 @@ class ChooseDialog(Dialog):
 def in_words(branch: Branch) -> str:
     """A branch in one line: where it begins, what was done, how far it has come."""
     done = ", ".join(str(one.timed) for one in branch.given[branch.start.given :]) or "no command"
-    since = f"from {format_duration(branch.start.now)} of branch {branch.parent}" if branch.parent else "from the start"
-    return f"branch {branch.number}  {since} to {format_duration(branch.now)}: {done}"
+    since = f"from {brief_duration(branch.start.now)} of branch {branch.parent}" if branch.parent else "from the start"
+    return f"branch {branch.number}  {since} to {brief_duration(branch.now)}: {done}"

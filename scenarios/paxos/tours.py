@@ -19,7 +19,7 @@ TWO_PHASES = Experiment(
         ),
         Step(
             "three votes",
-            "Now p-1 asks them to accept ● its value.",
+            "Now p-1 asks them to accept ■ its value.",
             "decided",
             "“{value}” is chosen ★: a majority has accepted it. It took {took} from the promises.",
         ),
