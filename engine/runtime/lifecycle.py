@@ -33,7 +33,7 @@ from engine.views.tone import Health
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-MAX_NAME_ATTEMPTS = 100_000  # names to try for an agent that joins
+SPARE_NAME_ATTEMPTS = 1_000  # names to try for an agent that joins, besides one for each name that is taken
 DOWN = frozenset({Health.CRASHED, Health.FAILED})
 UP = Health.UP  # cached, because every frame tests every agent and enum lookups are slow
 
@@ -116,7 +116,7 @@ class Lifecycle:
         with errors_attributed_to(sim.scenario, "newcomer()"):
             role = sim.scenario.newcomer(role)
         with errors_attributed_to(sim.scenario, "next_name()"):
-            last = number + MAX_NAME_ATTEMPTS
+            last = number + len(sim.ids) + SPARE_NAME_ATTEMPTS
             while (name := sim.scenario.next_name(role, number)) in sim.ids:
                 number += 1
                 if number > last:
