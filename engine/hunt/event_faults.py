@@ -6,7 +6,7 @@ A fault affects the event's message, or an agent that takes part in the event.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from itertools import takewhile
+from itertools import islice, takewhile
 from typing import NamedTuple
 
 from engine.base.duration import MILLISECOND, ceil_div, format_duration
@@ -128,6 +128,15 @@ class EventFaults:
                 if sim.network.is_agent(agent) and agent not in sim.lifecycle.left:
                     yield from (_isolation(sim, agent, event[TIME], length) for length in self.outages)
 
+    def restart_before_next_event(self, sim: Simulation) -> Iterator[EventFault]:
+        """Yield a crash with an immediate restart of the agent that is about to receive a message.
+
+        A search that tries every event needs no such fault, because it restarts that agent after its previous event.
+        """
+        event = next_event(sim)
+        if event is not None and event[KIND] in DELIVERIES:
+            yield from islice(self.crashes(sim, event[TARGET]), 1)
+
     def _message_faults(self, sim: Simulation, event: Event) -> Iterator[EventFault]:
         due, target = event[TIME], event[TARGET]
         number = f"m{event[NUMBER]}"
@@ -162,7 +171,7 @@ def _isolation(sim: Simulation, agent: int, start: int, length: int) -> EventFau
     """
     name = sim.names[agent]
     end = start + length
-    partition = f"partition {quote(name)} | {_all_except(sim, agent)}"
+    partition = isolation_command(sim, agent)
     commands = [Fault(sim.now, partition)]
     others = [_partition_command(sim, cut) for cut in sim.network.cuts]
     for pending in sim.pending:
@@ -179,11 +188,12 @@ def _isolation(sim: Simulation, agent: int, start: int, length: int) -> EventFau
     return EventFault(sim.events, tuple(commands), end, description)
 
 
-def _all_except(sim: Simulation, agent: int) -> str:
-    """Return the selector of the agents from which `agent` is isolated."""
-    if not sim.scenario.hunt_roles:
-        return "*"
-    return ",".join([quote(sim.names[other]) for other in sim.others(agent) if is_target(sim, other)])
+def isolation_command(sim: Simulation, agent: int) -> str:
+    """Return the command that cuts `agent` off from all other agents that faults may affect."""
+    others = "*"
+    if sim.scenario.hunt_roles:
+        others = ",".join([quote(sim.names[other]) for other in sim.others(agent) if is_target(sim, other)])
+    return f"partition {quote(sim.names[agent])} | {others}"
 
 
 def _partition_command(sim: Simulation, cut: Cut) -> str:

@@ -37,9 +37,9 @@ class RoundSize(NamedTuple):
     local: int
 
 
-DEFAULT_ROUND = RoundSize(upfront=60, chains=10, local=8)
+DEFAULT_ROUND = RoundSize(upfront=60, chains=10, local=12)
 ROUND_WITH_OWN_STATE = RoundSize(upfront=5, chains=50, local=2)  # for a scenario that overrides `abstract_state`
-LOCAL_SHARE = 1 / 3  # of all runs and events; above it, a round has no local plans
+LOCAL_SHARE = 1 / 2  # of all events; above it, a round has no local plans
 FRONTIER_INTERVAL = 10  # every tenth chain plan starts from the corpus, and has several trials
 TITLE_INTERVALS = {"handover": 2, "late": 3}  # a round ends with one such plan for this many chain plans
 
@@ -77,7 +77,6 @@ class Hunter:
         self._rounds = 0
         self._corpus: dict[NotePair, CorpusEntry] = {}
         self._local = LocalCorpus(space.base, Stream(space.seed, LOCAL))
-        self._local_runs = 0
         self._local_events = 0
         self.runs = 0
         self.events = 0
@@ -119,7 +118,7 @@ class Hunter:
         return plans
 
     def _is_local_over_its_share(self) -> bool:
-        return self._local_runs > LOCAL_SHARE * self.runs or self._local_events > LOCAL_SHARE * self.events
+        return self._local_events > LOCAL_SHARE * self.events
 
     def _plan_numbers(self, per_round: int) -> range:
         return range(self._rounds * per_round, (self._rounds + 1) * per_round)
@@ -145,7 +144,6 @@ class Hunter:
             self.counterexample = result
         self._local.add(result)
         if result.strategy == LOCAL:
-            self._local_runs += 1
             self._local_events += result.events
         if result.strategy in (*TITLE_STRATEGIES, LOCAL):
             return  # it would change which schedules the other strategies continue

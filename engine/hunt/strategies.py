@@ -200,8 +200,8 @@ def _run_late_trials(setup: TrialSetup, plan: TrialPlan, stream: Stream) -> list
 
 
 def _run_local_trials(setup: TrialSetup, plan: TrialPlan, stream: Stream) -> list[TrialResult]:
-    """Enumerate further faults just after an unusual note. Until there is such a note, try random faults."""
-    if plan.entry is None or not can_run_locally(setup):
+    """Enumerate further faults at the steps of a recovery. If that is not possible, try random faults."""
+    if not can_run_locally(setup):
         return _run_random_trial(setup, plan, stream)
     return _up_to_violation(LocalSearch(setup, stream, plan.tries).trials(plan.entry))
 
@@ -265,5 +265,5 @@ STRATEGY_DESCRIPTIONS = {
     "frontier": "chains from a rare abstract state",
     "handover": "isolates an outgoing leader",
     "late": "delivers outdated messages",
-    LOCAL: "every fault just after a rare note",
+    LOCAL: "every fault at each recovery step",
 }

@@ -32,10 +32,13 @@ class Situation(NamedTuple):
 
     event: str
     """The agent's role, and the kinds of its message and notes."""
+    has_sent: bool
+    """Whether the agent sends a message at the event. This tells a granted request from an ignored one."""
     is_before_next: bool
     """Whether the fault precedes the delivery of a message, or else follows an event."""
     trigger: str
-    """The kind of the latest unusual note or message. It is empty if the event itself is unusual."""
+    """The kind of the latest unusual note or message. It is empty if that is long ago, or if the event itself is
+    unusual."""
     is_routine: bool
     """Whether neither the event nor its cause is unusual."""
     has_active_fault: bool

@@ -1,9 +1,9 @@
-"""The local search tries further faults just after an unusual note, while the earlier fault is still active."""
+"""The local search tries further faults at the steps of a recovery, while the earlier fault is still active."""
 
 from __future__ import annotations
 
 from collections import Counter
-from itertools import islice
+from itertools import groupby, islice
 
 import pytest
 
@@ -12,13 +12,16 @@ from engine.base.duration import MILLISECOND, SECOND
 from engine.base.streams import Stream
 from engine.declarations import Role, safety
 from engine.hunt import hunter
+from engine.hunt.event_faults import next_event
 from engine.hunt.hunter import Hunter
+from engine.hunt.lasting_faults import start_with_lasting_fault
 from engine.hunt.local import LocalCorpus
 from engine.hunt.schedule import CorpusEntry, Fault, Schedule
 from engine.hunt.search_space import SearchSpace
 from engine.hunt.shrinking import Shrinker
 from engine.hunt.strategies import LOCAL, STRATEGIES, TrialPlan, run_plan
 from engine.messages import Message
+from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.scenario import Scenario
 
 PRIMARY, BACKUP, REGISTRY = range(3)
@@ -78,6 +81,49 @@ class FragileFailover(Failover):
         return "" if first == noted.index else "the backup took over twice"
 
 
+class LeasingPrimary(Primary):
+    def on_timer(self, name):
+        self.ctx.send(REGISTRY, Heartbeat())
+        super().on_timer(name)
+
+
+class RetryingBackup(Backup):
+    def on_timer(self, name):
+        super().on_timer(name)
+        self.ctx.set_timer("silence", 400 * MILLISECOND)
+
+
+class ForgetfulRegistry(Registry):
+    """Ignores claims while the primary's lease lasts, but forgets the lease in a crash."""
+
+    def __init__(self, params):
+        super().__init__(params)
+        self.lease_end = 0
+
+    def on_heartbeat(self, sender, heartbeat):
+        self.lease_end = self.ctx.now + 300 * MILLISECOND
+
+    def on_claim(self, sender, claim):
+        if self.ctx.now > self.lease_end:
+            self.ctx.note("grants")
+            super().on_claim(sender, claim)
+
+
+class GuardedFailover(Failover):
+    roles = (
+        Role("primary", LeasingPrimary, 1),
+        Role("backup", RetryingBackup, 1),
+        Role("registry", ForgetfulRegistry, 1),
+    )
+
+    @safety("grants")
+    def one_primary(self, sim, noted, memory):
+        """The registry grants no claim within 100 ms after a heartbeat has reached it."""
+        events = [event for event in sim.trace.ring if event[KIND] == Kind.DELIVER and event[TARGET] == REGISTRY]
+        beats = [event[TIME] for event in events if event[MESSAGE] == Heartbeat()]
+        return "the lease was still valid" if beats and sim.now - max(beats) < 100 * MILLISECOND else ""
+
+
 def crashed_primary(space):
     """Return the trial in which the primary stays down, and its corpus entry for the backup's suspicion."""
     result = space.base.run(Schedule(0, {}, (Fault(SECOND, "crash primary"),), 2 * SECOND))
@@ -102,7 +148,7 @@ def test_every_fault_is_tried_at_each_step_of_the_recovery_and_replays_from_its_
         ("backup suspects", False),
         ("registry claim", True),
         ("registry claim", False),
-        ("backup grant", True),
+        ("backup takes-over grant", True),
         ("backup takes-over grant", False),
     }
     verbs = {fault.text.split()[0] for one in results for fault in one.schedule.faults}
@@ -133,7 +179,41 @@ def test_the_corpus_keeps_the_reactions_to_a_fault_and_takes_their_kinds_in_turn
     result, _ = crashed_primary(space)
     corpus.add(result)
     expected = {time for (_, _, kind), (time, _) in result.coverage.items() if kind != "crash"}
-    assert len(expected) == 3 and {corpus.choose().time for _ in range(3)} == expected
+    chosen = [corpus.choose() for _ in range(20)]
+    times = [entry.time for entry in chosen if entry]
+    assert len(expected) == 3 and set(times[:3]) == expected
+    assert None in chosen, "some probes start with a new outage"
+
+
+def test_a_new_outage_begins_just_before_a_message_and_may_cut_a_single_link():
+    setup = SearchSpace(Failover, {}).base
+    entries = [start_with_lasting_fault(setup, Stream(number, "test"), ("crash", "isolate")) for number in range(30)]
+    assert {fault.text for entry in entries for fault in entry.prior_faults} == {
+        "crash primary",
+        "partition primary | *",
+        "partition backup | *",
+        "partition primary | backup",
+        "partition primary > backup",
+    }
+    sim = setup.space.start_simulation(entries[0].schedule)
+    sim.run_to(entries[0].time - 1)
+    assert next_event(sim)[TIME] == entries[0].time and next_event(sim)[MESSAGE] == Heartbeat()
+    assert not start_with_lasting_fault(setup, Stream(0, "test"), ("drop",)).prior_faults
+
+
+def test_the_earlier_fault_outlasts_the_further_one():
+    results = list(local_trials(SearchSpace(Failover, {}, faults=("crash",)), 6))
+    interrupted = [one for one in results if Fault(one.schedule.repair_at, "restart *") in one.repairs]
+    ends = [one.schedule.faults[-1] for one in interrupted]
+    assert {end.text for end in ends} == {"restart backup", "restart registry"}
+    assert max(end.at for end in ends) > SECOND + 400 * MILLISECOND + SearchSpace(Failover, {}).base.outages.long
+
+
+@pytest.mark.integration
+def test_a_receiver_is_restarted_just_before_a_request_that_it_would_ignore():
+    search = Hunter(SearchSpace(GuardedFailover, {}, faults=("crash", "partition")), (LOCAL,))
+    *_, counterexample = islice(search.results(), 2_000)
+    assert counterexample.violation and counterexample.violation.invariant == "one-primary"
 
 
 @pytest.mark.integration
@@ -147,9 +227,9 @@ def test_the_local_search_does_not_change_the_schedules_of_the_other_strategies(
 
 @pytest.mark.integration
 def test_the_local_search_pauses_while_it_is_over_its_share(monkeypatch):
-    def local_runs(share):
+    def rounds_with_local_plans(share):
         monkeypatch.setattr(hunter, "LOCAL_SHARE", share)
         results = Hunter(SearchSpace(Failover, {}, faults=("crash",)), ("random", LOCAL)).results()
-        return sum(one.strategy == LOCAL for one in islice(results, 140))
+        return sum(strategy == LOCAL for strategy, _ in groupby(one.strategy for one in islice(results, 300)))
 
-    assert local_runs(0) == hunter.DEFAULT_ROUND.local < local_runs(1)
+    assert rounds_with_local_plans(0) == 1 < rounds_with_local_plans(1)
