@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct
@@ -95,14 +96,19 @@ def ignored_warnings(
     return list(warnings.values())
 
 
+@lru_cache(maxsize=64)
+def _defaults(kind: type[NetworkParams]) -> Mapping[str, Any]:
+    """Return the default of each field. The cache matters to a sweep of short runs."""
+    return {field.name: field.default for field in fields(kind)}
+
+
 def changed_by_user(params: NetworkParams, presets: Iterable[Mapping[str, Any]]) -> set[str]:
     """Return the names of the parameters whose values are neither defaults nor from a preset.
 
     Presets are resolved before a run starts, so a preset counts as used if most of its values are present.
     """
-    changed = {
-        params.parameter_name(field.name) for field in fields(params) if getattr(params, field.name) != field.default
-    }
+    defaults = _defaults(type(params))
+    changed = {params.parameter_name(name) for name, default in defaults.items() if getattr(params, name) != default}
     for preset in presets:
         present = {name for name, value in preset.items() if getattr(params, name, None) == value}
         if 2 * len(present) > len(preset):
