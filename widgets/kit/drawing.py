@@ -15,12 +15,13 @@ Themes set the colours through the component classes `ink--NAME` and `background
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import ClassVar
 
 from rich.color import Color, ColorSystem
 from rich.segment import Segment
 from rich.style import Style
 from textual import events
+from textual.css.styles import RenderStyles
+from textual.dom import DOMNode
 from textual.geometry import Region
 from textual.message import Message
 from textual.selection import Selection
@@ -61,23 +62,6 @@ class Drawing(Widget):
 
     A subclass keeps its own caches and drops them in `clear_cache`.
     """
-
-    COMPONENT_CLASSES: ClassVar[set[str]] = {
-        "ink--plain",
-        "ink--good",
-        "ink--bad",
-        "ink--warn",
-        "ink--accent",
-        "ink--dim",
-        "ink--faint",
-        "ink--title",
-        "ink--blue",
-        "ink--violet",
-        "ink--rose",
-        "ink--chosen",
-        "background--cursor",
-        "background--blurred",
-    }
 
     def __init__(
         self, *children: Widget, name: str | None = None, id: str | None = None, classes: str | None = None
@@ -337,22 +321,33 @@ class Drawing(Widget):
     def watch_has_focus(self, _has_focus: bool) -> None:
         """Skip Textual's style update, because no ink depends on the focus. Subclasses draw the focus themselves."""
 
+    def get_component_styles(self, *names: str) -> RenderStyles:
+        """Return the styles of the component classes `names`, and look each up in the stylesheet on its first use.
+
+        Textual would look up all declared component classes after every change of focus or layout.
+        """
+        for name in names:
+            if name not in self._component_styles:
+                node = DOMNode(classes=name)
+                node._attach(self)
+                self.app.stylesheet.apply(node)
+                self._component_styles[name] = node.styles
+        return super().get_component_styles(*names)
+
     def notify_style_update(self) -> None:
         """Recompute the inks after the widget's style has changed."""
         super().notify_style_update()
-        self._reset_inks()
+        self._component_styles.clear()
+        self._inks = None
+        self.clear_cache()
 
     def on_mount(self) -> None:
         """Subscribe to theme changes: `notify_style_update` is not called when only component classes change."""
         self.app.theme_changed_signal.subscribe(self, self._theme_changed)
 
     def _theme_changed(self, _theme: Theme) -> None:
-        self._reset_inks()
+        self.notify_style_update()
         self.refresh()
-
-    def _reset_inks(self) -> None:
-        self._inks = None
-        self.clear_cache()
 
     def on_resize(self) -> None:
         self.clear_cache()
