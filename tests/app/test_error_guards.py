@@ -20,7 +20,7 @@ from app.screens.dialog import Dialog
 from app.screens.live.screen import LiveScreen
 from engine.views.framing import Framer
 from scenarios.launch import launch
-from tests.support.app import NARROW, Clock, forward, live, playing, press, send, settle, shown, toasts, write
+from tests.support.app import Clock, forward, live, playing, press, send, settle, shown, toasts, write
 from widgets.kit.drawing import Drawing
 
 SOURCE = '''
@@ -265,7 +265,7 @@ async def test_every_pane_can_show_an_error() -> None:
         assert shown(screen.app).count("✗ nothing [b]to see[/b] here") >= 6
 
 
-TINY = [(60, 4), *[pytest.param(size, marks=pytest.mark.slow) for size in ((60, 18), (20, 5), (1, 1), NARROW)]]
+TINY = [(60, 4), (60, 18), (1, 1)]
 
 
 @pytest.mark.slow

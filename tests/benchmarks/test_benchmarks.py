@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import math
 import platform
@@ -43,6 +44,12 @@ from tests.scenarios.gossip.planted import CountsAnswers
 from tests.support.paths import ROOT
 from tests.support.planted import Planted
 from tests.support.planted_nodes import RAFT
+
+
+@pytest.fixture(autouse=True)
+def _no_full_collections(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Skip the garbage collection before each measurement, which would scan all of pytest's objects."""
+    monkeypatch.setattr(gc, "collect", lambda: 0)
 
 
 def assert_sound(figures: list[Figure]) -> None:
@@ -92,8 +99,6 @@ def test_percentiles_are_values_that_were_measured() -> None:
 
 @pytest.mark.integration
 def test_work_is_timed_without_the_collector() -> None:
-    import gc
-
     seen: list[bool] = []
     assert cpu_seconds(lambda: seen.append(gc.isenabled())) >= 0.0
     assert seen == [False]

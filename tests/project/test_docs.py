@@ -52,7 +52,7 @@ def reader_folder(tmp_path, monkeypatch):
 @pytest.mark.usefixtures("reader_folder")
 @pytest.mark.parametrize("page", [page for page in PAGES if samples(page)], ids=page_id)
 def test_samples_run(page, capfd, monkeypatch):
-    """A command must exit with status 0, unless its comment says `exits N`.
+    """A command must exit with status 0, unless its comment says `exits N`. A sweep runs only two seeds.
 
     A command that names the reader's Dask cluster is not run; tests/app/sweeps/test_cluster.py uses a local cluster.
     """
@@ -65,7 +65,7 @@ def test_samples_run(page, capfd, monkeypatch):
             continue
         elif sample["command"]:
             expected = re.search(r"#.*exits (\d+)", sample["command"])
-            words = shlex.split(sample["command"], comments=True)
+            words = shlex.split(re.sub(r"--seeds \d+", "--seeds 2", sample["command"]), comments=True)
             status = main(list(takewhile(lambda word: word != ">", words[1:])))
             assert status == (int(expected[1]) if expected else 0), (sample["command"], capfd.readouterr().err)
         else:

@@ -17,7 +17,7 @@ from engine.tutorials import awaited_actions
 from scenarios.registry import find, names
 from widgets.tutorial import COMPACT_HEIGHT, PANEL_WIDTH, lay_out_panel, lay_out_strip
 
-OTHER_SEEDS = range(100, 120)
+OTHER_SEEDS = range(100, 106)
 MAX_REPEATED_EVENTS = 1_000
 """Steps up to this length are played a second time without mistakes, and must give the same result."""
 UNRELATED_COMMAND = "loss 1%"

@@ -22,12 +22,12 @@ from tests.support.app import playing, press, shown, write
 
 pytestmark = pytest.mark.slow
 
-SIZES = (80, 24), (120, 40), (200, 60)
+SIZES = (80, 24), (120, 40)  # the tutorial is a strip in the first, and a column in all larger ones
 PANES = "agents", "messages", "stage", "metrics", "story"
 
 
 def cases() -> Iterator[Any]:
-    """Yield every tutorial at the smallest size, and the first of each scenario at all sizes."""
+    """Yield every tutorial at the smallest size, and the first of each scenario at both sizes."""
     for name in names():
         for number, tutorial in enumerate(one for one in find(name).experiments if one.steps):
             for size in SIZES[:1] if number else SIZES:

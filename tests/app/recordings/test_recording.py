@@ -460,8 +460,8 @@ def test_a_live_recording_can_be_truncated_anywhere(tmp_path: Path) -> None:
         ["crash a-04"],
     ]
     text = text_of(str(path))
-    for length in range(text.index("partition"), len(text), 7):
-        cut = parse_recording(text[:length])
+    cuts = [parse_recording(text[:length]) for length in range(text.index("partition"), len(text), 7)]
+    for cut in {repr(cut.branches): cut for cut in cuts}.values():
         for branch in cut.branches:
             start_replay(cut, branch.number).advance(4_000_000, NEVER)
     recorder.finish()

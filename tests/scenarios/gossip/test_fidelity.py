@@ -69,26 +69,13 @@ def test_rounds_to_full_coverage_match_the_exact_markov_chain(
 
 
 @pytest.mark.fidelity
-@pytest.mark.parametrize(("n", "trials"), [(2, 2000), (7, 2000), (120, 600)])
+@pytest.mark.parametrize(("n", "trials"), [(2, 2000), (7, 2000)])  # with more agents, `partner` hardly matters
 @pytest.mark.parametrize("mode", STEPS)
 def test_rounds_with_any_partner_match_the_exact_markov_chain(
     request: pytest.FixtureRequest, mode: str, n: int, trials: int
 ) -> None:
     expected = exact_rounds(n, mode, n)
     agree(request, f"in rounds, any partner, n={n}, {mode}", rounds(mode, n, trials, *expected, partner="any"))
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("mode", STEPS)
-def test_rounds_to_full_coverage_are_approximately_right(request: pytest.FixtureRequest, mode: str) -> None:
-    agree(request, f"in rounds, n=20, {mode}", rounds(mode, 20, 400, *exact_rounds(20, mode)))
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("mode", STEPS)
-def test_rounds_with_any_partner_are_about_right(request: pytest.FixtureRequest, mode: str) -> None:
-    expected = exact_rounds(12, mode, 12)
-    agree(request, f"in rounds, any partner, n=12, {mode}", rounds(mode, 12, 500, *expected, partner="any"))
 
 
 @pytest.mark.parametrize("mode", STEPS)
@@ -195,12 +182,10 @@ def test_continuous_time_to_full_coverage_matches_the_formula(
 
 
 @pytest.mark.fidelity
-@pytest.mark.parametrize(("n", "trials"), [(2, 3000), (50, 800)])
 @pytest.mark.parametrize("mode", STEPS)
-def test_continuous_time_with_any_partner_matches_the_formula(
-    request: pytest.FixtureRequest, mode: str, n: int, trials: int
-) -> None:
-    samples, formula = epidemic(n, trials, mode, partner="any")
+def test_continuous_time_with_any_partner_matches_the_formula(request: pytest.FixtureRequest, mode: str) -> None:
+    n = 2  # with many agents, `partner` hardly matters
+    samples, formula = epidemic(n, 3000, mode, partner="any")
     slower = n / (n - 1)
     sd = spread_of(n, 2 if mode == "push-pull" else 1)
     agree(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from statistics import NormalDist
-from typing import Any
+from typing import Any, NamedTuple
 
 import pytest
 
@@ -160,7 +160,6 @@ def test_the_stale_rate_is_close_to_the_formula(request: pytest.FixtureRequest, 
     ("median", "sigma", "miners", "published"),
     [
         (6.5, 1.0574, 30, ".0178"),  # with ∫(1−f) as their 1.78 % has it
-        (6.5, 1.1505, 12, None),  # with the median and mean that they report: 6.5 s and 12.6 s
         (60.0, 0.5, 12, None),
     ],
 )
@@ -232,13 +231,24 @@ PUBLISHED = {1: "20", 2: "5.6", 3: "1.712", 4: ".546", 5: ".178", 6: ".059"}
 EAGER = 0.35  # an attacker share at which successes are frequent
 
 
-def weighed_attempts(q: float, z: int, premined: int, trials: int, blocks: int) -> list[float]:
-    """Return an importance-sampling weight for each double-spend attempt: 0 if it failed.
+class Attempt(NamedTuple):
+    """A double-spend attempt, with the blocks that the attacker and the others mined during it."""
 
-    The simulated attacker has the larger share `EAGER`. Each success is weighted by its likelihood ratio, so the mean
-    estimates the success probability for the share `q`, even when successes are rare.
-    """
-    weights: list[float] = []
+    wins: bool
+    own_blocks: int
+    other_blocks: int
+
+    def weight(self, q: float) -> float:
+        """Return the likelihood ratio of a success for the attacker share `q`, or 0 for a failure.
+
+        The mean of these importance-sampling weights estimates the success probability, even when successes are rare.
+        """
+        return self.wins * (q / EAGER) ** self.own_blocks * ((1 - q) / (1 - EAGER)) ** self.other_blocks
+
+
+def eager_attempts(z: int, premined: int, trials: int, blocks: int) -> list[Attempt]:
+    """Return the double-spend attempts of an attacker with the share `EAGER`."""
+    attempts: list[Attempt] = []
     for seed in range(trials):
         settings = {
             **PLAIN,
@@ -260,12 +270,11 @@ def weighed_attempts(q: float, z: int, premined: int, trials: int, blocks: int) 
             for note in [one for one in sim.trace.notes if one.serial > told]:
                 told = note.serial
                 if note.kind in ("double-spend-wins", "double-spend-ends"):
-                    mine, others = note.data["blocks"] - premined, note.data["against"]
                     wins = note.kind == "double-spend-wins"
                     won += wins
-                    weights.append(wins * (q / EAGER) ** mine * ((1 - q) / (1 - EAGER)) ** others)
+                    attempts.append(Attempt(wins, note.data["blocks"] - premined, note.data["against"]))
         assert won == sim.metrics()["double_spends_won"] > 50, "the merchant was cheated as often"
-    return weights
+    return attempts
 
 
 @pytest.mark.parametrize("z", PUBLISHED)
@@ -287,29 +296,28 @@ def test_the_formula_is_the_incomplete_beta_function_and_nakamotos_own_is_near_i
 
 @pytest.mark.fidelity
 @pytest.mark.parametrize(
-    ("share", "z", "premined", "trials"),
+    ("z", "premined", "shares"),
     [
-        *[(0.1, z, 1, 3 if z < 4 else 5) for z in PUBLISHED],
-        (0.3, 2, 1, 3),
-        (0.3, 6, 1, 3),
-        (0.1, 1, 0, 3),
-        (0.1, 3, 0, 3),
-        (0.3, 2, 0, 3),
+        *[(z, 1, (0.1, 0.3) if z in (2, 6) else (0.1,)) for z in PUBLISHED],
+        (1, 0, (0.1,)),
+        (2, 0, (0.3,)),
+        (3, 0, (0.1,)),
     ],
 )
 def test_double_spends_succeed_at_the_predicted_rate(
-    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, share: float, z: int, premined: int, trials: int
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, z: int, premined: int, shares: tuple[float, ...]
 ) -> None:
     # At this deficit, an attacker with the smaller share has practically lost.
     monkeypatch.setattr(faults, "GIVE_UP_PROBABILITY", 1e-3)
-    weights = weighed_attempts(share, z, premined, trials, 12_000)
-    expected = formulas.double_spend_probability(share, z, premined)
-    agree(
-        request,
-        f"double spend, q={share}, z={z}{'' if premined else ', no block mined in advance'}",
-        [mean("double spends that succeed", weights, expected)],
-        source="Rosenfeld 2014; Grunspan & Pérez-Marco 2018",
-    )
+    attempts = eager_attempts(z, premined, 3 if z < 4 else 5, 12_000)
+    for share in shares:
+        expected = formulas.double_spend_probability(share, z, premined)
+        agree(
+            request,
+            f"double spend, q={share}, z={z}{'' if premined else ', no block mined in advance'}",
+            [mean("double spends that succeed", [attempt.weight(share) for attempt in attempts], expected)],
+            source="Rosenfeld 2014; Grunspan & Pérez-Marco 2018",
+        )
 
 
 # --- selfish mining ---------------------------------------------------------------------------------

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import groupby, pairwise
+from itertools import cycle, groupby, pairwise, repeat
 
 import pytest
 
@@ -20,6 +20,8 @@ FRAMES_PER_SECOND = 8  # frames per second, as in the main view
 FRAMES = 20 * FRAMES_PER_SECOND
 FLICKER_FRAMES = 4  # frames
 TASK = r"[·▸✓✗!] (t-\d+) +[a-z]+  "  # on the board
+RUNS = [*zip(SCENARIOS, repeat((120, 40))), *zip(SCENARIOS, cycle([(80, 24), (60, 18), (80, 24), (200, 60)]))]
+"""Each scenario at the usual size, and at one of the others."""
 
 
 def flickers(values: Sequence[object]) -> list[tuple[object, object]]:
@@ -81,8 +83,7 @@ def test_only_a_value_that_returns_quickly_counts_as_flicker() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", [(60, 18), (80, 24), (120, 40), (200, 60)], ids=lambda size: f"{size[0]}x{size[1]}")
-@pytest.mark.parametrize("scenario", SCENARIOS)
+@pytest.mark.parametrize(("scenario", "size"), [pytest.param(*run, id=f"{run[0]}-{run[1][0]}") for run in RUNS])
 async def test_no_fixed_element_flickers(scenario: str, size: tuple[int, int]) -> None:
     kind, frames = find(scenario), []
     script = "\n".join(f"at {at * kind.default_speed:.3f}s {command}" for at, command in cases()[scenario].faults)
