@@ -24,8 +24,8 @@ from tests.support.variants import Variant, stages, variants
 MIN_ROWS, MAX_ROWS = 5, 10
 MAX_MEANING_LENGTH = 45  # so that a row of the inspector fits 80 columns
 PYTHON_SYNTAX = re.compile(r"\b(True|False|None)\b|\bb['\"]|\w\(\w+=|<[\w.]+ object|\{'|\('|\['|,\)")
-RAW_TIME = re.compile(r"(?<![\w.,])(?<!amount=)\d{1,3}(,\d{3}){2,}(?![\w.])")
-"""Matches seven digits or more, which are probably microseconds unless they are an amount of money."""
+RAW_TIME = re.compile(r"(?<![\w.,])(?<!amount=)(?<!nonce=)\d{1,3}(,\d{3}){2,}(?![\w.])")
+"""Matches seven digits or more, which are probably microseconds unless they are an amount of money or a nonce."""
 LARGE_AMOUNTS = {"balance"}  # rows with seven digits that are not times
 
 

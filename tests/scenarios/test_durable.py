@@ -130,5 +130,5 @@ def test_removing_a_durable_attribute_changes_a_run_with_crashes(name: str, monk
 @pytest.mark.parametrize("name", UNTOLD)
 def test_exempt_attributes_are_needed_by_no_run(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     stories = [story for story in STORIES if story.scenario == name.partition(" ")[0]]
-    for story in stories:
-        assert without(name, story, monkeypatch) == with_all(story)
+    usual = [with_all(story) for story in stories]  # before the attribute is removed
+    assert [without(name, story, monkeypatch) for story in stories] == usual

@@ -20,6 +20,7 @@ FRAMES_PER_SECOND = 8  # frames per second, as in the main view
 FRAMES = 20 * FRAMES_PER_SECOND
 FLICKER_FRAMES = 4  # frames
 TASK = r"[·▸✓✗!] (t-\d+) +[a-z]+  "  # on the board
+TICK = r"(^|[ └])[─\w.%]*┴"  # on an axis, and not where two edges of a graph meet
 RUNS = [*zip(SCENARIOS, repeat((120, 40))), *zip(SCENARIOS, cycle([(80, 24), (60, 18), (80, 24), (200, 60)]))]
 """Each scenario at the usual size, and at one of the others."""
 
@@ -67,7 +68,7 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
         "ticks of the stage": [
             (places("┴", [axis]), re.findall(r"┴[\d.]+", axis) or re.findall(r"[\d.]+", below))
             for axis, below in pairwise([*stage, ""])
-            if "┴" in axis and "now" not in axis
+            if re.search(TICK, axis) and "now" not in axis
         ],
         **{f"task {name}": place for name, *place in tasks},
         **{f"row {item.key}": "in sight" for item in screen.panes.main_view._stage._items if has_rows and item.x <= 1},
