@@ -50,7 +50,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
         "--each-function",
         action="store_true",
-        help="with --sample, also run one case of each test function, except for cases marked lengthy",
+        help="with --sample, also run one case of each test function, unless it is marked lengthy",
     )
 
 

@@ -549,6 +549,7 @@ def test_a_missing_or_binary_file_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.lengthy
 def test_ten_thousand_mutated_files_give_no_traceback(recorded: str) -> None:
     original = text_of(recorded)
     draws = Stream(1, "mutations")
