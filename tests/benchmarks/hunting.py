@@ -2,7 +2,7 @@
 
 `python -m tests.benchmarks.hunting [SCENARIO…]` prints the time for each bug, and the summary behind
 docs/fault-search.md. With `--reported`, it prints the times for the bugs in tests/scenarios/*/reported.py. With
-`--blind`, it prints them for the blind set in tests/support/blind_bugs.py, by number and without their descriptions.
+`--recovery`, it prints them for the bugs in tests/support/recovery_bugs.py.
 With `--exhaustive`, it prints the runs and the time of two complete searches.
 """
 
@@ -21,9 +21,9 @@ from engine.hunt.search_space import SearchSpace
 from engine.hunt.shrinking import Shrinker
 from scenarios.registry import find
 from tests.benchmarks.figures import Figure
-from tests.support.blind_witnesses import WITNESSES
 from tests.support.paths import ROOT
 from tests.support.planted import SCENARIOS, Planted, planted_in, reported_halves, with_fault
+from tests.support.recovery_witnesses import WITNESSES
 
 LIMIT_S = 60.0  # CPU time of one search
 TABLE_SEEDS = 5
@@ -111,16 +111,16 @@ def reported_table() -> Iterator[str]:
             yield f"| {half} | {report.bug.name} | {_format_time(taken)} | {lines if taken < math.inf else '–'} |"
 
 
-def blind_table(limit: float = LIMIT_S) -> Iterator[str]:
-    """Yield the lines of a Markdown table with the time of one search for each bug of the blind set, and a total."""
+def recovery_table(limit: float = LIMIT_S) -> Iterator[str]:
+    """Yield the lines of a Markdown table with the time of one search for each recovery bug, and a total."""
     yield "| Bug | Faults in its witness | Interrupts a recovery | Time (s) | Lines |"
-    yield "|---:|---:|---|---:|---:|"
+    yield "|---|---:|---|---:|---:|"
     found = 0
-    for number, witness in enumerate(WITNESSES, 1):
+    for witness in WITNESSES:
         taken, lines = time_to_find(witness.bug, 1, limit)
         found += taken < math.inf
         kind = f"{len(witness.faults)} | {'yes' if witness.interrupts_recovery else 'no'}"
-        yield f"| {number} | {kind} | {_format_time(taken)} | {lines if taken < math.inf else '–'} |"
+        yield f"| {witness.bug.name} | {kind} | {_format_time(taken)} | {lines if taken < math.inf else '–'} |"
     yield ""
     yield f"Found {found} of {len(WITNESSES)}."
 
@@ -157,7 +157,7 @@ def _format_time(seconds: float) -> str:
 
 
 if __name__ == "__main__":
-    options = {"--reported": reported_table, "--blind": blind_table, "--exhaustive": exhaustive_table}
+    options = {"--reported": reported_table, "--recovery": recovery_table, "--exhaustive": exhaustive_table}
     table = options.get(" ".join(sys.argv[1:]))
     for line in table() if table else tables(sys.argv[1:] or SCENARIOS):
         print(line, flush=True)

@@ -1,4 +1,4 @@
-"""A witness for each bug of the blind set: a run at the scale of `hunt_params` in which the bug does harm."""
+"""A witness for each recovery bug: a run at the scale of `hunt_params` in which the bug does harm."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from itertools import combinations
 from typing import Any
 
 from engine.simulation import Simulation
-from tests.support import blind_bugs as bugs
+from tests.support import recovery_bugs as bugs
 from tests.support.planted import Planted
 
 

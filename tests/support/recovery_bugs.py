@@ -1,7 +1,6 @@
-"""The blind set: twelve bugs outside Raft and Paxos, written without reading the search's code.
+"""Twelve bugs for `hunt` in the recovery code of scenarios other than Raft and Paxos. Eight need two faults.
 
-The set estimates how well `hunt` finds bugs that it was not tuned on, so do not read it while you change the search.
-`blind_witnesses.py` has a run for each bug that shows its harm.
+`recovery_witnesses.py` has a run for each bug that shows its harm.
 """
 
 from msgspec.structs import replace

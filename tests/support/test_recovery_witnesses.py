@@ -1,11 +1,11 @@
-"""The bugs of the blind set are real, and each needs every fault of its witness."""
+"""The recovery bugs are real, and each needs every fault of its witness."""
 
 import pytest
 
 from scenarios.launch import launch
 from scenarios.registry import find
-from tests.support.blind_witnesses import WITNESSES
 from tests.support.planted import with_fault
+from tests.support.recovery_witnesses import WITNESSES
 
 # Numbers instead of names keep the bugs out of the test output.
 each_witness = pytest.mark.parametrize("witness", WITNESSES, ids=range(1, len(WITNESSES) + 1))
