@@ -426,7 +426,11 @@ CHECKS = (
     Check("topologies", "the scenario runs on every topology", check_topologies),
     Check("sizes", "the scenario runs with the minimum number of agents and with 100 times the default", check_sizes),
     Check("faults", "random faults cause no exception", check_faults),
-    Check("safety", "crashes, partitions and message loss violate no safety invariant", check_safety),
+    Check(
+        "safety",
+        f"{FAULT_RUNS} runs with crashes, partitions and message loss violate no safety invariant; hunt tries more",
+        check_safety,
+    ),
     Check("tours", "every tutorial can be completed", check_tutorials),
     Check("guide", "every fault of the guide has its stated effect", check_guide),
     Check("invariants", "every safety invariant listens for a note that occurs", check_invariant_triggers),

@@ -110,6 +110,8 @@ def check_recording_path(record: str | None, inputs: tuple[str | None, ...], *, 
         return
     if Path(record).is_dir():
         raise FileError(f"{record} is a folder; name a file for the recording")
+    if record != STDOUT and not force and Path(record).exists():
+        raise FileError(f"{record} already exists; choose another name, or overwrite it with --force")
     if record == STDOUT or not force:
         check_new_file(record, "the recording")
     if not (folder := Path(record).parent).is_dir():

@@ -31,7 +31,7 @@ def format_verdict(search: ExhaustiveSearch) -> str:
             f"any of the {plural(search.complete_runs, 'run')} with at most {plural(search.complete_faults, 'fault')}"
         )
     else:
-        runs = "the run without faults"
+        runs = "the run with only the script's commands" if enumeration.options.script else "the run without faults"
     length = "to the scenario's end" if enumeration.until is None else f"first {format_duration(enumeration.until)}"
     return f"No violation in {runs} (seed {enumeration.space.seed}, {length})"
 
@@ -46,7 +46,7 @@ def coverage_lines(hunt: ExhaustiveHunt, traffic_advice: str) -> Iterator[str]:
         done = plural(search.runs - search.complete_runs, "run")
         yield f"The budget ended after {done} with {plural(search.current_faults, 'fault')}, none with a violation"
         if hunt.seconds_left is not None:
-            yield f"The other runs with that many faults need about {_rough_time(hunt.seconds_left)}; set --budget"
+            yield f"The other runs with that many faults need about {_rough_time(hunt.seconds_left)}; raise --budget"
         else:
             yield "That is too few to estimate the time that the other runs need; raise --budget"
     yield from limit_lines(search)
@@ -81,9 +81,10 @@ def limit_lines(search: ExhaustiveSearch) -> Iterator[str]:
         if enumeration.fault_deadline < NEVER:  # such a scenario always ends, with checks of its own
             reason = "the run has too many events, so " if enumeration.options.until is None else ""
             yield f"Liveness and the final checks were left out: {reason}the runs were stopped at {until}"
+        elif enumeration.options.until is None:
+            yield f"Liveness was not checked: the runs do not end, and were stopped at {until}; --until sets the time"
         else:
-            reason = "the scenario does not end, so " if enumeration.options.until is None else ""
-            yield f"Liveness was not checked: {reason}the runs were stopped at {until} (--until)"
+            yield f"Liveness was not checked: the runs were stopped at {until} (--until)"
     if search.runs_cut_short:
         yield f"{plural(search.runs_cut_short, 'run')} reached the event limit or the scenario's horizon before the end"
 

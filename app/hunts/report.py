@@ -33,7 +33,7 @@ def format_no_violation(search: Hunt | ExhaustiveHunt, options: str, traffic_adv
     if space.variants.choices:
         lines.append(f"Parameters varied: {', '.join(space.variants.choices)}")
     faults = [*(mode.name for mode in space.misbehaviours), *space.base.kinds]
-    lines.append(f"Faults injected: {', '.join(faults)}")
+    lines.append(f"Enabled faults: {', '.join(faults)}")
     return "\n".join(lines)
 
 

@@ -24,6 +24,7 @@ from engine.hunt.event_faults import (
 )
 from engine.hunt.schedule import Schedule, as_command
 from engine.hunt.search_space import SearchSpace
+from engine.hunt.survey import SURVEY_EVENTS
 from engine.hunt.trial import (
     TrialResult,
     Violation,
@@ -148,6 +149,8 @@ class Enumeration:
         while self._has_next_event(sim, self.script_end) and not safety_violation(sim, self._trial_options):
             run_events(sim, sim.events + 1)
             longest = max(longest, longest_pending_timeout(sim))
+            if sim.events <= self.first_event + SURVEY_EVENTS:  # a script can make the run longer than the survey's
+                window_end = max(window_end, self.script_end + round_up(sim.now - self.script_end))
             if sim.now <= window_end:
                 longest_in_window = longest
         if self.until is not None and sim.events > MAX_RUN_EVENTS:

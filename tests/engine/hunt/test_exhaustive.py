@@ -150,6 +150,12 @@ def test_the_script_precedes_the_faults_and_counts_as_none():
     assert found.counterexample.script[0] == "at event 3 drop m5" and len(found.counterexample_faults) == 1
 
 
+def test_a_run_that_the_script_keeps_from_ending_lasts_beyond_its_retries():
+    found = search(ForgetfulBank, 1, kinds=("crash",), script="at 0s partition server > client")
+    assert found.counterexample.violation.invariant == "counted-once"
+    assert found.enumeration.until > 100 * TIMEOUT
+
+
 @pytest.mark.parametrize(
     ("options", "error", "message"),
     [
