@@ -75,6 +75,7 @@ PRIVATE_NAMES = {
         ],
         "textual.events:MouseEvent": ["_x", "_y"],
     },
+    "widgets/kit/drawing.py": {"textual.dom:DOMNode": ["_attach", "_component_styles"]},
     "widgets/kit/strips.py": {
         "textual.strip:Strip": ["_cell_count", "_cell_length", "_link_ids", "_render_cache", "_segments"],
     },
