@@ -158,7 +158,7 @@ class Final(Note):
     what: str
     count: int
     of: int
-    event_text = "Seq {seq} executed on {count}/{of} replicas: {what}."
+    event_text = "Seq {seq} executed by a quorum: {what}."
     tone = "good"
 
     def get_key_event(self) -> str:

@@ -13,7 +13,7 @@ GUIDE = Guide(
         "committed. During a partition, `A` or `B` gives the server's side."
     ),
     symbols={
-        "░": "the edges of an uncommitted entry, which can still be overwritten",
+        "░": "the edges of an entry that is not known to be committed by this server",
         "━╸─": "the election timer: the heavy part runs down, and a heartbeat resets it; the shortest expires first",
         "♛": "the leader with the highest term; in the sequence diagram: its election",
         "● ○ ✕": "a candidate's granted, missing and rejected votes",

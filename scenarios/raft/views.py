@@ -196,7 +196,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
             if index <= server.commit_index:
                 lines.append((f"{text}; committed", "good"))
             else:
-                lines.append((f"{text}; not committed", "warn"))
+                lines.append((f"{text}; not known to be committed", "warn"))
     return Words(key, tuple(lines)) if lines else None
 
 

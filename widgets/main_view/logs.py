@@ -1,7 +1,8 @@
 """Draw replicated logs: one row per server and one tile per entry, newest at the right.
 
-Committed entries are solid. Uncommitted entries, which may still be lost, have only an outline. The election timers
-are bars in a column before the logs.
+An entry is solid if its server knows that it is committed, and otherwise has only an outline. A restarted server has
+lost its commitIndex, so it may outline committed entries (Raft paper, §5.4). The election timers are bars in a column
+before the logs.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ MATCH_INDEX = "▴"
 WIDE_TILE_WIDTHS = (6, 4)  # used while all entries fit
 LEGEND = (
     (" 1 ", "plain/reverse", ("committed entry of term 1", "committed")),
-    (f"{EDGE}1{EDGE}", "plain", ("uncommitted", "uncommitted")),
+    (f"{EDGE}1{EDGE}", "plain", ("not known to be committed", "not known committed")),
     (MATCH_INDEX, "accent!", ("matchIndex", "matchIndex")),
 )
 TIMER_LEGEND = (countdown.SAMPLE, countdown.INK, ("election timer", "election timer"))

@@ -452,7 +452,7 @@ def test_events_describe_a_primary_crash(crashed_primary: Simulation) -> None:
     sim = crashed_primary
     events = "\n".join(event_lines(sim))
     for words in (
-        "Seq 1 executed on 3/4 replicas: transfer ",
+        "Seq 1 executed by a quorum: transfer ",
         "resends it to all replicas",
         "timed out waiting for r0: view change to view 1 (primary r1)",
         "r1 has the view-changes of 3 replicas for view 1",
