@@ -123,7 +123,7 @@ def _draw_legend(sheet: Sheet, part: Logs, *, has_timers: bool) -> None:
         return
     legend = [TIMER_LEGEND, *LEGEND] if has_timers else [*LEGEND]
     if any(row.signs for row in part.rows):
-        legend.append(MEMBERSHIP_LEGEND)
+        legend.insert(-1, MEMBERSHIP_LEGEND)  # before matchIndex, which gives way if the line is full
     x = 0
     is_brief = sum([len(sign) + len(texts[0]) + 4 for sign, _, texts in legend]) > sheet.width
     for sign, ink, texts in legend:
