@@ -170,6 +170,8 @@ if TYPE_CHECKING:
         StateSpan,
         Stay,
         StripReplica,
+        Table,
+        TableCell,
         TapeTrade,
         Tip,
         Tree,
@@ -340,6 +342,8 @@ __all__ = [
     "SwarmParams",
     "SwarmscopeError",
     "SweepRows",
+    "Table",
+    "TableCell",
     "TapeTrade",
     "TaskError",
     "Theory",
@@ -450,7 +454,7 @@ _PUBLIC = {
         "HashRing KeyCopy RingKey RingNode "
         "Partitions PartitionStrip StripReplica "
         "Blackboard BlackboardEntry BookOrder OrderBook TapeTrade "
-        "BarSegment Countdown StackedBar Tree TreeNode Words"
+        "BarSegment Countdown StackedBar Table TableCell Tree TreeNode Words"
     ),
     "engine.views.tone": "Health Tone",
     "engine.views.traffic": "spacetime",

@@ -69,6 +69,7 @@ class RunsFramer(Framer):
             framer.is_playing = self.is_playing
             framer.has_tutorial = self.has_tutorial
             framer.hides_theory = self.hides_theory
+            framer.is_zoomed = self.is_zoomed
         return replace(
             self._selected_framer.frame([part for part in parts if part not in COMBINED]),
             status=self.status(),
@@ -266,7 +267,7 @@ def _prefix_label(label: str, text: str) -> str:
 def _view_with_label(view: StageView, label: str) -> StageView:
     """Return the whole `view` under `label`, in an order in which the runs line up."""
     parts = (view.parts[0], *view.parts[0].align_followers(view.parts[1:])) if view.parts else ()
-    return StageView(f"{label}: {view.title}", parts)
+    return StageView(f"{label}: {view.title}", parts, zoomed_parts=view.zoomed_parts)
 
 
 def _comparable_view(view: StageView, label: str, chosen: str) -> StageView:

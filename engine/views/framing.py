@@ -289,7 +289,7 @@ class Framer:
 
     def _scenario_stage(self) -> StageView | None:
         view = self.sim.scenario.stage(self.sim)
-        return replace(view, parts=view.zoomed_parts) if self.is_zoomed and view and view.zoomed_parts else view
+        return view.zoomed() if self.is_zoomed and view else view
 
     def _details(self, view: StageView, key: str) -> Words | None:
         """Return the details of the item `key` from the scenario, from its part of `view`, or from the engine."""

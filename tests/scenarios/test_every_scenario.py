@@ -216,9 +216,11 @@ def test_the_main_view_fits_any_pane(name: str, size: tuple[int, int]) -> None:
         framer = Framer(sim)
         for moment in (0.0, 0.2, 1.0):
             sim.run(until=kind.preview_at * (1 + moment) if moment else 0.0)
-            picture = compose(framer.stage().parts, *size)
-            assert len(picture.lines) == size[1]
-            assert all(line_cells(one) <= size[0] for one in picture.lines)
+            view = framer.stage()
+            for parts in filter(None, (view.parts, view.zoomed_parts)):
+                picture = compose(parts, *size)
+                assert len(picture.lines) == size[1]
+                assert all(line_cells(one) <= size[0] for one in picture.lines)
 
 
 @pytest.mark.integration

@@ -53,7 +53,8 @@ def frames(kind, seed):
 def unexplained_symbols(kind, seed):
     guide, missing = declared_guide(kind), {}
     for sim in frames(kind, seed):
-        for part in Framer(sim).stage().parts:
+        view = Framer(sim).stage()
+        for part in (*view.parts, *view.zoomed_parts):
             for size in SIZES:
                 for line in draw(part, *size, Viewport()).lines:
                     text = "".join(piece for piece, _ in line)

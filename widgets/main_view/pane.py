@@ -252,6 +252,9 @@ class StagePane(Pane):
         self, *, number: int | None = 3, name: str | None = None, id: str | None = None, classes: str | None = None
     ) -> None:
         self._stage = Stage()
+        self.zoom_keys = "3", "z"
+        """The keys that focus and zoom the pane, for the hint that a zoomed view shows more."""
+        self._has_more_when_zoomed = False
         super().__init__(self._stage, number=number, name=name, id=id, classes=classes)
 
     @property
@@ -302,6 +305,7 @@ class StagePane(Pane):
     def show(self, view: StageView, *, is_playing: bool = False) -> None:
         """Draw `view`. While the run `is_playing`, rows are reassigned less often."""
         self.heading = view.title or self.PANE_TITLE
+        self._has_more_when_zoomed = bool(view.zoomed_parts)
         self._stage.show(view, is_playing=is_playing)
         self._update_hint()
 
@@ -320,5 +324,8 @@ class StagePane(Pane):
 
     def _update_hint(self) -> None:
         hint = self._stage.hint if self.has_focus_within else ""
-        part_count = self._stage.part_count_text
-        self.set_corner(" · ".join(filter(None, (hint, part_count))), part_count)
+        more = self._stage.part_count_text
+        if self._has_more_when_zoomed and not self.selected:
+            focus_key, zoom_key = self.zoom_keys
+            more = f"{zoom_key} shows more" if self.has_focus_within else f"{focus_key} then {zoom_key} shows more"
+        self.set_corner(" · ".join(filter(None, (hint, more))), more)

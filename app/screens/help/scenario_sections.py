@@ -89,7 +89,8 @@ def _drawn_charts(runs: Sequence[Simulation]) -> list[ChartGuide]:
     parts: list[StagePart] = []
     for sim in runs:
         with suppress(*SCENARIO_ERRORS):  # the main view reports its own errors
-            parts += Framer(sim).stage().parts
+            view = Framer(sim).stage()
+            parts += (*view.parts, *view.zoomed_parts)
     return [part.guide for part in parts if part.guide]
 
 

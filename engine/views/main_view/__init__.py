@@ -41,6 +41,7 @@ from engine.views.main_view.resources import (
     WaitGraph,
     WaitNode,
 )
+from engine.views.main_view.table import Table, TableCell
 from engine.views.main_view.tasks import BidStatus, Board, BoardBid, BoardTask, Pool, PoolWorker
 from engine.views.main_view.tree import Tree, TreeNode, walk
 from engine.views.main_view.view import StageHeight, StageView, at_least
@@ -132,6 +133,8 @@ __all__ = [
     "StateSpan",
     "Stay",
     "StripReplica",
+    "Table",
+    "TableCell",
     "TapeTrade",
     "TimeLane",
     "TimeMark",

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Literal
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from engine.views.main_view.part import StagePart
 from engine.views.passages import Cause
@@ -33,6 +34,13 @@ class StageView(Struct, frozen=True):
     causes: tuple[Cause, ...] = ()  # the causal trace of the selection; set by the engine, not by the scenario
     height: StageHeight = "usual"  # read once, when the screen opens, so that the layout does not change in a run
     zoomed_parts: tuple[StagePart, ...] = ()  # if there are any, they replace `parts` while the pane is zoomed
+    zoomed_title: str = ""  # the title above `zoomed_parts`; default: `title`
+
+    def zoomed(self) -> StageView:
+        """Return the view for a zoomed pane."""
+        return replace(
+            self, title=self.zoomed_title or self.title, parts=self.zoomed_parts or self.parts, zoomed_parts=()
+        )
 
     def useful_heights(self) -> tuple[int, ...]:
         """Return the heights that `height` names, in ascending order; none for the default.
