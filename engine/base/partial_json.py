@@ -6,10 +6,13 @@ import json
 import re
 from typing import Any
 
+from engine.base.patterns import possessive
+
 CUT = "…"
 """The last character of a text that is cut."""
 
-_TOKEN = re.compile(r'"(?:[^"\\]++|\\.?)*+(?P<closing>")?|[\[\]{},]', re.DOTALL)
+_STRING_BODY = possessive(r'[^"\\]++|\\.?')
+_TOKEN = re.compile(rf'"{_STRING_BODY}(?P<closing>")?|[\[\]{{}},]', re.DOTALL)
 _CUT_ESCAPE = re.compile(r"(?<!\\)((?:\\\\)*)\\(?:u[0-9a-fA-F]{0,3})?$")
 _CONTAINER_START = re.compile(r"\s*[\[{]")
 _CLOSING = {"[": "]", "{": "}"}

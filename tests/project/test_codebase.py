@@ -145,6 +145,18 @@ def test_simulation_code_uses_no_clock_or_io() -> None:
     assert calls == set()
 
 
+def test_no_pattern_repeats_a_group_possessively() -> None:
+    """Python before 3.11.5 matches these wrongly. Use `possessive` of engine/base/patterns.py."""
+    possessive_group = re.compile(r"(?<!\\)\)(?:[*+?]|\{[\d,]+\})\+")
+    found = [
+        f"{path}:{node.lineno}"
+        for path, tree in modules(*PACKAGES)
+        for node in ast.walk(tree)
+        if isinstance(node, ast.Constant) and isinstance(node.value, str) and possessive_group.search(node.value)
+    ]
+    assert found == []
+
+
 def test_only_misbehaviours_access_the_whole_run() -> None:
     omniscient = {
         path.stem
