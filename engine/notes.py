@@ -56,18 +56,24 @@ class Note(Struct, frozen=True):
     An agent records one with `self.ctx.note(Won(7))`. In both texts, {who} is the agent's name, and other placeholders
     are fields or properties. A note without `event_text` appears only in the log. `key_event` starts with a glyph and
     puts the note on the timeline. To compute the texts or the tone from the fields, override `get_event_text`,
-    `get_key_event` and `get_tone`. A note can also be read like a dict of its fields.
+    `get_key_event` and `get_tone`. If `shown_if` names a parameter, the texts appear only in runs in which it is true.
+    A note can also be read like a dict of its fields.
     """
 
     event_text: ClassVar[str] = ""
     key_event: ClassVar[str] = ""
     tone: ClassVar[Tone] = "plain"
+    shown_if: ClassVar[str] = ""
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
         compat.link_aliases(cls, compat.NOTE_ALIASES)
         if kind_of_type(cls) in ENGINE_NOTE_KINDS:
             raise ScenarioError(f"the note name {cls.__name__} is reserved by the engine; rename the class")
+
+    def is_shown(self, params: Any) -> bool:
+        """Return whether the note's texts appear in a run with these parameters."""
+        return not self.shown_if or bool(getattr(params, self.shown_if))
 
     def get_event_text(self) -> str:
         """Return the template of the text for the Events pane; empty if the note is not shown there."""

@@ -16,7 +16,7 @@ from widgets.kit.text import (
     Line,
     cells,
     clean,
-    clip_label,
+    clip,
     clip_words,
     fit,
     fitting_fields,
@@ -163,8 +163,8 @@ class LogPane(LineList):
         self.show(self._view)
 
     def _matches_filter(self, line: LogLine) -> bool:
-        text = f"{line.kind} {line.agent} {line.peer} {line.message_kind} {line.summary} {' '.join(line.fields)}"
-        return self._filter in text.casefold()
+        texts = (line.kind, line.agent, line.peer, line.message_kind, line.short_label, line.summary, *line.fields)
+        return self._filter in " ".join(texts).casefold()
 
     # Rows
 
@@ -241,7 +241,8 @@ class LogPane(LineList):
         ink, room = "plain" if tone == "dim" else tone, width - line_cells(pieces)
         if not line.message_kind:
             return [*pieces, (clip_words(clean(line.summary), room), ink)]
-        label = clip_label(clean(line.summary), room)
+        label = clean(line.summary)
+        label = label if cells(label) <= room else clip(clean(line.short_label) or label, room)
         return [*pieces, (label + fitting_fields(line.fields, room - cells(label)), ink)]
 
     def on_line_list_activated(self, event: LineList.Activated) -> None:

@@ -22,6 +22,7 @@ SEQUENCE_DIAGRAM = ChartGuide(
         "●": "a message is sent",
         "▶ ▷": "a message is delivered, or is still in flight",
         "✕": "a message is dropped, or the agent crashes",
+        "∅": "a message was dropped by a fault that has since ended",
         "┈ ╌": "the agent is up, or down",
         "↻": "the agent restarts",
         "╱": "a partition separates the lanes above from those below",

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from functools import cache
 from itertools import islice
 
 from engine.base.duration import SECOND
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Kind
 from engine.simulation import Simulation
+from engine.views.drops import Repairs
 from engine.views.panes import CallsView, Layout
+from engine.views.traffic import to_passage
 
 WINDOW_S = 6  # real seconds at the default speed for which an exchange stays visible
 MAX_IN_FLIGHT = 400  # messages in flight that are examined
@@ -16,7 +19,10 @@ _COMPLETED = _STOPPED | {Kind.DELIVER, Kind.ENVELOPE, Kind.HELD}
 
 
 def exchange_matrix(sim: Simulation, layout: Layout) -> CallsView:
-    """Return the latest recent exchange between each pair of agents, including messages in flight."""
+    """Return the latest recent exchange between each pair of agents, including messages in flight.
+
+    A drop does not count after its fault has ended.
+    """
     present = sim.present()
     order = [agent for side in layout.sides for agent in sorted(side.members)] if layout.sides else present
     position = {agent: number for number, agent in enumerate(order)}
@@ -26,13 +32,15 @@ def exchange_matrix(sim: Simulation, layout: Layout) -> CallsView:
         if pending[KIND] in IN_FLIGHT and pending[SOURCE] in position and pending[TARGET] in position:
             exchanges[position[pending[SOURCE]], position[pending[TARGET]]] = 0.0, False
     now = sim.now
-    for event in reversed(sim.trace.ring):
+    repairs = cache(lambda: Repairs(sim, now - window))
+    for index, event in sim.trace.ring.newest():
         if event[TIME] < now - window:
             break
         if event[KIND] in _COMPLETED and event[SOURCE] in position and event[TARGET] in position:
             pair = position[event[SOURCE]], position[event[TARGET]]
-            if pair not in exchanges:
-                exchanges[pair] = max(0.01, (now - event[TIME]) / window), event[KIND] in _STOPPED
+            is_dropped = event[KIND] in _STOPPED
+            if pair not in exchanges and not (is_dropped and repairs().has_ended(to_passage(event, index))):
+                exchanges[pair] = max(0.01, (now - event[TIME]) / window), is_dropped
     return CallsView(
         agents=tuple([sim.names[agent] for agent in order]),
         ids=tuple(order),

@@ -11,6 +11,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from engine.base.duration import SECOND
 from engine.history.causes import Find
 from engine.history.trace import TraceEvent
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
@@ -21,6 +22,7 @@ from engine.topology.connectivity import reachability
 from engine.views.causes import causes_of
 from engine.views.counterexample import counterexample_view, find_operation
 from engine.views.details import detail_of
+from engine.views.drops import without_past_drops
 from engine.views.events import (
     EventLines,
     engine_event_line,
@@ -65,6 +67,7 @@ from engine.views.without_theory import metrics_without_theory, stage_without_th
 
 ENDED_MESSAGES = 240  # delivered or dropped messages in one network view
 SHOWN_MESSAGES = 400  # moving messages in one drawing
+RECENT_DROP_S = 2  # real seconds at the default speed for which a drop keeps a row of the message list
 MAX_EVENT_LINES = 200
 LAST_EVENTS = 40  # of one agent, in its inspection
 
@@ -225,12 +228,14 @@ class Framer:
             nodes=nodes,
             names=sim.names,
             now=sim.now,
-            moving=tuple(in_flight(sim, SHOWN_MESSAGES)),
-            ended=tuple(latest_messages(sim, ENDED_MESSAGES)),
+            moving=without_past_drops(sim, in_flight(sim, SHOWN_MESSAGES)),
+            ended=without_past_drops(sim, latest_messages(sim, ENDED_MESSAGES)),
             kinds=self._message_kinds,
             cuts=cuts,
             causes=self._causes_so_far(),
             news=news,
+            loss_rates=tuple([link.loss for link in (sim.network.default_link, *sim.network.links.values())]),
+            recent_since=sim.now - round(RECENT_DROP_S * sim.scenario.default_speed * SECOND),
         )
         return self._network
 

@@ -67,6 +67,7 @@ def log_line(sim: Simulation, event: TraceEvent) -> LogLine:
         tone=tone,
         fields=() if message is None else message.fields,
         message_kind="" if message is None else kind_of(event.transmitted),
+        short_label="" if message is None else message.short_label,
     )
 
 

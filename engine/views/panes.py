@@ -189,6 +189,8 @@ class NetworkView(Struct, frozen=True):
     cuts: tuple[str, ...] = ()  # descriptions of the active partitions
     causes: tuple[Cause, ...] = ()  # the trace of the selection, if one was asked for
     news: News | None = None
+    loss_rates: tuple[int | None, ...] = ()  # the default, then those of single links; a change refreshes the list
+    recent_since: int = 0  # a drop after this time keeps a row of the list among newer messages
 
 
 class CallsView(Struct, frozen=True):
@@ -216,6 +218,7 @@ class LogLine(Struct, frozen=True):
     tone: Tone = "plain"
     fields: tuple[str, ...] = ()  # of a message; a narrow pane drops them from the end
     message_kind: str = ""  # the name of a message in scripts, which filters also match
+    short_label: str = ""  # for a pane in which the label does not fit
 
 
 class LogView(Struct, frozen=True):

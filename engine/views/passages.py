@@ -12,6 +12,8 @@ Fate = Literal["arrived", "moving", "held", "lost", "cut", "dropped"]
 """A message's outcome: delivered, in flight, queued for a frozen agent, lost, blocked by a partition, or dropped by the
 receiver.
 """
+DROPPED = frozenset({"lost", "cut", "dropped"})
+"""The fates of a message that its receiver never handles."""
 
 
 class Passage(Struct, frozen=True):
@@ -28,6 +30,7 @@ class Passage(Struct, frozen=True):
     number: int = 0  # identifies it in commands
     label: str = ""  # the name to display; by default its kind
     summary: Summary | None = None  # for a view that also shows its fields
+    is_past: bool = False  # it was dropped by a fault that has ended
 
 
 class Cause(Struct, frozen=True):

@@ -66,6 +66,11 @@ class Summary(Struct, eq=False):
         return label_of(self.message)
 
     @property
+    def short_label(self) -> str:
+        """The label for a narrow pane: the declared short one, or else the label."""
+        return display_of(type(self.layers()[-1])).short_label or self.label
+
+    @property
     def fields(self) -> tuple[str, ...]:
         """The texts that follow the label, the most important first. A narrow pane drops them from the end."""
         if self.formatted is None:

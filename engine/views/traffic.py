@@ -15,6 +15,7 @@ from engine.history.trace import Noted
 from engine.notes import Note
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, TIME, Event, Kind
 from engine.topology.connectivity import reachability
+from engine.views.drops import mark_past_drops
 from engine.views.main_view import MessageKind, SpaceTime, TimeLane, TimeMark
 from engine.views.passages import Fate, Passage
 from engine.views.summaries import Summary
@@ -64,7 +65,7 @@ def recent_messages(sim: Simulation, since: int, limit: int = CAPACITY) -> list[
         if event[TIME] < since:
             break
         if event[KIND] in FATES and event[SOURCE] != NOBODY and 0 <= event[TARGET] < len(sim.names):
-            passages.append(_to_passage(event, index))
+            passages.append(to_passage(event, index))
     return passages[::-1]
 
 
@@ -77,7 +78,7 @@ def latest_messages(sim: Simulation, limit: int) -> list[Passage]:
             if len(passages) == limit:
                 # A broadcast that began before this message ended may be incomplete, so it is left out.
                 return [one for one in reversed(passages) if one.sent > event[TIME]] or passages[::-1]
-            passages.append(_to_passage(event, index, formatters[event[TARGET]]))
+            passages.append(to_passage(event, index, formatters[event[TARGET]]))
     return passages[::-1]
 
 
@@ -89,10 +90,10 @@ def in_flight(sim: Simulation, limit: int) -> list[Passage]:
         if one[KIND] in IN_FLIGHT and one[SOURCE] != NOBODY and sim.network.is_agent(one[TARGET])
     )
     formatters = Formatters(sim)
-    return [_to_passage(event, 0, formatters[event[TARGET]]) for event in islice(moving, limit)]
+    return [to_passage(event, 0, formatters[event[TARGET]]) for event in islice(moving, limit)]
 
 
-def _to_passage(event: Event, index: int = 0, formatter: ValueFormatter | None = None) -> Passage:
+def to_passage(event: Event, index: int = 0, formatter: ValueFormatter | None = None) -> Passage:
     """Convert a message's event. With a `formatter`, the passage has a summary."""
     due, number, target, source, kind, message, cause, sent = event
     fate = FATES[kind]
@@ -117,7 +118,7 @@ def _latest_between(sim: Simulation, lanes: Collection[int], quiet: Collection[s
             notable += 1
             if notable > MAX_MESSAGES:
                 break
-        passages.append(_to_passage(event, index))
+        passages.append(to_passage(event, index))
     return passages[::-1]
 
 
@@ -168,7 +169,7 @@ def spacetime(
     return SpaceTime(
         "Sequence diagram",
         tuple(tracks),
-        tuple(passages),
+        tuple(mark_past_drops(sim, passages)),
         tuple(time_marks),
         tuple(kinds),
         sim.now,

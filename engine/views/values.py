@@ -171,12 +171,15 @@ class ValueFormatter(Struct, frozen=True):
         return self._list_text(texts, len(value))
 
     def _list_text(self, texts: list[str], size: int) -> str:
-        """Join the first items of a collection, and count the rest. Brackets delimit a list within a longer text."""
+        """Join the first items of a collection, and count the rest.
+
+        Within a longer text, brackets delimit a list, and tell a list of one number from a count.
+        """
         if not size:
             return "none"
         text = ", ".join([*texts, f"+{size - len(texts):,} more"] if size > len(texts) else texts)
         is_embedded = self.is_compact or self.depth > 1
-        return f"[{text}]" if is_embedded and " " in text else text
+        return f"[{text}]" if is_embedded and (" " in text or text.replace(",", "").isdigit()) else text
 
     def _record_text(self, value: Any, fields: Iterable[tuple[str, Any]]) -> str:
         """Return the name of a record if it has one, or else its first fields that are not empty."""

@@ -119,6 +119,7 @@ class Award(ToContractor):
         ROUND,
         TERM,
         SENT,
+        short_label="accept",
         rule="Start the task and report progress, if the bid is still valid and a slot is free. Otherwise report "
         "a failure. A purchase completes at once.",
     )
@@ -133,6 +134,7 @@ class Rejection(ToContractor):
         MARKET,
         ROUND,
         TERM,
+        short_label="reject",
         rule="Close the bid, which frees the slot that it reserved.",
     )
 
@@ -149,6 +151,7 @@ class Renewed(ToContractor):
         ROUND,
         TERM,
         SENT,
+        short_label="renewed",
         rule="Extend the lease on the task, counting from when the renewal was requested.",
     )
 
@@ -162,6 +165,7 @@ class Cancel(ToContractor):
         MARKET,
         ROUND,
         TERM,
+        short_label="cancel",
         rule="Abandon the task and free its slot, unless the term is stale.",
     )
 
@@ -261,6 +265,7 @@ class Result(ToManager):
         ),
         MARKET,
         ROUND,
+        short_label="result",
         rule="If the winner has done the task, mark it done, and pay once the standby has the record or is gone. "
         "On a failure, lower the trust in the winner and announce the task again.",
     )
@@ -279,6 +284,7 @@ class Progress(ToManager):
         MARKET,
         ROUND,
         SENT,
+        short_label="report",
         rule="Renew the winner's lease. Cancel the award if the sender is not the winner, or if the work is overdue.",
     )
 
@@ -307,6 +313,7 @@ class Heartbeat(InTerm):
         LEADERSHIP_TERM,
         LEADERSHIP_MARKET,
         SENT,
+        short_label="heartbeat",
         rule="Acknowledge it and follow this term, unless a higher term has been promised. That restarts the "
         "election timeout.",
     )
@@ -324,6 +331,7 @@ class HeartbeatAck(InTerm):
         LEADERSHIP_MARKET,
         Field("needsFullCopy", "the standby's records may differ from the leader's", "stale", optional=True),
         SENT,
+        short_label="hb-ack",
         rule="Renew the leadership lease, counting from when the heartbeat was sent. Send all records to a "
         "standby that needs them.",
     )
@@ -336,6 +344,7 @@ class Claim(InTerm):
         "request-vote",
         LEADERSHIP_TERM,
         LEADERSHIP_MARKET,
+        short_label="req-vote",
         rule="Vote for the sender if the term is higher than any promised, and no heartbeat has arrived for a "
         "full lease.",
     )
@@ -348,6 +357,7 @@ class Grant(InTerm):
         "vote-granted",
         LEADERSHIP_TERM,
         LEADERSHIP_MARKET,
+        short_label="vote",
         rule="Become the leader, unless a heartbeat has arrived or this manager has voted since its request, or "
         "a lease has passed.",
     )
@@ -409,6 +419,7 @@ class Copied(Message):
         "replicate-ack",
         Field("updateNumber", "the number of the update that is stored", "number"),
         MARKET,
+        short_label="repl-ack",
         rule="Stop resending these records, and pay for the completed tasks among them.",
     )
 
@@ -465,6 +476,7 @@ class Offer(Message):
         Field("ownCost", "what the task would cost the sender", "cost"),
         Field("skill", "the skill that the task needs", "task.needs", optional=True),
         TRADE_ROUND,
+        short_label="ask-quote",
         rule="Reply with the own cost. Decline if the skill is missing, the queue is full or the deadline has passed.",
     )
 
@@ -502,6 +514,7 @@ class Transfer(Message):
         Field("price", "what the new holder will be paid"),
         Field("previousHolders", "the agents that have held the task", "path", "agent"),
         TRADE_ROUND,
+        short_label="transfer",
         rule="Accept the task if there is room for it, notify its owner and ask the neighbours for quotes. Reply "
         "either way.",
     )
@@ -519,6 +532,7 @@ class Taken(Message):
         TASK,
         Field("accepted", "whether the sender has taken over the task", "yes"),
         TRADE_ROUND,
+        short_label="xfer-reply",
         rule="Release the task if the transfer was accepted. Otherwise take it back.",
     )
 
@@ -549,6 +563,7 @@ class Delivery(Message):
         TASK,
         Field("outcome", "done, expired or refused", "state"),
         Field("price", "what the holder is owed if the task is done"),
+        short_label="outcome",
         rule="Record the first outcome of the task, and acknowledge it, with the payment if the task is done.",
     )
 

@@ -53,6 +53,7 @@ class Change(Message):
         Field("posted", "the entries that were added", optional=True),
         Field("retracted", "an entry that was removed, and all that rested on it", optional=True),
         Field("author", "the knowledge source that made the change", format="agent"),
+        short_label="Change",
         rule="A source updates its copy of the board, and sends the controller a new offer. The controller "
         "counts a strike for noise or a refuted deduction, and starts the next control cycle.",
     )
@@ -68,6 +69,7 @@ class Outcome(Message):
         "ProblemClosed",
         Field("solution", "the solution that the entries amount to", optional=True),
         Field("unsolved", "why there is no solution", "obstacle", optional=True),
+        short_label="Closed",
         rule="Stop working on the problem, until a later change reopens it.",
     )
 
@@ -114,6 +116,7 @@ class Contribution(Message):
         Field("post", "the entries to add", "proposal.claims", optional=True),
         Field("retractEntry", "the number of the entry to remove", "proposal.retracts", optional=True),
         POSITION,
+        short_label="Contribute",
         rule="Apply and publish the change only if the source has seen the latest state of the board and the "
         "problem is open. A retraction also removes all entries that rest on it.",
     )

@@ -52,6 +52,7 @@ class Fetch(Message):
     display = MessageDisplay(
         "FetchMissed",
         Field("fromOffset", "the first record that the sender lacks, as epoch:offset", "position"),
+        short_label="Fetch",
         rule="Send the records of the topic from this offset on, if there are any.",
     )
 
@@ -71,6 +72,7 @@ class Backlog(Message):
             count=True,
         ),
         Field("fromOffset", "the place of the first one, as epoch:offset", "position"),
+        short_label="Missed",
         rule="Apply the new records in order, as if each had been published.",
     )
 

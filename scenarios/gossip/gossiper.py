@@ -64,6 +64,7 @@ class Gossiper(Member):
             "unresponsive peers, skipped for a while",
             "distrusted_until",
             lambda value, formatter: formatter.text(list(value), "agent"),
+            when=lambda agent: agent._params.trust,
         ),
         timers={"call": "gossip round", PERIOD_TIMER: "next update", EXPIRY_TIMER: "death certificate expiry"},
     )

@@ -157,6 +157,7 @@ class Mismatch(Message):
     display = MessageDisplay(
         "ChecksumMismatch",
         MEMBER,
+        short_label="Mismatch",
         rule="Start a full push, pull or push-pull exchange with the sender.",
     )
 
@@ -171,6 +172,7 @@ class Feedback(Message):
         "RumourFeedback",
         Field("new", "the rumours that were new to the sender of this message", optional=True),
         Field("alreadyKnown", "the rumours that it already had", "known", optional=True),
+        short_label="Feedback",
         rule="Count an unnecessary contact for each known rumour. Stop spreading it after k in a row (counter), "
         "or with probability 1/k each time (coin) (§1.4).",
     )

@@ -230,6 +230,7 @@ class FirstDistrust(Note):
     silent: bool
     key_event = "⊘ {who} stops trusting {other}"
     tone = "warn"
+    shown_if = "trust"
 
     def get_event_text(self) -> str:
         reason = "did not reply" if self.silent else "sent a conflicting update"
@@ -242,3 +243,4 @@ class Shunned(Note):
     other: AgentId
     event_text = "Half of the agents distrust and avoid {other}."
     tone = "warn"
+    shown_if = "trust"

@@ -76,7 +76,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         len(agent.hot) if is_rumour else "",
         "" if receipt is None else f"{receipt[0] / SECOND:.2f}s",
         len(agent.view),
-        cluster.count_agents_distrusting(sim, agent.id) or "",
+        (sim.params.trust and cluster.count_agents_distrusting(sim, agent.id)) or "",
         agent.capability,
         tone=node_style(sim, agent)[0],
     )

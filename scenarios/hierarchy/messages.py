@@ -35,6 +35,7 @@ class Order(Message):
         Field("tasks", "all tasks that the member is now responsible for"),
         Field("assignmentNumber", "orders the lead's assignments; the latest replaces the others", "serial"),
         EPOCH,
+        short_label="Assign",
         rule="If it is from the current lead and newer than the last one, drop the tasks that are not listed. "
         "Run the others, or divide them among the own team.",
     )
@@ -48,6 +49,7 @@ class Result(Message):
     display = MessageDisplay(
         "TaskResults",
         RESULTS,
+        short_label="Results",
         rule="Accept the first result of each task. Once all own tasks have one, send the combined results to "
         "the lead; the root completes the job.",
     )
@@ -71,6 +73,7 @@ class Progress(Message):
         Field("tasks", "the tasks that the member reports holding", count=True, summary=False),
         Field("hasAdoptedTasks", "some of those come from another lead", "has_adopted", optional=True),
         EPOCH,
+        short_label="Progress",
         rule="Reply with a heartbeat, and add an unknown member to the team. Collect the results, resend a lost "
         "assignment, and move tasks from a busy member to idle ones.",
     )
@@ -81,6 +84,7 @@ class Heartbeat(Message):
 
     display = MessageDisplay(
         "LeadHeartbeat",
+        short_label="Heartbeat",
         rule="From the current lead, reset the count of missed heartbeats. From a lead earlier in the line of "
         "succession, leave the current team and return to that lead.",
     )

@@ -41,6 +41,7 @@ class Entry(Statement):
         Field("requests", "the batch that PBFT ordered there", "batch", count=True),
         Field("signer", "the member that signed the entry", format="agent"),
         AUTHENTICATOR,
+        short_label="LogEntry",
         rule="Store the entry if its signature is valid. Apply the next batch of the log once members with a "
         "third of the seats have signed it.",
     )

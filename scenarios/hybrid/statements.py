@@ -40,6 +40,7 @@ class GetStatements(Message):
             "checksum",
             format=lambda value, _: f"{value & 0xFFFF:04x}",
         ),
+        short_label="Sync",
         rule="If the own checksum for these epochs differs, send all signed votes or log entries of them "
         "(anti-entropy).",
     )

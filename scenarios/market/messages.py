@@ -150,6 +150,7 @@ class Close(Message):
     display = MessageDisplay(
         "MarketClose",
         PERIOD,
+        short_label="Close",
         rule="Stop placing and resending orders.",
     )
 

@@ -198,6 +198,7 @@ class Instances(Message):
         "lookup-reply",
         Field("instances", "healthy members that offer the service", "members", "agent"),
         ASKED_AT,
+        short_label="instances",
         rule="Send later requests to these instances, unless the answer has expired or a newer one is known.",
     )
 

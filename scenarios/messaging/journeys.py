@@ -7,12 +7,13 @@ from typing import TYPE_CHECKING
 from engine.base.duration import SECOND
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TIME
 from engine.views.main_view import Journeys, Share, Stay, Words
+from engine.views.passages import DROPPED
 from engine.views.tone import Tone
 from scenarios.messaging import messages
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.endpoint import Endpoint
-from scenarios.messaging.outcomes import FAILED_FATES, hop_key, hop_row
+from scenarios.messaging.outcomes import hop_key, hop_row
 from scenarios.messaging.params import MessagingParams
 from scenarios.messaging.traffic import MAX_EVENTS, Hop, Traffic, in_flight, notes_since, to_passage
 
@@ -118,7 +119,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
         if passage.fate == "moving":
             lines.append((f"{start}: in flight", "plain"))
         else:
-            tone: Tone = "bad" if passage.fate in FAILED_FATES else "good"
+            tone: Tone = "bad" if passage.fate in DROPPED else "good"
             lines.append((f"{start}: {passage.fate} at {passage.due / SECOND:.2f}s", tone))
     return Words(key, tuple(lines))
 

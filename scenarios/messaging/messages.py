@@ -102,6 +102,7 @@ class Returned(AppMessage):
     display = MessageDisplay(
         "Undeliverable",
         *AppMessage.display.fields,
+        short_label="Returned",
         rule="Send an ack, and move the whole order to the dead letters, once.",
     )
 
@@ -229,6 +230,7 @@ class WhoKnows(Message):
     display = MessageDisplay(
         "DiscoverService",
         Field("topic", "the topic for which the sender needs a responder"),
+        short_label="Discover",
         rule="Reply if this endpoint serves the topic.",
     )
 
@@ -241,6 +243,7 @@ class IKnow(Message):
     display = MessageDisplay(
         "ServiceAvailable",
         Field("topic", "a topic that the sender serves"),
+        short_label="Available",
         rule="If requests are waiting for this topic, remember the sender as its responder, and send them to it.",
     )
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from itertools import starmap
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
+from engine.views.drops import mark_past_drops
 from engine.views.main_view import Journey, Stay
-from engine.views.passages import Passage
+from engine.views.passages import DROPPED, Passage
 from engine.views.tone import Tone
 from scenarios.messaging import messages, notes
 from scenarios.messaging.delivery import MessagingAgent
@@ -15,7 +17,6 @@ from scenarios.messaging.traffic import Hop, Traffic, to_passage
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-FAILED_FATES = frozenset({"lost", "cut", "dropped"})
 ONGOING = -1  # the end of a period that has not ended
 
 Outcome = tuple[str, str, Tone]
@@ -26,7 +27,7 @@ def hop_row(sim: Simulation, hop: Hop, traffic: Traffic) -> Journey:
     """Return the row for one hop."""
     source, target, id = hop
     message = traffic.messages[id]
-    passages = [to_passage(*transmission) for transmission in traffic.hops[hop]]
+    passages = mark_past_drops(sim, starmap(to_passage, traffic.hops[hop]))
     task_passages = [to_passage(*transmission) for transmission in traffic.tasks.get(id, ())]
     stays = _task_periods(sim, hop, message, passages, task_passages)
     outcome, why, tone = _task_outcome(sim, message, stays) if stays else _hop_outcome(sim, hop, passages, traffic)
@@ -88,7 +89,7 @@ def _hop_outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Tr
     if deliveries:
         return _delivered_outcome(sim, traffic.messages[id], attempts, acks)
     last_fate = attempts[-1].fate
-    if last_fate not in FAILED_FATES:
+    if last_fate not in DROPPED:
         return "in flight", f"try {len(attempts)}" if len(attempts) > 1 else "", "plain"
     label = {"dropped": f"{sim.names[target]} was down", "cut": "partitioned"}.get(last_fate, "lost")
     if attempts[-1].index in traffic.unreadable:
@@ -99,7 +100,7 @@ def _hop_outcome(sim: Simulation, hop: Hop, passages: list[Passage], traffic: Tr
 
 
 def _duplicate_outcome(attempts: list[Passage], acks: list[Passage], deliveries: int, processed_again: bool) -> Outcome:
-    if any(ack.fate in FAILED_FATES for ack in acks):
+    if any(ack.fate in DROPPED for ack in acks):
         cause = "ack lost"
     elif len(attempts) > 1:
         cause = "ack late" if acks else "no ack"
@@ -117,7 +118,7 @@ def _delivered_outcome(
     if any(ack.fate == "arrived" for ack in acks):
         label = "answered" if isinstance(message, messages.Question) else "delivered"
         return label, f"on try {len(attempts)}" if len(attempts) > 1 else "", "good"
-    if not any(ack.fate in FAILED_FATES for ack in acks):
+    if not any(ack.fate in DROPPED for ack in acks):
         return "delivered", "", "good"
     if sim.params.delivery == "at-most-once":
         return "no answer", "response lost", "bad"

@@ -91,6 +91,7 @@ class Renewed(Message):
         "LeaseRenewed",
         ATTEMPT,
         STAMP,
+        short_label="Renewed",
         rule="Extend the lease, counting from when the process sent its request.",
     )
 
@@ -134,6 +135,7 @@ class CounterOffer(Terms):
         "CounterOffer",
         *Terms.display.fields,
         Field("binding", "the process must accept, as under fair share", "is_binding", optional=True),
+        short_label="Counter",
         rule="Accept the offer if it is binding or meets at least min_share of the request. Otherwise decline it "
         "and keep waiting.",
     )
@@ -147,6 +149,7 @@ class Accept(Message):
         "AcceptCounterOffer",
         ATTEMPT,
         VERSION,
+        short_label="TakeCounter",
         rule="If the counter-offer is still open, settle the request on its terms, and serve the waiting requests.",
     )
 
@@ -161,6 +164,7 @@ class Decline(Message):
         "DeclineOffer",
         ATTEMPT,
         VERSION,
+        short_label="Decline",
         rule="Free the amount that was reserved for the offer. The request keeps its place in the queue.",
     )
 
@@ -190,6 +194,7 @@ class Expired(Message):
     display = MessageDisplay(
         "LeaseExpired",
         ATTEMPT,
+        short_label="Expired",
         rule="Abort the attempt: release everything, and retry the job after a backoff.",
     )
 
@@ -224,6 +229,7 @@ class Probe(Message):
         ),
         Field("jobAttempt", "that of the process that sends or receives this hop", "attempt", summary=False),
         SERIAL,
+        short_label="Probe",
         rule="An owner forwards the probe to a holder that blocks the sender. A waiting process forwards it to "
         "the owner that it waits for, unless the initiator's job is more important. If it returns to the "
         "initiator, that is a deadlock: abort and retry.",

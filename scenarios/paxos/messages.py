@@ -167,6 +167,7 @@ class Missing(Message):
     display = MessageDisplay(
         "CatchUpRequest",
         Field("fromSlot", "the first slot whose value the sender does not know", "slot"),
+        short_label="CatchUp",
         rule="Send the known chosen values of up to 32 slots from this one on. If the slot is truncated, reply "
         "where the log starts.",
     )
@@ -196,6 +197,7 @@ class Truncated(Message):
     display = MessageDisplay(
         "LogTruncated",
         Field("firstSlot", "all earlier slots are chosen, and the sender has discarded them", "slot"),
+        short_label="Truncated",
         rule="An acceptor discards its promises and proposals for the earlier slots. A learner or proposer that "
         "is behind skips to this slot.",
     )

@@ -251,6 +251,7 @@ class Committed(Authenticated):
         Field("requests", "the batch of client requests", "batch", count=True),
         REPLICA,
         AUTHENTICATOR,
+        short_label="COMMITTED",
         rule="Execute the batch, in sequence order, once f+1 replicas have reported the same one.",
     )
 
@@ -282,5 +283,6 @@ class State(Authenticated):
         Field("balances", "the accounts of the replicated service", "snapshot.balances", count=True, summary=False),
         REPLICA,
         AUTHENTICATOR,
+        short_label="STATE",
         rule="Install the state if it is ahead of this replica and f+1 replicas have reported its digest.",
     )

@@ -104,5 +104,6 @@ class Order(Message):
     display = MessageDisplay(
         "purchase-order",
         Field("paymentTx", "the id of the transaction that pays for the goods", "payment"),
+        short_label="order",
         rule="Watch for the payment, and ship the goods once it has the required number of confirmations.",
     )

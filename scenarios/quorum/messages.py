@@ -124,6 +124,7 @@ class Handoff(Message):
     display = MessageDisplay(
         "HintedHandoff",
         ENTRIES,
+        short_label="Handoff",
         rule="Reconcile these versions with the stored ones, and acknowledge them (§4.6).",
     )
 
@@ -163,6 +164,7 @@ class SyncBranches(Message):
     display = MessageDisplay(
         "MerkleBranches",
         Field("hashes", "one hash for each eighth of the ring", count=True),
+        short_label="Branches",
         rule="Send the own keys in the branches whose hashes differ (§4.7).",
     )
 
@@ -190,5 +192,6 @@ class SyncReply(Message):
     display = MessageDisplay(
         "SyncKeysReply",
         ENTRIES,
+        short_label="SyncReply",
         rule="Reconcile these versions with the stored ones (§4.7).",
     )

@@ -62,6 +62,7 @@ class Vote(Message):
         Field("term", "the voter's term, or the candidate's if the vote is granted"),
         Field("voteGranted", "whether the candidate received the vote", "granted"),
         Field("preVote", "answers a pre-vote request", "tentative", optional=True),
+        short_label="VoteReply",
         rule="Count the vote if it is for the current election. With votes from a majority, become leader, or "
         "start the real election after a pre-vote. Become a follower if the reply has a higher term, or if "
         "a majority is out of reach.",
@@ -86,6 +87,7 @@ class AppendEntries(Message):
         Field("prevLogTerm", "the term of the entry at prevLogIndex", "prev_term"),
         Field("leaderCommit", "the leader's commitIndex", "commit"),
         SENT,
+        short_label="Append",
         rule="Reply false if term < currentTerm. Otherwise restart the election timeout. Reply false if the log "
         "has no entry at prevLogIndex with the term prevLogTerm. Delete a conflicting entry and all that "
         "follow it, and append the new entries. If leaderCommit > commitIndex, set commitIndex to "
@@ -117,6 +119,7 @@ class Appended(Message):
         Field("hintIndex", "the logs match at most up to this index", "hint", when=lambda message: not message.success),
         Field("hintTerm", "the follower's term at hintIndex", "hint_term", when=lambda message: not message.success),
         SENT,
+        short_label="AppendReply",
         rule="Step down if term > currentTerm. On success, advance matchIndex and nextIndex, and commit an entry "
         "of the current term once a majority has it. On failure, lower nextIndex to the last possible "
         "match and retry (§5.3).",
@@ -141,6 +144,7 @@ class Heard(Appended):
     display = MessageDisplay(
         "HeartbeatReply",
         *Appended.display.fields,
+        short_label="HBReply",
         rule="Step down if term > currentTerm. Otherwise record that the follower responded, which reads and "
         "CheckQuorum depend on. On success, advance matchIndex. On failure, lower nextIndex and send the "
         "missing entries.",
@@ -174,6 +178,7 @@ class InstallSnapshot(Message):
         Field("lastConfig", "the configuration as of that entry", "snapshot.members", summary=False),
         Field("data", "the values of the state machine", "snapshot.store.values", summary=False),
         SENT,
+        short_label="Snapshot",
         rule="Reply false if term < currentTerm. If lastIncludedIndex > commitIndex, reset the state machine "
         "from the snapshot. Keep the log if it has the snapshot's last entry, and otherwise discard it "
         "(Figure 13).",
@@ -221,5 +226,6 @@ class Removed(Message):
         "RemovedFromCluster",
         Field("commitIndex", "the committed index as of which the receiver is not a member", "commit_index"),
         Field("commitTerm", "the term of that entry", "commit_term"),
+        short_label="Removed",
         rule="Unless the log has a later entry, become a follower, and stop starting elections and asking to join.",
     )

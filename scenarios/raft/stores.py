@@ -68,6 +68,7 @@ class Ask(Message):
         "ClientRequest",
         Field("command", "the operation for the state machine"),
         Field("sequenceNum", "numbers the client's commands, so that each executes once", "command.serial"),
+        short_label="Request",
         rule="The leader appends the command to its log and replies once it is applied; it may serve a read "
         "without the log (ReadIndex or lease). Any other server replies with the leader that it knows (§8).",
     )
@@ -89,6 +90,7 @@ class Answer(Message):
             lambda value, formatter: "ok" if value is True else "failed" if value is False else formatter.text(value),
         ),
         Field("writeIndex", "the log index of the write that the command made or observed", "outcome.version"),
+        short_label="Reply",
         rule="Complete the pending command if the number matches, and remember the sender as the leader. Ignore "
         "a duplicate.",
     )

@@ -161,6 +161,7 @@ class Hello(Message):
             format=lambda value, formatter: formatter.text(value / 1000, "percent"),
         ),
         KIND,
+        short_label="Register",
         rule="Add the worker to the pool with a new lease, and reclaim its tasks if it has restarted. Tell it to "
         "terminate if the pool is full or it was already told to.",
     )
@@ -169,7 +170,7 @@ class Hello(Message):
 class Unknown(Message):
     """The reply to a heartbeat from an unregistered worker."""
 
-    display = MessageDisplay("NotRegistered", rule="Register again, with a new session.")
+    display = MessageDisplay("NotRegistered", short_label="Unknown", rule="Register again, with a new session.")
 
 
 class Heartbeat(Message):

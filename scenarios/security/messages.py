@@ -165,6 +165,7 @@ class Handshake(Packet):
         ),
         Field("size", "the keys and the encrypted payload", "data", _format_size, summary=False),
         SESSION,
+        short_label="Handshake",
         rule="The broker forwards it. The receiver continues the handshake, checks the peer's certificate if "
         "signatures are on, and sends the next message. It logs a failure as a denial.",
     )
@@ -206,6 +207,7 @@ class RevocationList(Message):
         "RevocationList",
         Field("revoked", "each agent's certificates below this serial number are invalid", "serials", format_serials),
         SIGNATURE,
+        short_label="Revocations",
         rule="If the authority has signed the list, reject the revoked certificates from now on. An older list "
         "undoes no revocation.",
     )
@@ -227,6 +229,7 @@ class AuditRequest(Message):
     display = MessageDisplay(
         "GetTreeHead",
         Field("knownTreeSize", "the size of the audit log at the last audit", "size"),
+        short_label="GetHead",
         rule="Reply with a signed tree head of the audit log, a consistency proof from that size, and the new "
         "entries with their inclusion proofs.",
     )
@@ -263,6 +266,7 @@ class AuditReply(Message):
         ),
         Field("certificate", "of the log's owner", summary=False),
         SIGNATURE,
+        short_label="TreeHead",
         rule="Verify the signature, the consistency proof and each inclusion proof. Raise an alarm if the log "
         "has changed or withholds entries, and store the new tree head (RFC 6962).",
     )

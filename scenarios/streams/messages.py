@@ -80,6 +80,7 @@ class MetadataRequest(Message):
     display = MessageDisplay(
         "MetadataRequest",
         Field("knownVersion", "the version of the metadata that the client has", "version"),
+        short_label="MetadataReq",
         rule="Reply with the metadata if it is newer than the client's.",
     )
 
@@ -94,6 +95,7 @@ class BrokerHeartbeat(Message):
         "BrokerHeartbeat",
         Field("brokerEpoch", "counts the broker's starts", "broker_epoch"),
         Field("metadataVersion", "the version of the metadata that the broker has", "version"),
+        short_label="BrokerHB",
         rule="Renew the broker's session, and send it newer metadata. Register a higher epoch; if the broker "
         "restarted within its session, fence it first, which takes it out of the ISRs.",
     )
@@ -118,6 +120,7 @@ class AlterPartition(Message):
     display = MessageDisplay(
         "AlterPartition",
         Field("newIsr", "the proposed in-sync replicas of each partition", "changes"),
+        short_label="AlterIsr",
         rule="Apply each proposal that is based on the partition's current state, without the fenced brokers, "
         "and publish the new metadata (KIP-497).",
     )
@@ -158,6 +161,7 @@ class ProduceResponse(Message):
         PARTITION,
         Field("endOffset", "the offset that follows the batch", "end"),
         SEQUENCE,
+        short_label="ProduceResp",
         rule="Release the batch, and send the next one for this partition.",
     )
 
@@ -197,9 +201,12 @@ class Fetched(Struct, frozen=True):
     batches: tuple[Batch, ...]
     high_watermark: int
 
+    @property
+    def record_count(self) -> int:
+        return sum([len(batch.records) for batch in self.batches])
+
     def display_text(self, formatter: Formatter) -> str:
-        records = sum([len(batch.records) for batch in self.batches])
-        return f"{formatter.text(self.cursor)}: {plural(records, 'record')}, HW {self.high_watermark}"
+        return f"{formatter.text(self.cursor)}: {plural(self.record_count, 'record')}, HW {self.high_watermark}"
 
 
 class Diverged(Struct, frozen=True):
@@ -231,9 +238,15 @@ class FetchResponse(Message):
 
     results: tuple[FetchResult, ...]
 
+    @property
+    def record_count(self) -> int:
+        return sum([result.record_count for result in self.results if isinstance(result, Fetched)])
+
     display = MessageDisplay(
         "FetchResponse",
+        Field("records", "how many records the results hold", "record_count"),
         Field("results", "the records and the high watermark (HW) for each partition@offset"),
+        short_label="FetchResp",
         rule="A follower appends the records, or truncates a diverging log, and fetches again. A consumer queues "
         "the records, and the orchestrator reads its results. A response for another offset is ignored.",
     )
@@ -296,6 +309,7 @@ class HeartbeatResponse(Message):
     display = MessageDisplay(
         "HeartbeatResponse",
         MEMBER_EPOCH,
+        short_label="HBResp",
         rule="Record that the coordinator has responded, so that the session has not timed out.",
     )
 
@@ -337,6 +351,7 @@ class Assignment(Message):
             optional=True,
         ),
         MEMBER_EPOCH,
+        short_label="SyncResp",
         rule="Start fetching the new partitions from their committed offsets. Revoke any partition that is no "
         "longer assigned, and then join again (KIP-429).",
     )
@@ -350,6 +365,7 @@ class RebalanceInProgress(Message):
     display = MessageDisplay(
         "REBALANCE_IN_PROGRESS",
         GENERATION,
+        short_label="REBALANCE",
         rule="Join the group again. An eager member first finishes its work and revokes all its partitions; a "
         "cooperative member keeps them.",
     )
@@ -363,6 +379,7 @@ class UnknownMember(Message):
     display = MessageDisplay(
         "UNKNOWN_MEMBER_ID",
         MEMBER_EPOCH,
+        short_label="UNKNOWN_ID",
         rule="Drop all partitions without committing, and join as a new member.",
     )
 
@@ -392,6 +409,7 @@ class RegisterSchema(Message):
         "RegisterSchema",
         Field("requestId", "counts the orchestrator's proposals", "number"),
         SCHEMA,
+        short_label="Register",
         rule="Register the schema as the next version if it is compatible with the latest one, and reply. A "
         "known schema keeps its version.",
     )
@@ -412,6 +430,7 @@ class SchemaVerdict(Message):
             lambda value, _: "rejected" if value is None else str(value),
         ),
         Field("requestId", "the number of the proposal", "number"),
+        short_label="Registered",
         rule="If the schema was registered, write later commands with it. Stop resending the proposal.",
     )
 
@@ -438,5 +457,6 @@ class SchemaResponse(Message):
         "GetSchemaResponse",
         Field("version", "the version of the schema"),
         SCHEMA,
+        short_label="SchemaResp",
         rule="Cache the schema, and continue with the record that needed it.",
     )

@@ -26,6 +26,7 @@ class Proposal(Message):
         POLL,
         Field("rule", "the voting rule that decides the poll"),
         Field("candidates", "the alternatives to rank"),
+        short_label="Call",
         rule="For a new poll, decide after a random delay and send a ballot. For a repeated call, resend the ballot.",
     )
 

@@ -43,6 +43,7 @@ class Assign(Message):
         Field("resource", "the Resource of the state", "task.resource", summary=False),
         Field("input", "the input of the task", "task.arguments", summary=False),
         OLDEST,
+        short_label="Activity",
         rule="Answer a repeated assignment with the task's result or a heartbeat. Otherwise drop the current "
         "task, call the service and start sending heartbeats.",
     )
@@ -56,6 +57,7 @@ class Heartbeat(Message):
     display = MessageDisplay(
         "SendTaskHeartbeat",
         TOKEN,
+        short_label="Heartbeat",
         rule="If the sender holds this task, renew its lease and restart the task's HeartbeatSeconds timer.",
     )
 
@@ -139,6 +141,7 @@ class Response(Message):
         ERROR,
         OUTPUT,
         CAUSE,
+        short_label="InvokeResp",
         rule="If this is the first response for the current task, finish the work and then report the outcome.",
     )
 
@@ -153,6 +156,7 @@ class RequestVote(Message):
         "RequestApproval",
         TOKEN,
         Field("execution", "the number of the execution that needs the approval", summary=False),
+        short_label="AskApproval",
         rule="Repeat an earlier vote on this task. Otherwise review it, store the vote and send it.",
     )
 
@@ -167,6 +171,7 @@ class Vote(Message):
         "ApprovalVote",
         TOKEN,
         Field("approves", "whether the worker approves the step"),
+        short_label="Vote",
         rule="Count each worker's first vote. Approve when a quorum has voted yes, and reject when that has "
         "become impossible.",
     )

@@ -82,6 +82,8 @@ EVENT_TONE: dict[str, Tone] = {
 UNKNOWN = "·"
 """The glyph of an event kind that is not in `EVENT`."""
 LOST = "✕"
+PAST_DROP = "∅"
+"""Marks a message that was dropped by a fault that has ended."""
 DOT = "•"
 PARTITION = "╎"
 CURSOR = "▸"

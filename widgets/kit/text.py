@@ -18,7 +18,6 @@ Line = list[tuple[str, str]]
 # Box drawing, blocks, shapes and braille are one cell wide. Matching them is faster than Rich's lookup per character.
 _NARROW = re.compile(r"[ -~·\u2500-\u25ef\u2800-\u28ff]*")
 _MORE_DIGITS = re.compile(r"[,.]?\d")
-_RESPONSE_SUFFIX = re.compile(r"(Reply|Response|Result|Ack)$", re.IGNORECASE)
 
 
 def cells(text: str) -> int:
@@ -46,14 +45,6 @@ def clip_words(text: str, width: int) -> str:
         return text
     prefix = set_cell_size(text, max(0, width - 1)).rpartition(" ")[0].rstrip(",;:.· ")
     return clip(f"{prefix} {ELLIPSIS}".lstrip(), width)
-
-
-def clip_label(label: str, width: int) -> str:
-    """Clip a message's label to `width` cells, but keep a last word that marks it as a response: `Append…Reply`."""
-    match = _RESPONSE_SUFFIX.search(label) if cells(label) > width else None
-    if match is None or width < len(match[0]) + 3:
-        return clip(label, width)
-    return clip(label, width - len(match[0])) + match[0]
 
 
 def fitting_fields(fields: Sequence[str], width: int) -> str:

@@ -11,7 +11,8 @@ from typing import NamedTuple
 
 from engine.base.duration import brief_duration
 from engine.views.main_view import Journey, Journeys, Stay
-from engine.views.passages import Passage
+from engine.views.passages import DROPPED, Passage
+from widgets.kit.glyphs import PAST_DROP
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Picture, Viewport
@@ -31,7 +32,6 @@ _MIN_ARROW_WIDTH = 3
 _LEGEND = "╰─▶1 message, first delivery   ╭─▶✓ ack   ┈ awaiting ack   ✕ lost"
 _BRIEF_LEGEND = "╰─▶1 delivery  ╭─▶✓ ack  ┈ awaiting ack  ✕ lost"
 _TICKS_MS = (1, 2, 5, 10, 20, 50, 100, 200, 500, *[1_000 * 2**power for power in range(9)])
-_LOST_FATES = ("lost", "cut", "dropped")
 
 
 class _TimeScale(NamedTuple):
@@ -128,7 +128,9 @@ def _draw_shares(sheet: Sheet, part: Journeys, width: int, height: int) -> int:
         counted += share.count
         sheet.put(start, 0, share.glyph * (round(counted * width / total) - start), f"{share.tone}~2")
     has_legend_row = height >= 16 or (height >= 8 and (height - row) % 2 == 1)  # journeys cannot use an odd row
-    for legend in (_LEGEND, _BRIEF_LEGEND):
+    has_past_drop = any(message.is_past for journey in part.journeys for message in journey.passages)
+    legends = (_LEGEND, _BRIEF_LEGEND)
+    for legend in (*[f"{text}  {PAST_DROP} before repair" for text in legends if has_past_drop], *legends):
         if x + len(legend) < width:
             sheet.put(width - len(legend), row, legend, "dim")
             break
@@ -179,7 +181,7 @@ def _journey_labels(
     deliveries = delivered_at = 0
     for message in journey.passages:
         is_attempt = message.source == journey.source
-        is_lost = message.fate in _LOST_FATES
+        is_lost = message.fate in DROPPED
         has_ended = message.due <= now
         start = scale.x(message.sent) if is_attempt else max(delivered_at + 1, scale.x(message.sent))
         end = max(start + _MIN_ARROW_WIDTH, scale.x(min(now, message.due)))
@@ -189,7 +191,7 @@ def _journey_labels(
         ink = "accent" if is_attempt else "good"
         head = "▶" if has_ended else "▷"
         if is_lost and has_ended:
-            ink, head = "bad", "─"
+            ink, head = "dim" if message.is_past else "bad", "─"
         if is_selected:
             ink = "chosen!"
         source, target, corners = (sender_row, receiver_row, "╮╰") if is_attempt else (receiver_row, sender_row, "╯╭")
@@ -215,7 +217,9 @@ def _cause_numbers(
 
 def _result_label(message: Passage, x: int, y: int, delivery: int) -> _Label:
     """Return the mark at an arrow's end: a cross if it was lost, the `delivery` number, or a tick for an ack (0)."""
-    if message.fate in _LOST_FATES:
+    if message.is_past:
+        return _Label(x, y, PAST_DROP, "dim")
+    if message.fate in DROPPED:
         return _Label(x, y, "✕", "bad!")
     return _Label(x, y, str(min(delivery, 9)) if delivery else "✓", "warn!" if delivery > 1 else "good!")
 

@@ -9,9 +9,9 @@ from collections.abc import Mapping, Sequence
 from itertools import accumulate
 
 from engine.views.main_view import SpaceTime, TimeLane
-from engine.views.passages import Passage
+from engine.views.passages import DROPPED, Passage
 from engine.views.tone import Health
-from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST, OMITTED
+from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST, OMITTED, PAST_DROP
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.routing import Point, Route, draw_lines
 from widgets.kit.sheet import Sheet
@@ -27,7 +27,7 @@ from widgets.main_view.renderer import (
 )
 from widgets.main_view.spacetime_columns import ARROW_WIDTH, FAULTS, DiagramStep, visible_steps
 from widgets.main_view.spacetime_lanes import Track, Tracks, arrange
-from widgets.traffic.flows import DROPPED, Flow
+from widgets.traffic.flows import Flow
 
 MIN_WIDTH = 40
 _MIN_LANES = 5  # a layout that makes room for a secondary diagram gives it this many lanes, or all of them
@@ -113,6 +113,8 @@ class _Painter:
         sample = f" ({len(part.lanes)} of {part.agents:,} agents)" if len(part.lanes) < part.agents else ""
         marks = {mark.glyph: mark for mark in part.marks if mark.meaning and mark.meaning not in FAULTS}
         entries = [LegendEntry(glyph, mark.tone, mark.meaning) for glyph, mark in sorted(marks.items())]
+        if any(message.is_past for _, step in self.steps for flow in step.flows for message in flow.messages):
+            entries.insert(0, LegendEntry(PAST_DROP, "dim", "before repair"))
         if self.tracks.gap is not None:
             entries.insert(0, LegendEntry("╱", "bad", "partition"))
         put_title(self.sheet, f"{part.title}{sample}", [*_LEGEND, *entries])
@@ -180,7 +182,9 @@ class _Painter:
                 draw_lines(sheet, [route], message_ink, heavy=True)
                 self.numbers.append((self.traced[message.number], x, start))
             sheet.put(x, start, SENDER, message_ink)
-            if message.fate in DROPPED:
+            if message.is_past:
+                sheet.put(x + 2, end, PAST_DROP, "dim")
+            elif message.fate in DROPPED:
                 sheet.put(x + 2, end, LOST, "bad!")
             else:
                 sheet.put(x + 2, end, DELIVERED if message.fate == "arrived" else IN_FLIGHT, message_ink)
@@ -189,7 +193,7 @@ class _Painter:
     def _end_row(self, x: int, message: Passage) -> int:
         """Return the row of the receiver, or that of the partition which stops the message."""
         start, end = self.row_of[message.source], self.row_of[message.target]
-        if message.fate == "cut" and self.tracks.gap is not None and x >= self.partition_x:
+        if message.fate == "cut" and not message.is_past and self.tracks.gap is not None and x >= self.partition_x:
             gap = _FIRST_LANE_ROW + self.tracks.gap
             return gap if min(start, end) < gap < max(start, end) else end
         return end

@@ -9,14 +9,14 @@ from typing import NamedTuple
 from engine.base.duration import brief_duration
 from engine.views.main_view import SpaceTime, TimeMark
 from engine.views.passages import Passage
-from widgets.kit.text import cells, clean, clip_label
+from widgets.kit.text import cells, clean, clip
 from widgets.traffic.flows import Flow, Phase, group_into_phases
 
 ARROW_WIDTH = 3  # a column each for the tails, the trunk and the heads
 _MARK_WIDTH = 2
 FAULTS = frozenset({"crash", "restart"})
 """The marks that are labelled above the lanes, like messages."""
-_MAX_LABEL_WIDTH = 24
+_MAX_LABEL_WIDTH = 25
 _MAX_EMPTY_FRACTION = 0.3  # of the width, so that the diagram scrolls less often
 
 
@@ -67,7 +67,7 @@ def _drawn_messages(part: SpaceTime, row_of: Mapping[int, int]) -> list[Passage]
 
 def _phase_step(phase: Phase, width: int) -> DiagramStep:
     flows = phase.flows[-max(1, width // ARROW_WIDTH - 2) :]
-    label = clip_label(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - 1))
+    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - 1))
     return DiagramStep(phase.sent, max(ARROW_WIDTH * len(flows) + 1, cells(label) + 1), label, flows)
 
 

@@ -7,7 +7,7 @@ from operator import attrgetter
 from msgspec.structs import replace
 
 from engine.views.panes import NetworkView
-from engine.views.passages import Passage
+from engine.views.passages import DROPPED, Passage
 from engine.views.tone import Health
 from widgets.traffic.flows import Flow, group_into_phases, is_in_flight
 
@@ -29,11 +29,11 @@ class Feed:
     def update(self, view: NetworkView, rows: int, play_time_s: float | None) -> None:
         """Choose at most `rows` flows from `view`.
 
-        `play_time_s` is the wall-clock time for which the run has been playing, or None while it is paused. A fault or
-        a rewind updates the list at once.
+        `play_time_s` is the wall-clock time for which the run has been playing, or None while it is paused. A fault, a
+        repair or a rewind updates the list at once.
         """
         faulty = [node.id for node in view.nodes if node.health != Health.UP]
-        situation = rows, view.layout.version, view.cuts, len(view.nodes), faulty
+        situation = rows, view.layout.version, view.cuts, view.loss_rates, len(view.nodes), faulty
         is_held = play_time_s is not None and play_time_s < self._held_until
         if is_held and situation == self._situation and view.now >= self._now:
             self.flows = _with_current_fates(self.flows, view)
@@ -50,7 +50,7 @@ def latest_flows(view: NetworkView, rows: int) -> tuple[Flow, ...]:
     """Return at most `rows` of the newest flows that involve an agent of the view, oldest first.
 
     Background traffic such as heartbeats takes a third of the rows unless nothing else was sent. The newest flow with a
-    dropped message always has a row.
+    recently dropped message always has a row.
     """
     agents = {node.id for node in view.nodes}
     messages = [message for message in _all_messages(view) if message.source in agents or message.target in agents]
@@ -59,10 +59,14 @@ def latest_flows(view: NetworkView, rows: int) -> tuple[Flow, ...]:
         return tuple(flows)
     quiet = {kind.kind for kind in view.kinds if kind.quiet}
     newest_first = range(len(flows) - 1, -1, -1)
-    dropped = [index for index in newest_first if flows[index].dropped_count][:1]
+    dropped = [index for index in newest_first if _has_drop_since(flows[index], view.recent_since)][:1]
     notable = [index for index in newest_first if flows[index].kind not in quiet][: rows - rows // 3]
     chosen = list(dict.fromkeys([*dropped, *notable, *newest_first]))[:rows]
     return tuple([flows[index] for index in sorted(chosen)])
+
+
+def _has_drop_since(flow: Flow, time: int) -> bool:
+    return any(message.fate in DROPPED and message.due >= time for message in flow.messages)
 
 
 def _all_messages(view: NetworkView) -> list[Passage]:

@@ -7,13 +7,13 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from engine.views.panes import NetworkView
-from engine.views.passages import Cause, Passage
+from engine.views.passages import DROPPED, Cause, Passage
 from widgets.kit.glyphs import DOT, LOST
 from widgets.kit.routing import Bundle, Point, Route, Router
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import cells, clean, clip_label
+from widgets.kit.text import cells, clean, clip
 from widgets.kit.viewport import CAUSE_INK
-from widgets.traffic.flows import DROPPED, Flow, is_in_flight
+from widgets.traffic.flows import Flow, is_in_flight
 from widgets.traffic.placement import Placement
 from widgets.traffic.rows import kind_ink
 
@@ -49,7 +49,7 @@ def route_flows(
         distinct = len(set(links.values()))
         if not links or distinct > MAX_LINKS_PER_FLOW or (drawn and routed + distinct > _LINKS_PER_ROW * height + 1):
             continue
-        bundle = router.route(list(links.values()), _flow_label(flows[flow_index].label))
+        bundle = router.route(list(links.values()), _flow_label(flows[flow_index]))
         if bundle is None and placement.gaps:  # one side may be too narrow for the label, which the list also shows
             bundle = router.route(list(links.values()), "")
         if bundle is not None:
@@ -113,8 +113,8 @@ def _is_line(sheet: Sheet, point: Point) -> bool:
     return "─" <= sheet.cells[point[1]][point[0]] <= "╰"
 
 
-def _flow_label(label: str) -> str:
-    text = clip_label(clean(label), _MAX_LABEL_WIDTH)
+def _flow_label(flow: Flow) -> str:
+    text = clip(clean(flow.label if cells(flow.label) <= _MAX_LABEL_WIDTH else flow.short_label), _MAX_LABEL_WIDTH)
     return f" {text} " if cells(text) == len(text) else " ? "
 
 

@@ -21,7 +21,7 @@ from widgets.traffic.placement import (
     rows_in_columns,
     with_selected_name,
 )
-from widgets.traffic.rows import Columns, cause_row, flow_row, highlight_inks, plan_columns
+from widgets.traffic.rows import TIMES_MIN_WIDTH, Columns, Row, cause_row, flow_rows, highlight_inks, plan_columns
 from widgets.traffic.summary import fault_summary, informed_summary
 
 DRAWING_MIN_SIZE = (36, 8)
@@ -29,7 +29,7 @@ DRAWING_MIN_SIZE = (36, 8)
 MIN_LIST_ROWS = 3
 """The list keeps at least this many rows below a drawing."""
 _SIDE_BY_SIDE_MIN_WIDTH = 96  # a narrower pane has the list below the drawing
-_SIDE_LIST_WIDTH = 44
+_SIDE_LIST_WIDTH = TIMES_MIN_WIDTH
 _GAP = 3  # columns between the drawing and the list
 _TOPOLOGY_MIN_HEIGHT = 11  # a shorter drawing shows the agents in two columns instead
 _MAX_LIST_ROWS = 12  # of a list below a drawing
@@ -88,7 +88,7 @@ class NetworkPicture:
         self._sheet = Sheet(*self.plan.drawing)
         self._drawing = self._sheet.lines()
         self._drawing_key: object = None
-        self._rows: list[Line] = []
+        self._rows: list[Row] = []
         self._rows_key: object = None
 
     def lines(self, view: NetworkView, selected: int | None, play_time_s: float | None) -> list[Line]:
@@ -136,8 +136,8 @@ class NetworkPicture:
         rows_key = self._feed.flows, self._columns, highlight_inks(view, selected)
         if rows_key != self._rows_key:
             self._rows_key = rows_key
-            self._rows = [flow_row(view, flow, *rows_key[1:]) for flow in self._feed.flows]
-        return self._rows
+            self._rows = flow_rows(view, *rows_key)
+        return [row.line for row in self._rows]
 
     def _draw_network(self, selected: int | None) -> list[Line]:
         view, flows = self._view, self._feed.flows
@@ -182,11 +182,11 @@ class NetworkPicture:
         for agent, (x, y, text) in placement.names.items():
             if y == point[1] and x <= point[0] < x + cells(text):
                 return agent
-        row, offset = self._list_position(point)
-        if row is None or not 1 < abs(offset) <= 1 + self._columns.names:
+        index, x = self._list_position(point)
+        if index is None:
             return None
-        flow = self._feed.flows[row]
-        agents = flow.sources if offset < 0 else flow.targets
+        flow, row = self._feed.flows[index], self._rows[index]
+        agents = flow.sources if x in row.source_columns else flow.targets if x in row.target_columns else ()
         return agents[0] if len(agents) == 1 and agents[0] in self._view.layout.positions else None
 
     def message_at(self, point: Point) -> tuple[Passage, bool] | None:
@@ -199,14 +199,14 @@ class NetworkPicture:
         if passing:  # where the links of a broadcast share a cell, take the one that ends nearest
             message, _ = min(passing, key=lambda link: link[1].cells[::-1].index(point))
             return message, False
-        row, offset = self._list_position(point)
-        if row is None or abs(offset) > 1 or len(self._feed.flows[row].messages) > 1:
+        index, x = self._list_position(point)
+        if index is None or abs(x - self._rows[index].arrow_column) > 1 or len(self._feed.flows[index].messages) > 1:
             return None
-        message = self._feed.flows[row].messages[0]
+        message = self._feed.flows[index].messages[0]
         return message, is_in_flight(message)
 
     def _list_position(self, point: Point) -> tuple[int | None, int]:
-        """Return the flow in a cell's row, if any, and how far right of that row's arrow the cell is."""
+        """Return the flow in a cell's row, if any, and the cell's column in the list."""
         row, x = point[1] - self._first_row, point[0] - self.plan.list_origin[0]
         is_flow = x >= 0 and 0 <= row < len(self._feed.flows) and not self._view.causes
-        return row if is_flow else None, x - self._columns.arrow_column
+        return row if is_flow else None, x

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
@@ -10,56 +9,42 @@ from engine.views.panes import NetworkView
 from engine.views.passages import Cause
 from engine.views.tone import Health
 from widgets.kit.glyphs import LOST
-from widgets.kit.text import (
-    Line,
-    cells,
-    clean,
-    clip_label,
-    fit,
-    fitting_fields,
-    format_count,
-    format_seconds,
-    line_cells,
-    shorten,
-)
+from widgets.kit.text import Line, cells, clean, fit, format_seconds, line_cells
 from widgets.kit.viewport import CAUSE_INK
 from widgets.traffic.flows import Flow, is_in_flight
+from widgets.traffic.row_text import ARROW_WIDTH, GROUP_WIDTH, RowText, choose_text, fields_and_note
 
 DELIVERED, IN_FLIGHT = "→", "▷"
 DOWN = (Health.CRASHED, Health.FAILED)
-LARGE_GROUP = 100
-"""The view holds a bounded number of messages, so the size of a larger group is not known exactly."""
-_ARROW_WIDTH = 3  # columns between sender and receiver
-_LABEL_WIDTH = 11  # columns reserved for the label
-_MIN_FIELD_WIDTH = 4  # with less room, the fields are not formatted
-_DROP_COUNT_WIDTH = 8  # reserved only if there is room
-_GROUP_LABEL_WIDTH = 7  # columns of a label such as `8 peers`
+TIMES_MIN_WIDTH = 50
+"""Narrower rows have no time."""
+_CONTENT_WIDTH = 40  # columns for the label and the fields, before groups are named more exactly
 _GROUP_EXTRA_WIDTH = 8  # columns that a group may take beyond one name
-_TIMES_MIN_WIDTH = 44  # narrower rows have no time
-_NUMBERED = re.compile(r"(.*?)(\d+)")
 
 
 class Columns(NamedTuple):
-    """The widths of the columns. They depend on the names and kinds of the run, not on the rows shown."""
+    """The widths of the time, of one end of a flow at most, and of a row. They do not depend on the rows shown."""
 
     time: int
     names: int
     width: int
 
-    @property
-    def arrow_column(self) -> int:
-        """The column of the arrow."""
-        return self.time + self.names + 1
+
+class Row(NamedTuple):
+    """A drawn flow, with the column of its arrow and the columns of its senders and its receivers."""
+
+    line: Line
+    arrow_column: int
+    source_columns: range
+    target_columns: range
 
 
 def plan_columns(view: NetworkView, width: int) -> Columns:
     """Divide `width` cells among the columns."""
-    time = len(format_seconds(view.now, 2)) + 1 if width >= _TIMES_MIN_WIDTH else 0
+    time = len(format_seconds(view.now, 2)) + 1 if width >= TIMES_MIN_WIDTH else 0
     longest = max(map(len, view.names), default=0)
-    room = (width - time - _ARROW_WIDTH - 1 - _LABEL_WIDTH - _DROP_COUNT_WIDTH) // 2
-    return Columns(
-        time, max(min(max(_GROUP_LABEL_WIDTH, longest), width // 4), min(room, longest + _GROUP_EXTRA_WIDTH)), width
-    )
+    room = (width - time - ARROW_WIDTH - _CONTENT_WIDTH) // 2
+    return Columns(time, max(GROUP_WIDTH, longest, min(room, longest + _GROUP_EXTRA_WIDTH)), width)
 
 
 def highlight_inks(view: NetworkView, selected: int | None) -> dict[int, str]:
@@ -68,40 +53,51 @@ def highlight_inks(view: NetworkView, selected: int | None) -> dict[int, str]:
     return inks | {node.id: "bad" for node in view.nodes if node.health in DOWN}
 
 
-def flow_row(view: NetworkView, flow: Flow, columns: Columns, inks: Mapping[int, str]) -> Line:
-    """Draw one flow: time, senders, arrow, receivers, label, fields, and how many of its messages were dropped."""
-    dropped, total = flow.dropped_count, len(flow.messages)
-    if dropped == total:
-        arrow = LOST, "bad!"
-    elif any(map(is_in_flight, flow.messages)):
-        arrow = IN_FLIGHT, "plain"
+def flow_rows(view: NetworkView, flows: Sequence[Flow], columns: Columns, inks: Mapping[int, str]) -> list[Row]:
+    """Draw each flow: time, senders, arrow, receivers, label, fields, and how many of its messages were dropped."""
+    width = columns.width - columns.time
+    texts = _align([choose_text(view, flow, columns.names, width) for flow in flows], columns.names, width)
+    return [_flow_row(view, flow, text, columns, inks) for flow, text in zip(flows, texts, strict=True)]
+
+
+def _align(texts: Sequence[RowText], end_width: int, width: int) -> list[RowText]:
+    """Pad the names so that the arrows and the labels line up, or else only the labels. Content outranks padding."""
+    if 2 * end_width + ARROW_WIDTH + _CONTENT_WIDTH <= width:  # room for columns that never move
+        source = target = end_width
     else:
-        arrow = DELIVERED, "plain"
+        source = max([cells(text.source) for text in texts])
+        target = max([cells(text.target) for text in texts])
+    if all(source + ARROW_WIDTH + target + text.content_width <= width for text in texts):
+        return [one._replace(source=fit(one.source, source, "right"), target=fit(one.target, target)) for one in texts]
+    route = max([text.route_width for text in texts])
+    if all(route + text.content_width <= width for text in texts):
+        return [one._replace(target=one.target + " " * (route - one.route_width)) for one in texts]
+    return list(texts)
+
+
+def _flow_row(view: NetworkView, flow: Flow, text: RowText, columns: Columns, inks: Mapping[int, str]) -> Row:
+    is_dropped = flow.dropped_count == len(flow.messages)
+    arrow = LOST if is_dropped else IN_FLIGHT if any(map(is_in_flight, flow.messages)) else DELIVERED
     line: Line = [
         (fit(f"{format_seconds(flow.sent, 2)} ", columns.time, "right") if columns.time else "", "dim"),
-        _format_flow_end(view, flow.sources, columns.names, inks, "right"),
-        (f" {arrow[0]} ", arrow[1]),
-        _format_flow_end(view, flow.targets, columns.names, inks, "left"),
+        (text.source, _end_ink(flow.sources, inks)),
+        (f" {arrow} ", "bad!" if is_dropped else "plain"),
+        (text.target, _end_ink(flow.targets, inks)),
         (" ", "plain"),
+        (text.label, "bad" if is_dropped else kind_ink(view, flow.kind)),
     ]
-    room = columns.width - line_cells(line)
-    label = clean(flow.label)
-    if dropped == total:
-        notes = [" dropped", ""]
-    elif dropped:
-        notes = [
-            f" {format_count(dropped)} of {format_count(total)} dropped",
-            f" {format_count(dropped)} dropped",
-            f" {LOST}{dropped}",
-        ]
-    else:
-        notes = [""]
-    note = next((text for text in notes if cells(label) + cells(text) <= room), notes[-1])
-    ink = "bad" if dropped == total else kind_ink(view, flow.kind)
-    label = clip_label(label, room - cells(note))
-    room -= cells(label) + cells(note)
-    fields = fitting_fields(flow.common_fields(), room) if room >= _MIN_FIELD_WIDTH else ""
-    return [*line, (label, ink), (fields, "dim"), (note, "bad")]
+    shown, note = fields_and_note(flow, text.fields, columns.width - line_cells(line))
+    source_end = columns.time + cells(text.source)
+    return Row(
+        [*line, (shown, "dim"), (note, "bad")],
+        source_end + 1,
+        range(columns.time, source_end),
+        range(source_end + ARROW_WIDTH, columns.time + text.route_width),
+    )
+
+
+def _end_ink(agents: Sequence[int], inks: Mapping[int, str]) -> str:
+    return "title" if len(agents) > 1 else inks.get(agents[0], f"@{agents[0]}")
 
 
 def cause_row(view: NetworkView, number: int, cause: Cause, columns: Columns) -> Line:
@@ -117,39 +113,3 @@ def kind_ink(view: NetworkView, kind: str) -> str:
     """Return the ink of a message kind."""
     tone = next((declared.tone for declared in view.kinds if declared.kind == kind), "accent")
     return "plain" if tone == "dim" else tone
-
-
-def _format_flow_end(
-    view: NetworkView, agents: Sequence[int], width: int, inks: Mapping[int, str], align: str
-) -> tuple[str, str]:
-    """Name one end of a flow in exactly `width` cells."""
-    if len(agents) > 1:
-        names = [clean(view.names[agent]) for agent in agents[:LARGE_GROUP]]
-        return fit(group_label(names, len(view.layout.positions) - 1, width), width, align), "title"
-    agent = agents[0]
-    return fit(shorten(clean(view.names[agent]), width), width, align), inks.get(agent, f"@{agent}")
-
-
-def group_label(names: Sequence[str], others: int, width: int) -> str:
-    """Name several agents in `width` cells: as `all` if they are all `others`, else by name or by their count."""
-    if len(names) >= LARGE_GROUP:
-        options = [f"{LARGE_GROUP}+ peers", f"{LARGE_GROUP}+"]
-    elif len(names) == others:
-        options = [f"all {others}", "all"]
-    else:
-        options = [",".join(names), _format_name_ranges(names), f"{len(names)} peers", f"({len(names)})"]
-    return next((text for text in options if cells(text) <= width), options[-1])
-
-
-def _format_name_ranges(names: Sequence[str]) -> str:
-    """Write numbered names with their common prefix once, as in `miner-1..4,7`."""
-    parsed = [match for name in names if (match := _NUMBERED.fullmatch(name))]
-    if len(parsed) < len(names) or len({match[1] for match in parsed}) > 1:
-        return ",".join(names)
-    runs: list[list[str]] = []
-    for match in parsed:
-        if runs and int(runs[-1][-1]) + 1 == int(match[2]):
-            runs[-1].append(match[2])
-        else:
-            runs.append([match[2]])
-    return parsed[0][1] + ",".join([f"{run[0]}..{run[-1]}" if len(run) > 2 else ",".join(run) for run in runs])

@@ -20,6 +20,7 @@ class GetCard(HttpRequest):
 
     display = MessageDisplay(
         "GET agent-card.json",
+        short_label="GET card",
         rule="Reply with the A2A agent card. The adapter waits until it has listed its ACP agents.",
     )
 
@@ -154,6 +155,7 @@ class SendMessage(JsonRpc):
         Field("messageId", "the same in every retry of an order", "params.message.message_id"),
         RPC_ID,
         METHOD,
+        short_label="SendStream",
         rule="Create a task, stream its events and start the work; reject it if the skill is missing. With "
         "deduplication, a known messageId gets its existing task instead.",
     )
@@ -189,6 +191,7 @@ class TaskResult(JsonRpc):
         Field("state", "the state of the task", "result.status"),
         Field("artifacts", "the task's output", "result.artifacts", optional=True),
         RPC_ID,
+        short_label="TaskResp",
         rule=UPDATE_RULE,
     )
 
@@ -235,6 +238,7 @@ class StatusUpdate(StreamEvent):
         Field("taskId", "the id of the task", "result.status_update.task_id"),
         Field("state", "the new state of the task", "result.status_update.status"),
         RPC_ID,
+        short_label="TaskStatus",
         rule=UPDATE_RULE,
     )
 
@@ -259,5 +263,6 @@ class ArtifactUpdate(StreamEvent):
         Field("taskId", "the id of the task", "result.artifact_update.task_id"),
         Field("artifact", "the task's output", "result.artifact_update.artifact"),
         RPC_ID,
+        short_label="Artifact",
         rule=UPDATE_RULE,
     )

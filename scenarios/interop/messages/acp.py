@@ -35,6 +35,7 @@ class AgentList(Message):
     display = MessageDisplay(
         "AgentsListResponse",
         Field("agents", "the names of the server's ACP agents"),
+        short_label="AgentsList",
         rule="Offer these agents as the skills of the A2A card, and start the waiting tasks.",
     )
 
@@ -93,5 +94,6 @@ class RunResult(Message):
         Field("runId", "the id of the run", "run_id", summary=False),
         SESSION_ID,
         Field("createdAt", "a fixed date, because a simulation has no calendar", "created_at", summary=False),
+        short_label="RunResp",
         rule="Complete the session's A2A task with the output as its artifact, unless another run has already done so.",
     )

@@ -12,7 +12,9 @@ from scenarios.interop.messages.envelopes import TIMESTAMP, HttpRequest
 class GetDid(HttpRequest):
     path = "/.well-known/did.json"
 
-    display = MessageDisplay("GET did.json", rule="Reply with the DID document, which holds the agent's public key.")
+    display = MessageDisplay(
+        "GET did.json", short_label="GET did", rule="Reply with the DID document, which holds the agent's public key."
+    )
 
 
 class VerificationMethod(Struct, frozen=True, rename="camel"):
@@ -100,6 +102,7 @@ class AgentDescription(Message, rename="camel"):
         Field("protocolType", "the protocol of the description", "protocol_type", summary=False),
         Field("protocolVersion", "the version of that protocol", "protocol_version", summary=False),
         Field("type", "the type of the described entity", summary=False),
+        short_label="Description",
         rule="Verify the proof with the key in the DID document. If it is valid, add the agent to the directory, "
         "and delegate the waiting tasks.",
     )

@@ -41,6 +41,7 @@ class RpcError(JsonRpc):
         Field("message", "the description of the error", "error.message"),
         Field("code", "the JSON-RPC error code", "error.code", lambda value, _: str(value)),
         RPC_ID,
+        short_label="RPC error",
         rule="For an unknown task, the client forgets the task id, so that its next retry sends the order again. "
         "For an unknown session, an agent opens a new MCP session.",
     )

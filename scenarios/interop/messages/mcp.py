@@ -77,6 +77,7 @@ class InitializeResult(JsonRpc):
         Field("protocolVersion", "the MCP version of the session", "result.protocol_version"),
         Field("server", "the name of the server", "result.server_info.name"),
         RPC_ID,
+        short_label="InitResult",
         rule="Unless already connected, send notifications/initialized, and make the waiting tool calls.",
     )
 
@@ -87,6 +88,7 @@ class Initialized(JsonRpc):
     display = MessageDisplay(
         "notifications/initialized",
         METHOD,
+        short_label="initialized",
         rule="Do nothing. The notification permits requests from the server, and this server sends none.",
     )
 
@@ -108,6 +110,7 @@ class Discover(JsonRpc):
         Field("protocolVersion", "the MCP version of the client", "params.meta.version"),
         RPC_ID,
         METHOD,
+        short_label="discover",
         rule="Reply with the supported versions and capabilities. The server stores nothing.",
     )
 
@@ -128,6 +131,7 @@ class DiscoverResult(JsonRpc):
         "DiscoverResult",
         Field("supportedVersions", "the MCP versions that the server speaks", "result.supported_versions"),
         RPC_ID,
+        short_label="Discovered",
         rule="Unless already connected, use this server, and make the waiting tool calls.",
     )
 
@@ -190,6 +194,7 @@ class ToolResult(JsonRpc):
             "content", "the tool's output", "result.content", lambda value, _: " ".join([part.text for part in value])
         ),
         RPC_ID,
+        short_label="ToolResult",
         rule="Ignore it if another attempt at this call has returned. Otherwise make the task's next tool call, "
         "or complete the task.",
     )

@@ -21,7 +21,7 @@ from engine.views.summaries import Summary
 from engine.views.timers import format_timer
 from engine.views.values import ValueFormatter
 from scenarios.launch import launch
-from widgets.kit.text import clip_label, fitting_fields
+from widgets.kit.text import fitting_fields
 
 FORMATTER = ValueFormatter(("s1", "s2", "s3"))
 
@@ -74,10 +74,6 @@ def test_a_format_that_fails_on_a_corrupted_value_shows_the_value():
 @pytest.mark.parametrize(("width", "text"), [(17, " term=2 entries=1"), (16, " term=2"), (7, " term=2"), (6, "")])
 def test_a_narrow_pane_drops_whole_fields_from_the_end(width, text):
     assert fitting_fields(["term=2", "entries=1"], width) == text
-
-
-def test_a_clipped_label_still_tells_a_reply_from_its_request():
-    assert (clip_label("AppendEntries", 12), clip_label("AppendEntriesReply", 12)) == ("AppendEntri…", "Append…Reply")
 
 
 def test_a_kind_is_named_by_its_name_or_its_label():

@@ -29,7 +29,7 @@ from widgets.traffic.flows import group_into_phases
 from widgets.traffic.links import route_flows
 from widgets.traffic.picture import NetworkPicture
 from widgets.traffic.placement import nearest_towards, place_in_columns
-from widgets.traffic.rows import group_label
+from widgets.traffic.row_text import group_label
 
 SMALL, MEDIUM, LARGE = (30, 6), (46, 9), (118, 36)
 MS = 1_000
@@ -137,7 +137,8 @@ def test_a_small_pane_lists_who_sends_what_to_whom():
 
 def test_a_broadcast_counts_its_dropped_messages():
     view = network(*broadcast(1, 4, range(4), fate="cut"), *broadcast(5, 4, (5, 6, 7)))
-    assert rows(view) == ["miner-5 → all 7 inv ✕4"]
+    assert rows(view) == ["miner-5 → all 7 inv 4 dropped"]
+    assert rows(view, (28, 6)) == ["miner-5 → all 7 inv ✕4/7"]
     assert "0.00 miner-5 → all 7 inv 4 of 7 dropped" in rows(view, (60, 6))
 
 
@@ -220,7 +221,7 @@ def test_a_medium_pane_draws_the_network_above_the_list():
         "  miner-3 ●                     ╰─▶● miner-7",
         "  miner-4 ●                        ● miner-8",
         "─" * 46,
-        "0.00   miner-1 → 3 peers   inv",
+        "miner-1 → 3 peers inv",
     ]
 
 
@@ -232,9 +233,9 @@ def test_a_partition_stops_a_message_at_its_gap():
 
 
 def test_only_links_with_traffic_are_drawn():
-    idle = "".join(line[:70] for line in drawn(network(), LARGE))
+    idle = "".join(line[:64] for line in drawn(network(), LARGE))
     assert set(idle) <= set("miner-12345678● ")
-    used = "".join(line[:70] for line in drawn(network(message(1, 1, 5), message(2, 2, 6, "block", at=20)), LARGE))
+    used = "".join(line[:64] for line in drawn(network(message(1, 1, 5), message(2, 2, 6, "block", at=20)), LARGE))
     assert len(re.findall("[▶◀▲▼]", used)) == 2
     assert " inv " in used and " block " in used
     assert not re.search("[⠁-⣿]", used)
