@@ -92,7 +92,9 @@ class PatchedApp(App[int]):
 
     def _get_screen(self, screen: Screen[Any] | str) -> tuple[Screen[Any], AwaitMount]:
         self.prepare_screen(screen)
-        return super()._get_screen(screen)
+        registered, mounted = super()._get_screen(screen)
+        _ignore_removed_widgets(registered)
+        return registered, mounted
 
     def _register_child(self, parent: DOMNode, child: Widget, before: int | None, after: int | None) -> None:
         self.prepare_widget(child)
@@ -130,12 +132,7 @@ class PatchedScreen(Screen[Any]):
             left, top, width, height = widget.content_region
             x = min(max(x, left), left + width - 1)
             y = min(max(y, top), top + height - 1)
-        widget, offset = super().get_widget_and_offset_at(x, y)
-        # A removed widget, such as a dismissed notification, keeps its place until the next layout. Textual raises an
-        # exception if a selection starts or ends in it.
-        if widget is not None and not widget.is_attached:
-            return None, None
-        return widget, offset
+        return super().get_widget_and_offset_at(x, y)
 
     def _watch__select_state(self, select_state: SelectState | None) -> None:
         if select_state is None:  # Textual would repaint the whole screen here too
@@ -146,6 +143,20 @@ class PatchedScreen(Screen[Any]):
     def _compositor_refresh(self) -> None:
         if not self.app._batch_count:  # during a batch, Textual renders everything and then discards it
             super()._compositor_refresh()
+
+
+def _ignore_removed_widgets(screen: Screen[Any]) -> None:
+    """Make the mouse miss a removed widget on `screen`.
+
+    A removed widget, such as a dismissed notification, keeps its place until the next layout. Textual raises an
+    exception if a selection starts or ends in it.
+    """
+
+    def attached_widget_at(x: int, y: int) -> tuple[Widget | None, Offset | None]:
+        widget, offset = type(screen).get_widget_and_offset_at(screen, x, y)
+        return (widget, offset) if widget is None or widget.is_attached else (None, None)
+
+    screen.get_widget_and_offset_at = attached_widget_at  # type: ignore[method-assign]
 
 
 def is_output_backlogged(app: App[Any]) -> bool:

@@ -4,13 +4,17 @@ import pytest
 from textual import events
 from textual.widgets._toast import Toast
 
-from tests.support.app import mouse, playing, settle, toasts
+from tests.support.app import mouse, playing, press, settle, toasts
 
 
 @pytest.mark.integration
-async def test_a_second_click_on_a_dismissed_notification_does_nothing():
-    async with playing(notifications=True) as (screen, pilot):
-        screen.inform("Saved as run.swarm.")
+@pytest.mark.parametrize("keys", ["", "1 enter", "?", "p"])
+async def test_a_second_click_on_a_dismissed_notification_does_nothing(keys):
+    async with playing(notifications=True) as (live, pilot):
+        await press(pilot, *keys.split())
+        screen = live.app.screen
+        assert (screen is live) == (not keys)
+        screen.notify("Saved as run.swarm.")
         await settle(pilot)
         toast = screen.query_one(Toast)
         x, y = toast.content_region.offset
