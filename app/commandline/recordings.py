@@ -135,10 +135,9 @@ def read_recording(name: str, allow_changed: bool, command: str, scenario_file: 
     `scenario_file` is the value of --scenario. `allow_changed` accepts a custom scenario file that has changed.
     """
     from app.recordings.loader import open_recording
-    from app.recordings.recording import EditedRecordingError
+    from app.recordings.recording import explaining_errors
     from app.recordings.trust import Trust, ask, can_ask
     from app.settings import trusted_folders
-    from engine.base.errors import ParameterError
     from engine.params import read_params
     from scenarios.inputs.parameters import input_warnings
 
@@ -150,12 +149,8 @@ def read_recording(name: str, allow_changed: bool, command: str, scenario_file: 
         command=command,
     )
     recording, number = open_recording(name, trust)
-    try:
+    with explaining_errors(recording.program, recording.edited_line):
         params = read_params(recording.kind.Params, recording.params, recording.kind.name)
-    except ParameterError as error:
-        if recording.edited_line:
-            raise EditedRecordingError(str(error)) from None
-        raise
     print_warnings(input_warnings(params))
     return recording, number
 

@@ -10,10 +10,9 @@ from app.live.tutorials.grading import count_completed_steps
 from app.plaintext import print_error, print_text
 from app.program import EXIT_FAILED
 from app.recordings.check import check
-from app.recordings.recording import EditedRecordingError, Recording, RecordingError
+from app.recordings.recording import Recording, RecordingError, explaining_errors
 from app.recordings.report import DIFFERS, ChangedResults, ReplayReport
 from engine.base.duration import brief_duration, format_duration
-from engine.base.errors import SwarmscopeError
 from engine.commands.selection import suggest
 from engine.commands.vocabulary import is_external
 from engine.declarations import Experiment
@@ -29,13 +28,8 @@ def verify(file: str, recording: Recording, tutorial: str | None) -> int:
         names = [experiment.name for experiment in recording.kind.experiments if experiment.steps]
         hint = suggest(tutorial, names) or f"; choose one of {', '.join(names) or 'none'}"
         raise RecordingError(f"{recording.kind.name} has no tutorial {tutorial!r}{hint}")
-    try:
-        with ProgressLine() as progress:
-            report = check(recording, progress.update).report
-    except SwarmscopeError as error:
-        if recording.edited_line:
-            raise EditedRecordingError(str(error)) from None
-        raise
+    with explaining_errors(recording.program, recording.edited_line), ProgressLine() as progress:
+        report = check(recording, progress.update).report
     for sentence in report.describe():
         print_error(f"{file}: {sentence}")
     is_verified = report.is_verified and not recording.unchecked_line

@@ -5,7 +5,7 @@ from __future__ import annotations
 from app.recordings.format import split_branch_suffix
 from app.recordings.inputs import restore_inputs
 from app.recordings.reader import read
-from app.recordings.recording import EditedRecordingError, Recording, RecordingError
+from app.recordings.recording import Recording, RecordingError, explaining_errors
 from app.recordings.trust import Trust
 from app.settings import trusted_folders
 
@@ -19,12 +19,8 @@ def open_recording(name: str, trust: Trust) -> tuple[Recording, int]:
     recording = read(file, trust.find)
     if not 1 <= number <= len(recording.branches):
         raise RecordingError(f"{file} has no branch {number}; it has {len(recording.branches)}, counted from 1")
-    try:
+    with explaining_errors(recording.program, recording.edited_line):
         return restore_inputs(recording, file), number
-    except RecordingError as error:
-        if recording.edited_line:
-            raise EditedRecordingError(str(error)) from None
-        raise
 
 
 def open_own(file: str, scenario: str | None = None) -> tuple[Recording, int]:

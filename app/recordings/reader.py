@@ -19,7 +19,7 @@ from app.recordings.format import (
     is_content,
     unquote,
 )
-from app.recordings.recording import EditedRecordingError, Recording, RecordingError, StoredInput
+from app.recordings.recording import Recording, RecordingError, StoredInput, explaining_errors
 from app.recordings.run_reader import MARK, LineError, RunReader
 from engine.base.errors import SwarmscopeError
 from engine.history.attachments import Attachment
@@ -76,10 +76,16 @@ def parse_recording(text: str, file: str = "recording", find_scenario: FindScena
         if is_content(incomplete) and reader.whole:
             raise RecordingError(f"{file} has text after its “end” line; remove that text")
         return reader.build_recording()._replace(edited_line=edited_line, unchecked_line=unchecked_line)
-    except SwarmscopeError as error:
-        if edited_line and not reader.is_finding_scenario_file:
-            raise EditedRecordingError(str(error)) from None
-        raise
+    except SwarmscopeError:
+        if reader.is_finding_scenario_file:
+            raise
+        with explaining_errors(_find_program(content), edited_line):
+            raise
+
+
+def _find_program(content: list[tuple[int, str]]) -> str:
+    """Return the version of the release that wrote the file, even if a line above it cannot be read."""
+    return next((line.partition(" ")[2].strip() for _, line in content if line.startswith("program ")), "")
 
 
 def _parse_format_version(line: str, file: str) -> int:
@@ -262,10 +268,7 @@ class _Reader:
         defaults = default_params(kind)
         unknown = [name for name in self._params if name not in defaults]
         if unknown and self._load_scenario()[1] in BUILT_IN:
-            raise RecordingError(
-                f"{self._file}: {kind.name} has no parameter {unknown[0][:40]!r}; correct the name, or upgrade "
-                f"Swarmscope if the release that wrote the file ({self._fields.get('program', 'unknown')}) is newer"
-            )
+            raise RecordingError(f"{self._file}: {kind.name} has no parameter {unknown[0][:40]!r}; correct the name")
         explicit = self._fields.get("explicit", "").split()
         params = {
             name: value

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, NamedTuple
 
 from app.rewinding.branches import DigestMark
+from app.version import __version__
 from engine.base.errors import SwarmscopeError
 from engine.history.attachments import Attachment
 
@@ -21,6 +24,35 @@ class RecordingError(SwarmscopeError):
 
 class EditedRecordingError(RecordingError):
     """A recording fails its checksum, and the edit has made it unusable."""
+
+
+def is_newer_release(program: str) -> bool:
+    """Return whether the version `program`, from a recording, is later than the installed one."""
+    return _release_order(program) > _release_order(__version__)
+
+
+def _release_order(version: str) -> tuple[int, ...]:
+    """Return a sort key in which a version with a suffix, such as `.dev0`, precedes the one without."""
+    match = re.fullmatch(r"([0-9]{1,9})\.([0-9]{1,9})\.([0-9]{1,9})(.*)", version)
+    return (*map(int, match.groups()[:3]), not match[4]) if match else ()
+
+
+def describe_newer_release(program: str) -> str:
+    """Return the advice for a file that the later version `program` wrote."""
+    return f"Swarmscope {program[:20]} wrote the file, and is newer than this release ({__version__}); upgrade to it"
+
+
+@contextmanager
+def explaining_errors(program: str, edited_line: int) -> Iterator[None]:
+    """Name the likely cause of a SwarmscopeError in the block: a newer release `program`, or an edited file."""
+    try:
+        yield
+    except SwarmscopeError as error:
+        if is_newer_release(program):
+            raise RecordingError(f"{describe_newer_release(program)}. This release reports: {error}") from None
+        if edited_line:
+            raise EditedRecordingError(str(error)) from None
+        raise
 
 
 class StoredInput(NamedTuple):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any, NamedTuple
 
+from app.recordings.recording import describe_newer_release, is_newer_release
 from app.rewinding.branches import DigestMark
 from app.rewinding.results import BranchResults
 from app.version import __version__
@@ -107,7 +108,9 @@ class ReplayReport(NamedTuple):
             sentences.append(f"The recording does not store {', '.join(self.unstored_inputs)}, which may have changed.")
         if self.edited_line:
             sentences.append(f"The file was changed after it was recorded, on or before line {self.edited_line}.")
-        elif sentences and self.program != __version__:
+        if is_newer_release(self.program) and not self.is_clean:
+            sentences.append(f"{describe_newer_release(self.program)}.")
+        elif sentences and not self.edited_line and self.program != __version__:
             sentences.append(
                 f"It was recorded with Swarmscope {self.program[:20]}; the changelog lists the results that were "
                 f"corrected up to {__version__}."
