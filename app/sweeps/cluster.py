@@ -19,6 +19,7 @@ from uuid import uuid4
 from app.sweeps.fingerprint import Fingerprint, installation_fingerprint
 from app.worker_pool import BatchResult, WorkerError, next_batch_size
 from engine.base.errors import ScenarioError
+from engine.base.install import missing_package
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -51,7 +52,7 @@ class DaskPool(Generic[T, R]):
         try:
             self._dask: Any = import_module("distributed")
         except ImportError:
-            raise WorkerError("--cluster needs Dask; install it with pip install 'swarmscope[dask]'") from None
+            raise WorkerError(missing_package("--cluster", "distributed", "dask")) from None
         self._address = address
         self._notify = notify
         self._session = uuid4().hex

@@ -21,6 +21,7 @@ from app.files import FileError, is_same_file, open_for_replacement, replace_fil
 from app.plaintext import to_json
 from app.sweeps.spec import SPEC_FILE, SweepSpec, read_spec
 from app.sweeps.trial import Row
+from engine.base.install import missing_package
 
 RESULTS_FILE = "results.jsonl"
 TABLE_FILE = "results.csv"
@@ -205,7 +206,7 @@ def _lock(file: BinaryIO) -> None:
 def check_parquet() -> None:
     """Raise FileError if pyarrow is not installed."""
     if find_spec("pyarrow") is None:
-        raise FileError("Parquet needs the package pyarrow; install it with pip install 'swarmscope[parquet]'")
+        raise FileError(missing_package("Parquet", "pyarrow", "parquet"))
 
 
 def flatten_row(row: Row) -> dict[str, Any]:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import seconds
 from engine.base.errors import ParameterError
+from engine.base.install import missing_package
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -32,7 +33,7 @@ def data_frame(rows: Sequence[Mapping[str, Any]], library: str | None = None) ->
             continue
         # Without `strict=False`, Polars rejects a column of both integers and floats.
         return module.DataFrame(columns, strict=False) if name == "polars" else module.DataFrame(columns)
-    raise ImportError(f"to_frame() needs {' or '.join(candidates)}; install it with: pip install {candidates[0]}")
+    raise ImportError(missing_package("to_frame()", candidates[0]))
 
 
 def sample_rows(sim: Simulation) -> list[dict[str, float | None]]:

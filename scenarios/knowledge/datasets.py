@@ -6,6 +6,7 @@ import re
 from functools import lru_cache
 
 from engine.base.errors import FileError, ParameterError, abbreviate
+from engine.base.install import missing_package
 from engine.base.streams import Stream
 from engine.commands.selection import suggest
 from scenarios.inputs.text import MEGABYTE, FileType, read_text, user_path
@@ -90,7 +91,7 @@ def _parse(text: str, label: str) -> tuple[tuple[Fact, ...], int]:
     try:
         from scenarios.knowledge.turtle import parse_turtle
     except ImportError:
-        raise FileError(f"{label} needs the rdflib package; install it with: pip install 'swarmscope[rdf]'") from None
+        raise FileError(missing_package(label, "rdflib", "rdf")) from None
     facts = parse_turtle(text, label)
     if not facts:
         raise FileError(f"{label} has no triples; to start without facts, set dataset=empty")

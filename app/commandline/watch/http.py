@@ -54,9 +54,9 @@ def http(
 
     Exit status: 0 on success, with or without findings; 2 for invalid input.
     """
-    from app.real_programs.watch.extra import require_extra
+    from engine.base.install import require_extra
 
-    require_extra("watch http", "aiohttp")
+    require_extra("watch http", "watch", "aiohttp")
 
     from app.real_programs.watch.proxy.reverse import ReverseProxy
     from app.real_programs.watch.proxy.upstream import Upstream

@@ -41,9 +41,9 @@ def otlp(
 
     It accepts OTLP over HTTP at /v1/traces, as protobuf or JSON. It only observes: faults need a proxy.
     """
-    from app.real_programs.watch.extra import require_extra
+    from engine.base.install import require_extra
 
-    require_extra("watch otlp", "aiohttp", "opentelemetry.proto")
+    require_extra("watch otlp", "watch", "aiohttp", "opentelemetry.proto")
 
     from app.real_programs.watch.otlp.source import OtlpSource
     from app.real_programs.watch.redaction import Redactor

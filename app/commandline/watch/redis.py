@@ -42,13 +42,13 @@ def redis(
     With --workers, the usual keys and scripts crash, restart and freeze the processes. Each gets the URL in the
     variable REDIS_URL, and its consumer name (w1, w2, …) in SWARMSCOPE_WORKER.
     """
-    from app.real_programs.watch.extra import require_extra
+    from engine.base.install import require_extra
 
     if workers and not program:
         raise click.UsageError("--workers needs a program; add -- PROGRAM at the end")
     if program and not workers:
         raise click.UsageError("a program needs --workers N, the number of processes to start")
-    require_extra("watch redis", "redis")
+    require_extra("watch redis", "watch", "redis")
 
     from app.real_programs.realtime.processes import check_program
     from app.real_programs.watch.redaction import Redactor

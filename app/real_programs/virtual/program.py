@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from platformdirs import user_cache_path
 
 from app.real_programs.realtime.processes import ProgramError, check_program
+from engine.base.install import missing_package
 
 GUEST = Path(__file__).with_name("guest")
 ROOT = GUEST.parents[3]
@@ -122,7 +123,7 @@ def _own_server_command(kind: str, **settings: Any) -> tuple[str, ...]:
 
 def _webassembly(name: str, file: str, arguments: list[str], variables: Mapping[str, str]) -> VirtualTimeProgram:
     if find_spec("wasmtime") is None:
-        raise ProgramError(f"{name} needs the package wasmtime; install it with pip install 'swarmscope[wasm]'")
+        raise ProgramError(missing_package(name, "wasmtime", "wasm"))
     cache = str(user_cache_path("swarmscope") / "modules")
     command = _own_server_command("wasi", file=file, cache=cache, arguments=arguments, variables=variables)
     return VirtualTimeProgram(name, command, {}, tuple(arguments))

@@ -6,7 +6,6 @@ redis_streams/  `watch redis`
 otlp/           `watch otlp`
 observing.py    the base of those two, which carry no traffic
 bodies/         keeps the whole bodies of messages and spans
-extra.py        checks that the packages of `swarmscope[watch]` are installed
 limits.py       the limits on message size and on history
 listener.py     an HTTP server that checks Origin and Host
 redaction/      removes credentials before anything is shown or recorded

@@ -6,15 +6,19 @@ import math
 import re
 from collections.abc import Callable, Mapping
 from functools import lru_cache
-from typing import Any
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
 
-import jlens
-
+from engine.base.install import missing_package
 from engine.base.streams import Stream
 from scenarios.workflow.asl import functions
+from scenarios.workflow.asl.errors import ExpressionError
 from scenarios.workflow.asl.scope import MISSING, Environment
 from scenarios.workflow.asl.timestamps import unix_millis
 from scenarios.workflow.asl.values import MAX_PAYLOAD_BYTES, from_text, is_number
+
+if TYPE_CHECKING:
+    import jlens
 
 # AWS limits the running time of an expression. These limits give the same result on every machine.
 MAX_STEPS = 200_000  # backtracking in a regular expression counts too
@@ -48,11 +52,22 @@ class WorkLimitError(JsonataError):
     """An evaluation that has used all of its steps or its time."""
 
 
+def require_jlens(feature: str) -> None:
+    """Raise ExpressionError unless jlens is installed, which it is not on a platform without a wheel."""
+    try:
+        import_module("jlens")
+    except ImportError:
+        raise ExpressionError(missing_package(feature, "jlens")) from None
+
+
 class Program:
     """A parsed expression. `reads` has the variables that it reads, each as a tree of the fields that it needs."""
 
     def __init__(self, source: str) -> None:
-        """Parse `source`. Raises JsonataError."""
+        """Parse `source`. Raises JsonataError, or ExpressionError without jlens."""
+        require_jlens("JSONata")
+        import jlens
+
         wrappers = "".join([f"${name} := {code}; " for name, code in _WRAPPERS.items() if f"${name}" in source])
         try:
             self._expression = jlens.Expression(source)
@@ -68,6 +83,8 @@ class Program:
 
         Only an expression that reads the clock or calls one of AWS's functions needs an `environment`.
         """
+        import jlens
+
         supplied = {
             name: _PURE_FUNCTIONS.get(name) or _RANDOM_FUNCTIONS[name](environment)
             for name in self._function_names

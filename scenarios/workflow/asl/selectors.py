@@ -19,6 +19,7 @@ Selector = Callable[[Any, Scope], list[Any]]
 QUOTED = r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*\""""
 
 _NAMES = re.compile(rf"\[\s*(?:{QUOTED})(?:\s*,\s*(?:{QUOTED}))+\s*\]")
+_REGEX_TEST = re.compile(r"=~|\b(?:match|search)\s*\(")
 _FILTER_TOKEN = re.compile(
     rf"(?P<quoted>{QUOTED}|=~\s*/(?:[^/\\]|\\.)*/)"
     r"|(?P<operator>[=!]=\s*)(?!(?:true|false|null)\b)(?P<word>(?:[^\W\d]|\$\{)[^\s()&|\]]*)"
@@ -38,8 +39,10 @@ def compile_selector(step: str, field: str) -> Selector:
     import jsonpath
 
     from scenarios.workflow.asl.filters import FILTERS
-    from scenarios.workflow.asl.jsonata_engine import JsonataError
+    from scenarios.workflow.asl.jsonata_engine import JsonataError, require_jlens
 
+    if _REGEX_TEST.search(re.sub(QUOTED, "", step)):
+        require_jlens("a regular expression in a filter")
     try:
         query = FILTERS.compile("$" + _FILTER_TOKEN.sub(_translate, step))
     except (jsonpath.JSONPathError, re.error, RecursionError, ValueError) as error:

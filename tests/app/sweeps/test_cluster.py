@@ -196,5 +196,5 @@ def test_an_unreachable_scheduler_is_reported(monkeypatch):
 
 def test_without_dask_the_error_names_the_extra(monkeypatch):
     monkeypatch.setitem(sys.modules, "distributed", None)
-    with pytest.raises(WorkerError, match=r"pip install 'swarmscope\[dask\]'"):
+    with pytest.raises(WorkerError, match="--cluster needs the package distributed; install it with: "):
         DaskPool(abs, "unused")

@@ -23,7 +23,7 @@ def test_a_metric_is_missing_until_it_has_a_value():
 def test_to_frame_names_the_library_to_install(monkeypatch):
     monkeypatch.setitem(sys.modules, "pandas", None)
     monkeypatch.setitem(sys.modules, "polars", None)
-    with pytest.raises(ImportError, match="needs pandas or polars; install it with: pip install pandas"):
+    with pytest.raises(ImportError, match=r"needs the package pandas; install it with: .*pip install .*pandas"):
         swarmscope.simulate("gossip", events=1).to_frame()
 
 

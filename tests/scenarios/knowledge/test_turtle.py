@@ -93,7 +93,7 @@ def test_the_limit_counts_all_agents(turtle):
 def test_a_missing_rdflib_is_explained(turtle, monkeypatch):
     monkeypatch.delitem(sys.modules, "scenarios.knowledge.turtle", raising=False)
     monkeypatch.setitem(sys.modules, "rdflib", None)
-    with pytest.raises(ParameterError, match=r"swarmscope\[rdf\]"):
+    with pytest.raises(ParameterError, match="needs the package rdflib; install it with: "):
         facts_of(turtle(":without :the :extra ."))
 
 

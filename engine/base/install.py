@@ -1,0 +1,56 @@
+"""Tells the user how to install an optional package into the environment that is running."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import sys
+from importlib.util import find_spec
+
+from engine.base.errors import SwarmscopeError
+
+
+def require_extra(feature: str, extra: str, *modules: str) -> None:
+    """Raise SwarmscopeError unless all `modules` of `extra` are installed. `feature` names what needs them."""
+    for module in modules:
+        if not is_installed(module):
+            raise SwarmscopeError(missing_package(feature, module, extra))
+
+
+def is_installed(module: str) -> bool:
+    """Return whether `module` can be imported, without importing it."""
+    try:
+        return find_spec(module) is not None
+    except ImportError:  # its parent package is missing
+        return False
+
+
+def missing_package(feature: str, package: str, extra: str = "") -> str:
+    """Return the message that `feature` needs `package`, with the command that installs it and the rest of `extra`.
+
+    The command names the packages and never Swarmscope, which an installer would look up in a public index.
+    """
+    requirements = _requirements(package, extra) or [package]
+    if is_installed("pip"):
+        words = [sys.executable, "-m", "pip", "install", *requirements]
+    else:  # uv makes environments without pip
+        words = ["uv", "pip", "install", "--python", sys.executable, *requirements]
+    return f"{feature} needs the package {package}; install it with: {' '.join(map(_quote, words))}"
+
+
+def _requirements(package: str, extra: str) -> list[str]:
+    """Return the requirements that Swarmscope declares for `extra`, or without an extra for `package`."""
+    from importlib import metadata
+
+    try:
+        lines = metadata.requires("swarmscope") or []
+    except metadata.PackageNotFoundError:
+        return []
+    wanted = re.compile(rf".*extra == ['\"]{extra}['\"]" if extra else rf"{re.escape(package)}[<>=]")
+    return [line.partition(";")[0].strip() for line in lines if wanted.match(line)]
+
+
+def _quote(word: str) -> str:
+    if sys.platform != "win32":
+        return shlex.quote(word)
+    return word if re.fullmatch(r"[\w:\\/.-]+", word) else f'"{word}"'
