@@ -20,6 +20,7 @@ SEQUENCE_DIAGRAM = ChartGuide(
     "not to scale: a label such as `+700ms` marks a long gap.",
     {
         "●": "a message is sent",
+        "A B ✗": "in place of `●`: one of several conflicting versions is sent, or a false message",
         "▶ ▷": "a message is delivered, or is still in flight",
         "✕": "a message is dropped, or the agent crashes",
         "∅": "a message was dropped by a fault that has since ended",
@@ -52,9 +53,15 @@ BLOCK_TREE = ChartGuide(
 )
 VOTE_MATRIX = ChartGuide(
     "Vote matrix",
-    "Each replica has a row, with the votes that it holds in each phase of the latest sequence numbers.",
+    "Each replica has a row, with the votes that it holds in each phase. The matrix stays on the oldest sequence "
+    "number that most correct replicas have not executed.",
     {
         "● ○": "a vote that the replica has, or lacks",
+        "A B": "a vote for one of several requests that were given the same sequence number",
+        "+": "the votes that follow are for another request than the replica's own",
+        "◆": "the replica keeps this prepared certificate from an earlier view",
+        "✗": "a false vote, whose digest belongs to no request",
+        "━ ╸ ─": "while a request is late: the time left on a timer, and the time that has passed",
         "░ ▒ ▓ █": "with many replicas: the share of the votes",
         "·": "no message yet",
         "✓": "the replica has executed the request",

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from engine.base.duration import SECOND
 from engine.history.describe import plural
 from engine.protocols.replicated import Batch, Executed
 from engine.simulation import Simulation
 from engine.views.details import detail_of
-from engine.views.main_view import Words
+from engine.views.main_view import PhaseCell, Words
 from engine.views.replicated import Lines, batch_lines, block_details, execution_at
 from engine.views.tone import Tone
 from scenarios.pbft import cluster
 from scenarios.pbft.replica import Replica
-from scenarios.pbft.views import PHASES, phase_cells
+from scenarios.pbft.views import versions
+from scenarios.pbft.votes import PHASES, phase_cells
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
@@ -24,33 +27,49 @@ def detail(sim: Simulation, key: str) -> Words | None:
 
 
 def _sequence_number_details(sim: Simulation, seq: int) -> Words | None:
-    """Return the batch at `seq` and each replica's progress with it, or None if no replica knows of `seq`."""
+    """Return each version of the batch at `seq` and each replica's progress, or None if no replica knows of `seq`."""
+    letters = versions(sim).letters(seq)
     replica_lines: Lines = []
-    executed: dict[str, Batch] = {}  # by block name
-    proposed: list[Batch] = []
+    blocks: dict[str, None] = {}  # the names of the executed ones
+    batches: dict[bytes, Batch] = {}  # by digest
     for replica in cluster.replicas(sim):
         execution = execution_at(replica, seq)
         slot = replica.log.get(seq)
         if execution is not None:
-            executed[execution.block.name] = execution.block.batch
+            blocks[execution.block.name] = None
+            batches[execution.block.digest] = execution.block.batch
         if slot is not None and slot.pre_prepare is not None:
-            proposed.append(slot.batch)
+            batches[slot.digest] = slot.batch
         if slot is not None or execution is not None:
-            text, tone = _phase_progress(replica, seq, execution)
+            text, tone = _phase_progress(replica, seq, execution, letters)
             replica_lines.append((f"{replica.name}{' ♛' if replica.is_primary else ''}: {text}", tone))
     if not replica_lines:
         return None
-    batch = next(iter([*executed.values(), *proposed]), ())
-    block_lines: Lines = [(f"block {name}", "accent" if len(executed) == 1 else "bad") for name in executed]
-    return Words(f"seq {seq}", (*block_lines, *batch_lines(sim, batch), *replica_lines))
+    lines: Lines = [(f"block {name}", "accent" if len(blocks) == 1 else "bad") for name in blocks]
+    for digest, letter in letters.items():
+        if digest in batches:
+            lines += [
+                (f"{letter}: {text}" if letter else text, tone) for text, tone in batch_lines(sim, batches[digest])
+            ]
+    return Words(f"seq {seq}", (*lines, *replica_lines))
 
 
-def _phase_progress(replica: Replica, seq: int, execution: Executed | None) -> tuple[str, Tone]:
+def _phase_progress(
+    replica: Replica, seq: int, execution: Executed | None, letters: Mapping[bytes, str]
+) -> tuple[str, Tone]:
     if execution is not None:
-        return f"executed at {execution.time / SECOND:.3f}s in view {execution.view}", "good"
-    cells = [cell for cell in phase_cells(replica, seq) if cell is not None]
-    text = ", ".join([f"{phase} {cell.have} of {cell.need}" for phase, cell in zip(PHASES, cells, strict=False)])
-    mismatched = sum([cell.wrong for cell in cells])
-    if mismatched:
-        return f"{text}; {plural(mismatched, 'vote')} for another digest", "warn"
-    return text, "plain"
+        action = f"executed {letters[execution.block.digest]}".rstrip()
+        return f"{action} at {execution.time / SECOND:.3f}s in view {execution.view}", "good"
+    cells = [cell for cell in phase_cells(replica, seq, letters) if cell is not None]
+    text = ", ".join([_describe_cell(phase, cell) for phase, cell in zip(PHASES, cells, strict=False)])
+    remarks = []
+    if others := sum([len(cell.others) for cell in cells]):
+        remarks.append(f"{plural(others, 'vote')} for another version")
+    if false := sum([cell.wrong for cell in cells]):
+        remarks.append(plural(false, "false vote"))
+    return "; ".join([text, *remarks]), "warn" if remarks else "plain"
+
+
+def _describe_cell(phase: str, cell: PhaseCell) -> str:
+    version = f" for {cell.version}" if cell.version and cell.have else ""
+    return f"{phase} {cell.have} of {cell.need}{version}{' in an earlier view' if cell.is_kept else ''}"

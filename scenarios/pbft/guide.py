@@ -13,7 +13,7 @@ GUIDE = Guide(
     main_view=(
         "The main view shows the vote matrix, the committed chain, a sequence diagram like the paper's Figure 1, "
         "and request latencies. Each block of the chain is one executed batch, and is final at once. The status "
-        "line reports a missing quorum or the progress of a view change."
+        "line reports a missing quorum, the progress of a view change, and the timer that a late request waits for."
     ),
     symbols={
         "! △": "in the sequence diagram: a client retransmits, a replica times out",

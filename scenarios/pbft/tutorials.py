@@ -42,7 +42,7 @@ CRASH = Experiment(
         ),
         Step(
             goal="a view change",
-            text="After 1 s, clients retransmit to all replicas. The backups then wait 1 s for r0.",
+            text="After 1 s, clients retransmit to all replicas. The backups then wait 1 s for r0. Watch the timers.",
             when="new-view",
             seen=(
                 "{who} took over after {took}. Each primary's turn is called a view, and 3 of 4 replicas voted to end "
@@ -80,13 +80,13 @@ EQUIVOCATION = Experiment(
     name="two-stories",
     title="An equivocating primary",
     watch=(
-        "From 2 s, r0 equivocates: it assigns each sequence number to one request for r1 and r2, and to another for "
-        "r3. Neither request gets 2f+1 commits, so the backups time out and change the view. The request that r1 and "
-        "r2 prepared keeps its sequence number. The other one is discarded or ordered later."
+        "From 2 s, r0 equivocates: it assigns each sequence number to request A for r1 and r2, and to request B for "
+        "r3. It withholds its own commit, so no backup gets 2f+1 commits, and the backups time out and change the "
+        "view. A, which r1 and r2 prepared, keeps its sequence number. B is discarded or ordered later."
     ),
     params=LONG_RUN,
     script="at 2s byzantine r0 equivocator",
-    keys="the main view marks conflicting votes; select a seq to see each replica's vote",
+    keys="the main view gives each version a letter; select a seq to see each replica's vote",
     strict=True,
     steps=(
         Step(
@@ -102,29 +102,29 @@ EQUIVOCATION = Experiment(
             goal="make r0 equivocate",
             text="Give r0 the Byzantine fault “equivocator”. It will assign one seq to two different requests.",
             when="equivocates",
-            seen="For seq {seq}, r0 sent one request to r1 and r2, and a different one to r3.",
+            seen="For seq {seq}, r0 sent request A to r1 and r2, and a different request, B, to r3.",
             command="byzantine r0 equivocator",
         ),
         Step(
             goal="the view changes",
-            text="The backups exchange prepare messages for what r0 sent them. Watch the votes.",
+            text="Each backup votes for the request that r0 sent it. r0 withholds its own votes. Watch the letters.",
             when="new-view",
             seen=(
-                "Neither got 3 commits, so {who} took over. But r1 and r2 had prepared their request, so it keeps its "
-                "seq in the new view."
+                "No backup got 3 commits, so {who} took over. But r1 and r2 had prepared A (AAA), so A keeps its seq "
+                "in the new view."
             ),
             ask=Question(
                 text="Which request will execute at that seq?",
                 answers={
                     "both, one on each side": "agreement broken",
                     "neither: the group stalls": "agreement holds and view = 0",
-                    "that of r1 and r2": "agreement holds and view > 0",
+                    "A, that of r1 and r2": "agreement holds and view > 0",
                 },
             ),
         ),
         Step(
             goal="replies resume",
-            text="The new primary r1 proposes the prepared request again, then the waiting ones.",
+            text="The new primary r1 proposes A again, then the waiting ones.",
             when="answered 2 times",
             seen="The clients have their replies. No two honest replicas executed different requests at one seq.",
         ),
@@ -228,17 +228,14 @@ ONE_TOO_MANY = Experiment(
             goal="one colluder",
             text="Give r0 the Byzantine fault “colluder”. It will assign one seq to two requests, and vote for both.",
             when="equivocates",
-            seen="For seq {seq}, r0 sent one request to r1 and r2, and a different one to r3.",
+            seen="For seq {seq}, r0 sent request A to r1 and r2, and a different request, B, to r3.",
             command="byzantine r0 colluder",
         ),
         Step(
             goal="one request wins",
             text="Each of the two requests needs 3 votes. Watch which one gets them.",
             when="final 2 times",
-            seen=(
-                "r0, r1 and r2 are a quorum, so their request executes. The other has only 2 votes, so r3 cannot "
-                "execute it."
-            ),
+            seen=("r0, r1 and r2 are a quorum, so A executes. B has only 2 votes, so r3 cannot execute it."),
         ),
         Step(
             goal="two colluders",

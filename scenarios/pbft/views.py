@@ -8,23 +8,21 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration
-from engine.protocols.quorums import Votes
 from engine.protocols.replicated import short_digest
 from engine.simulation import Simulation
-from engine.views.main_view import BarRow, Bars, MessageKind, PhaseCell, PhaseGrid, PhaseRow, SpaceTime, StageView
+from engine.views.main_view import BarRow, Bars, MessageKind, PhaseGrid, SpaceTime, StageView
+from engine.views.memoize import memoize
 from engine.views.panes import AgentRow, Column
-from engine.views.replicated import LABEL_DIGITS, chain_view, execution_at
+from engine.views.replicated import LABEL_DIGITS, chain_view
 from engine.views.rows import row_of
 from engine.views.tone import Tone
 from engine.views.traffic import spacetime
-from scenarios.pbft import cluster
+from scenarios.pbft import cluster, votes
 from scenarios.pbft.client import Client
-from scenarios.pbft.log import Slot
 from scenarios.pbft.notes import Answered
 from scenarios.pbft.replica import Replica
+from scenarios.pbft.versions import Versions
 
-PHASES = ("pre-prep", "prepare", "commit", "exec")
-SHOWN_SEQUENCE_NUMBERS = 4  # in the vote matrix
 SHOWN_PENDING_REQUESTS = 4  # in the latency chart
 SHOWN_COMPLETED_REQUESTS = 8
 
@@ -124,7 +122,24 @@ def stage(sim: Simulation) -> StageView:
     return StageView("Votes and committed chain", parts, height=heights)
 
 
+def vote_matrix(sim: Simulation) -> PhaseGrid:
+    """Return each replica's votes in each phase."""
+    return votes.vote_matrix(sim, versions(sim))
+
+
 def sequence_diagram(sim: Simulation) -> SpaceTime:
+    """Return the latest messages, with a tag on each one that is false or has a conflicting version."""
+    return replace(_untagged_diagram(sim), tags=tuple(versions(sim).message_tags()))
+
+
+@memoize()
+def versions(sim: Simulation) -> Versions:
+    """Return the versions of each sequence number, whose letters all parts of the main view share."""
+    return Versions(sim, _untagged_diagram(sim))
+
+
+@memoize()
+def _untagged_diagram(sim: Simulation) -> SpaceTime:
     """Return a live version of the paper's Figure 1, with the clients above the replicas."""
     clients = cluster.clients(sim)
     replicas = cluster.replicas(sim)
@@ -166,85 +181,3 @@ def latency_bars(sim: Simulation) -> Bars:
         rows.append(BarRow(label, latency, f"{latency / SECOND:.2f} s", tone="warn" if note.data.late else "plain"))
     total = len(waiting) + sum([client.completed for client in clients])
     return Bars("Request latency", tuple(rows), others=max(0, total - len(rows)))
-
-
-def vote_matrix(sim: Simulation) -> PhaseGrid:
-    """Return each replica's votes in each phase for the newest sequence numbers."""
-    replicas = cluster.replicas(sim)
-    view = cluster.current_view(sim)
-    primary = view % len(replicas)
-    quorum = sim.params.quorum
-    live = [replica for replica in cluster.correct_replicas(sim) if sim.lifecycle.is_alive(replica.id)] or replicas
-    newest = max([max(replica.last_executed, replica.highest_seen) for replica in live])
-    shown = range(max(1, newest - SHOWN_SEQUENCE_NUMBERS + 1), newest + 1)
-    rows = []
-    for replica in replicas:
-        _, tone = _replica_state(replica)
-        if not sim.lifecycle.is_alive(replica.id):
-            note, tone = "down", "dim"
-        elif replica.view_pending:
-            note = f"→ view {replica.view}, {cluster.held_view_changes(replica, replica.view)} of {quorum}"
-        else:
-            note = f"view {replica.view}"
-        cells = tuple([phase_cells(replica, seq) for seq in shown])
-        rows.append(
-            PhaseRow(replica.id, replica.name, sim.health(replica.id), replica.id == primary, note, cells, tone)
-        )
-    return PhaseGrid(
-        title=f"View {view}, primary {sim.names[primary]}, quorum {quorum} of {len(replicas)}",
-        phases=PHASES,
-        requests=tuple([f"seq {seq}" for seq in shown]),
-        rows=tuple(rows),
-        banner=_view_change_banner(sim, live, view),
-        banner_tone="warn",
-    )
-
-
-def _view_change_banner(sim: Simulation, live: list[Replica], view: int) -> str:
-    """Describe the pending view with the most support, or return "" if no view after `view` is pending."""
-    changing = [replica for replica in live if replica.view_pending and replica.view > view]
-    if not changing:
-        return ""
-    views = [replica.view for replica in changing]
-    target = max(sorted(set(views)), key=views.count)
-    votes = cluster.votes_at_primary(sim, target)
-    quorum = sim.params.quorum
-    primary = sim.names[target % sim.params.replicas]
-    if not sim.lifecycle.is_alive(target % sim.params.replicas):
-        return f"view {view} → {target}: its primary {primary} is down"
-    suffix = ", waiting for the new-view" if votes >= quorum else ""
-    return f"view {view} → {target}: {votes} of {quorum} votes for {primary}{suffix}"
-
-
-def phase_cells(replica: Replica, seq: int) -> tuple[PhaseCell | None, ...]:
-    """Return the replica's progress with `seq` in each of `PHASES`. The pre-prepare counts as the primary's prepare.
-
-    A batch that the replica committed by votes shows full certificates, even after log truncation or a view change.
-    """
-    quorum = replica.params.quorum
-    slot = replica.log.get(seq)
-    is_executed = replica.last_executed >= seq
-    execution = execution_at(replica, seq) if is_executed else None
-    complete = PhaseCell(1, 1)
-    prepares, wrong_prepares = _count_votes(slot, slot.prepares, replica.view) if slot else (0, 0)
-    commits, wrong_commits = _count_votes(slot, slot.commits, replica.view) if slot else (0, 0)
-    if execution is not None and execution.by_votes:
-        return complete, PhaseCell(quorum, quorum, wrong_prepares), PhaseCell(quorum, quorum, wrong_commits), complete
-    if slot is None:  # it may have caught up by state transfer or by f+1 commit claims
-        return None, None, None, complete if is_executed else None
-    pre_prepared = slot.pre_prepare is not None
-    return (
-        PhaseCell(int(pre_prepared), 1),
-        PhaseCell(min(quorum, prepares + pre_prepared), quorum, wrong_prepares),
-        PhaseCell(min(quorum, commits), quorum, wrong_commits),
-        PhaseCell(int(is_executed), 1),
-    )
-
-
-def _count_votes(slot: Slot, votes: Votes, view: int) -> tuple[int, int]:
-    """Return the numbers of votes in `view` that match the slot's pre-prepare and that do not."""
-    counts = {digest: voters.bit_count() for (vote_view, digest), voters in votes.items() if vote_view == view}
-    if slot.pre_prepare is None:
-        return max(counts.values(), default=0), 0
-    matching = counts.pop(slot.digest, 0)
-    return matching, sum(counts.values())

@@ -9,8 +9,8 @@ from msgspec.structs import replace
 from engine.agent import Agent
 from engine.base.duration import seconds
 from engine.protocols.store import Command
-from engine.runtime.events import TIME
 from engine.simulation import Simulation
+from engine.views.countdowns import timeout_countdown
 from engine.views.faults import side_labels
 from engine.views.main_view import Countdown, LogRow, Logs, MessageKind, StageView, Words
 from engine.views.panes import AgentRow, Headline
@@ -132,23 +132,10 @@ def _log_row(sim: Simulation, server: Server, leader: Server | None, last_hidden
 
 
 def election_timer(sim: Simulation, server: Server) -> Countdown | None:
-    """Return the virtual time until `server` starts an election, unless a message resets its timer first.
-
-    A heartbeat moves the deadline without rescheduling the timer, so the timer is set again for the rest when it fires.
-    The timer of a frozen server keeps running, and takes effect when the server thaws.
-    """
-    ctx = server.ctx
-    event = ctx.timers.get("election")
-    if event is None or not sim.lifecycle.is_alive(server.id) or not server.can_campaign:
+    """Return the virtual time until `server` starts an election, unless a message resets its timer first."""
+    if not sim.lifecycle.is_alive(server.id) or not server.can_campaign:
         return None
-    clock_rate = 1 + ctx.drift / 1_000_000
-    elapsed = (ctx.steady - server.election_timer_start) / clock_rate
-    until_it_fires = max(0, event[TIME] - sim.now)
-    rest = max(0.0, server.election_timeout / clock_rate - elapsed - until_it_fires)
-    remaining = until_it_fires + round(rest * max(1.0, ctx.slowness / 1000))
-    return Countdown(
-        remaining, round(elapsed) + remaining if remaining else round(server.election_timeout / clock_rate)
-    )
+    return timeout_countdown(server, "election", server.election_timer_start, server.election_timeout)
 
 
 def _server_status(sim: Simulation, server: Server) -> tuple[str, Tone]:

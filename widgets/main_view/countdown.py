@@ -2,42 +2,66 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from math import ceil
 
-from engine.base.duration import MILLISECOND, SECOND
-from engine.views.main_view import Countdown
+from engine.views.countdowns import ELAPSED, HALF_CELL, REMAINING, format_remaining, remaining_bar
+from engine.views.main_view import Countdown, Wait
+from widgets.kit.glyphs import TONE
 from widgets.kit.sheet import Sheet
+from widgets.kit.text import Line, cells, clean, clip, line_cells
 
 INK = "good~1"
-_REMAINING, _HALF_CELL, _ELAPSED = "━", "╸", "─"
-SAMPLE = _REMAINING + _HALF_CELL + _ELAPSED
+SAMPLE = REMAINING + HALF_CELL + ELAPSED
 _TEXT_WIDTH = len("expired")
 _MIN_BAR_WIDTH = 8  # the text is dropped before the bar gets shorter than this
+FULL_WIDTH = _MIN_BAR_WIDTH + 1 + _TEXT_WIDTH
+"""The least width of a timer that has both its bar and its time."""
 _WARNING_SHARE = 1 / 3  # of the timer's duration
+_WAIT_GAP = "   "
+_WAIT_FRAME_WIDTH = len("! ") + 1 + FULL_WIDTH  # of a wait without its text
 
 
-def draw(sheet: Sheet, timer: Countdown, max_duration: int, x: int, y: int, width: int) -> None:
-    """Draw `timer` in `width` cells from (x, y) on.
+def timer_line(timer: Countdown, max_duration: int, width: int) -> Line:
+    """Return `timer` in exactly `width` cells.
 
     Timers up to `max_duration` share one scale, so the shortest bar expires first. A longer timer is scaled to fit.
     """
-    has_text = width - _TEXT_WIDTH - 1 >= _MIN_BAR_WIDTH
+    has_text = width >= FULL_WIDTH
     bar_width = width - _TEXT_WIDTH - 1 if has_text else width
     full = max(1, max_duration, timer.duration, timer.remaining)
-    whole_cells, half_cells = divmod(ceil(2 * bar_width * max(0, timer.remaining) / full), 2)
+    bar = remaining_bar(timer.remaining, full, bar_width)
+    elapsed = ELAPSED * (ceil(bar_width * timer.duration / full) - len(bar))
     is_late = timer.remaining <= _WARNING_SHARE * timer.duration
-    sheet.put(x, y, _ELAPSED * ceil(bar_width * timer.duration / full), "faint")
-    sheet.put(x, y, _REMAINING * whole_cells + _HALF_CELL * half_cells, "warn" if is_late else INK)
+    line: Line = [(bar, "warn" if is_late else INK), (elapsed.ljust(bar_width - len(bar)), "faint")]
     if has_text:
-        sheet.put(x + bar_width + 1, y, _format(timer.remaining).rjust(_TEXT_WIDTH), "warn!" if is_late else "dim")
+        line.append((format_remaining(timer.remaining).rjust(1 + _TEXT_WIDTH), "warn!" if is_late else "dim"))
+    return [piece for piece in line if piece[0]]
 
 
-def _format(remaining: int) -> str:
-    """Format µs, rounded up, so that a timer that is still running never shows 0."""
-    if remaining <= 0:
-        return "expired"
-    if remaining < SECOND:
-        return f"{ceil(remaining / MILLISECOND)} ms"
-    return (
-        f"{ceil(10 * remaining / SECOND) / 10:.1f} s" if remaining < 100 * SECOND else f"{ceil(remaining / SECOND)} s"
-    )
+def draw(sheet: Sheet, timer: Countdown, max_duration: int, x: int, y: int, width: int) -> None:
+    """Draw `timer` in `width` cells from (x, y) on, as `timer_line` does."""
+    put_line(sheet, x, y, timer_line(timer, max_duration, width))
+
+
+def put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:
+    """Write `line` from cell (x, y) on."""
+    for text, ink in line:
+        sheet.put(x, y, text, ink)
+        x += cells(text)
+
+
+def waits_line(waits: Sequence[Wait], width: int) -> Line:
+    """Return a line of at most `width` cells with the first of `waits`, and the others as far as they fit."""
+    line: Line = []
+    for index, wait in enumerate(waits):
+        gap = _WAIT_GAP if line else ""
+        room = width - line_cells(line) - len(gap) - _WAIT_FRAME_WIDTH
+        texts = [clean(text) for text in wait.texts]
+        if line and cells(texts[-1]) > room:
+            break
+        reserved = sum([len(_WAIT_GAP) + cells(one.texts[-1]) + _WAIT_FRAME_WIDTH for one in waits[index + 1 :][:1]])
+        fitting = [text for limit in (room - reserved, room) for text in texts if cells(text) <= limit]
+        text = fitting[0] if fitting else clip(texts[-1], max(1, room))
+        line += [(f"{gap}{TONE['warn']} {text} ", "warn!"), *timer_line(wait.timer, 0, FULL_WIDTH)]
+    return line

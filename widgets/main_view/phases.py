@@ -1,4 +1,7 @@
-"""Draw the votes of each replica in each phase of the requests in flight, with the newest request at the right."""
+"""Draw the votes of each replica in each phase of the requests in flight, with the newest request at the right.
+
+A replica's view-change timer follows its note, or takes its place in a narrow grid.
+"""
 
 from __future__ import annotations
 
@@ -23,19 +26,25 @@ from widgets.kit.text import (
     line_cells,
 )
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
+from widgets.main_view import countdown
+from widgets.main_view.phases_cells import KEPT, OTHER_VOTES, draw_shade, draw_votes, votes_width
 from widgets.main_view.phases_layout import arrange
 from widgets.main_view.renderer import (
     Primary,
     Renderer,
     Width,
 )
+from widgets.main_view.versions import tag_ink
 
 MIN_WIDTH = 30
 _MAX_NAME_WIDTH = 12
 _MAX_PHASE_WIDTH = 8
+_MAX_ABBREVIATION = 4  # letters of a phase's name
 _MAX_REQUEST_WIDTH = 14
 _MAX_NOTE_WIDTH = 30
-_MAX_VOTE_DOTS = 5  # a larger quorum is shown as a count
+_BRIEF_NOTE_WIDTH = 8
+_NOTE_AND_TIMER_WIDTH = _BRIEF_NOTE_WIDTH + 1 + countdown.FULL_WIDTH
+_MIN_WIDTH_FOR_NOTE_AND_TIMER = 66
 _MAX_HEADER_ROWS = 5  # with the banner, so that the rows keep their spacing when it appears
 _UNLIMITED_WIDTH = 100_000
 
@@ -94,7 +103,7 @@ def natural_width(grid: PhaseGrid, height: int) -> int:
         + (2 + plan.note_width if plan.note_width else 0)
     )
     title = line_cells(_title(grid, _FULL, _UNLIMITED_WIDTH))
-    return max(MIN_WIDTH, body, title, cells(clean(grid.banner)) + 2 if grid.banner else 0)
+    return max(MIN_WIDTH, body, title, *map(line_cells, _banner_lines(grid, _UNLIMITED_WIDTH)))
 
 
 def draw(grid: PhaseGrid, width: int, height: int, viewport: Viewport = DEFAULT_VIEWPORT) -> Picture:
@@ -156,7 +165,10 @@ def _plan_grid(grid: PhaseGrid, width: int, height: int) -> _Plan:
         count = format_count(len(hidden))
         gutter = max(gutter, len(f"{OMITTED} {count} more" if width >= 46 else f"{OMITTED}{count}"))
     longest_note = min(_MAX_NOTE_WIDTH, max((cells(clean(grid.rows[index].note)) for index in shown), default=0))
-    min_note_width = min(longest_note, 24 if width >= 100 else 8)
+    min_note_width = min(longest_note, 24 if width >= 100 else _BRIEF_NOTE_WIDTH)
+    if any(grid.rows[index].timer for index in shown):
+        longest_note = max(longest_note, _NOTE_AND_TIMER_WIDTH)
+        min_note_width = _NOTE_AND_TIMER_WIDTH if width >= _MIN_WIDTH_FOR_NOTE_AND_TIMER else _BRIEF_NOTE_WIDTH
     total = len(grid.requests)
     plan = _Plan(_FULL, 0, 0, (), gutter, name_width, 0, shown, hidden, header, has_health_line)
     if not total:
@@ -176,14 +188,15 @@ def _plan_grid(grid: PhaseGrid, width: int, height: int) -> _Plan:
         if fitting:
             break
     note_width = min(longest_note, max(0, width - gutter - 1 - _requests_width(widths, fitting, detail) - 2))
+    first = total - fitting if grid.focus < 0 else min(grid.focus, total - fitting)
     return plan._replace(
-        detail=detail, first_request=total - fitting, request_count=fitting, widths=widths, note_width=note_width
+        detail=detail, first_request=first, request_count=fitting, widths=widths, note_width=note_width
     )
 
 
 def _choose_header(grid: PhaseGrid, width: int, height: int) -> _Header:
     """Choose the header lines. Drop the legend, the title and the phases if all replicas then fit."""
-    banner = bool(grid.banner)
+    banner = bool(grid.banner or grid.wait)
     has_requests = bool(grid.requests)
     has_phases = has_requests and bool(grid.phases)
     needs_legend_line = has_requests and line_cells(_title(grid, _FULL, _UNLIMITED_WIDTH)) > width
@@ -220,21 +233,11 @@ def _phase_widths(grid: PhaseGrid, plan: _Plan, detail: _Detail) -> tuple[int, .
         return (1,) * len(grid.phases)
     min_width = len(str(len(plan.hidden))) if plan.hidden else 1
     widths = [max(min_width, min(detail.heading_width, cells(clean(heading)))) for heading in grid.phases]
+    requests = range(len(grid.requests))
     for phase in range(len(widths)):
-        widest_cells = set()
-        for index in plan.rows:
-            for request in grid.rows[index].cells[: len(grid.requests)]:
-                cell = request[phase] if phase < len(request) else None
-                if cell is not None:
-                    widest_cells.add(
-                        (cell.have, cell.need, cell.wrong) if cell.need > _MAX_VOTE_DOTS else (0, cell.need, cell.wrong)
-                    )
-        widths[phase] = max(
-            [widths[phase], *(line_cells(_draw_votes(PhaseCell(*kind), False)) for kind in widest_cells)]
-        )
-        widths[phase] = max(
-            [widths[phase], *(2 * len(str(need)) + 1 for _, need, _ in widest_cells if need > _MAX_VOTE_DOTS)]
-        )
+        distinct = {_phase_cell(grid.rows[index], request, phase) for index in plan.rows for request in requests}
+        is_last = phase == len(widths) - 1
+        widths[phase] = max([widths[phase], *[votes_width(cell, is_last_phase=is_last) for cell in distinct if cell]])
     # Widen the last phase if the request's heading is wider than all phases together.
     heading = min(_MAX_REQUEST_WIDTH if detail == _FULL else 8, max(cells(clean(heading)) for heading in grid.requests))
     if widths:
@@ -259,6 +262,8 @@ def _phase_cell(row: PhaseRow, request: int, phase: int) -> PhaseCell | None:
 
 
 def _banner_lines(grid: PhaseGrid, width: int) -> list[Line]:
+    if grid.wait is not None:
+        return [countdown.waits_line([grid.wait], width)]
     if not grid.banner:
         return []
     tone = grid.banner_tone
@@ -272,15 +277,25 @@ def _title(grid: PhaseGrid, detail: _Detail, width: int) -> Line:
 
 
 def _legend(grid: PhaseGrid, detail: _Detail) -> list[Line]:
-    """Return the legend entries for this level of detail."""
+    """Return the legend entries for this level of detail. Those that are hardest to guess come first."""
+    drawn = {cell for row in grid.rows for phases in row.cells for cell in phases if cell is not None}
+    parts: list[Line] = []
+    if letters := {letter for cell in drawn for letter in cell.version + cell.others}:
+        samples: Line = [(f"{letter} ", f"{tag_ink(letter)}!") for letter in sorted({"A", "B", *letters})]
+        parts.append([*samples, ("versions", "dim")])
+    if detail.votes and any(cell.is_kept for cell in drawn):
+        parts.append([(KEPT, "accent"), (" from an earlier view", "dim")])
+    if any(cell.wrong > 0 for cell in drawn):
+        parts.append([(NO, "bad"), (" false vote", "dim")])
+    if any(row.timer for row in grid.rows):
+        parts.append([(countdown.SAMPLE, countdown.INK), (" view-change timer", "dim")])
+    if detail.votes and any(cell.others for cell in drawn):
+        parts.append([(OTHER_VOTES, "plain"), (" for another version", "dim")])
     if detail.votes:
-        parts: list[Line] = [[(VOTE, "plain"), (" vote", "dim")], [(NO_VOTE, "faint"), (" missing", "dim")]]
-        parts.append([(YES, "good"), (" done", "dim")])
+        parts += [[(VOTE, "plain"), (" vote", "dim")], [(NO_VOTE, "faint"), (" missing", "dim")]]
     else:
-        parts = [[(SHADES, "plain"), (" 0–100% of votes", "dim")], [(YES, "good"), (" done", "dim")]]
-    parts.append([(NO_DATA, "dim"), (" no message", "dim")])
-    if any(cell is not None and cell.wrong > 0 for row in grid.rows for phases in row.cells for cell in phases):
-        parts.insert(0, [(NO, "bad"), (" wrong vote", "dim")])  # first, because it is hardest to guess
+        parts.append([(SHADES, "plain"), (" 0–100% of votes", "dim")])
+    parts += [[(YES, "good"), (" done", "dim")], [(NO_DATA, "dim"), (" no message", "dim")]]
     if any(row.crowned for row in grid.rows):
         parts.append([(CROWN, "warn"), (" primary", "dim")])
     return [[("  ", "plain"), *part] if index else part for index, part in enumerate(parts)]
@@ -313,7 +328,7 @@ def _abbreviate(heading: str, width: int) -> str:
     """Return `heading` in `width` cells. A compound that does not fit becomes its initials, as in "pp"."""
     if cells(heading) > width and "-" in heading:
         heading = "".join([word[:1] for word in heading.split("-")])
-    return set_cell_size(heading, width)
+    return set_cell_size(heading if cells(heading) <= width else heading[:_MAX_ABBREVIATION], width)
 
 
 # Replicas
@@ -333,48 +348,28 @@ def _replica_line(grid: PhaseGrid, plan: _Plan, index: int) -> Line:
             line += [(" ", "plain")] if phase else []
             cell = _phase_cell(row, plan.first_request + number, phase)
             line += _draw_cell(cell, phase == len(plan.widths) - 1, size, plan.detail)
-    if row.note and plan.note_width:
-        line += [
-            ("  ", "plain"),
-            (clip_clauses(clean(row.note), plan.note_width), "dim" if row.tone == "plain" else row.tone),
-        ]
+    if (row.note or row.timer) and plan.note_width:
+        line += [("  ", "plain"), *_note_and_timer(row, plan.note_width)]
     return line
+
+
+def _note_and_timer(row: PhaseRow, width: int) -> Line:
+    note, ink = clean(row.note), "dim" if row.tone == "plain" else row.tone
+    if row.timer is None:
+        return [(clip_clauses(note, width), ink)]
+    if width < _NOTE_AND_TIMER_WIDTH:
+        return countdown.timer_line(row.timer, 0, width)
+    room = width - countdown.FULL_WIDTH - 1
+    return [(fit(clip_clauses(note, room), room + 1), ink), *countdown.timer_line(row.timer, 0, countdown.FULL_WIDTH)]
 
 
 def _draw_cell(cell: PhaseCell | None, is_last_phase: bool, size: int, detail: _Detail) -> Line:
     """Draw a cell of the grid in exactly `size` columns."""
     if cell is None:
         return [(fit(NO_DATA, size), "dim")]
-    line = _draw_votes(cell, is_last_phase) if detail.votes else _draw_shade(cell)
+    line = draw_votes(cell, is_last_phase=is_last_phase) if detail.votes else draw_shade(cell)
     used = line_cells(line)
     return [*line, (" " * (size - used), "plain")] if used < size else line
-
-
-def _draw_votes(cell: PhaseCell, is_last_phase: bool) -> Line:
-    """Draw a dot per vote, or a count for a large quorum. A completed single-step last phase gets a tick."""
-    have, need = max(0, cell.have), max(1, cell.need)
-    if need == 1:
-        done = YES if is_last_phase else VOTE
-        line: Line = [(done, "good")] if have else [(NO_VOTE, "faint")]
-    elif need <= _MAX_VOTE_DOTS:
-        counted = min(have, need)
-        line = [(VOTE * counted, "good" if counted == need else "plain"), (NO_VOTE * (need - counted), "faint")]
-    elif have >= need:
-        line = [(f"{have}{YES}", "good")]
-    else:
-        line = [(f"{have}/{need}", "plain" if have else "faint")]
-    if cell.wrong > 0:
-        line.append((NO if cell.wrong == 1 else f"{NO}{cell.wrong}", "bad"))
-    return [piece for piece in line if piece[0]]
-
-
-def _draw_shade(cell: PhaseCell) -> Line:
-    have, need = max(0, cell.have), max(1, cell.need)
-    if have >= need:
-        return [(YES, "good")]
-    if cell.wrong > 0:
-        return [(NO, "bad")]
-    return [(shade(have / need), "plain")] if have else [(NO_VOTE, "faint")]
 
 
 def _hidden_summary(grid: PhaseGrid, plan: _Plan, width: int) -> list[Line]:

@@ -1,6 +1,7 @@
 """The sequence diagram of a main view: a lane per agent, time to the right, and an arrow per flow of messages.
 
 Arrows are in causal order and the time axis is not to scale. A selected message is highlighted with its causes.
+The arrow of a false or conflicting message starts with its tag, and has the tag's colour.
 """
 
 from __future__ import annotations
@@ -8,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import accumulate
 
-from engine.views.main_view import SpaceTime, TimeLane
+from engine.views.main_view import FALSE_MESSAGE, SpaceTime, TimeLane
 from engine.views.passages import DROPPED, Passage
 from engine.views.tone import Health
 from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST, OMITTED, PAST_DROP
@@ -27,6 +28,7 @@ from widgets.main_view.renderer import (
 )
 from widgets.main_view.spacetime_columns import ARROW_WIDTH, FAULTS, DiagramStep, visible_steps
 from widgets.main_view.spacetime_lanes import Track, Tracks, arrange
+from widgets.main_view.versions import tag_ink
 from widgets.traffic.flows import Flow
 
 MIN_WIDTH = 40
@@ -43,6 +45,7 @@ _FIRST_LANE_ROW = 2
 _MAX_NAME_WIDTH = 12
 _MAX_NOTE_WIDTH = 10
 _MIN_WIDTH_FOR_NOTES = 70
+_TAG_MEANINGS = {FALSE_MESSAGE: "false", "A": "first version", "B": "second version"}
 _LEGEND = (
     LegendEntry(SENDER, "plain", "sent"),
     LegendEntry(DELIVERED, "plain", "delivered"),
@@ -90,6 +93,7 @@ class _Painter:
         self.end = self.left + sum([step.width for step in steps])
         self.tones = {kind.kind: "plain" if kind.tone == "dim" else kind.tone for kind in part.kinds}
         drawn = {message.number for step in steps for flow in step.flows for message in flow.messages}
+        self.tags = {number: tag for number, tag in part.tags if number in drawn}
         self.traced = {
             number: step for number, step in _number_traced_messages(part, viewport).items() if number in drawn
         }
@@ -117,7 +121,7 @@ class _Painter:
             entries.insert(0, LegendEntry(PAST_DROP, "dim", "before repair"))
         if self.tracks.gap is not None:
             entries.insert(0, LegendEntry("╱", "bad", "partition"))
-        put_title(self.sheet, f"{part.title}{sample}", [*_LEGEND, *entries])
+        put_title(self.sheet, f"{part.title}{sample}", [*_tag_legend(set(self.tags.values())), *_LEGEND, *entries])
 
     def _draw_partition(self) -> None:
         if self.tracks.gap is None:
@@ -161,8 +165,10 @@ class _Painter:
             sheet.put(x, 1, step.label, f"{mark.tone}!")
             sheet.put(x, self.row_of[mark.agent], mark.glyph, f"{mark.tone}!")
         for number, flow in enumerate(step.flows):
-            tone = self.tones.get(flow.kind, "accent")
+            tone: str = self.tones.get(flow.kind, "accent")
             sheet.put(x, 1, step.label, f"{tone}!")
+            if tag := self.tags.get(flow.messages[0].number):
+                tone = tag_ink(tag)
             self._draw_flow(x + ARROW_WIDTH * number, flow, f"{tone}~3" if self.traced else tone)
 
     def _draw_flow(self, x: int, flow: Flow, ink: str) -> None:
@@ -181,7 +187,7 @@ class _Painter:
                 message_ink = "chosen!"
                 draw_lines(sheet, [route], message_ink, heavy=True)
                 self.numbers.append((self.traced[message.number], x, start))
-            sheet.put(x, start, SENDER, message_ink)
+            sheet.put(x, start, self.tags.get(message.number, SENDER), message_ink)
             if message.is_past:
                 sheet.put(x + 2, end, PAST_DROP, "dim")
             elif message.fate in DROPPED:
@@ -221,6 +227,11 @@ class _Painter:
             if lane is not None
         ]
         return [*messages[::-1], *agents]
+
+
+def _tag_legend(tags: set[str]) -> list[LegendEntry]:
+    """Return the legend entries for the drawn `tags`."""
+    return [LegendEntry(tag, tag_ink(tag), _TAG_MEANINGS.get(tag, "later version")) for tag in sorted(tags)]
 
 
 def _track_name(track: Track) -> str:

@@ -39,6 +39,7 @@ def visible_steps(part: SpaceTime, row_of: Mapping[int, int], width: int) -> lis
     """Return the newest steps that fit into `width` columns, oldest first."""
     phases = group_into_phases(_drawn_messages(part, row_of))
     marks = _marks_by_slot(part, phases, row_of)
+    tags = dict(part.tags)
     steps: list[DiagramStep] = []
     busy_until = phases[0].sent if phases else part.now
     for slot in range(len(phases) + 1):
@@ -49,7 +50,7 @@ def visible_steps(part: SpaceTime, row_of: Mapping[int, int], width: int) -> lis
         if phase.sent - busy_until > part.window // 2:
             label = f"+{brief_duration(phase.sent - busy_until)}"
             steps.append(DiagramStep(phase.sent, len(label) + 1, label))
-        steps.append(_phase_step(phase, width))
+        steps.append(_phase_step(phase, width, tags))
         busy_until = max(busy_until, *[message.due for flow in phase.flows for message in flow.messages])
     return _newest_steps_that_fit(steps, width)
 
@@ -65,8 +66,17 @@ def _drawn_messages(part: SpaceTime, row_of: Mapping[int, int]) -> list[Passage]
     return [message for message in messages if message.kind not in quiet] or messages
 
 
-def _phase_step(phase: Phase, width: int) -> DiagramStep:
-    flows = phase.flows[-max(1, width // ARROW_WIDTH - 2) :]
+def _split_by_tag(flow: Flow, tags: Mapping[int, str]) -> list[Flow]:
+    """Give the messages of each tag an arrow of their own, so that an equivocation does not look like a broadcast."""
+    groups: dict[str, list[Passage]] = {}
+    for message in flow.messages:
+        groups.setdefault(tags.get(message.number, ""), []).append(message)
+    return [Flow.from_messages(messages) for messages in groups.values()]
+
+
+def _phase_step(phase: Phase, width: int, tags: Mapping[int, str]) -> DiagramStep:
+    flows = tuple([one for flow in phase.flows for one in _split_by_tag(flow, tags)]) if tags else phase.flows
+    flows = flows[-max(1, width // ARROW_WIDTH - 2) :]
     label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - 1))
     return DiagramStep(phase.sent, max(ARROW_WIDTH * len(flows) + 1, cells(label) + 1), label, flows)
 

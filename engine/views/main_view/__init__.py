@@ -15,6 +15,7 @@ from engine.views.main_view.graph import GraphEdge, GraphNode, GraphToken, State
 from engine.views.main_view.hash_ring import CopyStatus, HashRing, KeyCopy, RingKey, RingNode
 from engine.views.main_view.lifelines import Lifeline, Lifelines, LifeState, Period, StateSpan
 from engine.views.main_view.messages import (
+    FALSE_MESSAGE,
     Hearing,
     Journey,
     Journeys,
@@ -31,7 +32,7 @@ from engine.views.main_view.order_book import BookOrder, OrderBook, TapeTrade
 from engine.views.main_view.org_chart import OrgChart, OrgMessage, OrgNode
 from engine.views.main_view.part import StagePart
 from engine.views.main_view.partitions import Partitions, PartitionStrip, StripReplica
-from engine.views.main_view.replicas import Countdown, Ledgers, LogRow, Logs, PhaseCell, PhaseGrid, PhaseRow
+from engine.views.main_view.replicas import Ledgers, LogRow, Logs, PhaseCell, PhaseGrid, PhaseRow
 from engine.views.main_view.resources import (
     Allocation,
     AllocationRow,
@@ -43,11 +44,13 @@ from engine.views.main_view.resources import (
 )
 from engine.views.main_view.table import Table, TableCell
 from engine.views.main_view.tasks import BidStatus, Board, BoardBid, BoardTask, Pool, PoolWorker
+from engine.views.main_view.timers import Countdown, Wait
 from engine.views.main_view.tree import Tree, TreeNode, walk
 from engine.views.main_view.view import StageHeight, StageView, at_least
 from engine.views.main_view.votes import Election, Poll, Polls, RuleRow
 
 __all__ = [
+    "FALSE_MESSAGE",
     "Allocation",
     "AllocationRow",
     "Allocations",
@@ -142,6 +145,7 @@ __all__ = [
     "TokenStatus",
     "Tree",
     "TreeNode",
+    "Wait",
     "WaitEdge",
     "WaitGraph",
     "WaitNode",

@@ -18,6 +18,9 @@ from engine.views.tone import Health, Tone
 if TYPE_CHECKING:
     from engine.views.causes import CauseFinder
 
+FALSE_MESSAGE = "✗"
+"""The tag of a message whose content is false. The tags of conflicting versions are the letters from A on."""
+
 
 class TimeLane(Struct, frozen=True):
     """An agent's lane in a sequence diagram."""
@@ -68,6 +71,7 @@ class SpaceTime(StagePart, frozen=True):
     window: int
     cut: int = -1  # when the current partition started, in µs; −1 if there is none
     agents: int = 0  # the number of agents in the run, which may exceed the number of lanes
+    tags: tuple[tuple[int, str], ...] = ()  # (message number, tag) of each false or conflicting message
 
     row_field: ClassVar[str] = "lanes"
     shows_traffic: ClassVar[bool] = True

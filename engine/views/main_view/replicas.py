@@ -12,18 +12,23 @@ from engine.views.filtering import Filtered, filter_table
 from engine.views.main_view.charts import MatrixCell
 from engine.views.main_view.messages import Share, Stay
 from engine.views.main_view.part import StagePart
+from engine.views.main_view.timers import Countdown, Wait
 from engine.views.tone import Health, Tone
 
 
 class PhaseCell(Struct, frozen=True):
     """A replica's progress in one phase of one request: it has `have` of the `need` required votes.
 
-    A `need` of 1 is a step that is either done or not. `wrong` counts rejected votes.
+    A `need` of 1 is a step that is either done or not. `wrong` counts false votes. If the request has
+    conflicting versions, each has a letter.
     """
 
     have: int
     need: int
     wrong: int = 0
+    version: str = ""  # the letter of the version that the `have` votes are for
+    others: str = ""  # a letter for each vote for another version
+    is_kept: bool = False  # the votes are a certificate from an earlier view
 
 
 class PhaseRow(Struct, frozen=True):
@@ -36,6 +41,7 @@ class PhaseRow(Struct, frozen=True):
     note: str  # a short status, such as "view 1"
     cells: tuple[tuple[PhaseCell | None, ...], ...]
     tone: Tone = "plain"
+    timer: Countdown | None = None  # its view-change timer
 
 
 class PhaseGrid(StagePart, frozen=True):
@@ -47,16 +53,11 @@ class PhaseGrid(StagePart, frozen=True):
     rows: tuple[PhaseRow, ...]
     banner: str = ""  # describes a view change in progress, such as "view 0 → 1: 2 of 3 votes"
     banner_tone: Tone = "warn"
+    focus: int = -1  # the index of the request that stays visible if not all fit; −1 for the newest
+    wait: Wait | None = None  # it takes the place of the banner
 
     row_field: ClassVar[str] = "rows"
     guide: ClassVar[ChartGuide] = chart_guides.VOTE_MATRIX
-
-
-class Countdown(Struct, frozen=True):
-    """A running timer, in µs of virtual time. It has expired if nothing remains."""
-
-    remaining: int
-    duration: int  # from its latest reset to its expiry
 
 
 class LogRow(Struct, frozen=True):

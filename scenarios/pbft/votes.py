@@ -1,0 +1,158 @@
+"""The vote matrix: the votes that each replica holds, and the timers that a stalled group waits for."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from engine.protocols.quorums import Votes, highest_reached_by_quorum
+from engine.simulation import Simulation
+from engine.views.main_view import PhaseCell, PhaseGrid, PhaseRow
+from engine.views.replicated import execution_at
+from engine.views.tone import Tone
+from scenarios.pbft import cluster, waiting
+from scenarios.pbft.log import Slot
+from scenarios.pbft.replica import Replica
+from scenarios.pbft.versions import Versions
+
+PHASES = ("pre-prep", "prepare", "commit", "exec")
+SHOWN_SEQUENCE_NUMBERS = 4
+
+
+def vote_matrix(sim: Simulation, versions: Versions) -> PhaseGrid:
+    """Return each replica's votes in each phase, around the oldest sequence number that has yet to execute."""
+    replicas = cluster.replicas(sim)
+    view = cluster.current_view(sim)
+    primary = view % len(replicas)
+    is_stalled = waiting.is_stalled(sim)
+    shown, focus = _shown_sequence_numbers(sim)
+    if not is_stalled:  # the batches before a conflict are about to execute
+        focus = next((seq for seq in shown if seq >= focus and len(versions.letters(seq)) > 1), focus)
+    rows = [
+        PhaseRow(
+            id=replica.id,
+            name=replica.name,
+            health=sim.health(replica.id),
+            crowned=replica.id == primary,
+            note=_status(sim, replica),
+            cells=tuple([phase_cells(replica, seq, versions.letters(seq)) for seq in shown]),
+            tone=_tone(sim, replica),
+            timer=waiting.view_change_timer(replica) if is_stalled and sim.lifecycle.is_alive(replica.id) else None,
+        )
+        for replica in replicas
+    ]
+    banner = _view_change_banner(sim, view)
+    return PhaseGrid(
+        title=f"View {view}, primary {sim.names[primary]}, quorum {sim.params.quorum} of {len(replicas)}",
+        phases=PHASES,
+        requests=tuple([f"seq {seq}" for seq in shown]),
+        rows=tuple(rows),
+        banner=banner,
+        focus=focus - shown.start,
+        wait=waiting.next_timeout(sim) if is_stalled and not banner else None,
+    )
+
+
+def _shown_sequence_numbers(sim: Simulation) -> tuple[range, int]:
+    """Return the sequence numbers to show, and the oldest that most running correct replicas have not executed.
+
+    A replica that is cut off or Byzantine therefore neither holds the view back nor takes it along.
+    """
+    is_alive = sim.lifecycle.is_alive
+    live = [replica for replica in cluster.replicas(sim) if is_alive(replica.id)] or cluster.replicas(sim)
+    correct = [replica for replica in cluster.correct_replicas(sim) if is_alive(replica.id)] or live
+    newest = max([max(replica.last_executed, replica.highest_seen) for replica in live])
+    executed = highest_reached_by_quorum([replica.last_executed for replica in correct], len(correct) // 2 + 1)
+    focus = min(newest, executed + 1)
+    first = max(1, min(focus, newest - SHOWN_SEQUENCE_NUMBERS + 1))
+    return range(first, min(newest + 1, first + SHOWN_SEQUENCE_NUMBERS)), focus
+
+
+def _status(sim: Simulation, replica: Replica) -> str:
+    if not sim.lifecycle.is_alive(replica.id):
+        return "down"
+    if replica.view_pending:
+        return f"→ view {replica.view}, {cluster.held_view_changes(replica, replica.view)} of {sim.params.quorum}"
+    return f"view {replica.view}"
+
+
+def _tone(sim: Simulation, replica: Replica) -> Tone:
+    if not sim.lifecycle.is_alive(replica.id):
+        return "dim"
+    if replica.view_pending:
+        return "warn"
+    return "accent" if replica.is_primary else "plain"
+
+
+def _view_change_banner(sim: Simulation, view: int) -> str:
+    """Describe the pending view with the most support, or return "" if no view after `view` is pending."""
+    live = [replica for replica in cluster.correct_replicas(sim) if sim.lifecycle.is_alive(replica.id)]
+    views = [replica.view for replica in live if replica.view_pending and replica.view > view]
+    if not views or waiting.outvoted_replicas(sim):
+        return ""
+    target = max(sorted(set(views)), key=views.count)
+    votes = cluster.votes_at_primary(sim, target)
+    quorum = sim.params.quorum
+    primary = sim.names[target % sim.params.replicas]
+    if not sim.lifecycle.is_alive(target % sim.params.replicas):
+        return f"view {view} → {target}: its primary {primary} is down"
+    suffix = ", waiting for the new-view" if votes >= quorum else ""
+    return f"view {view} → {target}: {votes} of {quorum} votes for {primary}{suffix}"
+
+
+def phase_cells(replica: Replica, seq: int, letters: Mapping[bytes, str]) -> tuple[PhaseCell | None, ...]:
+    """Return the replica's progress with `seq` in each of `PHASES`. `letters` names the versions of `seq`.
+
+    The pre-prepare counts as the primary's prepare. A batch that the replica committed by votes shows full
+    certificates, even after log truncation or a view change. A prepared certificate stays through a view change, until
+    the batch prepares again (§4.4).
+    """
+    quorum = replica.params.quorum
+    slot = replica.log.get(seq)
+    is_executed = replica.last_executed >= seq
+    execution = execution_at(replica, seq) if is_executed else None
+    executed = PhaseCell(int(is_executed), 1, version=letters.get(execution.block.digest, "") if execution else "")
+    if execution is not None and execution.by_votes:
+        digest = execution.block.digest
+        votes = [_votes_in_view(one, execution.view) for one in (slot.prepares, slot.commits)] if slot else [{}, {}]
+        certificates = [_vote_cell({**counts, digest: quorum}, digest, quorum, letters) for counts in votes]
+        return executed, *certificates, executed
+    if slot is None:  # it may have caught up by state transfer or by f+1 commit claims
+        return None, None, None, executed if is_executed else None
+    view = _latest_view(slot)
+    prepares, commits = _votes_in_view(slot.prepares, view), _votes_in_view(slot.commits, view)
+    accepted = slot.pre_prepare.digest if slot.pre_prepare else None
+    if accepted is not None:
+        prepares[accepted] = prepares.get(accepted, 0) + 1
+    prepare_cell = _vote_cell(prepares, accepted, quorum, letters)
+    kept = slot.last_prepared
+    if kept is not None and not slot.prepared and accepted in (None, kept.digest):
+        prepare_cell = PhaseCell(quorum, quorum, version=letters[kept.digest], is_kept=True)
+    pre_prepare_cell = PhaseCell(0, 1) if accepted is None else PhaseCell(1, 1, version=letters[accepted])
+    return pre_prepare_cell, prepare_cell, _vote_cell(commits, accepted, quorum, letters), executed
+
+
+def _latest_view(slot: Slot) -> int:
+    """Return the view of the slot's pre-prepare, or else that of its latest votes."""
+    if slot.pre_prepare is not None:
+        return slot.view
+    return max([view for view, _ in (*slot.prepares, *slot.commits)], default=0)
+
+
+def _votes_in_view(votes: Votes, view: int) -> dict[bytes, int]:
+    return {digest: voters.bit_count() for (vote_view, digest), voters in votes.items() if vote_view == view}
+
+
+def _vote_cell(
+    counts: Mapping[bytes, int], digest: bytes | None, quorum: int, letters: Mapping[bytes, str]
+) -> PhaseCell:
+    """Sort the vote `counts` into those for `digest`, for other versions, and for no batch at all.
+
+    Without a `digest`, the version with the most votes takes its place.
+    """
+    true = {one: counts[one] for one in letters if one in counts}
+    wrong = sum(counts.values()) - sum(true.values())
+    if digest is None:
+        digest = max(true, key=true.__getitem__, default=b"")
+    have = min(quorum, true.pop(digest, 0))
+    others = "".join([letters[one] * count for one, count in true.items()])
+    return PhaseCell(have, quorum, wrong, letters.get(digest, ""), others)

@@ -1,0 +1,89 @@
+"""Finds out whether a PBFT group is stalled, and which timer it waits for."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from engine.base.duration import SECOND
+from engine.simulation import Simulation
+from engine.views.countdowns import soonest, timer_countdown
+from engine.views.main_view import Countdown, Wait
+from scenarios.pbft import cluster
+from scenarios.pbft.client import Client
+from scenarios.pbft.replica import Replica
+
+LATE_AFTER_DELAYS = 10  # message delays; twice those of a request in the normal case
+LATE_TIMEOUT_SHARE = 0.75  # a request is late by then in any case, so that its timer shows before it expires
+
+
+def is_stalled(sim: Simulation) -> bool:
+    """Return whether a request is late or cannot reach the primary, or the primary is being replaced."""
+    changing = [replica for replica in _up_replicas(sim) if replica.view_pending]
+    return bool(late_clients(sim)) or len(changing) > sim.params.f
+
+
+def late_clients(sim: Simulation) -> list[Client]:
+    """Return the running clients whose request is late, or was addressed to a replica that cannot receive it."""
+    params = sim.params
+    limit = min(LATE_AFTER_DELAYS * params.latency * SECOND, LATE_TIMEOUT_SHARE * params.timeout_us)
+    late = []
+    for client in cluster.clients(sim):
+        if client.pending is not None and sim.lifecycle.is_up(client.id):
+            primary = client.view % params.replicas
+            is_cut_off = not sim.lifecycle.is_up(primary) or sim.network.blocks(client.id, primary)
+            if is_cut_off or sim.now - client.sent_at > limit:
+                late.append(client)
+    return late
+
+
+def outvoted_replicas(sim: Simulation) -> list[Replica]:
+    """Return the replicas that ask for a new view in vain, because a quorum continues in the current one."""
+    up = _up_replicas(sim)
+    changing = [replica for replica in up if replica.view_pending]
+    is_ahead = all(replica.view > cluster.current_view(sim) for replica in changing)
+    return changing if is_ahead and len(up) - len(changing) >= sim.params.quorum and not is_stalled(sim) else []
+
+
+def view_change_timer(replica: Replica) -> Countdown | None:
+    """Return the time until `replica` requests the next view, or None if no timer runs for that."""
+    return timer_countdown(replica, "new view" if replica.view_pending else "progress")
+
+
+def next_timeout(sim: Simulation) -> Wait | None:
+    """Return the timer that moves a stalled group on.
+
+    That is the first view-change timer to expire. A backup starts one only for a request that it knows of, so until
+    then the group waits for a client to retransmit. A view-change that was lost waits for its own retransmission.
+    """
+    up = _up_replicas(sim)
+    changing = [replica for replica in up if replica.view_pending]
+    if len(changing) > sim.params.f:  # the others join them without a timeout (§4.5.2)
+        return soonest(_view_change_waits(changing)) or soonest(_resend_waits(changing))
+    # The primary's own timer cannot start a view change without those of the backups.
+    backups = [replica for replica in up if not replica.is_primary]
+    return soonest(_view_change_waits(backups)) or soonest(_client_waits(sim))
+
+
+def _up_replicas(sim: Simulation) -> list[Replica]:
+    return [replica for replica in cluster.replicas(sim) if sim.lifecycle.is_up(replica.id)]
+
+
+def _view_change_waits(replicas: list[Replica]) -> Iterator[Wait]:
+    for replica in replicas:
+        if timer := view_change_timer(replica):
+            text = f"{replica.name} requests view {replica.view + 1} in"
+            yield Wait((f"without a new-view, {text}", text) if replica.view_pending else (text,), timer)
+
+
+def _resend_waits(replicas: list[Replica]) -> Iterator[Wait]:
+    for replica in replicas:
+        if timer := timer_countdown(replica, "retry"):
+            yield Wait((f"{replica.name} resends its view-change in", f"{replica.name} resends in"), timer)
+
+
+def _client_waits(sim: Simulation) -> Iterator[Wait]:
+    for client in late_clients(sim):
+        if timer := timer_countdown(client, "retransmit"):
+            yield Wait(
+                (f"{client.name} resends its request to all replicas in", f"{client.name} resends to all in"), timer
+            )
