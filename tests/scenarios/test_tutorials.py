@@ -180,7 +180,7 @@ def test_pbft_executes_the_equivocated_request_that_the_correct_answer_names(see
     received = [sim.agents[sim.ids[name]].log[seq].digest for name in ("r1", "r2", "r3")]
     assert received[0] == received[1] != received[2]
     runner.fast_forward()
-    assert answers[runner.attempt.result.correct_answer] == "that of r1 and r2"
+    assert answers[runner.attempt.result.correct_answer] == "A, that of r1 and r2"
     runner.close()
     sim.run(until=sim.seconds + 1)
     slots = [sim.agents[sim.ids[name]].log[seq] for name in ("r1", "r2", "r3")]

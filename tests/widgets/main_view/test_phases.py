@@ -92,8 +92,8 @@ def test_wrong_votes_are_marked() -> None:
     cells = ((PhaseCell(1, 1), PhaseCell(1, 3, wrong=1), PhaseCell(2, 3, wrong=12), PhaseCell(0, 1, wrong=1)),)
     part = PhaseGrid("", PHASES, ("seq 7",), (PhaseRow(0, "r0", Health.BYZANTINE, False, "", cells),))
     picture = phases.draw(part, 80, 20)
-    assert "✗ wrong vote" in text_lines(picture)[0]
-    assert text_lines(phases.draw(part, 28, 4))[0] == "replicas   ✗ wrong vote"
+    assert "✗ false vote" in text_lines(picture)[0]
+    assert text_lines(phases.draw(part, 28, 4))[0] == "replicas   ✗ false vote"
     assert text_lines(picture)[3] == "r0 ☠ ●   ●○○✗ ●●○✗12 ○✗"
     assert inks_of(picture, "✗12") == {"bad"}
 
