@@ -21,6 +21,11 @@ def time_left(sim: Simulation, agent: Agent, timer: Hashable, *, repeats: int = 
     return int(event[TIME]) - sim.now + max(0, repeats) * period * agent.ctx.slowness // 1000
 
 
+def is_silent(sim: Simulation, agent: int, observer: int) -> bool:
+    """Return whether `observer` can get no message from `agent`, because of a crash, a freeze or a partition."""
+    return not sim.lifecycle.is_up(agent) or sim.network.blocks(agent, observer)
+
+
 def format_time_left(micros: int) -> str:
     """Format a remaining time in tenths of a second, rounded up: `2.4s`."""
     return f"{ceil_div(micros, SECOND // 10) / 10:,.1f}s"

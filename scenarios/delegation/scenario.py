@@ -15,10 +15,12 @@ from engine.scenario import ComparedSide
 from engine.simulation import Simulation
 from engine.theory import Theory
 from engine.views.formatting import format_decimal
+from engine.views.main_view import StageView
 from engine.views.panes import Headline
 from scenarios.common.side_by_side import SideBySide
 from scenarios.common.tasks import Task
 from scenarios.common.work_params import WorkParams
+from scenarios.delegation import views
 from scenarios.delegation.tutorials import EXPERIMENTS
 from scenarios.hierarchy.jobs import JobSource
 from scenarios.hierarchy.layout import ROOT
@@ -132,6 +134,9 @@ class CentralSide(Scheduling):
 
     top_messages = counter("work messages", TOP_MESSAGES_HELP, unit="messages")
 
+    def stage(self, sim: Simulation) -> StageView:
+        return views.central_stage(sim, len(self.file_tasks) or self.params.count, super().stage(sim))
+
 
 class HierarchySide(Hierarchy):
     """A hierarchy of two levels that runs the shared tasks. Its orders are free, like the scheduler's assignments."""
@@ -159,6 +164,9 @@ class HierarchySide(Hierarchy):
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         return {}  # the formulas assume tasks of equal size
+
+    def stage(self, sim: Simulation) -> StageView:
+        return views.hierarchy_stage(sim, super().stage(sim))
 
 
 class Delegation(SideBySide):

@@ -54,7 +54,7 @@ OUTAGE = Experiment(
         "restarts."
     ),
     script="at 4s crash scheduler,root\nat 20s restart scheduler,root",
-    keys="the Gantt chart has a gap, while the workers' bars in the tree keep filling",
+    keys="the scheduler's workers become idle, while the teams keep working through their tasks",
     speed=2.0,
     strict=True,
     steps=(
@@ -98,7 +98,7 @@ LATENCY = Experiment(
         "tasks, and it finishes first."
     ),
     script="at 4s latency 1s",
-    keys="the gaps between the bars of the Gantt chart are round trips",
+    keys="the scheduler's workers are idle between tasks; 3 and z show the gaps in a Gantt chart",
     speed=2.0,
     strict=True,
     steps=(
@@ -107,7 +107,7 @@ LATENCY = Experiment(
             goal="slow the network",
             text="Set the latency to 1 s on both sides.",
             when="time > 12s",
-            seen="Each gap in the Gantt chart is a round trip: the result goes up, and the next task comes down.",
+            seen="Central workers are idle for a round trip: the result goes up, and the next task comes down.",
             command="latency 1s",
         ),
         Step(
@@ -116,7 +116,7 @@ LATENCY = Experiment(
             when="Hierarchy: time > 15s",
             seen="Its workers are busy {utilisation} of the time. Delegating in advance hides the latency.",
             ask=Question(
-                text="Do its workers have such gaps too?",
+                text="Are its workers often idle too?",
                 answers={"yes": "Hierarchy: utilisation < 0.88", "no": "Hierarchy: utilisation >= 0.88"},
             ),
         ),

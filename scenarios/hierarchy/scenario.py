@@ -14,7 +14,7 @@ from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, first_half, running
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise
-from engine.views.main_view import MessageKind
+from engine.views.main_view import MessageKind, StageView
 from engine.views.panes import Column
 from scenarios.common import busy_time
 from scenarios.common.tasks import read_tasks
@@ -252,7 +252,9 @@ class Hierarchy(HierarchyInvariants):
 
     # Views
 
-    stage = staticmethod(views.stage)
+    def stage(self, sim: Simulation) -> StageView:
+        return views.stage(sim)
+
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
     headlines = staticmethod(views.headlines)

@@ -7,6 +7,7 @@ from itertools import islice
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
+from engine.history.describe import plural
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.simulation import Simulation
 from engine.views.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode, StageView
@@ -14,6 +15,7 @@ from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Tone
 from engine.views.traffic import in_flight, spacetime
+from scenarios.common.countdowns import format_time_left, is_silent, time_left
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.jobs import value_of
 from scenarios.hierarchy.layout import ROOT, Layout
@@ -28,6 +30,7 @@ MAX_MESSAGES = 400
 MAX_AGENTS_FOR_REPORTS = 40  # in a larger tree, progress reports would hide the orders
 AFTERGLOW_US = 2 * SECOND // 5  # how long a delivered order or result stays on its link
 OUTAGE_RANK = 45  # ranks order the candidates for the status line
+SILENT_RANK = 40
 ACTING_RANK = 25
 
 LEGEND = (
@@ -47,12 +50,46 @@ def root_of(sim: Simulation) -> Root:
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield a status line if the root is down or a team has an acting lead."""
+    """Yield a status line if the root is down, a silent member has tasks, or a team has an acting lead."""
+    yield from _reassignment(sim)
     if not sim.lifecycle.is_alive(ROOT):
         brief = "The root is down"
         yield Headline((f"{brief}: teams finish their orders and keep the results", brief), "warn", OUTAGE_RANK)
     elif acting := next((member for member in sim.alive(Member) if member.is_acting_lead), None):
         yield Headline((f"{acting.name} leads the team of {sim.names[acting.home]}",), "accent", ACTING_RANK)
+
+
+def _reassignment(sim: Simulation) -> Iterator[Headline]:
+    """Yield the time until a lead takes the tasks from a silent worker, or until a team replaces its silent lead."""
+    members = sim.agents if sim.disturbed else ()
+    timeouts = [timeout for member in members if isinstance(member, Member) and (timeout := _timeout(sim, member))]
+    if timeouts:
+        wait, silent, remedy = min(timeouts)
+        brief = f"{remedy} in {format_time_left(wait)}"
+        yield Headline((f"{silent} is silent: {brief}", brief), "warn", SILENT_RANK)
+
+
+def _timeout(sim: Simulation, member: Member) -> tuple[int, str, str] | None:
+    """Return the µs until `member` or its lead gives up on the other, the silent one's name, and what happens then."""
+    lead = sim.agents[member.lead]
+    assert isinstance(lead, Delegator)
+    share = lead.team.get(member.id)
+    observer: Agent
+    if lead.id != ROOT and sim.lifecycle.is_up(member.id) and is_silent(sim, lead.id, member.id):
+        observer, silent, missed, remedy = member, lead.name, member.missed, f"{member.name} looks for another lead"
+    elif (
+        isinstance(member, Worker)
+        and share
+        and share.tasks
+        and share.capacity == 1
+        and is_silent(sim, member.id, lead.id)
+    ):
+        observer, silent, missed = lead, member.name, share.missed
+        remedy = f"{lead.name} reassigns {plural(len(share.tasks), 'task')}"
+    else:
+        return None
+    wait = time_left(sim, observer, "tick", repeats=sim.params.max_missed - missed, period=sim.params.heartbeat_us)
+    return None if wait is None else (wait, silent, remedy)
 
 
 def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]:

@@ -10,12 +10,16 @@ GUIDE = Guide(
         "caller that gets no reply retries, so servers must recognize repeated requests."
     ),
     main_view=(
-        "The sequence diagram has a lane for each agent, with the protocols by which it is reached. If there is "
-        "room, the latest messages are listed below it. Select a message to read its JSON. This is the body that "
-        "the protocol sends over HTTP."
+        "Each row is the route of a task: from the client to an agent, and on to the server that does the work. "
+        "Below it are the protocol by which the client found the agent, and the agent's skill. At the right is the "
+        "oldest open order, with the time until its next attempt.\n\n"
+        "Press {stage} and then {zoom} for the sequence diagram and the latest messages. Select a message there to "
+        "read its JSON. This is the body that the protocol sends over HTTP."
     ),
     symbols={
-        "◆": "a tool execution or an ACP run",
+        "─▶ ━▶": "a link, and one with an open request",
+        "╱": "a link that a partition blocks",
+        "◆": "in the sequence diagram: a tool execution or an ACP run",
         "!": "a repeated execution",
         "=": "a retry that the server recognized",
         "✗": "a description with an invalid signature",

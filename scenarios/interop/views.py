@@ -23,11 +23,12 @@ from scenarios.interop.invariants import client_of
 from scenarios.interop.legacy_agent import LegacyAgent
 from scenarios.interop.messages.envelopes import HttpRequest, body_of, summarize
 from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.routes import routes
 from scenarios.interop.tool_server import ToolServer
 
 MAX_REMOTE_LANES = 16
 DECODED_MESSAGES = 8
-REPEATED_RANK, WAITING_RANK, SUMMARY_RANK = 50, 40, 10
+REPEATED_RANK, WAITING_RANK, RETRY_RANK, SUMMARY_RANK = 50, 40, 20, 10
 
 _MARKS: dict[str, tuple[str, Tone]] = {
     "executed": ("◆", "good"),
@@ -41,7 +42,7 @@ _MARKS: dict[str, tuple[str, Tone]] = {
 
 
 def stage(sim: Simulation) -> StageView:
-    """Build the main view: the sequence diagram, and below it the latest messages as the decoders describe them."""
+    """Build the main view: the routes of the tasks. Zoomed, it has the sequence diagram and the decoded messages."""
     by_role: dict[str, list[int]] = {}
     for agent in sim.present():
         by_role.setdefault(sim.agents[agent].role, []).append(agent)
@@ -49,7 +50,14 @@ def stage(sim: Simulation) -> StageView:
     roles = ("tool-server", "remote-agent", "client", "adapter", "legacy-agent")
     lanes = [agent for role in roles for agent in by_role.get(role, [])[:MAX_REMOTE_LANES]]
     diagram = spacetime(sim, lanes, marks=_MARKS, notes={agent: _lane_note(sim, agent) for agent in lanes})
-    return StageView("Agent protocols", (diagram, _latest_messages(sim)))
+    table = routes(sim)
+    return StageView(
+        "Which protocols carry a task",
+        (table,),
+        height=1 + len(table.rows),
+        zoomed_parts=(diagram, _latest_messages(sim)),
+        zoomed_title="Agent protocols",
+    )
 
 
 def _lane_note(sim: Simulation, agent: int) -> tuple[str, Tone, bool]:
@@ -135,5 +143,17 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     if waiting := client_of(sim).workload.waiting:
         brief = f"{plural(sum(waiting.values()), 'task')} waiting"
         yield Headline((f"{brief} for an available agent with {some(list(waiting))}", brief), "warn", WAITING_RANK)
+    if not sim.lifecycle.is_up(client_of(sim).id):
+        brief = "the client is not running"
+        yield Headline((f"{brief}: agents finish their tasks and get no new ones", brief), "warn", WAITING_RANK + 1)
+    for server in sim.agents:
+        if isinstance(server, ToolServer | LegacyAgent) and not sim.lifecycle.is_up(server.id):
+            brief = f"{server.name} is not running"
+            yield Headline((f"{brief}: its callers retry after every timeout", brief), "warn", WAITING_RANK + 1)
+    if retried := sum([task.attempts > 1 for agent in sim.alive(RemoteAgent) for task in agent.store.active.values()]):
+        brief = f"retrying {plural(retried, 'tool call')}"
+        yield Headline((f"{brief} without a result · {tools}", brief), "warn", RETRY_RANK)
+    if recognized := value("deduplicated"):
+        tools += f" · {recognized:,} deduplicated"
     progress = f"{value('completed'):,} of {plural(value('tasks'), 'task')} completed"
     yield Headline((f"{progress} · {tools}", progress), "dim", SUMMARY_RANK)

@@ -10,14 +10,16 @@ GUIDE = Guide(
         "`join` finds `a2`, because another agent knows that `weld subclass join`."
     ),
     main_view=(
-        "The graph has the facts of all running agents, as paths from left to right. The list beside it shows the "
-        "tasks, and how many agents have each inference.\n\n"
-        "Press {stage}, select a fact with the arrow keys, and press {why} for its proof tree. With an agent "
+        "Each row is an inference, the newest first, with the number of agents that have it and the facts that it "
+        "follows from. Above are the tasks with their providers. Press {stage} and then {zoom} for the graph of all "
+        "facts, as paths from left to right.\n\n"
+        "Select a fact with the arrow keys, and press {why} for its proof tree. With an agent "
         "selected, {why} proves that agent's newest inference. An inference has the lowest confidence of the "
         "stated facts in its proof. For a fact that was asserted during the run, {why} traces that event. The "
         "proof of a fact from the dataset names only its source."
     ),
     symbols={
+        "+": "joins the facts that an inference follows from",
         "─▶": "a stated fact, from its subject to its object",
         "┄▶": "an inference",
         "★": "a new inference",

@@ -6,15 +6,17 @@ from collections.abc import Iterator
 from heapq import nlargest
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.history.describe import abbreviate_list, plural
 from engine.simulation import Simulation
-from engine.views.main_view import FactGraph, FactStatus, GraphFact, StageView, Words, at_least
+from engine.views.main_view import FactGraph, FactStatus, GraphFact, StageView, Words
 from engine.views.memoize import memoize
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
-from engine.views.tone import Tone
+from engine.views.tone import Health, Tone
 from engine.views.traffic import spacetime
 from scenarios.knowledge.beliefs import trust_in
 from scenarios.knowledge.cluster import census, groups, knowledge_key, matches, query_results, stopped_agents
@@ -23,7 +25,7 @@ from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.queries import impact
 from scenarios.knowledge.reasoner import Proof
 
-MAIN_VIEW_HEIGHT = at_least(14)
+MAIN_VIEW_HEIGHT = 12
 MAX_LANES = 12  # agents in the sequence diagram
 MAX_SHOWN = 150  # the newest stated facts, and as many inferred ones; their premises are added
 MAX_SUMMARY_LINES = 40
@@ -43,12 +45,18 @@ class _Origin(NamedTuple):
 
 
 def stage(sim: Simulation) -> StageView:
-    """Return the main view: the facts of all running agents, and the sequence diagram."""
+    """Return the main view: what the running agents have inferred. Zoomed, it has the graph and the messages."""
     known = census(sim)
     title = f"{len(known.stated):,} stated, {len(known.inferred):,} inferred"
     running = sum([len(group.members) for group in groups(sim)])
     graph = FactGraph(title, _fact_views(sim), running, _latest_query(sim) or _tasks(sim))
-    return StageView("Knowledge graph", (graph, spacetime(sim, sim.present()[:MAX_LANES])), height=MAIN_VIEW_HEIGHT)
+    return StageView(
+        "What the agents infer from their shared facts",
+        (replace(graph, is_brief=True),),
+        height=MAIN_VIEW_HEIGHT,
+        zoomed_parts=(graph, spacetime(sim, sim.present()[:MAX_LANES])),
+        zoomed_title="Knowledge graph",
+    )
 
 
 @memoize(knowledge_key)
@@ -191,4 +199,13 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         running = sum([len(group.members) for group in all_groups])
         latest = _latest_versions(sim)
         current = sum([len(members) for peer, members in all_groups if peer.replica.versions == latest])
-        yield Headline((f"{current} of {plural(running, 'agent')} up to date",), "accent", PROGRESS_RANK)
+        brief = f"{current} of {plural(running, 'agent')} up to date"
+        reason = _why_behind(sim) if current < running else ""
+        yield Headline((f"{reason}: {brief}", brief) if reason else (brief,), "accent", PROGRESS_RANK)
+
+
+def _why_behind(sim: Simulation) -> str:
+    """Say why some agents lack statements, or return "" if a Byzantine agent may be the cause."""
+    if sim.network.cuts:
+        return "statements cannot cross the partition"
+    return "" if Health.BYZANTINE in map(sim.health, sim.present()) else "gossip is spreading new statements"

@@ -9,15 +9,15 @@ GUIDE = Guide(
         "Members advertise services, and clients route only to the instances that a member reports as healthy."
     ),
     main_view=(
-        "Each row is one member's view, and each column is the member that it describes. The word under a column's "
-        "name is the truth: `up`, `down`, `slow`, or `stop` for a frozen member. A crash fills a column, and an "
-        "overloaded member fills its own row. Beside the matrix are the healthy instances in the commonest view, "
-        "and those that each client uses.\n\n"
-        "Press {stage} and select a cell with the arrow keys to see its record. {why} traces the event that last "
-        "changed the record, or the member's start if nothing has."
+        "Each row is a member: the truth about it, and what the views of the running members say. The timeout is the "
+        "time that a suspect has left to refute the first suspicion.\n\n"
+        "Press {stage} and then {zoom} for the matrix, in which each row is one member's view. A crash fills a "
+        "column, and an overloaded member fills its own row. Under a column's name is the truth; `stop` means frozen. "
+        "Beside the matrix are the healthy instances in the commonest view, and those that each client uses. Select "
+        "a cell to see its record. {why} traces the event that last changed it, or the member's start."
     ),
     symbols={
-        "·": "alive",
+        "▆ ·": "alive",
         "▽": "draining",
         "?": "suspect",
         "✕": "dead",
@@ -28,7 +28,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash a member",
             command="crash m3",
-            effect="Its column turns to suspect, and then to dead in every view.",
+            effect="Its bar turns to suspect, and then to dead in every view.",
             causes="m3 crashed and removal_periods > 0",
         ),
         FaultToTry(

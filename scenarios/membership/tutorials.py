@@ -9,7 +9,7 @@ CRASH = Experiment(
     name="crash",
     title="Detect a crash",
     watch=(
-        "m3 crashes at 3 s. One member's probe fails, the suspicion spreads down m3's column, and nine periods later "
+        "m3 crashes at 3 s. One member's probe fails, the suspicion spreads to the others, and nine periods later "
         "m3 is declared dead. It restarts at 20 s, and rejoins with a new incarnation number."
     ),
     script="at 3s crash m3\nat 20s restart m3",
@@ -17,7 +17,7 @@ CRASH = Experiment(
     steps=(
         Step(
             goal="probes",
-            text="Each row is one member's view of the others. In every period, each member pings one other member.",
+            text="Each bar is what the group believes about a member. In every period, each member pings one other.",
             when="time >= 3s",
             seen="A ping and an ack: {messages_per_member_per_period} messages per member and period, at any size.",
         ),
@@ -96,7 +96,7 @@ OVERLOADED = Experiment(
             text="Overload m1. It will read its messages 20 periods late, while its timers fire on time.",
             command=_OVERLOAD,
             when="m1 suspected 5 times",
-            seen="m1 sees no ack in time, so its row fills with suspicions. The suspects refute them.",
+            seen="m1 sees no ack in time, so it suspects one member after another. The suspects refute it.",
         ),
         Step(
             goal="the timeout",

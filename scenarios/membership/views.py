@@ -1,4 +1,4 @@
-"""The views of the membership scenario: the matrix of opinions, the service list, agent rows and the status line."""
+"""The views of the membership scenario: the opinions of each member, the services, agent rows and the status line."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from engine.agent import Agent
 from engine.declarations import one_of
 from engine.history.describe import plural
 from engine.simulation import Simulation
-from engine.views.main_view import Matrix, MatrixCell, StageView, Words
+from engine.views.main_view import Matrix, MatrixCell, StageView, Table, TableCell, Words
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Health, Tone
@@ -18,44 +18,65 @@ from scenarios.membership.client import Client
 from scenarios.membership.cluster import Census, census
 from scenarios.membership.history import last_change
 from scenarios.membership.member import MAX_INSTANCES, Member
+from scenarios.membership.opinions import ALIVE, DEAD, DRAINING, LEGEND, NO_RECORD, SUSPECT, Opinions, opinion
 from scenarios.membership.params import SERVICES
 from scenarios.membership.view import View
 
-ALIVE, DRAINING, SUSPECT, DEAD, NO_RECORD = range(5)
-LEGEND = (
-    MatrixCell("·", "alive", "dim"),
-    MatrixCell("▽", "draining", "accent"),
-    MatrixCell("?", "suspect", "warn"),
-    MatrixCell("✕", "dead", "bad"),
-    MatrixCell("-", "none", "dim"),
-)
 TRUTH = {Health.CRASHED: "down", Health.FAILED: "down", Health.FROZEN: "stop", Health.UP: "up"}  # otherwise slow
 MATRIX_WIDTH = 51  # shows eight columns
 MAX_FULL_MATRIX = 10  # members; in a larger group, the columns of disputed members are preferred
 MAX_COLUMNS = 64
-MIN_ROWS = 9  # of the main view, for the routing beside the matrix
+MAX_LISTED = 24  # members in the table of beliefs
+MIN_ROWS = 9  # of the main view
+BAR_WIDTH = 16
+ALIVE_BAR = MatrixCell("▆", "alive", "good")
 MAX_ROWS = 120
 MAX_CLIENTS = 16
 MAX_COMPARED_VIEWS = 8
 FAILURE_RANK, DISPUTE_RANK, STEADY_RANK = 50, 45, 20
 
 
-def opinion(view: View, member: int) -> int:
-    """Return the index in `LEGEND` of what `view` says about `member`."""
-    record = view.changes.get(member)
-    if record is None:
-        return ALIVE if member < view.initial else NO_RECORD
-    if record.status == "alive":
-        return DRAINING if record.is_draining else ALIVE
-    return SUSPECT if record.status == "suspect" else DEAD
-
-
 def stage(sim: Simulation) -> StageView:
-    """Return the matrix of views, beside the healthy instances of each service."""
+    """Return what the group believes about each member. Zoomed, it has each view and the healthy instances."""
     group = census(sim)
-    matrix = _matrix(sim, group)
-    heights = [max(MIN_ROWS, 4 + rows * len(matrix.rows)) for rows in (1, 2)]
-    return StageView("Each member's view (row) of the others (columns)", (matrix, _routing(sim, group)), height=heights)
+    table = _beliefs(sim, group)
+    return StageView(
+        "What the group believes about each member",
+        (table,),
+        height=range(MIN_ROWS, max(MIN_ROWS, 1 + len(table.rows)) + 1),
+        zoomed_parts=(_matrix(sim, group), _routing(sim, group)),
+        zoomed_title="Each member's view (row) of the others (columns)",
+    )
+
+
+def _beliefs(sim: Simulation, group: Census) -> Table:
+    """Return a row for each member: the truth, and the opinions of the running members as a bar and in words."""
+    members = [member.id for member in group.members[: MAX_FULL_MATRIX + 1]]
+    if len(members) > MAX_FULL_MATRIX:
+        members = _notable_members(group, MAX_LISTED)
+    rows = []
+    for member in members:
+        health, opinions = sim.health(member), Opinions(sim, group, member)
+        worst = next((state for state in (DEAD, SUSPECT, DRAINING) if opinions.counts[state]), ALIVE)
+        truth = "frozen" if health == Health.FROZEN else TRUTH.get(health, "slow")
+        rows.append(
+            (
+                TableCell((), sim.names[member], member, health),
+                TableCell(((truth, "plain" if health == Health.UP else "bad"),)),
+                TableCell(_bar(opinions.counts)),
+                TableCell(((opinions.describe(), LEGEND[worst].tone),)),
+            )
+        )
+    headings = "member", "truth", "views of the running members"
+    return Table("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
+
+
+def _bar(counts: Sequence[int]) -> tuple[tuple[str, Tone], ...]:
+    """Return a segment for each opinion in proportion to its count. A single dissenting view has at least one cell."""
+    total = sum(counts)
+    sizes = [max(1, round(BAR_WIDTH * count / total)) if count else 0 for count in counts]
+    sizes[sizes.index(max(sizes))] += BAR_WIDTH - sum(sizes) if total else 0
+    return tuple([(cell.glyph * size, cell.tone) for cell, size in zip((ALIVE_BAR, *LEGEND[1:]), sizes, strict=True)])
 
 
 def _notable_members(group: Census, limit: int) -> list[int]:
@@ -177,17 +198,16 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     if not group.running:
         return
     for member in _notable_members(group, MAX_COMPARED_VIEWS):
-        counts = [0] * len(LEGEND)
-        for holders in group.holders:
-            counts[opinion(holders[0].view, member)] += len(holders)
-        name, total = sim.names[member], len(group.running)
-        verdicts = [f"{LEGEND[state].meaning} in {counts[state]:,}" for state in (SUSPECT, DEAD) if counts[state]]
-        tally = f"{' and '.join(verdicts) or 'suspect in 0'} of {plural(total, 'view')}"
+        opinions = Opinions(sim, group, member)
+        name, counts = sim.names[member], opinions.counts
+        is_accused = counts[SUSPECT] or counts[DEAD]
         if sim.lifecycle.is_down(member):
-            rank = FAILURE_RANK if counts[DEAD] + counts[NO_RECORD] < total else STEADY_RANK + 1
-            yield Headline((f"{name} is down: {tally}", f"{name} is down"), "warn", rank)
-        elif counts[SUSPECT] or counts[DEAD]:
-            yield Headline((f"{name} is running, but {tally}", f"{name} is wrongly accused"), "warn", DISPUTE_RANK)
+            rank = FAILURE_RANK if counts[DEAD] + counts[NO_RECORD] < len(group.running) else STEADY_RANK + 1
+            belief = opinions.describe() if is_accused else "no member has noticed yet"
+            yield Headline((f"{name} is down: {belief}", f"{name} is down"), "warn", rank)
+        elif is_accused:
+            state = "frozen, and" if sim.lifecycle.is_frozen(member) else "running, but"
+            yield Headline((f"{name} is {state} {opinions.describe()}", f"{name} is accused"), "warn", DISPUTE_RANK)
         elif counts[DRAINING]:
             yield Headline((f"{name} is draining: clients avoid it", f"{name} is draining"), "accent", DISPUTE_RANK)
     if len(group.holders) == 1:

@@ -14,6 +14,7 @@ from engine.views.main_view import BarRow, Bars, StagePart, StageView, Words
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Tone
+from scenarios.common.countdowns import format_time_left, is_silent, time_left
 from scenarios.scheduling import metrics, theory
 from scenarios.scheduling.fleet import Fleet
 from scenarios.scheduling.gantt import gantt_chart, worker_status
@@ -26,17 +27,33 @@ from scenarios.scheduling.worker import Worker
 
 LISTED_TASKS = 30
 OUTAGE_RANK = 45  # ranks order the candidates for the status line
+SILENT_RANK = 40
 OVERDUE_RANK = 25
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield a status line if the scheduler is down or tasks are overdue."""
+    """Yield a status line if the scheduler is down, a silent worker has a task, or tasks are overdue."""
     if not sim.lifecycle.is_alive(SCHEDULER):
         brief = "The scheduler is down"
         yield Headline((f"{brief}: workers finish their tasks and get no new ones", brief), "warn", OUTAGE_RANK)
-    elif overdue := metrics.overdue(sim):
+    else:
+        yield from _reassignment(sim)
+    if overdue := metrics.overdue(sim):
         brief = f"{plural(overdue, 'task')} overdue"
         yield Headline((f"{brief}, of {len(scheduler_of(sim).tasks):,} unfinished", brief), "warn", OVERDUE_RANK)
+
+
+def _reassignment(sim: Simulation) -> Iterator[Headline]:
+    """Yield the time until the scheduler declares dead the busy worker that has been silent for longest."""
+    scheduler, params = scheduler_of(sim), sim.params
+    busy = [worker for worker in scheduler.workers.values() if worker.task and worker.state != "dead"]
+    silent = [worker for worker in busy if is_silent(sim, worker.id, SCHEDULER)]
+    if worker := max(silent, key=lambda worker: worker.missed, default=None):
+        repeats = params.max_missed - worker.missed
+        wait = time_left(sim, scheduler, "check workers", repeats=repeats, period=params.heartbeat_us)
+        if wait is not None:
+            brief = f"{worker.task} is reassigned in {format_time_left(wait)}"
+            yield Headline((f"{sim.names[worker.id]} is silent: {brief}", brief), "warn", SILENT_RANK)
 
 
 def agent_row(sim: Simulation, agent: Agent, fleet: Fleet) -> AgentRow:

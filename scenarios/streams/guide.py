@@ -9,18 +9,19 @@ GUIDE = Guide(
         "command to the topic `results`."
     ),
     main_view=(
-        "Each strip is a partition in the colour of its owner, with the newest record at the right and offsets "
-        "written into it. Its owner is `none` while it is unassigned. Select a partition to see its replicas and "
-        "its latest records. A timeline of the consumers appears below if there is room."
+        "Each strip is a partition in the colour of its owner, with the newest record at the right. The owner is "
+        "`none` while the partition is unassigned. Select a partition to see its replicas and its latest records.\n\n"
+        "Press {stage} and then {zoom} for the offsets, all replicas, the output topics and a timeline of the "
+        "consumers."
     ),
     symbols={
-        "▃": "committed by the group",
-        "▒": "processed, but not committed; it is processed again if the consumer fails",
-        "▇": "waiting for the consumer",
-        "░": "above the high watermark, so consumers cannot read it yet",
+        "─": "records that the group has committed",
+        "■": "a record that is not committed; when zoomed, one that waits for the consumer",
+        "•": "when zoomed: processed, but not committed; it is processed again if the consumer fails",
+        "□": "when zoomed: above the high watermark, so consumers cannot read it yet",
         "→": "the partition has just moved to another consumer",
         "♛ ✗": "the leader, and a replica outside the in-sync replicas (ISR)",
-        "✕": "acknowledged records that the partition has lost",
+        "✕": "acknowledged records that the partition has lost; after a leader's name, it is down",
         "▅ ▁ ░": "in the timeline: a consumer is busy, idle, or rebalancing",
         "▽ ✕": "in the timeline: it was evicted, or is down; dots continue its row",
     },

@@ -14,7 +14,7 @@ from engine.declarations import Role, Title, arg, command
 from engine.partitions import ProposedPartition
 from engine.simulation import Simulation
 from engine.views.panes import Column
-from scenarios.streams import cluster, notes, views
+from scenarios.streams import cluster, headlines, notes, views
 from scenarios.streams.avro import SchemaError
 from scenarios.streams.broker import Broker
 from scenarios.streams.config import Config
@@ -224,7 +224,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
     stage = staticmethod(views.stage)
     states = staticmethod(views.states)
     detail = staticmethod(views.detail)
-    headlines = staticmethod(views.headlines)
+    headlines = staticmethod(headlines.headlines)
 
 
 def _require_running(sim: Simulation, agent: A) -> A:

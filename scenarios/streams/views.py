@@ -1,15 +1,15 @@
-"""The views of the streams scenario: the partitions, the consumers over time, the agent rows and the status line."""
+"""The views of the streams scenario: the partitions, the consumers over time, and the agent rows."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 
 from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import plural, some
+from engine.history.describe import plural
 from engine.simulation import Simulation
 from engine.views.lifelines import lifelines
 from engine.views.main_view import (
@@ -22,7 +22,7 @@ from engine.views.main_view import (
     StripReplica,
     Words,
 )
-from engine.views.panes import AgentRow, Headline
+from engine.views.panes import AgentRow
 from engine.views.rows import row_of
 from engine.views.tone import Tone
 from scenarios.streams import cluster
@@ -31,7 +31,6 @@ from scenarios.streams.consumer import Consumer
 from scenarios.streams.controller import Controller
 from scenarios.streams.coordinator import Coordinator
 from scenarios.streams.log import PartitionLog
-from scenarios.streams.messages import NO_LEADER
 from scenarios.streams.metrics import ownership_changes
 from scenarios.streams.orchestrator import Orchestrator
 from scenarios.streams.schema_registry import FIRST_VERSION, Registry
@@ -39,12 +38,9 @@ from scenarios.streams.schema_registry import FIRST_VERSION, Registry
 MAX_SHOWN_PARTITIONS = 200
 MAX_SHOWN_CONSUMERS = 24
 MAX_SHOWN_RECORDS = 4
-TIMELINE_ROWS = 6
+HEADER_ROWS = 2
 MOVE_SHOWN_FOR = 3 * SECOND
 TIMELINE_WINDOW = 20 * SECOND
-OFFLINE_RANK = 54
-UNAVAILABLE_RANK = 52
-REBALANCE_RANK = 50
 
 MESSAGE_KINDS = (
     MessageKind("produce", "■", "accent"),
@@ -130,10 +126,14 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 
 
 def stage(sim: Simulation) -> StageView:
-    """Build the main view: the partitions, and each consumer's recent states."""
-    rows = 2 + len(cluster.config_of(sim).partition_index)
-    heights = rows, rows + TIMELINE_ROWS
-    return StageView(f"Partitions, {sim.params.assignor} assignor", (partitions(sim), _timeline(sim)), height=heights)
+    """Build the main view: the owner and the lag of each partition. Zoomed, it has all offsets and the timeline."""
+    log = partitions(sim)
+    return StageView(
+        f"Partitions, {sim.params.assignor} assignor",
+        (replace(log, outputs=(), is_brief=True),),
+        height=HEADER_ROWS + len(log.strips),
+        zoomed_parts=(log, _timeline(sim)),
+    )
 
 
 def partitions(sim: Simulation) -> Partitions:
@@ -146,12 +146,13 @@ def partitions(sim: Simulation) -> Partitions:
         "Partitions",
         tuple([_input_strip(sim, partition, owners) for partition in shown]),
         tuple([_output_strip(sim, partition) for partition in outputs]),
-        *_group_status(sim),
+        *group_status(sim),
         others=len(config.input_partitions) - len(shown),
     )
 
 
-def _group_status(sim: Simulation) -> tuple[str, Tone]:
+def group_status(sim: Simulation) -> tuple[str, Tone]:
+    """Describe the state of the consumer group in a few words."""
     group = cluster.coordinator(sim).group
     if group.is_rebalancing:
         joined = sum([member.has_joined for member in group.members.values()])
@@ -195,6 +196,10 @@ def _output_strip(sim: Simulation, partition: str) -> PartitionStrip:
 def _strip(sim: Simulation, partition: str, log: PartitionLog, committed: int) -> PartitionStrip:
     """Build the strip of a partition as if it had no owner."""
     state = cluster.controller(sim).metadata.partitions[partition]
+    replicas = [
+        StripReplica(sim.names[one], one == state.leader, one in state.isr, sim.lifecycle.is_down(one))
+        for one in sorted(state.replicas)
+    ]
     return PartitionStrip(
         name=partition,
         start=log.start.offset,
@@ -202,9 +207,7 @@ def _strip(sim: Simulation, partition: str, log: PartitionLog, committed: int) -
         processed=committed,
         high_watermark=log.high_watermark,
         end=log.end.offset,
-        replicas=tuple(
-            [StripReplica(sim.names[one], one == state.leader, one in state.isr) for one in sorted(state.replicas)]
-        ),
+        replicas=tuple(replicas),
         lost=sim.meters.value(f"lost in {partition}"),
     )
 
@@ -246,24 +249,3 @@ def detail(sim: Simulation, key: str) -> Words | None:
         poison = ", poison" if record.is_poison else ""
         lines.append((f"offset {offset:,}: {record.key}, schema v{record.schema_version}{poison}", "dim"))
     return Words(key, tuple(lines))
-
-
-# The status line
-
-
-def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield a status line while partitions have no working leader, or the group is rebalancing."""
-    partition_states = cluster.controller(sim).metadata.partitions
-    if offline := [partition for partition, state in partition_states.items() if state.leader == NO_LEADER]:
-        brief = f"{plural(len(offline), 'partition')} offline"
-        yield Headline((f"{brief}: no in-sync replica is available for {some(offline)}", brief), "bad", OFFLINE_RANK)
-    leaders = {state.leader for state in partition_states.values()} - {NO_LEADER}
-    if stopped := [sim.names[leader] for leader in sorted(leaders) if not sim.lifecycle.is_up(leader)]:
-        brief = f"leader {stopped[0]} is not running"
-        yield Headline((f"{brief}: writes wait until the controller fences it", brief), "warn", UNAVAILABLE_RANK)
-    group = cluster.coordinator(sim).group
-    if group.is_rebalancing:
-        brief, _ = _group_status(sim)
-        awaited = [sim.names[consumer] for consumer, member in group.members.items() if not member.has_joined]
-        full = f"{brief}; waiting for {some(awaited)}" if awaited else brief
-        yield Headline((full, brief), "warn", REBALANCE_RANK)

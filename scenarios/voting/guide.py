@@ -10,11 +10,14 @@ GUIDE = Guide(
         "deadline, there is no decision."
     ),
     main_view=(
-        "The first line has each voter's first choice. Each row below counts the same ballots under one rule. The "
-        "matrix shows head-to-head results; a Condorcet winner beats every rival."
+        "The line below the poll's status has each voter's first choice. Each chart counts the same ballots under "
+        "one rule, and the first rule decides.\n\n"
+        "Press {stage} and then {zoom} for all rules, the rankings and the messages. The matrix there shows "
+        "head-to-head results; a Condorcet winner beats every rival."
     ),
     symbols={
         "▸": "the binding rule",
+        "▆ ━": "the score of the leading candidate, and of the others",
         "♛": "a rule's winner",
         "✓": "the quorum is met; in the matrix, the row beats the column",
         "· ○": "a voter has not voted, or abstains",

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from string import ascii_uppercase
 
+from msgspec.structs import replace
+
 from engine.views.formatting import format_decimal
 from engine.views.main_view import BarRow, Bars, Election, MatrixCell, RuleRow, Words
 from scenarios.voting.choice.profiles import format_ranking
@@ -20,6 +22,10 @@ LEGEND = (
 )
 NO_BALLOT, DOWN, LOST_DELEGATION, DELEGATED, ABSTAINS = range(len(LEGEND))
 MAX_LABEL_CHARS = 4  # longer names are abbreviated
+COMPARED_RULES = ("plurality", "borda", "irv", "simple", "two-thirds", "unanimous")
+"""The rules that are shown beside the binding one before the user zooms in. The first that apply are used."""
+MAX_PANELS = 3
+PAIRWISE_RULES = ("copeland", "schulze", "kemeny")
 
 
 def election_view(
@@ -46,6 +52,14 @@ def election_view(
         note=f"{tally.weight_present:,} of {tally.weight:,} votes, quorum {quorum:,}{quorum_mark}",
         is_final=is_final,
     )
+
+
+def brief_view(election: Election, binding_rule: str) -> Election:
+    """Return `election` with the binding rule and two others. The pairwise matrix stays only if that rule uses it."""
+    rows = [row for row in election.rules if row.is_binding or row.name in COMPARED_RULES]
+    rows.sort(key=lambda row: not row.is_binding)
+    support = election.support if binding_rule in PAIRWISE_RULES else ()
+    return replace(election, rules=tuple(rows[: MAX_PANELS - bool(support)]), support=support, has_panels=True)
 
 
 def ranking_bars(tally: PollVotes) -> Bars:
@@ -89,13 +103,13 @@ def outcome_texts(tally: PollVotes, verb: str) -> tuple[str, ...]:
     for rule, count in tally.results_by_rule.items():
         if count.winner != official.winner:
             rules_by_winner.setdefault(_quoted_winner(count.winner), []).append(
-                f"{rule} (tie)" if count.is_tied else rule
+                f"{rule} (tie)" if _is_final_tie(count) else rule
             )
     if rules_by_winner:
         others = "; ".join([f"{winner} would by {', '.join(rules)}" for winner, rules in rules_by_winner.items()])
         return f"{brief}; {others}", f"{brief}; {' or '.join(rules_by_winner)} would by other rules", brief
-    if tied := [rule for rule, count in tally.results_by_rule.items() if count.is_tied and count.winner]:
-        return f"{brief}; tie under {', '.join(tied)}", brief
+    if tied := [rule for rule, count in tally.results_by_rule.items() if _is_final_tie(count) and count.winner]:
+        return f"{brief}; under {', '.join(tied)} it needs the tie-break", brief
     return f"{brief}, and by every other rule", brief
 
 
@@ -103,8 +117,12 @@ def describe_tie_break(rule: str, count: RuleResult) -> str:
     """Return the phrase that says how `rule` resolved a tie."""
     if rule in MAJORITIES:
         return "after a tie, which keeps the status quo"
-    is_final_tie = count.scores.count(max(count.scores)) > 1
-    return f"after a tie{'' if is_final_tie else ' in an earlier round'}, broken alphabetically"
+    return f"after a tie{'' if _is_final_tie(count) else ' in an earlier round'}, broken alphabetically"
+
+
+def _is_final_tie(count: RuleResult) -> bool:
+    """Return whether the best scores are tied. A run-off can also have a tie for an elimination."""
+    return count.is_tied and count.scores.count(max(count.scores)) > 1
 
 
 def _quoted_winner(winner: str | None) -> str:
@@ -113,13 +131,12 @@ def _quoted_winner(winner: str | None) -> str:
 
 def _rule_row(tally: PollVotes, rule: str, count: RuleResult) -> RuleRow:
     has_winner = count.winner is not None and bool(tally.votes)
-    is_final_tie = count.is_tied and count.scores.count(max(count.scores)) > 1  # not in an earlier round of a run-off
     return RuleRow(
         rule,
         tuple(map(float, count.scores)),
         tally.candidates.index(count.winner) if has_winner else -1,
         about=RULE_SUMMARIES[rule],
-        note=f"({count.needed:,} to pass)" if count.needed else "tie" if is_final_tie and has_winner else "",
+        note=f"({count.needed:,} to pass)" if count.needed else "tie" if _is_final_tie(count) and has_winner else "",
         full=tally.profile(rule).eligible if rule in MAJORITIES else 0,
         is_binding=rule == tally.rule,
     )

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from engine.agent import Agent
-from engine.base.duration import SECOND
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise
 from engine.views.main_view import StageView, Words
@@ -14,13 +13,14 @@ from engine.views.memoize import memoize
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.traffic import spacetime
+from scenarios.common.countdowns import format_time_left, time_left
 from scenarios.voting import tally_views
 from scenarios.voting.choice.profiles import format_ranking
 from scenarios.voting.choice.tally import PollVotes
 from scenarios.voting.choice.theory import paradox_probability, quorum_availability
 from scenarios.voting.roles import CHAIR, Voter, chair_of
 
-MAIN_VIEW_HEIGHT = (10, 15, 22)  # the rules; also the rankings; also the sequence diagram
+MAIN_VIEW_HEIGHT = 10
 OPEN_RANK = 15  # this headline ranks below those about recent events and partitions
 CLOSED_RANK = 60  # this one ranks above them
 MAX_LIFELINES = 32  # agents in the sequence diagram
@@ -49,7 +49,7 @@ def sincere_tally(sim: Simulation) -> PollVotes:
 
 
 def stage(sim: Simulation) -> StageView:
-    """Return the main view: the result under each rule, the most frequent rankings, and the sequence diagram."""
+    """Return the main view: the result under three rules. Zoomed, it has all rules, the rankings and the messages."""
     poll = chair_of(sim).poll
     tally = current_tally(sim)
     statuses = {
@@ -57,10 +57,15 @@ def stage(sim: Simulation) -> StageView:
     }
     statuses |= dict.fromkeys(poll.box, tally_views.LOST_DELEGATION)
     title = f"Poll {poll.proposal.poll}: {_poll_status(sim)}"
+    if (wait := time_left(sim, chair_of(sim), "next poll")) is not None:
+        title += f"; next in {format_time_left(wait)}"
     election = tally_views.election_view(title, tally, poll.quorum, statuses, is_final=bool(poll.winner))
     rankings = (tally_views.ranking_bars(tally),) if election.support else ()
     return StageView(
-        "Tally", (election, *rankings, spacetime(sim, sim.present()[:MAX_LIFELINES])), height=MAIN_VIEW_HEIGHT
+        "The same ballots under different rules",
+        (tally_views.brief_view(election, tally.rule),),
+        height=MAIN_VIEW_HEIGHT,
+        zoomed_parts=(election, *rankings, spacetime(sim, sim.present()[:MAX_LIFELINES])),
     )
 
 
@@ -70,7 +75,7 @@ def _poll_status(sim: Simulation) -> str:
         return f"“{chair.poll.winner}” declared{' after a tie' if current_tally(sim).result.is_tied else ''}"
     if chair.poll.counted:
         return "no decision"
-    return f"{chair.time_left / SECOND:,.1f}s left" if chair.time_left >= 0 else "overdue"
+    return f"{format_time_left(chair.time_left)} left" if chair.time_left >= 0 else "overdue"
 
 
 def detail(sim: Simulation, key: str) -> Words | None:
@@ -105,8 +110,14 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     rank = CLOSED_RANK if poll.counted else OPEN_RANK
     if not (poll.counted or sim.lifecycle.is_up(CHAIR)):
         yield Headline(("poll stalled: only the chair can count the votes",), "warn", CLOSED_RANK)
+    elif sim.params.poll_gap and not sim.lifecycle.is_up(CHAIR):
+        yield Headline(("no poll opens while the chair is not running",), "warn", CLOSED_RANK)
     elif tally.weight_present < poll.quorum:
-        yield Headline((f"no quorum: {tally.weight_present:,} of {poll.quorum:,} required votes",), "warn", rank)
+        votes = f"{tally.weight_present:,} of {poll.quorum:,} required votes"
+        if poll.counted:
+            yield Headline((f"no quorum: {votes}",), "warn", rank)
+        else:
+            yield Headline((f"waiting for a quorum: {votes}", votes), "dim", rank)
     elif poll.winner or not poll.counted:
         yield Headline(tally_views.outcome_texts(tally, "wins" if poll.winner else "leads"), "accent", rank)
 

@@ -11,6 +11,8 @@ from widgets.kit.glyphs import CROWN, CURSOR, OMITTED, PROGRESS_REMAINING, YES
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, append_fitting, cells, clean, clip, fit_line, format_count, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport
+from widgets.main_view import election_panels
+from widgets.main_view.pictures import GAP, join_panels, join_vertically
 from widgets.main_view.renderer import (
     Height,
     Primary,
@@ -22,18 +24,21 @@ MIN_WIDTH = 40  # the matrix is shown only if this much is left for the rules
 _MATRIX_GAP = 3
 _MAX_NAME_WIDTH = 14
 _PREFERRED_BAR_WIDTH = 24  # a rule's description is shown only if this much is left for its bar
+_PANEL_FRAME_ROWS = 6  # the title, the ballots, a gap, the name of the rule and its description
 _MATRIX_TITLE = "pairwise votes: row vs column"
 
 
 def preferred_height(part: Election) -> int:
-    """Return the height at which every rule has a line."""
-    return 2 + len(part.rules)
+    """Return the height at which every rule has a line or, in panels, every candidate."""
+    return _PANEL_FRAME_ROWS + len(part.candidates) if part.has_panels else 2 + len(part.rules)
 
 
 def draw(part: Election, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the election. A rule is selectable by its name."""
-    sheet = Sheet(width, height)
     heading: Line = [(clean(part.title), "title!"), (f"   {clean(part.note)}   ", "plain")]
+    if part.has_panels:
+        return _draw_panels(part, heading, width, height)
+    sheet = Sheet(width, height)
     top = 1 + (height >= preferred_height(part))
     if top == 1:
         _put_line(sheet, 0, 0, heading + _ballots_line(part, width - line_cells(heading)))
@@ -55,6 +60,23 @@ def draw(part: Election, width: int, height: int, viewport: Viewport) -> Picture
         _put_line(sheet, 0, y, _rule_line(part, row, width - matrix_width - _MATRIX_GAP))
         items.append(Hotspot(y, 2, cells(clean(row.name)), row.name))
     return Picture([fit_line(line, width) for line in sheet.lines()], items)
+
+
+def _draw_panels(part: Election, heading: Line, width: int, height: int) -> Picture:
+    """Draw the first rules side by side below the ballots. The pairwise matrix, if it fits, is the second panel."""
+    top = [heading, _ballots_line(part, width), []][: max(1, min(3, height - _PANEL_FRAME_ROWS))]
+    room = height - len(top)
+    matrix = _pairwise_matrix(part, width - election_panels.MIN_WIDTH - GAP, room)
+    matrix_width = max(map(line_cells, matrix), default=-GAP)
+    count = max(1, min(len(part.rules), (width - matrix_width) // (election_panels.MIN_WIDTH + GAP)))
+    widths = [(width - matrix_width) // count - GAP] * count
+    panels = [election_panels.draw_rule(part, rule, widths[0], room) for rule in part.rules[:count]]
+    if matrix:
+        panels.insert(1, Picture(matrix, []))
+        widths.insert(1, matrix_width)
+    below = join_panels(panels, widths, max([len(panel.lines) for panel in panels], default=0))
+    picture = join_vertically(Picture([fit_line(line, width) for line in top], []), below)
+    return picture._replace(parts=1)
 
 
 def _put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:

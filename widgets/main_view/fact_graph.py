@@ -10,7 +10,7 @@ from engine.views.main_view import FactGraph, GraphFact
 from widgets.kit.glyphs import NO, OMITTED
 from widgets.kit.text import Line, append_fitting, cells, clean, clip, clip_line, fit
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Picture, Viewport
-from widgets.main_view import words
+from widgets.main_view import fact_list, words
 from widgets.main_view.fact_paths import NEW_INK, NEW_MARK, Paths
 from widgets.main_view.pictures import GAP, join_panels, join_vertically
 from widgets.main_view.renderer import (
@@ -45,6 +45,8 @@ def draw(part: FactGraph, width: int, height: int, viewport: Viewport) -> Pictur
     traced = part.find(viewport.causes[-1].thing) if viewport.causes else None
     if traced is not None:
         return _draw_proof(part, traced, width, height, viewport)
+    if part.is_brief:
+        return fact_list.draw(part, width, height, viewport)
     selected = part.find(viewport.selected)
     list_width = min(_MAX_LIST_WIDTH, max(_MIN_LIST_WIDTH, width // 3))
     graph_width = width - GAP - list_width
@@ -79,10 +81,12 @@ def _draw_graph(part: FactGraph, width: int, height: int, selected: GraphFact | 
     row_of = {edge.fact: edge.y for edge in paths.edges}
     newest = next((fact for fact in part.facts if fact.status == "new"), None)
     focus = next((row_of[fact] for fact in (selected, newest) if fact in row_of and fact is not None), 0)
-    top = _first_row(rows, room, focus)
+    centred = _first_row(rows, room, focus)
+    starts = [y for y in paths.root_rows if focus - room < y <= focus]  # so that no tree is cut at the top
+    top = min(starts, key=lambda y: (y > centred, abs(y - centred)), default=centred)
     lines = [append_fitting([(clean(part.title), "title!")], _LEGEND, width), *paths.lines[top : top + room]]
     if rows > room:
-        hidden = {"above": top, "below": rows - top - room}
+        hidden = {"above": top, "below": max(0, rows - top - room)}
         counts = ", ".join([f"{count} {side}" for side, count in hidden.items() if count])
         lines.append([(f"{OMITTED} {counts}", "dim")])
     elif not rows:

@@ -39,6 +39,7 @@ class Paths:
     def __init__(self, facts: Sequence[GraphFact], width: int) -> None:
         self.lines: list[Line] = []
         self.edges: list[PlacedEdge] = []
+        self.root_rows: list[int] = []  # the lines on which a tree starts
         self._width = width
         self._term_width = max(3, min(MAX_TERM_WIDTH, (width - _ARROW_WIDTH) // 3))
         self._undrawn: dict[str, list[GraphFact]] = {}
@@ -54,6 +55,7 @@ class Paths:
         for node in roots:  # grows by the ends of those paths
             if node in self._undrawn:
                 first_edge = len(self.edges)
+                self.root_rows.append(len(self.lines))
                 self.lines.append([(self._term(node), "plain!")])
                 self._draw_edges(node, " " * cells(self._term(node)))
                 roots += [edge.fact.object for edge in self.edges[first_edge:] if edge.fact.status == "stated"]

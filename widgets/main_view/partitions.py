@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from engine.base.duration import ceil_div
 from engine.views.main_view import Partitions, PartitionStrip
 from engine.views.tone import Health, Tone
@@ -37,7 +39,7 @@ MAX_LISTED_REPLICAS = 3
 NUMBER_WIDTH = 4  # at least
 LABEL_INTERVAL = 10  # cells between the offsets that are written into a strip
 
-COMMITTED, PROCESSED, WAITING, UNREPLICATED = "▃", "▒", "▇", "░"
+COMMITTED, PROCESSED, WAITING, UNREPLICATED = "─", "•", "■", "□"
 UNOWNED = "·"
 NO_OWNER = "none"
 MOVED = "→"
@@ -50,6 +52,7 @@ LEGEND = (
     (CROWN, "leader"),
     (OUT_OF_SYNC, "not in ISR"),
 )
+BRIEF_LEGEND = ((COMMITTED, "committed"), (WAITING, "not committed yet (lag)"), *LEGEND[-2:])
 
 
 class _Fields(NamedTuple):
@@ -76,7 +79,9 @@ def draw(part: Partitions, width: int, height: int, viewport: Viewport) -> Pictu
     rows = height - HEADER_ROWS
     if rows < 1 or not part.strips:
         return Picture(sheet.lines(), [])
-    _draw_legend(sheet)
+    _draw_legend(sheet, BRIEF_LEGEND if part.is_brief else LEGEND)
+    if part.is_brief:
+        part = replace(part, strips=tuple(map(_brief_strip, part.strips)))
     columns = ceil_div(len(part.strips), rows)
     if columns == 1 or (width + COLUMN_GAP) // columns - COLUMN_GAP >= MIN_COLUMN_WIDTH:
         items = _draw_columns(sheet, part, columns, 1 + is_spaced, viewport.selected)
@@ -85,13 +90,18 @@ def draw(part: Partitions, width: int, height: int, viewport: Viewport) -> Pictu
     return Picture(sheet.lines(), items)
 
 
+def _brief_strip(strip: PartitionStrip) -> PartitionStrip:
+    """Return `strip` with all its uncommitted records as waiting."""
+    return replace(strip, processed=strip.committed, high_watermark=strip.end)
+
+
 def _draw_columns(sheet: Sheet, part: Partitions, columns: int, row_height: int, selected: str) -> list[Hotspot]:
     """Draw a row for each partition, filling one column after another. A single column ends with the outputs."""
     outputs = part.outputs[: sheet.height - HEADER_ROWS - len(part.strips)] if columns == 1 else ()
     strips = part.strips + outputs
     rows = ceil_div(len(strips), columns)
     pitch = (sheet.width + COLUMN_GAP) // columns
-    fields = _fields(part.strips, outputs, pitch - COLUMN_GAP)
+    fields = _fields(part, outputs, pitch - COLUMN_GAP)
     step = _records_per_cell(part.strips, fields.strip)
     remarks = _remarks(part, step, part.others)
     if columns == 1 or cells(remarks) <= fields.strip:
@@ -109,7 +119,7 @@ def _draw_columns(sheet: Sheet, part: Partitions, columns: int, row_height: int,
         items.append(Hotspot(y, x, len(name), _key(strip)))
         if fields.owner and not is_output:
             _draw_owner(sheet, strip, x + fields.name, y, fields.owner - 2)
-        _draw_fields(sheet, strip, x + fields.name + fields.owner, y, fields, step)
+        _draw_fields(sheet, strip, x + fields.name + fields.owner, y, fields, step, is_brief=part.is_brief)
     return items
 
 
@@ -129,7 +139,7 @@ def _draw_tiles(sheet: Sheet, part: Partitions, columns: int) -> list[Hotspot]:
         if not column:
             sheet.put(0, y, shorten(clean(strip.name), left - 1), "plain")
         if strip.owner_name:
-            _draw_strip(sheet, strip, x, y, pitch - 1, step)
+            _draw_strip(sheet, strip, x, y, pitch - 1, step, has_offsets=not part.is_brief)
         else:
             sheet.put(x, y, UNOWNED * (pitch - 1), "warn")
         items.append(Hotspot(y, x, pitch - 1, _key(strip)))
@@ -148,8 +158,9 @@ def _name_width(strips: Sequence[PartitionStrip], width: int) -> int:
     return 1 + min(MAX_NAME_WIDTH, width // 2, max([len(strip.name) for strip in strips]))
 
 
-def _fields(inputs: Sequence[PartitionStrip], outputs: Sequence[PartitionStrip], width: int) -> _Fields:
+def _fields(part: Partitions, outputs: Sequence[PartitionStrip], width: int) -> _Fields:
     """Divide `width` among the fields. The least important ones are omitted first."""
+    inputs = part.strips
     strips = [*inputs, *outputs]
     name = _name_width(inputs, width)
     owner_name = min(MAX_OWNER_WIDTH, max([len(NO_OWNER), *[len(strip.owner_name) for strip in inputs]]))
@@ -168,7 +179,7 @@ def _fields(inputs: Sequence[PartitionStrip], outputs: Sequence[PartitionStrip],
     lag = take(number, MIN_STRIP_WIDTH)
     owner += take(owner_name + len(MOVED), GOOD_STRIP_WIDTH)  # the previous owner
     replicas = take(replicas, GOOD_STRIP_WIDTH)
-    end = take(number, GOOD_STRIP_WIDTH)
+    end = 0 if part.is_brief else take(number, GOOD_STRIP_WIDTH)
     return _Fields(name, owner, room, end, lag, replicas)
 
 
@@ -178,9 +189,9 @@ def _records_per_cell(strips: Sequence[PartitionStrip], width: int) -> int:
     return 1 << max(0, ceil_div(lag, max(1, width)) - 1).bit_length()
 
 
-def _draw_legend(sheet: Sheet) -> None:
+def _draw_legend(sheet: Sheet, legend: Sequence[tuple[str, str]]) -> None:
     x = 0
-    for glyph, meaning in LEGEND:
+    for glyph, meaning in legend:
         if x + 2 + len(meaning) > sheet.width:
             return
         sheet.put(x, 0, glyph, "plain")
@@ -213,9 +224,11 @@ def _draw_headings(sheet: Sheet, left: int, fields: _Fields, remarks: str, tone:
         sheet.put(x + 1, 1, "replicas", "dim")
 
 
-def _draw_fields(sheet: Sheet, strip: PartitionStrip, x: int, y: int, fields: _Fields, step: int) -> None:
+def _draw_fields(
+    sheet: Sheet, strip: PartitionStrip, x: int, y: int, fields: _Fields, step: int, *, is_brief: bool
+) -> None:
     """Draw the strip from `x` on, and the fields after it."""
-    _draw_strip(sheet, strip, x, y, fields.strip, step)
+    _draw_strip(sheet, strip, x, y, fields.strip, step, has_offsets=not is_brief)
     x += fields.strip
     if fields.end:
         sheet.put(x, y, str(strip.end).rjust(fields.end), "dim")
@@ -224,7 +237,7 @@ def _draw_fields(sheet: Sheet, strip: PartitionStrip, x: int, y: int, fields: _F
         lag = strip.end - strip.committed
         sheet.put(x, y, str(lag).rjust(fields.lag), "plain" if lag else "dim")
     x += fields.lag + 1
-    for text, replica_ink in _replicas(strip) if fields.replicas else ():
+    for text, replica_ink in _replicas(strip, is_brief=is_brief) if fields.replicas else ():
         sheet.put(x, y, text, replica_ink)
         x += len(text)
 
@@ -247,7 +260,9 @@ def _draw_owner(sheet: Sheet, strip: PartitionStrip, x: int, y: int, width: int)
         sheet.put(x, y, HEALTH[strip.owner_health], HEALTH_TONE[strip.owner_health])
 
 
-def _draw_strip(sheet: Sheet, strip: PartitionStrip, x: int, y: int, width: int, step: int) -> None:
+def _draw_strip(
+    sheet: Sheet, strip: PartitionStrip, x: int, y: int, width: int, step: int, *, has_offsets: bool
+) -> None:
     """Draw the newest offsets, `step` to a cell. A cell shows the state of its last record."""
     ink = _ink(strip)
     loss = f" {LOST}{strip.lost} lost" if strip.lost else ""
@@ -265,7 +280,7 @@ def _draw_strip(sheet: Sheet, strip: PartitionStrip, x: int, y: int, width: int,
     sheet.put(x + committed, y, PROCESSED * (processed - committed) + WAITING * (replicated - processed), ink)
     sheet.put(x + replicated, y, UNREPLICATED * (end - first - replicated), ink)
     sheet.put(x + end - first, y, loss, "bad!")
-    if width < 2 * LABEL_INTERVAL:
+    if not has_offsets or width < 2 * LABEL_INTERVAL:
         return
     for cell in range(-first % LABEL_INTERVAL, committed, LABEL_INTERVAL):
         label = str((first + cell) * step)
@@ -273,16 +288,25 @@ def _draw_strip(sheet: Sheet, strip: PartitionStrip, x: int, y: int, width: int,
             sheet.put(x + cell, y, label, ink)
 
 
-def _replicas(strip: PartitionStrip) -> list[tuple[str, str]]:
-    """Return the (text, ink) pieces that name the replicas, or that summarize them if there are many."""
+def _replicas(strip: PartitionStrip, *, is_brief: bool = False) -> list[tuple[str, str]]:
+    """Return the (text, ink) pieces that name the replicas, or that summarize them if there are many.
+
+    With `is_brief`, the leader comes first, and only followers that are out of sync are named.
+    """
     replicas = strip.replicas
     if len(replicas) > MAX_LISTED_REPLICAS:
         in_sync = sum([replica.is_in_sync for replica in replicas])
         leader = next((f"{CROWN}{clean(replica.name)}" for replica in replicas if replica.leads), "offline")
         return [(leader, "accent"), (f" ISR {in_sync}/{len(replicas)}", "dim" if in_sync == len(replicas) else "bad")]
     pieces = []
+    if is_brief:
+        leaders = [replica for replica in replicas if replica.leads]
+        pieces = [] if leaders or not replicas else [("none ", "bad")]
+        replicas = (*leaders, *[replica for replica in replicas if not replica.is_in_sync])
     for replica in replicas:
-        if replica.leads:
+        if replica.leads and replica.is_down:
+            pieces.append((f"{CROWN}{clean(replica.name)}{HEALTH[Health.CRASHED]}", "bad"))
+        elif replica.leads:
             pieces.append((f"{CROWN}{clean(replica.name)} ", "accent"))
         elif replica.is_in_sync:
             pieces.append((f" {clean(replica.name)} ", "dim"))

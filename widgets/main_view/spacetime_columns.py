@@ -17,6 +17,8 @@ _MARK_WIDTH = 2
 FAULTS = frozenset({"crash", "restart"})
 """The marks that are labelled above the lanes, like messages."""
 _MAX_LABEL_WIDTH = 25
+_LONG_LABEL = 13  # after a longer label, a single space is easy to miss
+_WIDE_GAP = 3
 _MAX_EMPTY_FRACTION = 0.3  # of the width, so that the diagram scrolls less often
 
 
@@ -77,8 +79,9 @@ def _split_by_tag(flow: Flow, tags: Mapping[int, str]) -> list[Flow]:
 def _phase_step(phase: Phase, width: int, tags: Mapping[int, str]) -> DiagramStep:
     flows = tuple([one for flow in phase.flows for one in _split_by_tag(flow, tags)]) if tags else phase.flows
     flows = flows[-max(1, width // ARROW_WIDTH - 2) :]
-    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - 1))
-    return DiagramStep(phase.sent, max(ARROW_WIDTH * len(flows) + 1, cells(label) + 1), label, flows)
+    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - _WIDE_GAP))
+    gap = _WIDE_GAP if cells(label) > _LONG_LABEL else 1
+    return DiagramStep(phase.sent, max(ARROW_WIDTH * len(flows) + 1, cells(label) + gap), label, flows)
 
 
 def _marks_by_slot(part: SpaceTime, phases: Sequence[Phase], row_of: Mapping[int, int]) -> dict[int, list[TimeMark]]:

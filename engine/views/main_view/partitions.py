@@ -14,6 +14,7 @@ class StripReplica(Struct, frozen=True):
     name: str
     leads: bool = False
     is_in_sync: bool = True
+    is_down: bool = False
 
 
 class PartitionStrip(Struct, frozen=True):
@@ -46,3 +47,4 @@ class Partitions(StagePart, frozen=True):
     status: str = ""  # the state of the consumer group, such as "generation 2"
     status_tone: Tone = "dim"
     others: int = 0  # the number of partitions that have no strip
+    is_brief: bool = False  # it shows only the lag, and omits offsets and the followers that are in sync

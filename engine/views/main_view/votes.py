@@ -64,6 +64,7 @@ class Election(StagePart, frozen=True):
     note: str = ""  # shown beside the title
     is_final: bool = False  # counting has finished, so winners get a crown
     chair: int = 0  # the agent whose count is shown
+    has_panels: bool = False  # the first rules that fit are drawn side by side, with a bar for each candidate
 
     def explain(self, key: str, event: int, finder: CauseFinder) -> Explanation:
         """Return the chair's last change if `key` names a rule."""

@@ -17,7 +17,7 @@ def test_the_decoders_recognize_every_message_of_a_run():
 
 def test_the_details_of_a_message_have_its_description_and_json():
     sim = run("at 1s submit pay-invoice", **IDLE)
-    diagram, latest = Framer(sim).stage().parts
+    diagram, latest = Framer(sim).stage().zoomed_parts
     assert any(text.endswith("MCP tools/call charge_card") for text, _ in latest.lines)
     [call] = [passage for passage in diagram.passages if passage.kind == "call-tool"]
     _, (description, _), (body, _), *_ = sim.scenario.detail(sim, f"message {call.number}").lines

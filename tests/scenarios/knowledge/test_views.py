@@ -10,8 +10,9 @@ from widgets.kit.viewport import Viewport
 from widgets.main_view.layout import compose
 
 
-def drawn(sim, traced=""):
+def drawn(sim, traced="", *, is_zoomed=False):
     framer = Framer(sim)
+    framer.is_zoomed = is_zoomed
     if traced:
         framer.trace_back(traced, 0, sim.trace.event)
     view = framer.stage()
@@ -20,7 +21,7 @@ def drawn(sim, traced=""):
 
 
 def test_only_recent_inferences_are_highlighted():
-    text = drawn(run_graph("at 5s assert a4 a4 can glue", dataset="workshop"))
+    text = drawn(run_graph("at 5s assert a4 a4 can glue", dataset="workshop"), is_zoomed=True)
     assert "┄can┄▶ join ★" in text
     assert "★ a4 can join 6/6" in text
     assert "a2 can join" in text and "★ a2 can join" not in text
@@ -70,9 +71,10 @@ def test_the_status_line_names_what_fails_with_an_agent():
 def test_long_wide_and_cyclic_facts_fit(size):
     long = "漢字" * 40
     sim = run_graph(asserts("a1", f"{long} subclass B, B subclass {long}, B {long} B, x type B"))
-    picture = compose(Framer(sim).stage().parts, *size)
-    assert len(picture.lines) == size[1]
-    assert all(line_cells(line) <= size[0] for line in picture.lines)
+    view = Framer(sim).stage()
+    for picture in (compose(view.parts, *size), compose(view.zoomed_parts, *size)):
+        assert len(picture.lines) == size[1]
+        assert all(line_cells(line) <= size[0] for line in picture.lines)
 
 
 @pytest.mark.integration

@@ -1,6 +1,6 @@
 """The data of the main view follows the partitions and their owners."""
 
-from scenarios.streams import views
+from scenarios.streams import headlines, views
 from tests.scenarios.streams.support import run
 
 
@@ -11,10 +11,10 @@ def owners(sim):
 def test_an_eager_rebalance_shows_unowned_partitions_and_then_the_move():
     sim = run("at 2s freeze c-03\nat 2s join\nat 3s thaw *", until=2.9)
     assert [owner for _, owner in owners(sim)] == ["", "", "", "", "c-03", "c-03"]
-    assert next(views.headlines(sim)).texts[0] == "rebalancing: 3 of 4 joined; waiting for c-03"
+    assert next(headlines.headlines(sim)).texts[0] == "rebalancing: 3 of 4 joined; waiting for c-03"
     sim.run(until=4)
     assert owners(sim)[4:] == [("", "c-03"), ("c-03", "c-04")]
-    assert not list(views.headlines(sim))
+    assert [line.tone for line in headlines.headlines(sim)] == ["dim"]
     sim.run(until=8)
     assert owners(sim)[5] == ("", "c-04")
 

@@ -1,0 +1,106 @@
+"""The table of routes: the protocols by which a task reaches each agent and its tools, and what each agent is doing."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+
+from engine.agent import Agent
+from engine.simulation import Simulation
+from engine.views.main_view import Table, TableCell
+from engine.views.tone import Tone
+from scenarios.common.countdowns import format_time_left, time_left
+from scenarios.interop.a2a_server import A2aServer
+from scenarios.interop.adapter import Adapter
+from scenarios.interop.client import Client, Delegation
+from scenarios.interop.invariants import client_of
+from scenarios.interop.legacy_agent import LegacyAgent
+from scenarios.interop.profiles import TOOLS
+from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.tool_server import ToolServer
+
+MAX_ROUTES = 16  # of remote agents
+ROWS_PER_ROUTE = 2
+MIN_WIDTHS = (0, len("found by A2A"), len(" pay-invoice"), 0, len(" legacy "))
+Status = tuple[str, str, Tone]  # two lines and their tone
+
+
+def routes(sim: Simulation) -> Table:
+    """Return two rows for each A2A server: its route with its oldest task, and remarks on both."""
+    client = client_of(sim)
+    remote = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, RemoteAgent)]
+    adapters = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Adapter)]
+    tools, legacy = (next(one for one in sim.agents if isinstance(one, kind)) for kind in (ToolServer, LegacyAgent))
+    oldest_orders = {order.agent: order for order in reversed(client.workload.open.values())}
+    rows: list[tuple[TableCell, ...]] = []
+    servers: list[A2aServer] = [*remote[:MAX_ROUTES], *adapters]
+    for server in servers:
+        backend, protocol = (legacy, "ACP") if isinstance(server, Adapter) else (tools, "MCP")
+        order = oldest_orders.get(server.id)
+        is_calling = bool(server.store.active) and not sim.lifecycle.is_down(server.id)
+        status, remark, tone = _status(sim, client, server, order)
+        rows.append(
+            (
+                _agent(sim, client),
+                _arrow(sim, client, server, "A2A", 4, is_active=order is not None),
+                _agent(sim, server),
+                _arrow(sim, server, backend, protocol, 2, is_active=is_calling),
+                _agent(sim, backend),
+                _text(status, tone),
+            )
+        )
+        skills = _text(f" {','.join(server.skills)}")
+        rows.append((TableCell(), _discovery(client, server), skills, TableCell(), TableCell(), _text(remark)))
+    others = ROWS_PER_ROUTE * max(0, len(remote) - MAX_ROUTES)
+    return Table("", tuple(rows), ("", "task", " agent", "call", " server", "work"), MIN_WIDTHS, others)
+
+
+def _text(text: str, tone: Tone = "dim") -> TableCell:
+    return TableCell(((text, tone),))
+
+
+def _agent(sim: Simulation, agent: Agent) -> TableCell:
+    return TableCell((), agent.name, agent.id, sim.health(agent.id))
+
+
+def _arrow(sim: Simulation, source: Agent, target: Agent, protocol: str, length: int, *, is_active: bool) -> TableCell:
+    """Return an arrow with `length` strokes on each side of the protocol. It is heavy while a request is open."""
+    stroke = "━" if is_active else "─"
+    tone: Tone = "accent" if is_active else "dim"
+    is_cut = sim.network.blocks(source.id, target.id) or sim.network.blocks(target.id, source.id)
+    head: tuple[str, Tone] = ("╱", "bad") if is_cut else ("▶", tone)
+    return TableCell(((stroke * length, tone), (protocol, "plain"), (stroke * length, tone), head))
+
+
+def _discovery(client: Client, server: A2aServer) -> TableCell:
+    """Say by which protocol the client has found `server`, or why it has not."""
+    if server.id in client.directory.skills:
+        return _text(f"found by {'ANP' if isinstance(server, RemoteAgent) and server.uses_anp else 'A2A'}")
+    return _text("discovering" if client.directory.pending.get(server.id) is None else "not verified", "warn")
+
+
+def _status(sim: Simulation, client: Client, server: A2aServer, order: Delegation | None) -> Status:
+    """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
+    if server.store.active and not sim.lifecycle.is_down(server.id):
+        return _task_status(sim, server)
+    if order is not None:
+        remark = _attempt(sim, client, ("retry", order.message.message_id), order.attempts)
+        awaited = "result" if order.task_id else "reply"
+        return f"order {order.order.number:,}: no {awaited} yet", remark, "warn" if order.attempts > 1 else "plain"
+    return ("down", "", "bad") if sim.lifecycle.is_down(server.id) else ("idle", "", "dim")
+
+
+def _task_status(sim: Simulation, server: A2aServer) -> Status:
+    task = next(iter(server.store.active.values()))
+    if isinstance(server, RemoteAgent) and server.tool_server is None:
+        return f"order {task.order.number:,}: connecting", _attempt(sim, server, "connect", 0), "warn"
+    work = "ACP run" if isinstance(server, Adapter) else TOOLS[task.order.skill]
+    more = f" +{len(server.store.active) - 1:,}" if len(server.store.active) > 1 else ""
+    remark = _attempt(sim, server, ("retry", task.id), task.attempts)
+    return f"order {task.order.number:,}: {work}{more}", remark, "warn" if task.attempts > 1 else "plain"
+
+
+def _attempt(sim: Simulation, caller: Agent, timer: Hashable, attempts: int) -> str:
+    """Give the number of the attempt, unless `attempts` is 0, and the time until the next one."""
+    wait = time_left(sim, caller, timer)
+    facts = [f"attempt {attempts:,}" if attempts else "", "" if wait is None else f"timeout {format_time_left(wait)}"]
+    return ", ".join(filter(None, facts))

@@ -1,0 +1,59 @@
+"""What the views of the running members say about one member, as counts and as text."""
+
+from __future__ import annotations
+
+from engine.history.describe import plural
+from engine.simulation import Simulation
+from engine.views.main_view import MatrixCell
+from scenarios.common.countdowns import format_time_left, time_left
+from scenarios.membership.cluster import Census
+from scenarios.membership.view import View
+
+ALIVE, DRAINING, SUSPECT, DEAD, NO_RECORD = range(5)
+LEGEND = (
+    MatrixCell("·", "alive", "dim"),
+    MatrixCell("▽", "draining", "accent"),
+    MatrixCell("?", "suspect", "warn"),
+    MatrixCell("✕", "dead", "bad"),
+    MatrixCell("-", "none", "dim"),
+)
+MAX_TIMERS = 200  # with more suspecting members, finding their earliest timeout would slow down the frame
+
+
+def opinion(view: View, member: int) -> int:
+    """Return the index in `LEGEND` of what `view` says about `member`."""
+    record = view.changes.get(member)
+    if record is None:
+        return ALIVE if member < view.initial else NO_RECORD
+    if record.status == "alive":
+        return DRAINING if record.is_draining else ALIVE
+    return SUSPECT if record.status == "suspect" else DEAD
+
+
+class Opinions:
+    """The opinions of the running members about `member`. `counts` has their number for each entry of `LEGEND`."""
+
+    def __init__(self, sim: Simulation, group: Census, member: int) -> None:
+        self._sim, self._group, self._member = sim, group, member
+        self.counts = [0] * len(LEGEND)
+        for holders in group.holders:
+            self.counts[opinion(holders[0].view, member)] += len(holders)
+
+    def describe(self) -> str:
+        """Count the views that do not say alive, as in `suspect in 4 of 7 views, timeout in 2.5s`."""
+        counts, views = self.counts, plural(len(self._group.running), "view")
+        states = [state for state in (SUSPECT, DEAD) if counts[state]] or [DRAINING if counts[DRAINING] else ALIVE]
+        verdicts = " and ".join([f"{LEGEND[state].meaning} in {counts[state]:,}" for state in states])
+        wait = self._first_timeout() if states == [SUSPECT] and counts[SUSPECT] <= MAX_TIMERS else None
+        return f"{verdicts} of {views}" + ("" if wait is None else f", timeout in {format_time_left(wait)}")
+
+    def _first_timeout(self) -> int | None:
+        """Return the µs until the first suspicion expires, or None if every suspecting member is frozen."""
+        member = self._member
+        waits = [
+            time_left(self._sim, holder, ("suspicion_expired", member))
+            for holders in self._group.holders
+            if opinion(holders[0].view, member) == SUSPECT
+            for holder in holders
+        ]
+        return min([wait for wait in waits if wait is not None], default=None)

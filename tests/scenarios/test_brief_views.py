@@ -1,0 +1,233 @@
+"""The main views that leave their details to the zoom: their drawn cells and their countdowns agree with the run."""
+
+import random
+import re
+from collections import Counter
+
+import pytest
+
+from app.live.side_by_side_frames import SidesFramer
+from engine.base.duration import SECOND
+from engine.views.framing import Framer
+from scenarios.launch import launch_sides
+from scenarios.registry import find
+from scenarios.streams import cluster
+from scenarios.voting.views import current_tally
+from tests.support.app import playing, press, shown
+from tests.support.demos import demo
+from tests.widgets.main_view.support import text_lines
+from widgets.main_view.layout import compose
+
+SIZES = (79, 12), (119, 12)  # of these main views at 80×24 and at 120×40
+SIDE_SIZES = (79, 5), (119, 9)  # of each of two sides
+
+
+def demo_sides(name, seed):
+    kind = find(name)
+    return launch_sides(kind, kind.presets["demo"], seed)
+
+
+def random_moments(sim, seed):
+    """Run `sim` with random crashes, partitions, repairs and rewinds, and yield after each."""
+    rng = random.Random(seed)
+    checkpoint = None
+    for _ in range(10):
+        name = sim.names[rng.choice(sim.present())]
+        action = rng.choice(["crash", "crash", "partition", "repair", "rewind", "wait"])
+        if action == "crash" and sim.lifecycle.is_up(sim.ids[name]):
+            sim.apply(f"crash {name}")
+        elif action == "partition":
+            sim.apply(f"partition {name} | *")
+        elif action == "repair":
+            if sim.network.cuts:
+                sim.apply("heal")
+            if len(sim.alive()) < len(sim.present()):
+                sim.apply("restart *")
+        elif action == "rewind" and checkpoint is not None:
+            sim.restore(checkpoint)
+        sim.run(until=sim.seconds + rng.uniform(0.1, 3))
+        checkpoint = checkpoint or sim.checkpoint()
+        yield
+
+
+def check_voting(sim, lines):
+    tally = current_tally(sim)
+    header = next(y for y, line in enumerate(lines) if "▸" in line)
+    panels = list(zip(*[line.split("│") for line in lines[header:] if "│" in line], strict=True))
+    assert [panel[0].replace("▸", "").split()[0] for panel in panels] == ["plurality", "borda", "irv"]
+    for name, panel in zip(("plurality", "borda", "irv"), panels, strict=True):
+        result = tally.results_by_rule[name]
+        bars = [match for line in panel if (match := re.fullmatch(r"([A-D]) ([▆━]*) ?([\d.]+)( ♛)?", line.strip()))]
+        assert [(bar[1], float(bar[3])) for bar in bars] == list(zip(tally.candidates, result.scores, strict=True))
+        assert [bar[1] for bar in bars if bar[4]] == ([result.winner] if sim.agents[0].poll.winner else [])
+        lengths = [len(bar[2]) for bar in sorted(bars, key=lambda bar: float(bar[3]))]
+        assert lengths == sorted(lengths)
+
+
+def check_delegation(sim, lines):
+    text = "\n".join(lines)
+    workers = re.findall(r"([ ✕])(w-\d) (●○*|●○ \d+|idle|down|\d+ stuck)(?: ♛)?(?=  |$| ✕)", text, re.MULTILINE)
+    assert len(workers) == 9
+    for mark, name, tasks in workers:
+        worker = sim.agents[sim.ids[name]]
+        assert (mark == "✕") == sim.lifecycle.is_down(worker.id) == tasks.endswith(("down", "stuck"))
+        if mark != "✕":
+            held = int(worker.task is not None) if "scheduler" in text else len(worker.team[worker.id].tasks)
+            assert held == (0 if tasks == "idle" else int(tasks[3:]) if " " in tasks else len(tasks))
+    batch, done = map(int, re.search(r"batch (\d+) .* (\d+) of 54 done", text).groups())
+    assert 54 * (batch - 1) + done == sim.metrics()["done"]
+
+
+def check_streams(sim, lines):
+    owners, leaders = cluster.owners(sim), cluster.controller(sim).metadata.partitions
+    rows = [match for line in lines if (match := re.match(r" (t0-\d) (.*?) +─*(■*) +(\d+) (.*)", line))]
+    assert len(rows) == 6
+    scale = re.search(r"(\d+) per cell", lines[1])
+    for partition, owner, blocks, lag, replicas in [row.groups() for row in rows]:
+        assert owner.endswith(owners[partition].name if partition in owners else "none")
+        assert int(lag) == cluster.lag_of(sim, partition)
+        assert abs(len(blocks) - int(lag) / int(scale[1])) < 2 if scale else len(blocks) == int(lag)
+        leader = leaders[partition].leader
+        assert replicas.startswith("none" if leader < 0 else f"♛{sim.names[leader]}")
+        assert ("✕" in replicas) == (leader >= 0 and sim.lifecycle.is_down(leader))
+    assert sum(int(row[4]) for row in rows) == sim.metrics()["lag"]
+
+
+def check_membership(sim, lines):
+    running = [agent for agent in sim.alive() if agent.role == "member"]
+    rows = [match for line in lines if (match := re.match(r" .(m\d) +(\w+) +([▆▽?✕-]*) +(.*)", line))]
+    assert len(rows) == 8
+    for name, truth, bar, words in [row.groups() for row in rows]:
+        member = sim.ids[name]
+        assert truth == ("down" if sim.lifecycle.is_down(member) else "up")
+        statuses = Counter(observer.view[member].status for observer in running)
+        for status, glyph in (("suspect", "?"), ("dead", "✕")):
+            assert (glyph in bar) == (f"{status} in {statuses[status]} " in words) == (statuses[status] > 0)
+            assert abs(bar.count(glyph) * len(running) - statuses[status] * len(bar)) <= 2 * len(running)
+
+
+def check_interop(sim, lines):
+    client = sim.agents[sim.ids["client"]]
+    pattern = r" .client +(.)+A2A.+?([▶╱]) +(✕?)([\w-]+) +([─━])+(MCP|ACP)[─━]+([▶╱]) +✕?(\w+) +(.*)"
+    rows = [match for line in lines if (match := re.match(pattern, line))]
+    assert [(row[4], row[6], row[8]) for row in rows] == [
+        *[(f"agent-{number}", "MCP", "tools") for number in (1, 2, 3)],
+        ("adapter", "ACP", "legacy"),
+    ]
+    for task_stroke, task_head, mark, name, call_stroke, _, call_head, backend, work in [row.groups() for row in rows]:
+        server = sim.agents[sim.ids[name]]
+        orders = [one.order.number for one in client.workload.open.values() if one.agent == server.id]
+        tasks = [] if mark else [task.order.number for task in server.store.active.values()]
+        assert bool(mark) == sim.lifecycle.is_down(server.id)
+        assert (task_stroke == "━", call_stroke == "━") == (bool(orders), bool(tasks))
+        assert (task_head == "╱") == sim.network.blocks(client.id, server.id)
+        assert (call_head == "╱") == sim.network.blocks(server.id, sim.ids[backend])
+        assert work.startswith(f"order {(tasks or orders)[0]}:" if tasks or orders else "down" if mark else "idle")
+
+
+def check_knowledge(sim, lines):
+    peers = sim.alive()
+    inferred = {fact for peer in peers for fact, proof in peer.graph.proofs.items() if proof}
+    rows = [match for line in lines if (match := re.match(r" [★ ] (\S+ \S+ \S+) +(\d+) of (\d+) +(.*)", line))]
+    assert rows or not inferred
+    for text, holders, agents, premises in [row.groups() for row in rows]:
+        fact = tuple(text.split())
+        proofs = [peer.graph.proofs[fact] for peer in peers if fact in peer.graph.proofs]
+        assert (int(holders), int(agents)) == (len(proofs), len(peers))
+        texts = [" + ".join(map(" ".join, proof.premises)) for proof in proofs if proof]
+        assert any(text.startswith(premises.removesuffix("…")) for text in texts)
+
+
+CHECKS = {
+    "voting": check_voting,
+    "delegation": check_delegation,
+    "streams": check_streams,
+    "membership": check_membership,
+    "interop": check_interop,
+    "knowledge": check_knowledge,
+}
+
+
+def check_random_frames(name, seed):
+    _, *sides = demo_sides(name, seed)
+    for sim in sides:
+        for _ in random_moments(sim, seed):
+            for size in SIZES if len(sides) == 1 else SIDE_SIZES:
+                CHECKS[name](sim, text_lines(compose(Framer(sim).stage().parts, *size)))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", CHECKS)
+def test_the_drawn_cells_agree_with_the_run(name):
+    for seed in range(2):
+        check_random_frames(name, seed)
+
+
+@pytest.mark.slow
+@pytest.mark.lengthy
+@pytest.mark.parametrize("name", CHECKS)
+def test_the_drawn_cells_agree_with_the_run_for_many_seeds(name):
+    for seed in range(200):
+        check_random_frames(name, seed)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "command", "delay", "words", "note"),
+    [
+        ("streams", "crash c-01", 0.5, "the coordinator evicts it in", "evicted"),
+        ("streams", "partition c-02 | *", 1.5, "the coordinator evicts it in", "evicted"),
+        ("streams", "crash b-1", 0.5, "the controller fences it in", "fenced"),
+        ("membership", "crash m3", 6, "m3 is down: suspect in . of 7 views, timeout in", "declared-dead"),
+        ("scheduling", "crash w-2", 0.5, "is reassigned in", "worker-dead"),
+        ("hierarchy", "crash w-2", 0.5, "lead-1 reassigns .* in", "member-lost"),
+        ("hierarchy", "crash lead-1", 0.5, "looks for another lead in", "lead-changed"),
+    ],
+)
+def test_a_countdown_in_the_status_line_ends_when_the_timeout_expires(name, command, delay, words, note):
+    sim = demo(name)
+    sim.run(until=4)
+    sim.apply(command)
+    sim.run(until=4 + delay)
+    due = sim.seconds + float(re.search(rf"{words} ([\d.]+)s", Framer(sim).headline().texts[0])[1])
+    sim.run(until=due)
+    times = [one.time / SECOND for one in sim.trace.notes if one.kind == note and one.time > 4 * SECOND]
+    assert times and times[0] == pytest.approx(due, abs=0.1)
+
+
+def test_a_tied_elimination_is_not_reported_as_a_tied_result():
+    sim = demo("voting", 597234)
+    sim.run(until=5.66)
+    assert current_tally(sim).results_by_rule["irv"].is_tied
+    assert Framer(sim).headline().texts[0] == "“B” wins by plurality, and by every other rule"
+
+
+@pytest.mark.parametrize(
+    ("name", "command", "text"),
+    [
+        ("voting", "crash chair", "no poll opens while the chair is not running"),
+        ("interop", "crash tools", "tools is not running: its callers retry after every timeout"),
+        ("knowledge", "partition a2 | *", "statements cannot cross the partition"),
+    ],
+)
+def test_the_status_line_says_why_nothing_happens(name, command, text):
+    sim = demo(name)
+    sim.run(until=3)
+    sim.apply(command)
+    sim.run(until=8)
+    assert Framer(sim).headline().texts[0].startswith(text)
+
+
+def test_zooming_gives_each_side_its_own_chart():
+    framer = SidesFramer(*demo_sides("delegation", 1))
+    framer.is_zoomed = True
+    framer.frame([])
+    assert [view.title for view in framer.stages(["", ""])] == ["Central: Gantt chart", "Hierarchy: Delegation tree"]
+
+
+@pytest.mark.integration
+async def test_the_title_bar_names_the_keys_that_show_more():
+    async with playing({}, scenario="voting") as (screen, pilot):
+        assert "3 then z shows more" in shown(screen.app) and "copeland" not in shown(screen.app).split("shows more")[1]
+        await press(pilot, "3", "z")
+        assert "shows more" not in shown(screen.app) and "pairwise votes" in shown(screen.app)
