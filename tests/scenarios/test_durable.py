@@ -85,7 +85,7 @@ def figures(sim: Simulation) -> dict[str, Any]:
         return {"raises": True}
     try:
         stage = Framer(sim).stage()
-        seen = [sim.scenario.detail(sim, item.key) for item in compose(stage.parts, 118, 30).items]
+        seen = [sim.scenario.detail(sim, item.key) for item in compose(stage.zoomed().parts, 118, 30).items]
         rows = [sim.scenario.agent_row(sim, agent) for agent in sim.agents]
         told = [(note.agent, note.kind, note.data) for note in sim.trace.notes]
         return {"raises": False, **sim.metrics(), "told": told, "shown": (rows, stage, seen)}

@@ -147,7 +147,7 @@ def test_a_run_is_active_from_the_start(name: str) -> None:
     sim.run(until=10 * sim.scenario.default_speed)
     framer = Framer(sim)
     assert len(framer.narration()) >= 2
-    assert any(getattr(part, "title", "") for part in framer.stage().parts)
+    assert any(getattr(part, "title", "") for part in framer.stage().zoomed().parts)
     assert not broken(sim)
 
 
@@ -227,13 +227,14 @@ def test_the_main_view_fits_any_pane(name: str, size: tuple[int, int]) -> None:
 @each_single
 def test_main_view_items_have_details(name: str) -> None:
     sim = default_run(name)
-    parts = Framer(sim).stage().parts
-    items = compose(parts, 118, 30).items
+    view = Framer(sim).stage()
+    parts = (*view.parts, *view.zoomed_parts)
+    items = compose(view.parts, 118, 30).items[:10] + compose(view.zoomed_parts, 118, 30).items[:10]
     if all(isinstance(part, (Plot, Words)) or (isinstance(part, Matrix) and not part.is_selectable) for part in parts):
         assert not items
         return
     assert items
-    for item in items[:10]:
+    for item in items:
         words = sim.scenario.detail(sim, item.key) or detail_of(sim, item.key)
         assert words is not None, item.key
         assert words.title and words.lines
