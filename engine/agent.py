@@ -10,6 +10,7 @@ from engine.base.errors import CommunicationError, ScenarioError
 from engine.display import AgentDisplay
 from engine.history.describe import kind_of_type
 from engine.messages import Message
+from engine.shared_names import member_in, share_names
 
 if TYPE_CHECKING:
     from engine.base.streams import Stream
@@ -53,7 +54,8 @@ class Agent:
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
-        for old, new in vars(cls).get("renamed_attributes", {}).items():
+        share_names(cls)
+        for old, new in member_in(cls, "renamed_attributes", {}).items():
             compat.add_alias(cls, old, new)
 
     def __init__(self, params: Any = None) -> None:

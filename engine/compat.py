@@ -14,6 +14,7 @@ from importlib.machinery import ModuleSpec
 from typing import TYPE_CHECKING, Any, cast
 
 from engine.base.errors import CommandError
+from engine.shared_names import effective_definition
 
 if TYPE_CHECKING:
     from importlib.abc import Loader
@@ -248,9 +249,6 @@ class DeprecatedScenario:
             if new not in own and isinstance(own.get(old), kind):
                 warn(f"Scenario.{old}", f"Scenario.{new}", stacklevel=3)
                 setattr(cls, new, own[old])
-        for old, new in _RENAMED_METHODS.items():
-            if overrides(cls, old):
-                warn(f"Scenario.{old}()", f"Scenario.{new}()", stacklevel=3)
 
     # An override reaches the methods below through super(). They must not call the new method then, which calls it.
 
@@ -273,6 +271,13 @@ class DeprecatedScenario:
         return ("plain", "") if overrides(type(self), "node_look") else cast("Scenario", self).node_style(sim, agent)
 
 
+def warn_of_renamed_methods(kind: type) -> None:
+    """Warn if the scenario class `kind`, which is being defined, implements a method under its deprecated name."""
+    for old, new in _RENAMED_METHODS.items():
+        if overrides(kind, old):
+            warn(f"Scenario.{old}()", f"Scenario.{new}()", stacklevel=3)
+
+
 def _nearest_definition(kind: type, old: str, new: str) -> Mapping[str, Any]:
     """Return the namespace of the first class in the MRO of `kind` that defines `old` or `new`."""
     return next(vars(base) for base in kind.__mro__ if old in vars(base) or new in vars(base))
@@ -280,10 +285,7 @@ def _nearest_definition(kind: type, old: str, new: str) -> Mapping[str, Any]:
 
 def overrides(kind: type, old: str) -> bool:
     """Return whether the scenario class `kind` implements a method under its deprecated name `old`."""
-    method = getattr(kind, old)
-    if method is vars(DeprecatedScenario)[old] or not callable(method):
-        return False
-    if hasattr(method, "declares"):  # a @command or @metric of that name
+    if effective_definition(kind, old) is vars(DeprecatedScenario)[old]:
         return False
     return old in _nearest_definition(kind, old, _RENAMED_METHODS[old])
 

@@ -341,9 +341,17 @@ def _name_of_method(method: Callable[..., Any]) -> str:
     return name[:-1] if name.endswith("_") and iskeyword(name[:-1]) else name.replace("_", "-")
 
 
-def declared_specs(scenario: type[Any], kind: type[S]) -> Iterator[S]:
-    """Yield the specs of type `kind`, such as `MetricSpec`, that the methods of `scenario` declare, in order."""
-    for name, method in vars(scenario).items():
+def method_named(scenario: object, name: str) -> Any:
+    """Return the method `name` that a declaration of `scenario` refers to, or None.
+
+    It finds a method such as `commands` even though `Scenario` has a member of that name; see `SharedName`.
+    """
+    return getattr(scenario, name, None)
+
+
+def declared_specs(methods: Mapping[str, Any], kind: type[S]) -> Iterator[S]:
+    """Yield the specs of type `kind`, such as `MetricSpec`, that the `methods` of a class declare, in order."""
+    for name, method in methods.items():
         spec = getattr(method, _DECLARED, None)
         if isinstance(spec, kind):
             yield spec if getattr(spec, "name", "") else replace(spec, name=name)

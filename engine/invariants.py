@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 
 from engine.base.duration import format_duration
-from engine.declarations import InvariantSpec, NoteFilter
+from engine.declarations import InvariantSpec, NoteFilter, method_named
 from engine.history.trace import Noted
 from engine.runtime.events import Event
 from engine.runtime.failures import SCENARIO_ERRORS, format_error
@@ -72,7 +72,7 @@ class Invariants:
         self.unpromised: dict[str, str] = {}
         self.reached: dict[str, int] = {}  # `sometimes` invariant → index of the event that satisfied it
         self._checks = [
-            _Check(spec, getattr(sim.scenario, spec.method), self.memory[spec.name])
+            _Check(spec, method_named(sim.scenario, spec.method), self.memory[spec.name])
             for spec in sim.scenario.invariants
             if spec.kind != "liveness" and spec.guarantee is None
         ]
@@ -203,7 +203,7 @@ class Invariants:
             return {"name": spec.name, "kind": spec.kind, "holds": holds, "detail": detail}
         if spec.kind == "liveness":
             try:
-                detail = _as_detail(getattr(self._sim.scenario, spec.method)(self._sim))
+                detail = _as_detail(method_named(self._sim.scenario, spec.method)(self._sim))
             except SCENARIO_ERRORS as error:
                 detail = _exception_detail(error)
         elif spec.kind == "sometimes" and spec.name not in self.reached and spec.name not in self.broken:

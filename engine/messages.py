@@ -8,6 +8,7 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from engine.display import MessageDisplay
+from engine.shared_names import share_names
 
 M = TypeVar("M", bound="Message")
 
@@ -18,6 +19,10 @@ class Message(Struct, frozen=True):
 
     display: ClassVar[MessageDisplay]
     """The label, the fields and the receiver's rule. Without it, the screen shows the class name and all fields."""
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        share_names(cls)
 
     def but(self: M, **changes: Any) -> M:
         """Return a copy of the message with the fields in `changes` replaced."""

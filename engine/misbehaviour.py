@@ -9,6 +9,7 @@ from msgspec import Struct
 
 from engine.history.describe import help_of, kind_of_type
 from engine.runtime.events import Kind
+from engine.shared_names import share_names
 
 if TYPE_CHECKING:
     from engine.agent import Agent
@@ -52,6 +53,10 @@ class Misbehaviour(Struct):
     breaks: tuple[str, ...] | None = None
     role: str = ""
     shows_with: str = ""
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        share_names(cls)
 
     def __post_init__(self) -> None:
         self.name = self.name or kind_of_type(type(self))

@@ -12,6 +12,7 @@ from msgspec.structs import asdict
 from engine import compat
 from engine.base.errors import ScenarioError
 from engine.history.describe import kind_of_type
+from engine.shared_names import sharing_names
 from engine.views.tone import Tone
 
 ENGINE_NOTE_KINDS = frozenset(
@@ -67,7 +68,8 @@ class Note(Struct, frozen=True):
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
-        compat.link_aliases(cls, compat.NOTE_ALIASES)
+        with sharing_names(cls, compat.NOTE_ALIASES):
+            compat.link_aliases(cls, compat.NOTE_ALIASES)
         if kind_of_type(cls) in ENGINE_NOTE_KINDS:
             raise ScenarioError(f"the note name {cls.__name__} is reserved by the engine; rename the class")
 

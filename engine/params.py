@@ -25,6 +25,7 @@ from engine.base.errors import ParameterError, abbreviate
 from engine.base.numbers import read_float, read_integer, read_number
 from engine.base.separators import ambiguity_advice, is_ambiguous, normalize_number
 from engine.ignored_params import Ignored
+from engine.shared_names import share_names
 
 P = TypeVar("P", bound=Struct)
 
@@ -61,6 +62,10 @@ class NetworkParams(Struct, frozen=True, kw_only=True):
 
     renamed_params: ClassVar[Mapping[str, str]] = {}
     """The current name of each parameter that was renamed, by its old name. Both names are accepted."""
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        share_names(cls)
 
     @property
     def degree(self) -> int:

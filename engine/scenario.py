@@ -21,11 +21,14 @@ from engine.declarations import (
     Title,
     declared_specs,
     is_declared,
+    method_named,
 )
 from engine.misbehaviour import Misbehaviour
 from engine.notes import Note
 from engine.params import NetworkParams, SwarmParams
 from engine.partitions import ProposedPartition, split_by_role
+from engine.scenario_names import share_meaningless_declarations
+from engine.shared_names import share_instance_attribute, sharing_names
 from engine.theory import Theory
 from engine.views.main_view import MessageKind, StageView, Words
 from engine.views.panes import AgentRow, Column, Headline, KeyEvent, MetricView, NarrationLine, News
@@ -114,22 +117,17 @@ class Scenario(compat.DeprecatedScenario):
         self._requested_params = self.params  # for warnings; a subclass may replace `params` with derived values
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
-        """Add the declarations of decorated methods to those that the class lists or inherits."""
         super().__init_subclass__(**kwargs)
-        compat.link_aliases(cls, compat.SCENARIO_ALIASES)
-        cls.metrics = _merge_declarations(cls.metrics, declared_specs(cls, MetricSpec))
-        if cls.foremost:
-            cls.metrics = tuple(sorted(cls.metrics, key=lambda one: one.name not in cls.foremost))
-        cls.live_metrics = _merge_declarations(cls.live_metrics, declared_specs(cls, LiveMetricSpec))
-        cls.invariants = _merge_declarations(cls.invariants, declared_specs(cls, InvariantSpec))
-        cls.commands = _merge_declarations(cls.commands, declared_specs(cls, CommandSpec))
-        if counted := dict.fromkeys([one.counts for one in cls.metrics if isinstance(one, MetricSpec) and one.counts]):
-            cls.observers = _merge_declarations(cls.observers, iter([ObserverSpec("_count_note", "|".join(counted))]))
-        cls.observers = _merge_declarations(cls.observers, declared_specs(cls, ObserverSpec))
-        cls.description = vars(cls).get("description") or " ".join((cls.__doc__ or "").split()) or cls.description
-        cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.description, maxsplit=1)[0]
-        if cls.Params is NetworkParams and any(role.count == "agents" for role in cls.roles):
-            cls.Params = SwarmParams
+        methods = dict(vars(cls))
+        with sharing_names(cls, compat.SCENARIO_ALIASES, is_declared):
+            compat.link_aliases(cls, compat.SCENARIO_ALIASES)
+            _complete_declarations(cls, methods)
+        share_meaningless_declarations(cls)
+        compat.warn_of_renamed_methods(cls)
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        share_instance_attribute(self, Scenario, name, value)
+        super().__setattr__(name, value)
 
     @staticmethod
     def has_enough_agents(params: Any) -> bool:
@@ -198,7 +196,7 @@ class Scenario(compat.DeprecatedScenario):
 
     def run_command(self, sim: Simulation, name: str, args: Sequence[Any]) -> None:
         """Execute the scenario's command `name`. In `args`, agents are ids and durations are microseconds."""
-        method = getattr(self, f"{name}_" if iskeyword(name) else name.replace("-", "_"), None)
+        method = method_named(self, f"{name}_" if iskeyword(name) else name.replace("-", "_"))
         if is_declared(method):
             method(sim, *args)
         elif compat.overrides(type(self), "perform"):
@@ -214,9 +212,8 @@ class Scenario(compat.DeprecatedScenario):
 
     def finished(self, sim: Simulation) -> str:
         """Return why the run is over, or an empty string while it continues."""
-        if not self.goal or any(getattr(self, one.method)(sim) for one in self.invariants if one.kind == "liveness"):
-            return ""
-        return self.goal
+        pending = (method_named(self, one.method)(sim) for one in self.invariants if one.kind == "liveness")
+        return "" if not self.goal or any(pending) else self.goal
 
     @property
     def is_endless(self) -> bool:
@@ -251,12 +248,12 @@ class Scenario(compat.DeprecatedScenario):
 
     def measure(self, sim: Simulation) -> dict[str, Any]:
         """Return the value of each of `metrics` by name; None if a metric has no value yet."""
-        methods = {spec.name: getattr(self, spec.name, None) for spec in self.metrics}
+        methods = {spec.name: method_named(self, spec.name) for spec in self.metrics}
         return {name: method(sim) for name, method in methods.items() if is_declared(method)}
 
     def measure_live(self, sim: Simulation) -> dict[str, float | None]:
         """Return the value of each of `live_metrics`, by name."""
-        return {spec.name: getattr(self, spec.name)(sim) for spec in self.live_metrics}
+        return {spec.name: method_named(self, spec.name)(sim) for spec in self.live_metrics}
 
     def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         """Return lists of records that `run` prints besides the metrics. Each name becomes a key of `--json`."""
@@ -377,7 +374,7 @@ class LazyMetrics(Mapping[str, Any]):
         self._sim = sim
 
     def __getitem__(self, name: str) -> Any:
-        method = getattr(self._sim.scenario, name, None)
+        method = method_named(self._sim.scenario, name)
         return method(self._sim) if is_declared(method) else self._sim.scenario.measure(self._sim)[name]
 
     def __iter__(self) -> Iterator[str]:
@@ -385,6 +382,23 @@ class LazyMetrics(Mapping[str, Any]):
 
     def __len__(self) -> int:
         return len(self._sim.scenario.metrics)
+
+
+def _complete_declarations(cls: type[Scenario], methods: Mapping[str, Any]) -> None:
+    """Add the declarations of the decorated `methods` to those that `cls` lists or inherits, and fill in defaults."""
+    cls.metrics = _merge_declarations(cls.metrics, declared_specs(methods, MetricSpec))
+    if cls.foremost:
+        cls.metrics = tuple(sorted(cls.metrics, key=lambda one: one.name not in cls.foremost))
+    cls.live_metrics = _merge_declarations(cls.live_metrics, declared_specs(methods, LiveMetricSpec))
+    cls.invariants = _merge_declarations(cls.invariants, declared_specs(methods, InvariantSpec))
+    cls.commands = _merge_declarations(cls.commands, declared_specs(methods, CommandSpec))
+    if counted := dict.fromkeys([one.counts for one in cls.metrics if isinstance(one, MetricSpec) and one.counts]):
+        cls.observers = _merge_declarations(cls.observers, iter([ObserverSpec("_count_note", "|".join(counted))]))
+    cls.observers = _merge_declarations(cls.observers, declared_specs(methods, ObserverSpec))
+    cls.description = vars(cls).get("description") or " ".join((cls.__doc__ or "").split()) or cls.description
+    cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.description, maxsplit=1)[0]
+    if cls.Params is NetworkParams and any(role.count == "agents" for role in cls.roles):
+        cls.Params = SwarmParams
 
 
 def _merge_declarations(before: tuple[S, ...], declared: Iterator[S]) -> tuple[S, ...]:

@@ -19,6 +19,7 @@ from engine.checkers.operations import Operations
 from engine.commands.paired_runs import PairedRuns
 from engine.commands.values import Latency
 from engine.commands.vocabulary import Command, ScenarioCommand, ScheduledCommand
+from engine.declarations import method_named
 from engine.history.attachments import Attachments
 from engine.history.call_log import CallLog
 from engine.history.checkpoints import Checkpoint as Checkpoint
@@ -53,6 +54,7 @@ from engine.validation import (
     check_metrics,
     check_population,
     check_scenario,
+    declaration_warnings,
     describe_scenario_error,
     errors_attributed_to,
 )
@@ -155,9 +157,9 @@ class Simulation(compat.DeprecatedSimulation):
         self.message_observers: dict[type, list[Callable[..., None]]] = {}
         for spec in scenario.observers:
             for kind in filter(None, spec.on.split("|")):
-                self._note_observers.setdefault(kind, []).append((spec.name, getattr(scenario, spec.name)))
+                self._note_observers.setdefault(kind, []).append((spec.name, method_named(scenario, spec.name)))
             for message in spec.sent:
-                self.message_observers.setdefault(message, []).append(getattr(scenario, spec.name))
+                self.message_observers.setdefault(message, []).append(method_named(scenario, spec.name))
 
         self._until: int | None = None
         self._events_until = NEVER
@@ -306,12 +308,14 @@ class Simulation(compat.DeprecatedSimulation):
 
     @property
     def parameter_warnings(self) -> Sequence[str]:
-        """The `input_warnings`, then one warning for each parameter that is set and has no effect on this run."""
+        """The warnings about declarations, the `input_warnings`, and one for each parameter that has no effect."""
         if self.twins:  # the parameters of a side are derived, not set by the user
             return self.input_warnings
         requested = getattr(self.scenario, "_requested_params", self.params)
         commands = [*self.user_commands, *map(str, self.pending)]
-        return (*self.input_warnings, *ignored_warnings(requested, self.scenario.presets.values(), commands))
+        ignored = ignored_warnings(requested, self.scenario.presets.values(), commands)
+        declared = declaration_warnings(type(self.scenario), dict.fromkeys(map(type, self.agents)))
+        return (*declared, *self.input_warnings, *ignored)
 
     @property
     def over(self) -> str:
@@ -530,7 +534,7 @@ class Simulation(compat.DeprecatedSimulation):
     def _end_reason(self) -> str:
         """Return the result of the scenario's `finished`. Raise FinishedCheckError if that method fails."""
         try:
-            reason = getattr(self.scenario, self._end_method)(self)
+            reason = self.scenario.over(self) if self._end_method == "over" else self.scenario.finished(self)
             if reason and not isinstance(reason, str):
                 raise TypeError(f"it must return why the run is over, or an empty string, not {reason!r:.60}")
         except SCENARIO_ERRORS as error:

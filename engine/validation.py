@@ -19,14 +19,15 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 from msgspec.structs import fields
 
-from engine import compat
 from engine.agent import ENGINE_ATTRIBUTES, Agent
 from engine.base.errors import CommandError, ParameterError, ScenarioError, SwarmscopeError
 from engine.base.streams import Stream
 from engine.commands.selection import suggest
-from engine.compliance.declaration import ProtocolSpec
+from engine.declarations import method_named
 from engine.params import NetworkParams, read_params, specs
 from engine.runtime.failures import SCENARIO_ERRORS, format_error
+from engine.scenario_names import share_unknown_roles
+from engine.shared_names import member_in, original_members, shared_name_warnings
 from engine.tampering import misbehaviour_of
 from engine.tutorials import Question, Step
 
@@ -34,8 +35,11 @@ if TYPE_CHECKING:
     from engine.scenario import Scenario
 
 HANDLERS = frozenset(name for name in vars(Agent) if name.startswith("on_"))
-RESERVED = ENGINE_ATTRIBUTES | HANDLERS | {"durable", "shown_as", "state"}
-"""The attribute names that an agent must not use, because the engine sets or calls them."""
+RESERVED = ENGINE_ATTRIBUTES | (original_members(Agent) - {"mode"})
+"""The attribute names that an agent must not use, because the engine sets or calls them.
+
+The engine reads the later members of `Agent` from the class, so an agent may have attributes with their names.
+"""
 
 LOOKS = ("", "agents", "messages", "stage", "metrics", "story")
 """The panes that a tutorial step can point to."""
@@ -73,9 +77,12 @@ def check_population(scenario: Scenario) -> list[tuple[str, str]]:
             f"{scenario.name}: population() must return pairs such as ('node-1', 'node'), not {result!r:.80}"
         )
     if not pairs:
-        raise ScenarioError(f"{scenario.name}: population() is empty; a run needs at least one agent")
+        problem = f"{scenario.name}: population() is empty; a run needs at least one agent"
+        raise ScenarioError(". ".join([problem, *shared_name_warnings(type(scenario))]))
     for name, role in pairs:
         check_name(scenario, name, role)
+    if not scenario.roles:  # only a run shows which roles there are
+        share_unknown_roles(type(scenario), {role for _, role in pairs})
     return [(name, role) for name, role in pairs]
 
 
@@ -171,7 +178,7 @@ def check_engine_attributes(scenario: Scenario, agent: Agent, id: int, name: str
         _check_attributes(scenario, agent, ["mode"])
 
 
-_ENGINE_METHODS = sorted(HANDLERS | {"state"})
+_ENGINE_METHODS = sorted((HANDLERS & RESERVED) | {"state"})
 
 
 @cache
@@ -210,7 +217,7 @@ def check_agent_class(kind: type[Agent], harmless: Collection[str] = ()) -> None
                     f"{base.__name__} defines {name!r}, which the engine sets or calls for every agent; "
                     f"call it something else, such as own_{name}"
                 )
-            if name in HANDLERS and not callable(own[name]):
+            if name in HANDLERS & RESERVED and not callable(own[name]):
                 raise ScenarioError(f"{base.__name__}.{name} is {own[name]!r:.40}; it must be a method")
         if any(not slot.startswith("__") for slot in _declared_slots(own)):
             raise ScenarioError(f"{base.__name__} has __slots__, which checkpoints do not see; leave them out")
@@ -283,8 +290,6 @@ def check_scenario(kind: type[Scenario]) -> None:
             raise ScenarioError(f"{name}: the parameter {field.name!r} has no default; every parameter needs one")
     if not (isinstance(kind.horizon, (int, float)) and 0 < kind.horizon < float("inf")):
         raise ScenarioError(f"{name}: horizon is {kind.horizon!r}; it must be a number of seconds above 0")
-    if not (isinstance(kind.rate_window, (int, float)) and 0 < kind.rate_window < float("inf")):
-        raise ScenarioError(f"{name}: rate_window is {kind.rate_window!r}; it must be a number of seconds above 0")
     for what, declarations in _declarations_of(kind).items():
         _check_names(name, what, declarations)
     for spec in kind.invariants:
@@ -292,20 +297,17 @@ def check_scenario(kind: type[Scenario]) -> None:
             raise ScenarioError(
                 f"{name}: the invariant {spec.name!r} is of the kind {spec.kind!r}, not safety, liveness or sometimes"
             )
-        if spec.guarantee is None and not callable(getattr(kind, spec.method, None)):
+        if spec.guarantee is None and not callable(method_named(kind, spec.method)):
             raise ScenarioError(
                 f"{name}: the invariant {spec.name!r} is checked by {spec.method!r}, which is not a method"
             )
-    if kind.goal and not compat.overrides(kind, "over") and all(spec.kind != "liveness" for spec in kind.invariants):
-        raise ScenarioError(f"{name}: goal needs at least one @liveness invariant")
     invariants = [spec.name for spec in kind.invariants]
     for one in kind.misbehaviours:
         if kind.roles and not any(one.is_for(role.kind) for role in kind.roles):
             roles = ", ".join([role.name for role in kind.roles])
             raise ScenarioError(f"{name}: {one.name} is for the role {one.role!r}, and its roles are {roles}")
         for broken in one.breaks or ():
-            if broken not in invariants:
-                hint = suggest(broken, invariants) or "; name one of its invariants"
+            if broken not in invariants and (hint := suggest(broken, invariants)):  # else see `declaration_warnings`
                 raise ScenarioError(
                     f"{name}: {one.name} is declared to break {broken!r}, which is not an invariant{hint}"
                 )
@@ -315,11 +317,25 @@ def check_scenario(kind: type[Scenario]) -> None:
     _VALID_CLASSES.add(kind)
 
 
+def declaration_warnings(kind: type[Scenario], agents: Iterable[type[Agent]] = ()) -> list[str]:
+    """Return a warning for each definition that Swarmscope ignores in the scenario `kind` and the classes it uses.
+
+    `agents` adds the agent classes that `roles` does not name.
+    """
+    classes = [kind, kind.Params, *(role.kind for role in kind.roles), *agents, *map(type, kind.misbehaviours)]
+    warnings = [warning for one in dict.fromkeys(classes) for warning in shared_name_warnings(one)]
+    invariants = [spec.name for spec in kind.invariants]
+    return warnings + [
+        f"{one.name} is declared to break {broken!r}, which is not an invariant; name one of the scenario's invariants"
+        for one in kind.misbehaviours
+        for broken in one.breaks or ()
+        if broken not in invariants and len(kind.side_labels) == 1
+    ]
+
+
 def _check_protocol(kind: type[Scenario]) -> None:
     """Raise ScenarioError if the scenario's `protocol_spec` or `switchable` is invalid."""
-    protocol: object = kind.protocol_spec
-    if protocol is not None and not isinstance(protocol, ProtocolSpec):
-        raise ScenarioError(f"{kind.name}: protocol_spec is {protocol!r:.60}; it must be a ProtocolSpec")
+    protocol = kind.protocol_spec
     # An inherited protocol may name roles that a subclass leaves out.
     if protocol is not None and kind.roles and "protocol_spec" in vars(kind):
         roles = [role.name for role in kind.roles]
@@ -328,7 +344,7 @@ def _check_protocol(kind: type[Scenario]) -> None:
                 raise ScenarioError(
                     f"{kind.name}: the protocol names the role {role!r}; the roles are {', '.join(roles)}"
                 )
-    for parameter in vars(kind).get("switchable", ()):
+    for parameter in member_in(kind, "switchable", ()):
         if all(spec.name != parameter for spec in specs(kind.Params)):
             raise ScenarioError(f"{kind.name}: switchable names {parameter!r}, which is not a parameter")
 
@@ -382,12 +398,7 @@ def _is_metric_value(value: object) -> bool:
 
 def check_presets(kind: type[Scenario]) -> None:
     """Raise ScenarioError unless `presets` maps names to valid parameter values."""
-    example = 'presets = {"demo": {"latency": 0.2}}'
-    if not isinstance(kind.presets, Mapping):
-        raise ScenarioError(f"{kind.name}: presets is {kind.presets!r:.60}; write a dict such as {example}")
     for name, values in kind.presets.items():
-        if not isinstance(name, str) or not isinstance(values, Mapping):
-            raise ScenarioError(f"{kind.name}: the preset {name!r:.60} is not a named dict of values; write {example}")
         try:
             read_params(kind.Params, values, kind.name)
         except ParameterError as error:

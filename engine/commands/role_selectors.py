@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from engine.agent import ENGINE_ATTRIBUTES, Agent
 from engine.base.errors import CommandError
 from engine.commands.selection import suggest
+from engine.shared_names import member_in
 from engine.validation import errors_attributed_to
 from engine.views.tone import Health
 
@@ -66,7 +67,7 @@ def is_selectable_attribute(sim: Simulation, name: str) -> bool:
     if name in known:
         return True
     classes = {base for agent in sim.agents for base in type(agent).__mro__}
-    return any(vars(kind).get("renamed_attributes", {}).get(name) in known for kind in classes)
+    return any(member_in(kind, "renamed_attributes", {}).get(name) in known for kind in classes)
 
 
 def attribute_values(sim: Simulation, attribute: str) -> list[str]:

@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
-
-from msgspec import ValidationError, convert
 
 from engine.base.errors import ParameterError, ScenarioError
 from engine.commands.selection import suggest
@@ -13,24 +10,9 @@ from engine.hunt.faults import KINDS
 from engine.params import find_spec
 from engine.scenario import Scenario
 
-_TYPES_AND_EXAMPLES: dict[str, tuple[Any, object]] = {
-    "unsafe": (tuple[str, ...], ("leave",)),
-    "hunt_variations": (tuple[str, ...], ("batch=1,4",)),
-    "hunt_roles": (tuple[str, ...], ("replica",)),
-    "hunt_params": (dict[str, Any], {"agents": 5}),
-    "max_byzantine": (dict[str, int | str], {"replica": 1}),
-}
-
 
 def check_declarations(scenario: type[Scenario]) -> None:
-    """Raise ScenarioError or ParameterError if a declaration has the wrong type or uses an unknown name."""
-    for name, (expected_type, example) in _TYPES_AND_EXAMPLES.items():
-        declared = getattr(scenario, name)
-        try:
-            convert(declared, expected_type)
-        except ValidationError:
-            hint = f"write it as in {name} = {example}"
-            raise ScenarioError(f"{scenario.name}: {name} is {declared!r:.40}; {hint}") from None
+    """Raise ScenarioError or ParameterError if a declaration uses an unknown name."""
     for word in " ".join(scenario.unsafe).split():
         if "=" not in word:
             check_name(word, fault_names(scenario), f"{scenario.name}: unsafe has the unknown fault kind")

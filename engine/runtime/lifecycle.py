@@ -374,7 +374,7 @@ class Lifecycle:
     def _restore_engine_attributes(self, agent: int) -> None:
         """Restore the attributes that the engine owns, in case the agent's code overwrote them."""
         own = vars(self._sim.agents[agent])
-        for name in HANDLERS:
+        for name in HANDLERS & RESERVED:
             own.pop(name, None)
         own["ctx"], own["rng"] = self.contexts[agent], self.streams[agent]
         own["id"], own["name"], own["role"] = agent, self._sim.names[agent], self.roles[agent]

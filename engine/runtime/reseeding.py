@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copyreg
 from collections.abc import Iterable
+from functools import partial
 from io import BytesIO
 from pickle import HIGHEST_PROTOCOL, Pickler
 from typing import TYPE_CHECKING, Any
@@ -22,7 +23,7 @@ def reseed(sim: Simulation, number: int) -> None:
     for stream in _agent_streams(sim.agents):
         stream.reseed(sim.stream_seed)
     for agent in sim.alive():
-        sim.guarded(agent.id, agent.on_reseed)
+        sim.guarded(agent.id, partial(type(agent).on_reseed, agent))  # an agent may have data of that name
 
 
 def set_stream_seed(sim: Simulation, seed: int) -> None:

@@ -21,6 +21,7 @@ from engine.notes import agent_id_fields
 from engine.params import NetworkParams
 from engine.protocols.quorums import Votes
 from engine.runtime.failures import SCENARIO_ERRORS
+from engine.shared_names import member_in
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -212,7 +213,7 @@ def attribute_formats(kind: Any) -> dict[str, str]:
     """Return the format of each attribute name, from the `shown_as` of the class `kind` and its bases."""
     formats: dict[str, str] = {}
     for base in reversed(kind.__mro__):
-        for format, names in vars(base).get("shown_as", {}).items():
+        for format, names in member_in(base, "shown_as", {}).items():
             formats |= dict.fromkeys(names.split(), format)
     return formats
 

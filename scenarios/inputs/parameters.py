@@ -13,6 +13,7 @@ from engine.ignored_params import UNUSED_TOPOLOGY, changed_by_user, ignored_warn
 from engine.params import NetworkParams, all_file_parameters, find_spec, named_values, read_params
 from engine.topology.from_file import read_graph
 from engine.topology.placement import scenario_params
+from engine.validation import declaration_warnings
 from scenarios.inputs.text import user_path
 
 if TYPE_CHECKING:
@@ -76,7 +77,7 @@ def setup_warnings(
     only if that is so in every run that sets it.
     """
     script = [str(getattr(command, "command", command)) for command in commands]
-    about_inputs: list[str] = []
+    about_inputs = declaration_warnings(kind)
     ignored: dict[str, str] = {}
     effective: set[str] = set()
     for point in points:

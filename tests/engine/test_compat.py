@@ -114,10 +114,19 @@ def test_a_renamed_scenario_attribute_works_in_both_directions(old, new, value):
         assert getattr(type("New", (Pair,), {new: value}), old) == value
 
 
+ALIASED_VALUES = {
+    "hunt_params": {"loss": 0.1},
+    "hunt_variations": ("loss=0,0.1",),
+    "key_event_labels": {"won": "victory"},
+    "max_byzantine": {"agent": 1},
+    "numbered_per_role": True,
+}
+
+
 @pytest.mark.filterwarnings("error::DeprecationWarning")
 @pytest.mark.parametrize(("old", "new"), compat.SCENARIO_ALIASES.items())
 def test_a_scenario_alias_can_be_set_and_read_under_either_name(old, new):
-    value = (lambda self, sim, note: None) if callable(getattr(Scenario, new)) else {"agent": 1}
+    value = (lambda self, sim, note: None) if callable(getattr(Scenario, new)) else ALIASED_VALUES[new]
     assert getattr(Scenario, old) is getattr(Scenario, new)
     assert getattr(type("Old", (Pair,), {old: value}), new) is value
     assert getattr(type("Mixed", (type("Mixin", (), {old: value}), Pair), {}), new) is value

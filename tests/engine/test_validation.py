@@ -62,7 +62,7 @@ def setting(name: str, value: Any = "mine") -> type[Agent]:
 ALL_RESERVED = [
     "id", "name", "role", "rng", "ctx", "mode", "state", "durable", "on_start", "on_message", "on_timer", "on_crash",
     "on_restart", "on_misbehave", "on_request", "on_reply", "on_no_reply", "on_acknowledged", "on_unacknowledged",
-    "on_topic", "on_reseed",
+    "on_topic",
 ]  # fmt: skip
 
 

@@ -152,16 +152,12 @@ def rewrite(file: str, old: str, new: str) -> None:
 @pytest.mark.parametrize(
     ("line", "message"),
     [
-        ('unsafe = ("leave")', "unsafe is 'leave'; write it as in unsafe = ('leave',)"),
-        ("hunt_variations = None", "hunt_variations is None"),
-        ("hunt_params = 3", "hunt_params is 3"),
-        ("max_byzantine = 1", "max_byzantine is 1"),
         ('unsafe = ("crsh",)', "unsafe has the unknown fault kind 'crsh'; did you mean 'crash'?"),
-        ('max_byzantine = {"db": 1}', "max_byzantine has the unknown role 'db'; choose from coordinator, participant"),
+        ('max_byzantine = {"participants": 1}', "the unknown role 'participants'; did you mean 'participant'?"),
         ('liars = {"participant": "f"}', "has no parameter 'f'"),
         ('max_byzantine = {"participant": "f"}', "max_byzantine is invalid: "),
-        ('hunt_params = {"size": 3}', "hunt_params is invalid: "),
-        ('varied = ("size=1,2",)', "hunt_variations is invalid: "),
+        ('hunt_params = {"transaction": 3}', "hunt_params is invalid: "),
+        ('varied = ("transaction=1,2",)', "hunt_variations is invalid: "),
         ('unsafe = ("crash size=1",)', "unsafe is invalid: "),
     ],
 )
@@ -172,9 +168,19 @@ def test_an_invalid_declaration_is_rejected(
     assert message in refused(capsys, "hunt", faulty, "--budget", "1", "--jobs", "1")
 
 
-def test_a_title_that_is_only_a_name_is_rejected(capsys: pytest.CaptureFixture[str], faulty: str) -> None:
-    rewrite(faulty, "    titles = (", '    titles = ("leader",')
-    assert "'leader' is not a valid title; write Title(name, help, holds)" in refused(capsys, "hunt", faulty)
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ('unsafe = ("leave")', ".unsafe: it must be tuple[str, ...], not 'leave'"),
+        ("hunt_variations = None", ".hunt_variations: it must be tuple[str, ...], not None"),
+        ("hunt_params = 3", ".hunt_params: it must be Mapping[str, Any], not 3"),
+        ('max_byzantine = {"db": 1}', ".max_byzantine: it must name roles, and 'db' is not one"),
+    ],
+)
+def test_an_attribute_that_may_be_the_authors_own_gives_a_warning(capsys, faulty, line, message):
+    rewrite(faulty, 'hunt_params = {"transactions": 6}', line)
+    assert main(["hunt", faulty, "--budget", "1", "--jobs", "1"]) != 2
+    assert message in capsys.readouterr().err
 
 
 def test_a_title_that_raises_an_exception_causes_a_warning(faulty: str) -> None:

@@ -10,6 +10,7 @@ from app.commandline.completion import preset_completions
 from app.sweeps.report import PlayCommand
 from engine.base.errors import ParameterError
 from engine.sweep.plan import Job
+from scenarios.launch import launch
 from tests.support.cli import refused, told
 from tests.support.examples import RELAY
 
@@ -119,13 +120,14 @@ def test_presets_are_completed(mine, monkeypatch):
     assert [item.value for item in preset_completions("s")] == ["slow"]
 
 
-@pytest.mark.parametrize(
-    ("declared", "error"),
-    [
-        ('("demo",)', "presets is ('demo',); write a dict"),
-        ('{"agents": 6}', "the preset 'agents' is not a named dict of values"),
-        ('{"demo": {"agens": 6}}', "the preset 'demo': relay has no parameter 'agens'; did you mean agents?"),
-    ],
-)
-def test_an_invalid_preset_is_reported_when_the_file_is_loaded(capsys, write, declared, error):
-    assert error in refused(capsys, "describe", write("wrong.py", with_presets(f"    presets = {declared}\n")))
+def test_an_invalid_preset_is_reported_when_the_file_is_loaded(capsys, write):
+    path = write("wrong.py", with_presets('    presets = {"demo": {"agens": 6}}\n'))
+    assert "the preset 'demo': relay has no parameter 'agens'; did you mean agents?" in refused(
+        capsys, "describe", path
+    )
+
+
+@pytest.mark.parametrize("declared", ['("demo",)', '{"agents": 6}'])
+def test_presets_of_another_type_give_a_warning(write, declared):
+    sim = launch(write("own.py", with_presets(f"    presets = {declared}\n")), {}, 0)
+    assert ".presets: it must be Mapping[str, Mapping[str, Any]], not " in sim.warnings[0]

@@ -57,9 +57,8 @@ def test_an_invalid_rule_is_refused(declare: Callable[[], object], error: str) -
 @pytest.mark.parametrize(
     ("members", "error"),
     [
-        ({"protocol_spec": "store"}, "it must be a ProtocolSpec"),
         ({"protocol_spec": ProtocolSpec("x", Sends("clint", "server", Get))}, "the roles are client, server"),
-        ({"switchable": ("speed",)}, "which is not a parameter"),
+        ({"switchable": ("latncy",)}, "which is not a parameter"),
     ],
 )
 def test_an_invalid_scenario_is_refused(members: dict[str, object], error: str) -> None:

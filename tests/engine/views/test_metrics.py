@@ -2,7 +2,6 @@
 
 import pytest
 
-from engine.base.errors import ScenarioError
 from engine.declarations import live_metric
 from engine.views.metrics import metric_views
 from scenarios.launch import launch
@@ -104,5 +103,4 @@ def test_an_invalid_rate_window_is_reported():
     class Mine(ProofOfWork):
         rate_window = "10s"
 
-    with pytest.raises(ScenarioError, match="rate_window is '10s'; it must be a number of seconds above 0"):
-        launch(Mine, {}, 1)
+    assert "ignores Mine.rate_window: it must be float, not '10s'" in launch(Mine, {}, 1).warnings[0]

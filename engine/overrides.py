@@ -1,0 +1,183 @@
+"""Decides whether a definition in a user's class has the form of the base class's member with the same name.
+
+The form comes from the member's annotation or signature, so a new member needs no entry here.
+"""
+
+from __future__ import annotations
+
+import ast
+import dis
+import inspect
+import sys
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
+from functools import cache
+from numbers import Real
+from types import CodeType, MemberDescriptorType
+from typing import Any
+
+from msgspec import Struct
+
+_READS = ("LOAD_ATTR", "LOAD_METHOD")
+_SERIES = ("tuple", "frozenset", "Collection", "Iterable", "Sequence")
+
+_ACCEPTED: dict[str, type | tuple[type, ...]] = {
+    "Any": object,
+    "Hashable": Hashable,
+    "None": type(None),
+    "Self": Struct,
+    "bool": (int, type(None)),
+    "bytes": (bytes, bytearray),
+    "dict": Mapping,
+    "float": Real,
+    "int": Real,
+    "Mapping": Mapping,
+    "str": (str, type(None)),
+}
+"""The types that work where an annotation has each of these names."""
+
+
+class Member(Struct, frozen=True):
+    """An attribute, property or method of the base class `owner`. `annotation` is the type of its value or result."""
+
+    owner: type
+    name: str
+    annotation: str
+
+    @property
+    def default(self) -> Any:
+        """The base class's own definition."""
+        return vars(self.owner)[self.name]
+
+    @property
+    def is_method(self) -> bool:
+        """Whether it is a method of any kind."""
+        return function_of(self.default) is not None
+
+    def accepts(self, value: object) -> bool:
+        """Return whether `value` works as the member's value or result. A list works as a tuple, for example."""
+        return _matches(value, _parse(self.annotation), vars(sys.modules[self.owner.__module__]))
+
+    def mismatch(self, definition: object, kind: type) -> str:
+        """Return why `definition`, in the class `kind`, does not override this member; empty if it does."""
+        if self.is_method:
+            return self._method_mismatch(definition, kind)
+        if isinstance(self.default, property) and isinstance(definition, MemberDescriptorType):
+            return "it must be a property, not a field"
+        if is_computed(definition) or self.accepts(definition):
+            return ""
+        return self.type_mismatch(definition)
+
+    def type_mismatch(self, value: object) -> str:
+        """Return the reason for a `value` that the member does not accept."""
+        found = "a method" if function_of(value) else f"{value!r:.40}"
+        return f"it must {'return' if self.is_method else 'be'} {self.annotation}, not {found}"
+
+    def _method_mismatch(self, definition: object, kind: type) -> str:
+        expected = _parameters(self.default)
+        names = [one.name for one in expected]
+        reason = f"it must be a method {self.name}({', '.join(['self', *names])})"
+        if function_of(definition) is None:
+            return "" if callable(definition) and not isinstance(definition, type) else reason
+        found = _parameters(definition)
+        try:
+            inspect.Signature(found).bind(*names)
+        except TypeError:
+            return reason
+        # A method that the class calls itself, with an agent in place of the run for example, is a helper.
+        if names and found[0].kind is not found[0].VAR_POSITIONAL and is_used_by_class(self.name, kind):
+            return "" if names[0].startswith(found[0].name.strip("_")[:3]) else reason
+        return ""
+
+
+def members_of(owner: type) -> Iterator[Member]:
+    """Yield the members that the class `owner` itself defines, except special ones such as `__init__`."""
+    annotations = inspect.get_annotations(owner)
+    for name, default in vars(owner).items():
+        if not name.startswith("__"):
+            function = default.fget if isinstance(default, property) else function_of(default)
+            annotation = function.__annotations__.get("return") if function else annotations.get(name)
+            if annotation and annotation.startswith("ClassVar["):
+                annotation = annotation.removeprefix("ClassVar[").removesuffix("]")
+            yield Member(owner, name, annotation or "Any")
+
+
+def function_of(definition: object) -> Callable[..., Any] | None:
+    """Return the function behind a method, a class method or a static method; None for any other `definition`."""
+    function = definition.__func__ if isinstance(definition, (classmethod, staticmethod)) else definition
+    return function if inspect.isfunction(function) else None
+
+
+def is_computed(definition: object) -> bool:
+    """Return whether `definition` is a property or a field, whose value only an instance has."""
+    return hasattr(type(definition), "__get__") and not callable(definition) and function_of(definition) is None
+
+
+def is_built_in(module: str) -> bool:
+    """Return whether the module with this name is part of Swarmscope."""
+    return module.partition(".")[0] in ("app", "engine", "scenarios", "swarmscope", "widgets")
+
+
+def is_used_by_class(name: str, kind: type) -> bool:
+    """Return whether a user's method of the class `kind`, other than `name` itself, reads the attribute `name`."""
+    functions = [
+        definition.fget if isinstance(definition, property) else function_of(definition)
+        for base in kind.__mro__
+        if not is_built_in(base.__module__)
+        for other, definition in vars(base).items()
+        if other != name
+    ]
+    return any(_reads(function.__code__, name) for function in functions if inspect.isfunction(function))
+
+
+def _reads(code: CodeType, name: str) -> bool:
+    if name in code.co_names and any(one.argval == name and one.opname in _READS for one in dis.get_instructions(code)):
+        return True
+    return any(_reads(one, name) for one in code.co_consts if isinstance(one, CodeType))
+
+
+def _parameters(method: Any) -> list[inspect.Parameter]:
+    """Return the parameters of `method` that a caller passes."""
+    function = function_of(method)
+    assert function is not None
+    parameters = list(inspect.signature(function, follow_wrapped=False).parameters.values())
+    is_bound = (
+        not isinstance(method, staticmethod) and parameters and parameters[0].kind != parameters[0].VAR_POSITIONAL
+    )
+    return parameters[1:] if is_bound else parameters
+
+
+@cache
+def _parse(annotation: str) -> ast.expr:
+    return ast.parse(annotation, mode="eval").body
+
+
+def _matches(value: Any, annotation: ast.expr, namespace: Mapping[str, Any]) -> bool:
+    """Return whether `value` matches `annotation`, which is not evaluated because it may name unimported classes."""
+    if isinstance(annotation, ast.BinOp):
+        return _matches(value, annotation.left, namespace) or _matches(value, annotation.right, namespace)
+    if isinstance(annotation, ast.Subscript):
+        arguments = annotation.slice.elts if isinstance(annotation.slice, ast.Tuple) else [annotation.slice]
+        return _container_matches(value, ast.unparse(annotation.value), arguments, namespace)
+    name = ast.unparse(annotation)
+    if name not in _ACCEPTED and name not in namespace:
+        return any(base.__name__ == name for base in type(value).__mro__)
+    expected = _ACCEPTED.get(name) or namespace[name]
+    return isinstance(value, expected) if isinstance(expected, (type, tuple)) else True
+
+
+def _container_matches(value: Any, container: str, arguments: list[ast.expr], namespace: Mapping[str, Any]) -> bool:
+    if container in ("dict", "Mapping"):
+        keys, values = arguments
+        return isinstance(value, Mapping) and all(
+            _matches(key, keys, namespace) and _matches(one, values, namespace) for key, one in value.items()
+        )
+    if container not in _SERIES:
+        return True
+    if not isinstance(value, Iterable) or isinstance(value, (str, bytes, Mapping)):
+        return False
+    if not isinstance(value, Collection):  # reading the items of an iterator would use them up
+        return True
+    if len(arguments) > 1 and ast.unparse(arguments[1]) != "...":
+        pairs = zip(value, arguments, strict=False)
+        return len(value) == len(arguments) and all(_matches(one, kind, namespace) for one, kind in pairs)
+    return all(_matches(one, arguments[0], namespace) for one in value)
