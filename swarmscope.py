@@ -90,6 +90,7 @@ if TYPE_CHECKING:
     from engine.protocols.links import Arrived, Links, Numbered
     from engine.protocols.quorums import Claims, Votes
     from engine.protocols.workload import Load, LoadParams, ServiceParams, service_time
+    from engine.recent import Ratio
     from engine.scenario import Scenario
     from engine.simulation import Simulation
     from engine.theory import Theory
@@ -312,6 +313,7 @@ __all__ = [
     "Question",
     "Queue",
     "Quiet",
+    "Ratio",
     "Recent",
     "Recommendation",
     "Register",
@@ -421,6 +423,7 @@ _PUBLIC = {
     "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour world_of",
     "engine.notes": "AgentId Note Quiet Repeated",
     "engine.partitions": "ProposedPartition",
+    "engine.recent": "Ratio",
     "engine.theory": "Theory",
     "engine.protocols.bounded": "Recent",
     "engine.protocols.clocks": "LamportClock VectorClock",

@@ -26,6 +26,7 @@ from engine.base.errors import CommandError, ScenarioError
 from engine.commands.specs import ArgKind, ArgSpec, CommandSpec
 from engine.history.describe import help_of, kind_of_type
 from engine.notes import Note
+from engine.recent import Percentile, Recent
 from engine.tutorials import Step
 
 if TYPE_CHECKING:
@@ -65,6 +66,8 @@ class MetricSpec(Struct, frozen=True):
     of: str = ""  # the distribution in `sim.meters` whose percentile it is
     is_name: bool = False  # the value is a word, not a number
     counts: str = ""  # the note kind that it counts
+    cumulative: bool = False  # it covers the whole run, unlike a current value such as a queue's length
+    recent: Recent | None = None  # its value over the recent window, which the Metrics pane shows instead
 
 
 class LiveMetricSpec(Struct, frozen=True):
@@ -187,16 +190,24 @@ _DECLARED = "declares"  # the attribute in which a decorated method holds its sp
 
 
 def metric(
-    *, unit: str = "", theory: str = "", is_share: bool = False, of: str = "", is_name: bool = False
+    *,
+    unit: str = "",
+    theory: str = "",
+    is_share: bool = False,
+    of: str = "",
+    is_name: bool = False,
+    cumulative: bool = False,
+    recent: Recent | None = None,
 ) -> Callable[[M], M]:
     """Declare a method `(sim)` as a metric. It returns a number, or None if there is no value yet.
 
     For a percentile of values passed to `sim.meters.observe`, `of` names the distribution, which is then drawn too.
     With `is_name`, the method returns a word, which conditions test as in `winner = A` or `winner = none`.
+    With `cumulative`, the Metrics pane says that the value covers the whole run. With `recent`, the pane shows the
+    value over the last `rate_window` seconds instead: a `Ratio`, or a function `(sim)`.
     """
-    return _attach_spec(
-        lambda method: MetricSpec(method.__name__, help_of(method), unit, theory, is_share, of, is_name)
-    )
+    spec = MetricSpec("", "", unit, theory, is_share, of, is_name, "", cumulative or bool(of or recent), recent)
+    return _attach_spec(lambda method: replace(spec, name=method.__name__, help=help_of(method)))
 
 
 def live_metric(*, unit: str = "", replaces: str = "") -> Callable[[M], M]:
@@ -213,16 +224,20 @@ def counter(of: type[Note] | str, help: str, *, unit: str = "", theory: str = ""
     commits = counter(Committed, "committed transactions")
     """
     name = _join_note_kinds([of])
-    spec = MetricSpec("", help, unit, theory, counts="" if isinstance(of, str) else name)
+    spec = MetricSpec("", help, unit, theory, counts="" if isinstance(of, str) else name, cumulative=True)
     return _attach_spec(lambda _: spec)(lambda self, sim: sim.meters.value(name))
 
 
-def percentile(of: str, share: float, help: str, *, unit: str = "s") -> Callable[[Any, Simulation], float | None]:
+def percentile(
+    of: str, share: float, help: str, *, unit: str = "s", theory: str = ""
+) -> Callable[[Any, Simulation], float | None]:
     """Return a metric for the percentile `share` (0 to 1) of the distribution `of` in `sim.meters`.
 
     latency_p95 = percentile("latency", 0.95, "95th percentile of request latency")
+
+    The Metrics pane shows the percentile of the recent window.
     """
-    spec = MetricSpec("", help, unit, of=of)
+    spec = MetricSpec("", help, unit, theory, of=of, cumulative=True, recent=Percentile(share, of))
     return _attach_spec(lambda _: spec)(lambda self, sim: sim.meters.percentile(of, share))
 
 

@@ -90,12 +90,12 @@ class Scenario(compat.DeprecatedScenario):
     hunt_variations: ClassVar[tuple[str, ...]] = ()  # parameters that `hunt` varies: "reads", "batch=1,4"
     hunt_roles: ClassVar[tuple[str, ...]] = ()  # if set, `hunt` affects only these roles and the links among them
     hunt_window: float = 0.0  # if set, the virtual seconds after which the scenario ends all faults and accepts none
-    metrics: ClassVar[tuple[MetricSpec, ...]] = ()
+    metrics: tuple[MetricSpec, ...] = ()
     foremost: ClassVar[tuple[str, ...]] = ()  # metrics to list first, even before those of a base class
     live_metrics: ClassVar[tuple[LiveMetricSpec, ...]] = ()
     metric_labels: ClassVar[Mapping[str, str]] = {}  # short labels by metric name, in the order of the Metrics pane
     key_event_labels: ClassVar[Mapping[str, str]] = {}  # labels in the timeline's legend, by note kind
-    rate_window: ClassVar[float] = 10.0  # virtual seconds that `sim.meters.rate` covers
+    rate_window: float = 10.0  # virtual seconds that `sim.meters.rate` and the recent values of metrics cover
     invariants: ClassVar[tuple[InvariantSpec, ...]] = ()
     observers: ClassVar[tuple[ObserverSpec, ...]] = ()
     experiments: ClassVar[tuple[Experiment, ...]] = ()

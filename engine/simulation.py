@@ -41,7 +41,7 @@ from engine.runtime.lifecycle import Lifecycle
 from engine.runtime.messaging import Messaging
 from engine.runtime.meters import Meters, Series
 from engine.runtime.network import Network
-from engine.runtime.sampling import take_sample
+from engine.runtime.sampling import Sampler
 from engine.runtime.switches import Switches
 from engine.runtime.upgrades import Upgrades
 from engine.scenario import Scenario
@@ -113,7 +113,8 @@ class Simulation(compat.DeprecatedSimulation):
         self.calls = CallLog()  # for a scenario whose main view lists calls
         self.attachments = Attachments()  # outside the run, which must not depend on them
         self.series = Series()
-        self.meters = Meters(scenario.rate_window)
+        self.meters = Meters(scenario.rate_window, self.calendar if record else None)
+        self.sampler = Sampler(self)
         self.topology: Topology = build_topology(scenario, len(population), seed, twins, network_graph)
         self.network_graph = self.topology.network_graph if isinstance(self.topology, FileTopology) else None
         median = round(self.params.latency * SECOND)
@@ -461,16 +462,16 @@ class Simulation(compat.DeprecatedSimulation):
                 continue
             last_index = min(last, queue.next_event)
             last_time = min(until, queue.next_time - 1)
-            is_sample_due = self.record and self.series.next_time <= last_time
+            is_sample_due = self.record and (sample_time := self.sampler.next_time(last_time)) <= last_time
             if is_sample_due:
-                last_time = self.series.next_time
+                last_time = sample_time
             if self._loop.run(last_time, last_index, _combine_checks(hit_breakpoint, is_finished)):
                 break
             if calendar.index >= last_index or not (wait or calendar or queue.next_time < NEVER):
                 continue
             if is_sample_due:
                 calendar.now = max(calendar.now, last_time)
-                take_sample(self)
+                self.sampler.take()
             elif queue.next_time <= until and queue.next_time < NEVER:
                 calendar.now = max(calendar.now, queue.next_time)
                 self._command_runner.run(queue.pop_by_time())

@@ -18,24 +18,17 @@ def fault_badges(faults: Sequence[ActiveFault], width: int) -> Line:
         ]
         for texts in forms
     ]
-    return _first_form_that_fits(badges, width, " ")
+    return _first_form_that_fits(badges, width)
 
 
-def fault_summary(faults: Sequence[ActiveFault], width: int) -> Line:
-    """Return the faults of the run that is shown, as plain text for a row of a pane."""
-    own = [fault for fault in faults if not fault.run]
-    forms = [[(fault.text, fault.tone) for fault in own], [(fault.symbol, fault.tone) for fault in own]]
-    return _first_form_that_fits(forms, width, "  ")
-
-
-def _first_form_that_fits(forms: Sequence[Sequence[tuple[str, str]]], width: int, gap: str) -> Line:
+def _first_form_that_fits(forms: Sequence[Sequence[tuple[str, str]]], width: int) -> Line:
     """Return the first form that fits, or else the start of the last form and the number of pieces left out."""
     shortest = forms[-1]
     truncated = [
         [*shortest[:count], (f"+{len(shortest) - count}", "warn!")] for count in range(len(shortest) - 1, -1, -1)
     ]
     for pieces in (*forms, *truncated):
-        line = [part for piece in pieces for part in ((gap, "plain"), piece)][1:]
+        line = [part for piece in pieces for part in ((" ", "plain"), piece)][1:]
         if line_cells(line) <= width:
             return line
     return []

@@ -9,7 +9,7 @@ from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
-from engine.views.formatting import NO_VALUE
+from engine.views.formatting import NO_VALUE, WHOLE_RUN
 from engine.views.panes import MetricView
 from engine.views.tone import Tone
 from widgets.kit.area import THEORY_TOLERANCE, Area
@@ -30,6 +30,8 @@ MIN_PANE_HEIGHT = 5  # a title, three lines of chart and the description
 PREFERRED_ASPECT = 3.5  # columns per line
 MAX_SYMBOL_LENGTH = 2  # a unit this short, such as s or /s, always follows its value
 TYPICAL_VALUE_WIDTH = 8
+ARROW = " → "  # between the value before a fault and the current one
+WHOLE_RUN_SIGN = "Σ"  # where `so far` does not fit
 SMALL_FRACTION = 0.1  # a percentage that stays below this is scaled to its maximum, not to 100%
 TONES: tuple[Tone, ...] = ("accent", "blue", "violet", "rose")
 """The chart colours. They have no meaning, and a metric keeps its colour when the order changes."""
@@ -85,6 +87,11 @@ def unit_of(metric: MetricView) -> str:
     return clean(metric.unit) if {metric.value, metric.rival} - {NO_VALUE, ""} else ""
 
 
+def full_label(metric: MetricView) -> str:
+    """Return the metric's label, and `so far` if its value covers the whole run."""
+    return f"{clean(metric.label)} {WHOLE_RUN}" if metric.cumulative else clean(metric.label)
+
+
 def draw_chart(
     metric: MetricView, tone: Tone, width: int, height: int, title_height: int = 1, cursor_ink: str = ""
 ) -> list[Line]:
@@ -129,13 +136,15 @@ def _value_range(metric: MetricView) -> tuple[float, float]:
 
 def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: str) -> list[Line]:
     """Return the metric's label and, right-aligned in the last line, its theoretical and actual values."""
-    label = clean(metric.label)
+    label = full_label(metric)
     value = clean(metric.value)
     unit = unit_of(metric)
     above, *more = wrap(label, width - 1) if title_height > 1 else ("", label)
     name = " ".join(more)
     if metric.rival and metric.rival != metric.value:
         value = f"{value} {DIFFERS} {clean(metric.rival)}"
+    elif metric.earlier and cells(f"{metric.earlier}{ARROW}{value}") + (title_height == 1) * cells(label) + 4 <= width:
+        value = f"{metric.earlier}{ARROW}{value}"
     if 0 < len(unit) <= MAX_SYMBOL_LENGTH:
         value = f"{value} {unit}"
         unit = ""
@@ -148,6 +157,8 @@ def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: 
         value = f"{value} {unit}"
     mark, ink = (CURSOR, cursor_ink) if cursor_ink else (" ", "plain")
     free = width - 1 - cells(theory_text) - cells(value)
+    if cells(name) >= free and name.endswith(WHOLE_RUN):
+        name = name.removesuffix(WHOLE_RUN) + WHOLE_RUN_SIGN
     front, _, end = name.rpartition(" ")
     if front and cells(name) >= free > cells(end) + 2:  # keep the last word, such as p50 or p99
         name = f"{(clip_words if above else clip)(front, free - cells(end) - 2)} {end}"
@@ -219,9 +230,12 @@ class MetricCharts(CachedDrawing, can_focus=True):
             shown.pop()  # leave a blank instead of an empty chart
         self._report_counts(len(shown))
         self._pitch = pitch_x, pitch_y = width // grid.columns, (room + 1) // grid.rows  # including the gaps
-        has_long_label = any(cells(clean(metric.label)) + TYPICAL_VALUE_WIDTH + 2 > pitch_x - 1 for metric, _ in shown)
+        has_long_label = any(cells(full_label(metric)) + TYPICAL_VALUE_WIDTH + 2 > pitch_x - 1 for metric, _ in shown)
         title_height = (
-            2 if pitch_y >= MIN_CHART_HEIGHT and (has_long_label or any(metric.rival for metric, _ in shown)) else 1
+            2
+            if pitch_y >= MIN_CHART_HEIGHT
+            and (has_long_label or any(metric.rival or metric.earlier for metric, _ in shown))
+            else 1
         )
         lines: list[Line] = [[] for _ in range(height)]
         for index, (metric, tone) in enumerate(shown):
@@ -261,7 +275,7 @@ class MetricCharts(CachedDrawing, can_focus=True):
         """Return the selected metric's help text, clipped to `lines` lines of `width` cells."""
         metric = self._order[self._selected_index()][0]
         theory = f"; theory: {metric.theory}" if metric.theory else ""
-        return clip_lines(wrap(clean((metric.help or metric.name) + theory), max(10, width)), lines, width)
+        return clip_lines(wrap(clean(metric.description + theory), max(10, width)), lines, width)
 
     def _selected_index(self) -> int:
         return next((index for index, (metric, _) in enumerate(self._order) if metric.name == self.selected_metric), 0)

@@ -18,7 +18,7 @@ from widgets.kit.glyphs import THEORY_LINE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, fit, format_count, line_cells, wrap
 from widgets.main_view.plot import labels, ticks
-from widgets.metric_charts import SMALL_FRACTION, draw_chart
+from widgets.metric_charts import ARROW, SMALL_FRACTION, WHOLE_RUN_SIGN, draw_chart
 
 FOOTER_HEIGHT = 2  # the time axis and the legend
 MIN_CHART_HEIGHT = 5
@@ -168,7 +168,7 @@ def _header_lines(layout: DetailLayout) -> list[Line]:
     below = _description_lines(metric, width)
     head: list[Line] = [[name], *[[(f" {text}", "dim")] for text in below]]
     if not below:
-        head = [[name, (f"   {clean(metric.help)}", "dim")]]
+        head = [[name, (f"   {clean(metric.description)}", "dim")]]
     if others is None:
         return [*head, []]
     summary = next((summary for summary in others.words if cells(summary) < width - 1), "")
@@ -184,12 +184,13 @@ def _header_lines(layout: DetailLayout) -> list[Line]:
 
 def _description_lines(metric: MetricView, width: int) -> tuple[str, ...]:
     """Return the help text in at most two lines, or no lines if it fits beside the title."""
-    text = clean(metric.help)
+    text = clean(metric.description)
     return () if cells(_title(metric)) + cells(text) + 3 <= width else wrap(text, max(10, width - 2))[:2]
 
 
 def _title(metric: MetricView) -> str:
-    return f" {clean(metric.label)}  {clean(metric.value)} {clean(metric.unit)}".rstrip()
+    earlier = f"{metric.earlier}{ARROW}" if metric.earlier and not metric.rival else ""
+    return f" {clean(metric.label)}  {earlier}{clean(metric.value)} {clean(metric.unit)}".rstrip()
 
 
 def _format_value(metric: MetricView, value: float) -> str:
@@ -226,6 +227,8 @@ def _legend(layout: DetailLayout, time: int | None) -> Line:
 
     own = value_at_cursor(metric.series, metric.span) if has_cursor else clean(metric.value)
     parts: list[tuple[str, str, str, str]] = [(THIS_RUN, layout.order[layout.selected][1], f"this run {own}", "title!")]
+    if metric.whole_run and not (has_cursor or metric.rival):
+        parts.append((WHOLE_RUN_SIGN, "dim", f"whole run {metric.whole_run}", "plain"))
     if metric.rival_series:
         rival = value_at_cursor(metric.rival_series, metric.span) if has_cursor else clean(metric.rival)
         parts.append((OTHER_RUN, "warn!", f"other run {rival}", "plain"))

@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, ClassVar, NamedTuple
 
-from engine.views.panes import ActiveFault, MetricView
-from widgets.faults import fault_summary
+from engine.views.formatting import NO_VALUE, WHOLE_RUN
+from engine.views.panes import MetricView, Trend
 from widgets.kit.glyphs import CURSOR, DIFFERS, EQUAL
 from widgets.kit.line_list import LineList
-from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, wrap
-from widgets.metric_charts import MAX_SYMBOL_LENGTH, unit_of
+from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, fit_line, line_cells, wrap
+from widgets.metric_charts import ARROW, MAX_SYMBOL_LENGTH, WHOLE_RUN_SIGN, full_label, unit_of
 from widgets.sparkline import sparkline, two_sparklines
 
 THEORY = " theory "
 MIN_TEXT_WIDTH = 14  # cells for a label and its value
 MIN_LABEL_WIDTH = 6
-READABLE_LABEL_WIDTH = 10  # a row gives up its sparkline to keep a long value and a readable label
+READABLE_LABEL_WIDTH = 8  # a row gives up its earlier value to keep this much of its label
+MIN_WORDS_WIDTH = 28  # in a narrower table, every row has a sign instead of `so far`
+VALUE_WIDTH = 5  # beside the longest label
+COLUMN_STEP = 7  # the widths of the other columns are multiples of this
 MAX_VALUE_WIDTH = 16
 MAX_UNIT_WIDTH = 14
 MIN_SPARKLINE_WIDTH = 4
@@ -28,7 +32,8 @@ COMPARISON_SIGN_WIDTH = 3  # cells for the sign between the values of two runs
 class Widths(NamedTuple):
     """The cells of each column. 0 leaves a column out.
 
-    The label and the value share `text`. `rival` is the value in the other of two compared runs.
+    The label and the value share `text`. `rival` is the value in the other of two compared runs, and `whole_run`
+    is the whole-run value of a row that shows a recent one.
     """
 
     text: int = 0
@@ -36,10 +41,11 @@ class Widths(NamedTuple):
     unit: int = 0
     sparkline: int = 0
     theory: int = 0
+    whole_run: int = 0
 
 
 class MetricTable(LineList):
-    """A table of metrics. Its last lines list the active faults and, with the focus, describe the selected metric."""
+    """A table of metrics. With the focus, its last lines describe the selected metric."""
 
     ROWS_OPEN: ClassVar[bool] = False
 
@@ -48,8 +54,6 @@ class MetricTable(LineList):
         self.pinned: tuple[str, ...] = ()
         """The names of the metrics to list before the others. The first one is marked."""
         self._metrics: tuple[MetricView, ...] = ()
-        self._faults: tuple[ActiveFault, ...] = ()
-        self._needed = Widths()
         self._widths = Widths()
         self._footer_lines: list[Line] = []
 
@@ -58,19 +62,11 @@ class MetricTable(LineList):
         if self.pinned:
             ranks = {name: rank for rank, name in enumerate(self.pinned)}
             metrics = tuple(sorted(metrics, key=lambda metric: ranks.get(metric.name, len(ranks))))
-        if [metric.name for metric in metrics] != [metric.name for metric in self._metrics]:
-            self._needed = Widths()
         self._metrics = metrics
         self.rows = len(metrics)
         if self.cursor is None and metrics:
             self.cursor = 0
         self._update()
-
-    def show_faults(self, faults: tuple[ActiveFault, ...]) -> None:
-        """List these faults under the metrics."""
-        if faults != self._faults:
-            self._faults = faults
-            self._update()
 
     @property
     def selected_metric(self) -> str:
@@ -86,11 +82,6 @@ class MetricTable(LineList):
     def move_cursor(self, index: int, announce: bool = True) -> None:
         """Select a metric and describe it."""
         super().move_cursor(index, announce)
-        self._update()
-
-    def scroll_rows(self, top: int) -> None:
-        """Scroll, and widen the columns for the rows that appear."""
-        super().scroll_rows(top)
         self._update()
 
     def on_resize(self) -> None:
@@ -110,30 +101,16 @@ class MetricTable(LineList):
             if self.has_cursor and self.cursor is not None:
                 self.reveal(self.cursor)
         self._footer_lines = lines
-        self._measure()
+        self._widths = fit_columns(needed_columns(self._metrics), self.size.width - 2)
         self.rows_changed()
 
     def _draw_footer_lines(self) -> list[Line]:
         width, height = self.size
-        faults = fault_summary(self._faults, width - 2)
-        lines: list[Line] = [[(" ", "plain"), *faults]] if faults else []
-        if self.has_cursor and self.cursor is not None and self.cursor < self.rows:
-            metric = self._metrics[self.cursor]
-            text = wrap(clean(metric.help or metric.name), max(10, width - 2))
-            max_lines = max(1, height // 4, height - self.rows - len(lines))
-            lines += [[(f" {line}", "dim")] for line in clip_lines(text, max_lines, width - 2)]
-        return lines
-
-    def _measure(self) -> None:
-        """Fit the columns to the rows in view. Columns never shrink, so they do not move as values change."""
-        needed = self._needed
-        for metric in self._metrics[self.top : self.top + self.visible_rows]:
-            text = cells(clean(metric.label)) + 1 + min(MAX_VALUE_WIDTH, cells(_format_value(metric, metric.value)))
-            rival = min(MAX_VALUE_WIDTH, cells(_format_value(metric, metric.rival)))
-            unit = min(MAX_UNIT_WIDTH, cells(_long_unit(metric)))
-            needed = Widths(*map(max, needed, (text, rival, unit, 0, cells(clean(metric.theory)))))
-        self._needed = needed
-        self._widths = fit_columns(needed, self.size.width - 2)
+        if not self.has_cursor or self.cursor is None or self.cursor >= self.rows:
+            return []
+        text = wrap(clean(self._metrics[self.cursor].description), max(10, width - 2))
+        max_lines = max(1, height // 4, height - self.rows)
+        return [[(f" {line}", "dim")] for line in clip_lines(text, max_lines, width - 2)]
 
     def header_key(self) -> Any:
         return self._footer_lines
@@ -147,15 +124,14 @@ class MetricTable(LineList):
     def draw_row(self, index: int, width: int) -> Line:
         """Return the row of a metric."""
         metric, widths = self._metrics[index], self._widths
-        label, value = clean(metric.label), clip(_format_value(metric, metric.value), MAX_VALUE_WIDTH)
-        if widths.sparkline and cells(value) + 1 + min(cells(label), READABLE_LABEL_WIDTH) > widths.text:
-            widths = widths._replace(text=widths.text + 1 + widths.sparkline, sparkline=0)
-        missing = cells(label) + 1 + cells(value) - widths.text
-        if 0 < missing <= widths.sparkline - SHORTEST_SPARKLINE_WIDTH:
-            widths = widths._replace(text=widths.text + missing, sparkline=widths.sparkline - missing)
-        value = clip(value, widths.text - 1 - min(cells(label), MIN_LABEL_WIDTH))
+        label, values = _label_and_values(metric, widths)
+        missing = line_cells(label) + 1 + line_cells(values) - widths.text
+        if missing > 0:  # the row takes the cells from its own sparkline
+            rest = widths.sparkline - missing
+            rest = rest if rest >= SHORTEST_SPARKLINE_WIDTH else -1
+            widths = widths._replace(text=widths.text + widths.sparkline - rest, sparkline=max(0, rest))
         mark = CURSOR if metric.name in self.pinned[:1] and not self.has_cursor else " "
-        line: Line = [(f"{mark}{fit(label, widths.text - 1 - cells(value))} ", "plain"), (value, "title")]
+        line: Line = [(mark, "plain"), *fit_line(label, widths.text - line_cells(values)), *values]
         if widths.rival:
             line += _format_other_run_value(metric, widths.rival)
         if widths.unit:
@@ -165,21 +141,47 @@ class MetricTable(LineList):
             if metric.rival_series and widths.rival:
                 line += two_sparklines(metric.series, metric.rival_series, metric.theory_series, widths.sparkline)
             else:
-                line += sparkline(metric.series, widths.sparkline)
+                trend = metric.trend or Trend(metric.series)
+                is_count = metric.cumulative and all(value % 1 == 0 for value in trend.points)
+                line += sparkline(trend.points, widths.sparkline, trend.faults, is_count=is_count)
+        if widths.whole_run:
+            whole_run = _format_value(metric, metric.whole_run)
+            line.append((fit(f" {WHOLE_RUN} {whole_run}" if whole_run else "", widths.whole_run), "dim"))
         if widths.theory and metric.theory:
             line.append((THEORY + fit(clean(metric.theory), widths.theory), "dim"))
         return line
 
     def draw_footer(self, y: int, width: int) -> Line:
-        """Return a line of the faults or of the description."""
+        """Return a line of the description."""
         return self._footer_lines[y]
+
+
+def needed_columns(metrics: tuple[MetricView, ...]) -> Widths:
+    """Return the cells that the columns need.
+
+    They depend on the labels and on rounded lengths, so they rarely move as values change, and never depend on earlier
+    frames. A row with a longer value shortens its own sparkline.
+    """
+
+    def widest(texts: Iterable[str], limit: int) -> int:
+        return min(limit, -(-max(map(cells, texts), default=0) // COLUMN_STEP) * COLUMN_STEP)
+
+    has_whole_run = any(metric.whole_run and not metric.rival for metric in metrics)
+    text = max([cells(full_label(metric)) + 1 + VALUE_WIDTH for metric in metrics], default=0)
+    return Widths(
+        text=text,
+        rival=widest([_format_value(metric, metric.rival) for metric in metrics], MAX_VALUE_WIDTH),
+        unit=widest([clean(metric.unit) for metric in metrics if len(metric.unit) > MAX_SYMBOL_LENGTH], MAX_UNIT_WIDTH),
+        theory=widest([clean(metric.theory) for metric in metrics], MAX_SPARKLINE_WIDTH),
+        whole_run=has_whole_run * (len(WHOLE_RUN) + 2 + COLUMN_STEP),
+    )
 
 
 def fit_columns(needed: Widths, width: int) -> Widths:
     """Divide `width` cells among the columns.
 
     In order of priority: the value and the start of the label, the other run's value, a short sparkline, the rest of
-    the label, a longer sparkline, the unit, the theoretical value, and the full sparkline.
+    the label, a longer sparkline, the unit, the theoretical value, the whole-run value, and the full sparkline.
     """
     text = min(needed.text, MIN_TEXT_WIDTH, width)
     rest = width - text
@@ -199,8 +201,46 @@ def fit_columns(needed: Widths, width: int) -> Widths:
     spark += reserve_column(min(PREFERRED_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
     unit = reserve_column(needed.unit, 1)
     theory = reserve_column(min(needed.theory, max(MAX_VALUE_WIDTH, width // 4)), len(THEORY))
+    whole_run = reserve_column(needed.whole_run, 0)
     spark += reserve_column(min(MAX_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
-    return Widths(text, rival, unit, spark, theory)
+    return Widths(text, rival, unit, spark, theory, whole_run)
+
+
+def _label_and_values(metric: MetricView, widths: Widths) -> tuple[Line, Line]:
+    """Return a row's label and its values, in the longest form that fits.
+
+    A row first shortens its sparkline, then its text, and then gives up the sparkline. The earlier value is dropped
+    last, when the label would become unreadable.
+    """
+    name, value = clean(metric.label), clip(_format_value(metric, metric.value), MAX_VALUE_WIDTH)
+    suffixes = (f" {WHOLE_RUN}", f" {WHOLE_RUN_SIGN}") if metric.cumulative else ("", "")
+    forms: list[Line] = [[(value, "title")]] * 2
+    if metric.earlier and not metric.rival:
+        earlier = _format_value(metric, metric.earlier)
+        brief = metric.earlier.removesuffix("%") if value != NO_VALUE else earlier
+        forms = [[(earlier + ARROW, "dim"), (value, "warn!")], [(brief + ARROW.strip(), "dim"), (value, "warn!")]]
+    whole = widths.text + (widths.sparkline and widths.sparkline + 1)
+    if whole < MIN_WORDS_WIDTH:
+        suffixes = (suffixes[1], suffixes[1])
+    for room, suffix, values in (
+        (max(widths.text, whole - 1 - MIN_SPARKLINE_WIDTH), suffixes[0], forms[0]),
+        (max(widths.text, whole - 1 - MIN_SPARKLINE_WIDTH), suffixes[1], forms[0]),
+        (whole, suffixes[1], forms[1]),
+    ):
+        if cells(name + suffix) + 1 + line_cells(values) <= room:
+            return [(name, "plain"), (suffix, "dim")], values
+    room = whole - 1 - len(suffix)
+    if room - line_cells(values) < min(cells(name), READABLE_LABEL_WIDTH):
+        values = [(clip(value, room - min(cells(name), MIN_LABEL_WIDTH)), values[-1][1])]
+    return [(_clip_label(name, room - line_cells(values)), "plain"), (suffix, "dim")], values
+
+
+def _clip_label(label: str, width: int) -> str:
+    """Return `label` in `width` cells. A short last word, such as p50, is kept."""
+    front, _, end = label.rpartition(" ")
+    if front and cells(label) > width >= 2 * cells(end) + 2:
+        return f"{clip(front, width - cells(end) - 1)} {end}"
+    return clip(label, width)
 
 
 def _format_value(metric: MetricView, value: str) -> str:

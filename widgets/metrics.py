@@ -8,7 +8,7 @@ from textual.binding import Binding, BindingType
 from textual.message import Message
 from textual.reactive import reactive
 
-from engine.views.panes import ActiveFault, FigureView, MetricView
+from engine.views.panes import FigureView, MetricView
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
 from widgets.metric_charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts
@@ -70,10 +70,6 @@ class MetricsPane(Pane):
     def pin(self, names: tuple[str, ...]) -> None:
         """Show these metrics first from the next frame on, because a tutorial refers to them."""
         self.charts.pinned = self.table.pinned = names
-
-    def show_faults(self, faults: tuple[ActiveFault, ...]) -> None:
-        """List these faults under the table."""
-        self.table.show_faults(faults)
 
     def show_details(self, view: FigureView) -> None:
         """Draw the histogram and the runs with other seeds in the zoomed chart."""
@@ -162,7 +158,8 @@ class MetricsPane(Pane):
         if self.charts.display and shown < total:
             self.set_corner(f"{shown} of {total}", f"{shown}/{total}")
         else:
-            self.corner = ""
+            periods = {metric.period for metric in self._metrics if metric.window}
+            self.corner = periods.pop() if len(periods) == 1 else ""  # the help names the windows of several sides
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:
         """Report the metric that was selected in the table."""

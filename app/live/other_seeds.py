@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Callable, Sequence
-from math import inf, isfinite
+from math import inf, isfinite, nan
 from typing import NamedTuple
 
 from msgspec.structs import replace
@@ -19,6 +19,7 @@ from engine.base.duration import SECOND, brief_duration
 from engine.base.numbers import MAX_SEED
 from engine.commands.grammar import parse
 from engine.commands.vocabulary import Cancel, ScheduledCommand
+from engine.recent import recent_values
 from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 from engine.views.formatting import format_metric
@@ -137,7 +138,7 @@ class OtherSeedRuns:
                 samples.refused.append(f"{WANTED} more runs of {span} would take too long")
                 self._sim = None
             return
-        samples.runs.append({name: list(sim.series[name]) for name in sim.series.names()})
+        samples.runs.append({**sim.series.values, **sim.series.recent})
         self._sim = None
 
     def _start_run(self, setup: _Setup, number: int) -> Simulation:
@@ -177,26 +178,25 @@ class OtherSeedRuns:
         wanted = WANTED if len(samples.runs) < WANTED else len(series)
         if len(series) < MIN_RUNS:
             return OtherSeeds(len(series), wanted, setup.until)
-        columns = list(map(sorted, zip(*series, strict=False)))
-        edge = len(series) // OUTLIER_RATIO
+        columns = [sorted(filter(isfinite, column)) or [nan] for column in zip(*series, strict=False)]
         return OtherSeeds(
             len(series),
             wanted,
             setup.until,
-            low=tuple([column[edge] for column in columns]),
-            median=tuple([column[len(series) // 2] for column in columns]),
-            high=tuple([column[-1 - edge] for column in columns]),
+            low=tuple([column[len(column) // OUTLIER_RATIO] for column in columns]),
+            median=tuple([column[len(column) // 2] for column in columns]),
+            high=tuple([column[-1 - len(column) // OUTLIER_RATIO] for column in columns]),
         )
 
     def _describe_rank(self, name: str, interval: int, series: Sequence[Sequence[float]]) -> tuple[str, ...]:
         """Describe how the current run compares with the other series, which are sampled every `interval` µs."""
         sim = self._history.sim
-        times, values = sim.series.times, sim.series[name]
+        times, values = sim.series.times, sim.series.recent.get(name) or sim.series[name]
         if not values or not isfinite(values[-1]):
             return ()
         moments = range(0, times[-1] + 1, interval)
         own = [*[values[bisect_right(times, moment) - 1] for moment in moments][:-1], values[-1]]
         is_share = any(spec.is_share for spec in sim.scenario.metrics if spec.name == name)
-        measured = sim.scenario.measure(sim) | sim.scenario.measure_live(sim)
+        measured = sim.scenario.measure(sim) | sim.scenario.measure_live(sim) | recent_values(sim)
         value = format_metric(measured.get(name), percent=is_share)
         return describe_rank(f"{name.replace('_', ' ')} {value}", own, series, interval, is_share=is_share)

@@ -13,6 +13,7 @@ from engine.simulation import Simulation
 from engine.views.framing import PARTS, Framer
 from engine.views.headline import headline
 from engine.views.main_view import StageView
+from engine.views.metrics import with_whole_run
 from engine.views.panes import (
     AgentsView,
     Column,
@@ -70,6 +71,7 @@ class RunsFramer(Framer):
             framer.has_tutorial = self.has_tutorial
             framer.hides_theory = self.hides_theory
             framer.is_zoomed = self.is_zoomed
+            framer.quoted_metrics = self.quoted_metrics
         return replace(
             self._selected_framer.frame([part for part in parts if part not in COMBINED]),
             status=self.status(),
@@ -253,7 +255,11 @@ class SidesFramer(RunsFramer):
             (index_of_run, replace(view, name=f"{side.label} {view.name}", label=f"{side.label}: {view.label}"))
             for side, sim in zip(self._sides, self.sims, strict=True)
             for index_of_run, view in enumerate(
-                [one for one in sim.scenario.metric_views(sim) if one.name in side.metric_names]
+                with_whole_run(
+                    sim,
+                    [one for one in sim.scenario.metric_views(sim) if one.name in side.metric_names],
+                    self.quoted_metrics,
+                )
             )
         ]
         return tuple([view for _, view in sorted(shown, key=lambda entry: entry[0])])

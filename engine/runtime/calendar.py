@@ -13,6 +13,7 @@ from heapq import heapify, heappop, heappush
 from operator import itemgetter
 from typing import Any
 
+from engine.base.duration import NEVER
 from engine.runtime.events import SENT, Event
 
 BUCKET_BITS = 10
@@ -71,6 +72,13 @@ class Calendar:
     def position(self) -> int:
         """The position of the next event in `current`."""
         return self.base + self.index
+
+    @property
+    def earliest(self) -> int:
+        """A time (µs) before which no pending event is due; NEVER if there is none."""
+        if self.position < len(self.current):
+            return self.now
+        return self._bucket_heap[0] << BUCKET_BITS if self._bucket_heap else NEVER
 
     @property
     def sent(self) -> int:

@@ -71,6 +71,9 @@ class CommandRunner:
         if _SURROGATE.search(command_text):  # JSON allows these, but UTF-8 does not
             raise CommandError("the command contains half of a surrogate pair; write the whole character")
         text = self._replay_trigger(timed) + command_text
+        is_users = not is_external(command, sim.scenario.external_commands)
+        disturbance = disturbance_verb(command) if is_users else ""
+        baseline = sim.sampler.baseline() if disturbance and sim.record else None
         index = sim.events + 1
         event: Event = (sim.now, 0, NOBODY, NOBODY, int(Kind.COMMAND), command, 0, sim.now)
         overwritten = sim.trace.ring.at(index - CAPACITY)
@@ -88,12 +91,13 @@ class CommandRunner:
                 raise CommandError(message, column=error.column, command=text) from None
         self._loop.digest.add_command(sim.now, command_text)
         sim.commands.append(text)
-        if not is_external(command, sim.scenario.external_commands):
+        if is_users:
             sim.user_commands.append(text)
-            if verb := disturbance_verb(command):
-                sim.disturbed.setdefault(verb, sim.now)
+            if disturbance:
+                sim.disturbed.setdefault(disturbance, sim.now)
             if sim.record:
                 sim.series.mark_command(sim.now, verb_of(command))
+                sim.series.baseline = baseline or sim.series.baseline
         sim.invariant_checker.after_event(event)
         self._loop.check_livelock()
 

@@ -5,11 +5,17 @@ from __future__ import annotations
 import math
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import SECOND
 
-RATE_BUCKETS = 10  # the window of a rate slides in this many steps
+if TYPE_CHECKING:
+    from engine.runtime.baseline import Baseline
+    from engine.runtime.calendar import Calendar
+
+RATE_BUCKETS = 10  # the recent window slides in this many steps
+REFERENCE_WINDOWS = 3  # the windows before a fault that show how much a metric varies by chance
+MIN_REFERENCE_SAMPLES = 16
 SERIES_POINTS = 512
 FIRST_INTERVAL_US = 10_000  # µs between samples at the start of a run
 _SUB_BUCKETS = 64  # histogram buckets per power of two, for an error below 0.8%
@@ -39,6 +45,16 @@ class Distribution:
         self.total += value
         bucket = _bucket_of(value)
         self.buckets[bucket] = self.buckets.get(bucket, 0) + 1
+
+    def merge(self, other: Distribution) -> None:
+        """Count the values of `other`, which is not empty."""
+        self.lowest = min(self.lowest, other.lowest) if self.count else other.lowest
+        self.highest = max(self.highest, other.highest)
+        self.count += other.count
+        self.total += other.total
+        buckets = self.buckets
+        for bucket, count in other.buckets.items():
+            buckets[bucket] = buckets.get(bucket, 0) + count
 
     def percentile(self, share: float) -> float | None:
         """Return the percentile `share` (0 to 1) by nearest rank, or None if there are no values."""
@@ -97,15 +113,22 @@ def _bucket_width(bucket: int) -> float:
 
 
 class Meters:
-    """Named counters, gauges, rates and distributions of one run. Rates cover the last `rate_window` seconds."""
+    """Named counters, gauges, rates and distributions of one run.
 
-    def __init__(self, rate_window: float = 10.0) -> None:
+    The recent window covers the last `rate_window` seconds, and slides in ten steps. Rates always cover it. With a
+    `clock`, the distributions of its steps are kept too.
+    """
+
+    def __init__(self, rate_window: float = 10.0, clock: Calendar | None = None) -> None:
+        self._clock = clock
         self._bucket_length = max(1, round(rate_window * SECOND / RATE_BUCKETS))  # µs
         self.counters: dict[str, int] = {}
         self.gauges: dict[str, float] = {}
         self.tables: dict[str, dict[int, tuple[int, ...]]] = {}  # rows of integers, in insertion order
         self.distributions: dict[str, Distribution] = {}
         self._recent: dict[str, dict[int, int]] = {}  # name → bucket number → count
+        self._recent_distributions: dict[str, dict[int, Distribution]] = {}  # name → step → its values
+        self._step_totals: dict[int, Mapping[str, tuple[float, float]]] = {}  # step → metric → totals at its start
 
     def count(self, name: str, amount: int = 1) -> int:
         """Add `amount` to the counter `name` and return its new value."""
@@ -121,6 +144,13 @@ class Meters:
         if name not in self.distributions:
             self.distributions[name] = Distribution()
         self.distributions[name].add(value)
+        if self._clock is not None:
+            steps = self._recent_distributions.setdefault(name, {})
+            step = self._clock.now // self._bucket_length
+            if step not in steps:
+                steps[step] = Distribution()
+                _drop_old_steps(steps)
+            steps[step].add(value)
 
     def percentile(self, name: str, share: float) -> float | None:
         """Return the percentile `share` (0 to 1) of the distribution `name`, or None if it is empty."""
@@ -131,15 +161,50 @@ class Meters:
         buckets = self._recent.setdefault(name, {})
         current = now // self._bucket_length
         buckets[current] = buckets.get(current, 0) + amount
-        if len(buckets) > RATE_BUCKETS:
-            del buckets[next(iter(buckets))]
+        _drop_old_steps(buckets)
 
     def rate(self, name: str, now: int) -> float:
         """Return the ticks per second within the sliding window, or since the start if the run is shorter."""
-        first = now // self._bucket_length - RATE_BUCKETS + 1
+        first = self._first_step(now)
         total = sum(count for bucket, count in self._recent.get(name, {}).items() if bucket >= first)
-        span = now - max(first, 0) * self._bucket_length
+        span = now - self.window_start(now)
         return total * SECOND / span if span else 0.0
+
+    @property
+    def window(self) -> int:
+        """The length of the recent window in µs."""
+        return RATE_BUCKETS * self._bucket_length
+
+    def window_start(self, now: int) -> int:
+        """Return the time (µs) at which the window that ends at `now` starts."""
+        return self._first_step(now) * self._bucket_length
+
+    def _first_step(self, now: int) -> int:
+        return max(0, now // self._bucket_length - RATE_BUCKETS + 1)
+
+    def recent_distribution(self, names: Iterable[str], now: int) -> Distribution:
+        """Return the values that the distributions `names` have received within the window."""
+        first, merged = self._first_step(now), Distribution()
+        for name in names:
+            for step, values in self._recent_distributions.get(name, {}).items():
+                if step >= first:
+                    merged.merge(values)
+        return merged
+
+    def next_step_end(self, now: int, quiet_until: int) -> int:
+        """Return the last µs of the next step that `end_step` must record, if nothing reads it before `quiet_until`."""
+        recorded = next(reversed(self._step_totals), 0)
+        step = max(recorded + 1, now // self._bucket_length + 1, self._first_step(quiet_until))
+        return step * self._bucket_length - 1
+
+    def end_step(self, now: int, totals: Mapping[str, tuple[float, float]]) -> None:
+        """Record the running totals of each ratio at `now`, the last µs of a step."""
+        self._step_totals[now // self._bucket_length + 1] = totals
+        _drop_old_steps(self._step_totals, RATE_BUCKETS + 1)
+
+    def totals_before_window(self, name: str, now: int) -> tuple[float, float]:
+        """Return the running totals of the ratio `name` at the start of the window."""
+        return self._step_totals.get(self._first_step(now), {}).get(name, (0, 0))
 
     def value(self, name: str) -> int:
         """Return the counter `name`, or 0 if nothing was counted."""
@@ -147,11 +212,16 @@ class Meters:
 
     def state(self) -> dict[str, Any]:
         """Return all meters for a checkpoint."""
-        return dict(vars(self))
+        return {name: value for name, value in vars(self).items() if name != "_clock"}
 
     def load(self, state: dict[str, Any]) -> None:
         """Restore all meters from a checkpoint."""
         vars(self).update(state)
+
+
+def _drop_old_steps(steps: dict[int, Any], limit: int = RATE_BUCKETS) -> None:
+    if len(steps) > limit:
+        del steps[next(iter(steps))]
 
 
 class CommandMark(NamedTuple):
@@ -165,8 +235,8 @@ class Series:
     """Metric values sampled at regular virtual times.
 
     At 512 samples, every second one is dropped and the interval doubles. `command_marks` lists the commands of the
-    run. For each sample, `states` holds one byte per agent (`Scenario.states`), and `expected` the theoretical values
-    (NaN if there is none).
+    run. For each sample, `states` holds one byte per agent (`Scenario.states`), `expected` the theoretical values,
+    and `recent` the values over the recent window (NaN if there is none). `baseline` is that of the latest fault.
     """
 
     def __init__(self) -> None:
@@ -177,6 +247,8 @@ class Series:
         self.first_times: dict[str, int] = {}  # name → time (µs) of its first value
         self.command_marks: list[CommandMark] = []
         self.states: list[bytes] = []
+        self.recent: dict[str, list[float]] = {}
+        self.baseline: Baseline | None = None
 
     @property
     def next_time(self) -> int:
@@ -184,17 +256,19 @@ class Series:
         return self.times[-1] + self.interval if self.times else 0
 
     def add(
-        self, now: int, sample: Mapping[str, float], states: bytes = b"", expected: Mapping[str, float] = {}
+        self,
+        now: int,
+        sample: Mapping[str, float],
+        states: bytes = b"",
+        expected: Mapping[str, float] = {},
+        recent: Mapping[str, float | None] = {},
     ) -> None:
         """Append a sample taken at `now` (µs). A new metric is filled with zeros for earlier samples."""
         for name in sample:
             if name not in self.values:
                 self.values[name], self.first_times[name] = [0.0] * len(self.times), now
-        for name in expected:
-            if name not in self.expected:
-                self.expected[name] = [math.nan] * len(self.times)
-        for name, values in self.expected.items():
-            values.append(expected.get(name, math.nan))
+        self._append_with_gaps(self.expected, expected)
+        self._append_with_gaps(self.recent, recent)
         self.times.append(now)
         self.states.append(states)
         for name, values in self.values.items():
@@ -204,6 +278,24 @@ class Series:
             self.times, self.states = self.times[::2], self.states[::2]
             self.values = {name: values[::2] for name, values in self.values.items()}
             self.expected = {name: values[::2] for name, values in self.expected.items()}
+            self.recent = {name: values[::2] for name, values in self.recent.items()}
+
+    def _append_with_gaps(self, columns: dict[str, list[float]], sample: Mapping[str, float | None]) -> None:
+        for name in sample:
+            if name not in columns:
+                columns[name] = [math.nan] * len(self.times)
+        for name, values in columns.items():
+            value = sample.get(name)
+            values.append(math.nan if value is None else value)
+
+    def reference(self, now: int, window: int) -> slice:
+        """Return the range of the samples that are typical of the time before `now`.
+
+        Those are the samples of the last three windows, without the first third of the run, in which it starts up.
+        """
+        end = bisect_left(self.times, now)
+        start = min(bisect_left(self.times, now - REFERENCE_WINDOWS * window), end - MIN_REFERENCE_SAMPLES)
+        return slice(max(start, end // 3), end)
 
     def mark_command(self, now: int, verb: str) -> None:
         """Record a command; identical ones with no sample between them are merged."""

@@ -8,6 +8,8 @@ from typing import Any
 
 NO_VALUE = "–"
 """Shown for a metric that has no value."""
+WHOLE_RUN = "so far"
+"""Follows the label of a value that covers the whole run."""
 
 
 def format_metric(value: Any, *, percent: bool = False) -> str:

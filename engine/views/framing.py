@@ -37,6 +37,7 @@ from engine.views.headline import end_reason, headline
 from engine.views.layout import make_layout
 from engine.views.log import LogLines, log_line
 from engine.views.main_view import MessageKind, StageView, Words
+from engine.views.metrics import with_whole_run
 from engine.views.panes import (
     AgentRow,
     AgentsView,
@@ -105,6 +106,8 @@ class Framer:
         """Whether a tutorial is open. The run is then not shown as over."""
         self.hides_theory = False
         """Whether the user is being asked for a prediction. Theoretical values are then hidden."""
+        self.quoted_metrics: tuple[str, ...] = ()
+        """The metrics that a tutorial quotes. They show their whole-run values, as its text does."""
         self.is_zoomed = False
         """Whether the main view fills the screen."""
 
@@ -303,7 +306,7 @@ class Framer:
 
     def metrics(self) -> tuple[MetricView, ...]:
         """Return the rows of the Metrics pane."""
-        metrics = self.sim.scenario.metric_views(self.sim)
+        metrics = with_whole_run(self.sim, self.sim.scenario.metric_views(self.sim), self.quoted_metrics)
         return metrics_without_theory(metrics) if self.hides_theory else metrics
 
     def stages(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:

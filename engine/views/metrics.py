@@ -1,26 +1,35 @@
-"""Builds the rows of the Metrics pane, with the theoretical values beside the measured ones."""
+"""Builds the rows of the Metrics pane: each value, the time that it covers, its earlier value and its theory."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from bisect import bisect_left
+from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
+from engine.base.duration import seconds
 from engine.declarations import MetricSpec
 from engine.history.describe import abbreviate_list
 from engine.history.key_events import GLYPHS
-from engine.runtime.meters import Series
-from engine.theory import Theory
+from engine.recent import Percentile, recent_value
+from engine.runtime.baseline import Baseline
+from engine.runtime.meters import Distribution, Series
+from engine.theory import HARMLESS, Theory
+from engine.views.faults import active_faults
 from engine.views.formatting import format_metric
-from engine.views.panes import Histogram, MetricView
+from engine.views.panes import Histogram, MetricView, Trend
 from engine.views.tone import Tone
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 SERIES_POINTS = 64
+TREND_POINTS = 36
+EFFECT_WINDOWS = 3  # earlier values stay for this many windows after the last fault has ended
+MIN_SHARE_CHANGE = 0.05
+MIN_RATE_DEVIATIONS = 2.0
 MIN_BINS = 10
 MAX_BINS = 60
 MAX_LISTED_ENTRIES = 12
@@ -39,16 +48,98 @@ OWN_MARK: tuple[str, Tone] = ("◆", "accent")
 
 
 def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
-    """Return the rows of the Metrics pane: whole-run and live metrics, with the scenario's labels and in its order."""
+    """Return the rows of the Metrics pane, with the scenario's labels and in its order.
+
+    A metric shows its recent value if it declares one and the run is recorded.
+    """
     scenario = sim.scenario
-    rows = {view.name: view for view in metric_views(sim)}
-    values, marks = scenario.measure_live(sim), _command_marks(sim)
+    measured = scenario.measure(sim)
+    builder = _RowBuilder(sim, _theories(sim, measured))
+    rows = {}
+    for spec in scenario.metrics:
+        if spec.recent and sim.record:
+            view = builder.row(spec, recent_value(sim, spec), sim.series.recent.get(spec.name, ()), is_recent=True)
+            view = replace(view, whole_run=format_metric(measured.get(spec.name), percent=spec.is_share))
+        else:
+            view = builder.row(spec, measured.get(spec.name), sim.series.measured_samples(spec.name))
+        rows[spec.name] = view
+    values = scenario.measure_live(sim)
     for live in scenario.live_metrics:
-        view = metric_view(MetricSpec(live.name, live.help, live.unit), values[live.name], sim.series, marks=marks)
-        rows[live.row_name] = replace(view, name=live.row_name, label=live.row_name.replace("_", " "))
+        spec, samples = MetricSpec(live.name, live.help, live.unit), sim.series.measured_samples(live.name)
+        view = builder.row(spec, values[live.name], samples, is_recent=live.unit.endswith("/s"))
+        whole_run = rows[live.replaces].value if view.window and live.replaces in rows else ""
+        rows[live.row_name] = replace(
+            view, name=live.row_name, label=live.row_name.replace("_", " "), whole_run=whole_run
+        )
     labels = scenario.metric_labels
     order = dict.fromkeys([*scenario.foremost, *labels, *rows])
     return tuple([replace(rows[name], label=labels.get(name, rows[name].label)) for name in order if name in rows])
+
+
+class _RowBuilder:
+    """Builds the rows of one frame, which share their marks, their baseline and the time axis of their sparklines."""
+
+    def __init__(self, sim: Simulation, theories: Mapping[str, Theory]) -> None:
+        self._series = series = sim.series
+        self._window = sim.meters.window
+        self._theories = theories
+        self._marks = _command_marks(sim)
+        self._baseline = _current_baseline(sim)
+        span = EFFECT_WINDOWS * self._window
+        if self._baseline is not None:  # keep the fault in view, with a part of the time before it
+            span = max(span, (sim.now - self._baseline.time) * 3 // 2)
+        count = max(TREND_POINTS // 2, min(len(series.times), span // series.interval))
+        stride = max(1, count // TREND_POINTS)
+        self._trend = slice(max(0, len(series.times) - count) // stride * stride, None, stride)
+        times = series.times[self._trend]
+        faults = [mark.time for mark in series.command_marks if mark.verb not in HARMLESS]
+        self._faults = tuple(sorted({bisect_left(times, time) for time in faults} - {0}))
+
+    def row(self, spec: MetricSpec, value: Any, samples: Sequence[float], *, is_recent: bool = False) -> MetricView:
+        """Return the row of a metric that has `value` after `samples`."""
+        view = metric_view(spec, value, self._series, self._theories.get(spec.name), self._marks, samples)
+        latest = float(value) if isinstance(value, (int, float)) else math.nan
+        return replace(
+            view,
+            window=self._window if is_recent else 0,
+            cumulative=spec.cumulative and not is_recent,
+            earlier=self._earlier(spec, value, is_recent=is_recent),
+            trend=Trend((*samples[self._trend], latest), self._faults) if samples else None,
+        )
+
+    def _earlier(self, spec: MetricSpec, value: Any, *, is_recent: bool) -> str:
+        """Return the metric's value before the fault if it has clearly moved, and otherwise an empty string."""
+        level = self._baseline.levels.get(spec.name) if self._baseline else None
+        if level is None or not (value is None or isinstance(value, (int, float))):
+            return ""
+        if spec.cumulative and not is_recent and isinstance(value, int) and level.value:
+            return ""  # a counter that has grown before grows without a fault too
+        min_change = MIN_SHARE_CHANGE if spec.is_share else 0.0
+        if is_recent and spec.unit.endswith("/s"):  # a count of n random arrivals varies by √n
+            min_change = MIN_RATE_DEVIATIONS * math.sqrt(max(0.0, level.value) / seconds(self._window))
+        if not level.has_moved(value, is_recent=is_recent, min_change=min_change):
+            return ""
+        before = type(value)(level.value) if isinstance(value, int) and level.value % 1 == 0 else level.value
+        text = format_metric(before, percent=spec.is_share)
+        return "" if text == format_metric(value, percent=spec.is_share) else text
+
+
+def _current_baseline(sim: Simulation) -> Baseline | None:
+    """Return the baseline of the latest fault, while a fault is active or its effect can still be seen."""
+    series = sim.series
+    if series.baseline is None:
+        return None
+    is_fresh = sim.now - series.command_marks[-1].time < EFFECT_WINDOWS * sim.meters.window
+    return series.baseline if is_fresh or active_faults(sim) else None
+
+
+def with_whole_run(sim: Simulation, rows: Sequence[MetricView], names: Collection[str]) -> tuple[MetricView, ...]:
+    """Return `rows` with the whole-run values of the metrics `names`, as a tutorial's text quotes them."""
+    recent = {row.name for row in rows if row.whole_run and row.name in names}
+    views = {view.name: view for view in metric_views(sim) if view.name in recent} if recent else {}
+    return tuple(
+        [replace(views[row.name], label=row.label, cumulative=True) if row.name in views else row for row in rows]
+    )
 
 
 def series_name(sim: Simulation, row: str) -> str:
@@ -57,19 +148,21 @@ def series_name(sim: Simulation, row: str) -> str:
 
 
 def metric_views(sim: Simulation) -> tuple[MetricView, ...]:
-    """Return the whole-run metrics in declaration order. Without `theories`, the declared theory texts are shown."""
-    scenario = sim.scenario
-    measured = scenario.measure(sim)
-    theories = scenario.theories(sim, measured)
-    marks = _command_marks(sim)
-    if theories is None:
-        theories = {spec.name: Theory(words=spec.theory) for spec in scenario.metrics}
+    """Return the whole-run metrics in declaration order."""
+    measured = sim.scenario.measure(sim)
+    theories, marks = _theories(sim, measured), _command_marks(sim)
     return tuple(
         [
             metric_view(spec, measured.get(spec.name), sim.series, theories.get(spec.name), marks)
-            for spec in scenario.metrics
+            for spec in sim.scenario.metrics
         ]
     )
+
+
+def _theories(sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+    """Return the scenario's `theories`, or else the declared theory texts."""
+    theories = sim.scenario.theories(sim, measured)
+    return {spec.name: Theory(words=spec.theory) for spec in sim.scenario.metrics} if theories is None else theories
 
 
 def listed_metric_views(sim: Simulation) -> tuple[MetricView, ...]:
@@ -105,11 +198,13 @@ def metric_view(
     series: Series,
     theory: Theory | None = None,
     marks: tuple[tuple[int, str, Tone], ...] = (),
+    samples: Sequence[float] | None = None,
 ) -> MetricView:
-    """Return the row for one metric, with its time series and the theoretical value at each sample."""
-    points = series.measured_samples(spec.name)
-    step = max(1, len(points) // SERIES_POINTS)
-    points = tuple(points[::step])
+    """Return the row for one metric, with its `samples` (default: its series) and the theoretical value at each."""
+    if samples is None:
+        samples = series.measured_samples(spec.name)
+    step = max(1, len(samples) // SERIES_POINTS)
+    points = tuple(samples[::step])
     theory = theory or Theory()
     expected = theory.words or (
         "" if theory.value is None else format_metric(float(theory.value), percent=spec.is_share)
@@ -147,9 +242,14 @@ def _theory_caveat(theory: Theory, *, percent: bool) -> str:
 
 def histogram(sim: Simulation, name: str) -> Histogram | None:
     """Return the distribution behind the percentile metric `name`; None for other metrics and while it is empty."""
-    of = next((spec.of for spec in sim.scenario.metrics if spec.name == name), "")
-    distribution = sim.meters.distributions.get(of)
-    value = sim.scenario.measure(sim).get(name) if of else None
+    spec = next((spec for spec in sim.scenario.metrics if spec.name == name and spec.of), None)
+    if spec is None:
+        return None
+    distribution: Distribution | None
+    if isinstance(spec.recent, Percentile) and sim.record:
+        distribution, value = sim.meters.recent_distribution(spec.recent.names, sim.now), spec.recent(sim)
+    else:
+        distribution, value = sim.meters.distributions.get(spec.of), sim.scenario.measure(sim).get(name)
     if distribution is None or value is None:
         return None
     bins = min(MAX_BINS, max(MIN_BINS, 3 * math.isqrt(distribution.count)))
@@ -158,7 +258,7 @@ def histogram(sim: Simulation, name: str) -> Histogram | None:
         distribution.lowest,
         distribution.highest,
         distribution.count,
-        of,
+        spec.of,
         float(value),
     )
 

@@ -11,6 +11,8 @@ from typing import Literal
 
 from msgspec import Struct
 
+from engine.base.duration import seconds
+from engine.views.formatting import WHOLE_RUN
 from engine.views.main_view import MessageKind, StageView
 from engine.views.passages import Cause, Fate, Passage
 from engine.views.summaries import Summary
@@ -237,6 +239,13 @@ class NarrationLine(Struct, frozen=True):
     index: int = 0  # of the event that it describes; 0 for the run's setup
 
 
+class Trend(Struct, frozen=True):
+    """The latest samples of a metric for a sparkline, and the index of the first sample after each fault."""
+
+    points: tuple[float, ...] = ()
+    faults: tuple[int, ...] = ()
+
+
 class MetricView(Struct, frozen=True):
     """A row of the Metrics pane: the formatted value, the theoretical value and their time series.
 
@@ -257,6 +266,23 @@ class MetricView(Struct, frozen=True):
     span: int = 0
     marks: tuple[tuple[int, str, Tone], ...] = ()  # the time (µs), glyph and tone of each command
     is_share: bool = False  # whether the values are fractions of 1
+    window: int = 0  # the µs that a recent value covers
+    cumulative: bool = False  # whether the value covers the whole run
+    whole_run: str = ""  # the whole-run value of a row that shows a recent one
+    earlier: str = ""  # the value before the latest fault, if the metric has clearly moved since
+    trend: Trend | None = None  # default: the end of `series`
+
+    @property
+    def period(self) -> str:
+        """The time that the value covers, such as `last 3s` or `so far`; empty for a current value."""
+        if self.window:
+            return f"last {seconds(self.window):.10g}s"
+        return WHOLE_RUN if self.cumulative else ""
+
+    @property
+    def description(self) -> str:
+        """The help text, after the time that the value covers."""
+        return f"{self.period}: {self.help or self.name}" if self.period else self.help or self.name
 
 
 class OtherSeeds(Struct, frozen=True):

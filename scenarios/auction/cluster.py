@@ -90,3 +90,18 @@ def completed_tasks(sim: Simulation) -> list[tuple[Task, int]]:
 def is_leader(sim: Simulation, agent: Agent) -> bool:
     """Return whether `agent` is a live manager with a valid leadership lease."""
     return isinstance(agent, Manager) and agent.is_leader and sim.lifecycle.is_alive(agent.id)
+
+
+def slot_times(sim: Simulation) -> tuple[int, int]:
+    """Return the µs that all slots were busy and available, counting each contractor while it was present.
+
+    A sale has no slots.
+    """
+    lifecycle = sim.lifecycle
+    busy = 0
+    present = 0
+    for agent in () if sim.params.is_sale else workers(sim):
+        end = lifecycle.departures.get(agent.id, sim.now)
+        present += end - lifecycle.joined.get(agent.id, 0)
+        busy += agent.worked + agent.running_time(end)
+    return busy, sim.params.capacity * present

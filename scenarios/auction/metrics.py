@@ -8,6 +8,7 @@ from typing import ClassVar
 
 from engine.declarations import counter, live_metric, metric
 from engine.protocols.assignment import least_cost_workers
+from engine.recent import Ratio
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.auction import cluster, notes, workload
@@ -52,7 +53,7 @@ class AuctionMetrics(AuctionObservers):
     tasks_reawarded = counter("tasks_reawarded", "awards of tasks whose earlier award failed")
     tasks_expired = counter("tasks_expired", "tasks that no contractor started before their deadline")
 
-    @metric(theory="2n + b + 1 for n contractors and b bids, without loss or retries: Smith 1980")
+    @metric(theory="2n + b + 1 for n contractors and b bids, without loss or retries: Smith 1980", cumulative=True)
     def messages_per_task(self, sim: Simulation) -> float | None:
         """announcements, bids, refusals, awards, rejections and results per task; in neighbours, offers, quotes,
         transfers and deliveries. upkeep_per_task counts all other messages
@@ -61,42 +62,44 @@ class AuctionMetrics(AuctionObservers):
 
     @metric(
         theory="(n−1)/(n+1) for n bidders with values uniform on [0,1], under second price or in the first-price "
-        "equilibrium: Vickrey 1961"
+        "equilibrium: Vickrey 1961",
+        cumulative=True,
     )
     def revenue_mean(self, sim: Simulation) -> float | None:
         """mean payment for a task (to its contractor) or an item (by its buyer)"""
         return self._distribution_mean(sim, "payment")
 
-    @metric(theory="1 for an optimal assignment", is_share=True)
+    @metric(theory="1 for an optimal assignment", is_share=True, cumulative=True)
     def efficiency(self, sim: Simulation) -> float | None:
         """optimal total cost divided by the actual cost, for up to 400 recent tasks; in single-item, the buyers' values
         divided by the highest values
         """
         return allocation_efficiency(sim)
 
-    @metric(is_share=True)
+    @metric(is_share=True, recent=Ratio(cluster.slot_times))
     def utilisation(self, sim: Simulation) -> float | None:
-        """busy share of the contractors' slots since the start"""
-        return slot_utilisation(sim)
+        """busy share of the contractors' slots; none in single-item"""
+        busy, available = cluster.slot_times(sim)
+        return busy / available if available else None
 
-    @metric(unit="s")
+    @metric(unit="s", recent=Ratio.mean_of("wait"))
     def wait_mean(self, sim: Simulation) -> float | None:
         """mean time from a task's arrival to the start of its successful execution"""
         return self._distribution_mean(sim, "wait")
 
     tasks_refused = counter("tasks_refused", "tasks that all contractors refused")
 
-    @metric()
+    @metric(cumulative=True)
     def bids_per_task(self, sim: Simulation) -> float | None:
         """timely bids per announced task; in an English auction, opening bids"""
         return self._count_per_task(sim, "bids")
 
-    @metric()
+    @metric(cumulative=True)
     def upkeep_per_task(self, sim: Simulation) -> float | None:
         """other messages per task: progress reports, leases, payments, heartbeats and replication"""
         return self._count_per_task(sim, "upkeep")
 
-    @metric(theory="√(2(n−1)/((n+1)²(n+2))) for n bidders under second price: Vickrey 1961")
+    @metric(theory="√(2(n−1)/((n+1)²(n+2))) for n bidders under second price: Vickrey 1961", cumulative=True)
     def revenue_sd(self, sim: Simulation) -> float | None:
         """standard deviation of the payments"""
         paid, squares = (sim.meters.distributions.get(name) for name in ("payment", "payment squared"))
@@ -107,7 +110,7 @@ class AuctionMetrics(AuctionObservers):
 
     payments = counter("paid", "payments made, not counting resends")
 
-    @metric()
+    @metric(cumulative=True)
     def paid_twice(self, sim: Simulation) -> int:
         """duplicate payments in the contractors' books.
 
@@ -125,14 +128,14 @@ class AuctionMetrics(AuctionObservers):
     takeovers = counter(notes.TookOver, "times that a standby or a restarted manager became the leader")
     trades = counter(notes.Traded, "task transfers between neighbours")
 
-    @metric()
+    @metric(cumulative=True)
     def profit(self, sim: Simulation) -> dict[str, float]:
         """payments minus costs, per contractor"""
         return {agent.name: agent.profit for agent in cluster.workers(sim)}
 
     @live_metric(unit="/s")
     def completion_rate(self, sim: Simulation) -> float:
-        """tasks done per second, over a sliding window"""
+        """tasks done per second"""
         return sim.meters.rate("done", sim.now)
 
     @live_metric()
@@ -178,15 +181,3 @@ def allocation_efficiency(sim: Simulation) -> float | None:
     chosen = least_cost_workers(costs, [max(params.capacity * rounds, contractors.count(agent.id)) for agent in pool])
     best = math.fsum([row[index] for row, index in zip(costs, chosen, strict=True)])
     return min(1.0, best / achieved) if achieved else 1.0
-
-
-def slot_utilisation(sim: Simulation) -> float | None:
-    """Return the busy share of all slots, counting each contractor while it was present. None in a sale."""
-    lifecycle = sim.lifecycle
-    busy = 0
-    present = 0
-    for agent in cluster.workers(sim):
-        end = lifecycle.departures.get(agent.id, sim.now)
-        present += end - lifecycle.joined.get(agent.id, 0)
-        busy += agent.worked + agent.running_time(end)
-    return busy / (sim.params.capacity * present) if present and not sim.params.is_sale else None

@@ -66,7 +66,7 @@ class BlackboardMetrics(Scenario):
         latest = latest_posterior(board_of(sim).contents.entries)
         return None if latest is None else latest.probabilities[latest.value]
 
-    @metric(is_share=True, theory="Condorcet's jury theorem, for two hypotheses")
+    @metric(is_share=True, theory="Condorcet's jury theorem, for two hypotheses", cumulative=True)
     def correct_share(self, sim: Simulation) -> float | None:
         """Share of the identifications that name the true hypothesis; none if evidence is given."""
         identified = sim.meters.value("identified")

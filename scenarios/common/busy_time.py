@@ -27,7 +27,13 @@ def stop(sim: Simulation, worker: int) -> tuple[int, ...] | None:
 
 
 def utilisation(sim: Simulation, workers: int, until: int) -> float | None:
-    """Return the share of the time up to `until` (µs) in which the workers were busy, or None at the start.
+    """Return the share of the time up to `until` (µs) in which the workers were busy, or None at the start."""
+    busy, available = totals(sim, workers, until)
+    return min(1.0, busy / available) if available > 0 else None
+
+
+def totals(sim: Simulation, workers: int, until: int) -> tuple[int, int]:
+    """Return the µs up to `until` that the workers were busy, and that they were available.
 
     `workers` is their initial number. Workers count from when they join until they leave, even while they are down.
     """
@@ -37,7 +43,7 @@ def utilisation(sim: Simulation, workers: int, until: int) -> float | None:
     available = workers * until
     available += sum(max(0, until - time) for time in joined) - sum(max(0, until - time) for time in departures)
     busy = sim.meters.value(_TOTAL) + sum(max(0, until - row[0]) for row in busy_since(sim).values())
-    return min(1.0, busy / available) if available > 0 else None
+    return busy, available
 
 
 def _first_worker(sim: Simulation) -> int:

@@ -127,7 +127,7 @@ class CentralSide(Scheduling):
         if not self.file_tasks:
             scheduler_of(sim).workload = SharedBatches(self.params, self.fleet, sim.seed)
 
-    @metric(unit="tasks")
+    @metric(unit="tasks", cumulative=True)
     def reassigned(self, sim: Simulation) -> int:
         """tasks moved to another worker, after a failure or to share work"""
         return self.rebalanced(sim) + self.stolen(sim)

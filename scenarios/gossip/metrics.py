@@ -3,13 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
+from typing import Any, ClassVar
+
+from msgspec.structs import replace
 
 from engine.base.duration import seconds
 from engine.declarations import metric
+from engine.recent import Ratio
 from engine.simulation import Simulation
+from engine.views.panes import MetricView
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.observers import GossipObservers
+
+
+def _recent_time_to_all(sim: Simulation) -> float | None:
+    """Return the time that the latest update took, if it reached all agents within the recent window."""
+    gauges = sim.meters.gauges
+    return gauges["time to all"] if gauges.get("reached all at", -1) >= sim.meters.window_start(sim.now) else None
 
 
 class GossipMetrics(GossipObservers):
@@ -25,6 +35,13 @@ class GossipMetrics(GossipObservers):
         "rounds_to_all": "rounds to all",
         "last_informed_cycle": "last cycle",
     }
+
+    def __init__(self, params: Any = None) -> None:
+        super().__init__(params)
+        if self.is_endless:  # otherwise the time is a result of the run, which does not expire
+            self.metrics = tuple(
+                [replace(one, recent=_recent_time_to_all) if one.name == "time_to_all" else one for one in self.metrics]
+            )
 
     @metric(is_share=True)
     def coverage(self, sim: Simulation) -> float:
@@ -68,17 +85,17 @@ class GossipMetrics(GossipObservers):
         """share of live agents that have not received the update"""
         return 1.0 - self.coverage(sim)
 
-    @metric()
+    @metric(cumulative=True)
     def messages_per_agent(self, sim: Simulation) -> float:
         """messages sent per agent, including requests and feedback"""
         return sim.network.sent / len(sim.agents)
 
-    @metric()
+    @metric(cumulative=True)
     def updates_per_agent(self, sim: Simulation) -> float:
         """updates sent per agent, including redundant ones (the traffic of Demers et al.)"""
         return sim.meters.value("updates") / len(sim.agents)
 
-    @metric(is_share=True)
+    @metric(is_share=True, recent=Ratio(lambda sim: (cluster.count_redundant(sim), cluster.count_received(sim))))
     def redundant_share(self, sim: Simulation) -> float | None:
         """share of received updates that the receiver already had"""
         received = cluster.count_received(sim)
@@ -88,6 +105,14 @@ class GossipMetrics(GossipObservers):
     def last_informed_cycle(self, sim: Simulation) -> int | None:
         """cycles (intervals) from publication until the last receipt so far (t_last of Demers et al.)"""
         return max([round(sim.meters.gauges[f"cycle {key}"]) for key in cluster.published_keys(sim)], default=None)
+
+    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+        """Label the averages over several updates, because the main view counts the agents that have one of them."""
+        rows = {row.name: row for row in super().metric_views(sim)}
+        if not self.is_endless and len(cluster.published_keys(sim)) > 1:
+            for name in ("coverage", "residue"):
+                rows[name] = replace(rows[name], label=f"mean {rows[name].label}")
+        return tuple(rows.values())
 
     def sample(self, sim: Simulation) -> dict[str, float]:
         """Return the metrics that are cheap to sample, and the coverage of each update."""

@@ -70,6 +70,7 @@ class GossipObservers(Scenario):
         """Record how long the latest update took, when the last live agent receives it."""
         if self.is_endless and propagation.has_just_reached_all(sim, cluster.live_count(sim)):
             sim.meters.gauge("time to all", seconds(sim.now - propagation.publication_time(sim)))
+            sim.meters.gauge("reached all at", sim.now)
 
     @hears(notes.Replaced)
     def detect_convergence(self, sim: Simulation, noted: Noted[notes.Replaced]) -> None:

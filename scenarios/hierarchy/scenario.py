@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, ClassVar
+from typing import Any, ClassVar, cast
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
@@ -12,6 +12,7 @@ from engine.declarations import Title, arg, command, counter, hears, metric, see
 from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, first_half, running
+from engine.recent import Ratio
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise
 from engine.views.main_view import MessageKind, StageView
@@ -37,6 +38,10 @@ MAX_SUBMITTED = 100  # jobs per command
 MIN_ENDLESS_JOB_S = 0.001
 ENDLESS_HORIZON_S = 120.0
 HORIZON_MARGIN = 3  # a finite run that cannot finish stops after this many times its fault-free duration
+
+
+def _busy_totals(sim: Simulation) -> tuple[int, int]:
+    return busy_time.totals(sim, cast("Hierarchy", sim.scenario).layout.workers, sim.now)
 
 
 class Hierarchy(HierarchyInvariants):
@@ -213,13 +218,13 @@ class Hierarchy(HierarchyInvariants):
         "work messages", "orders and results sent", unit="messages", theory="2(b + … + b^d) for each job"
     )
 
-    @metric(theory="at most 1/((1 − p) + p/N), by Amdahl's law")
+    @metric(theory="at most 1/((1 − p) + p/N), by Amdahl's law", cumulative=True)
     def speedup(self, sim: Simulation) -> float | None:
         """time that one worker would need for the finished jobs, over the time that they took"""
         time = sim.meters.value("job time")
         return sim.meters.value("job work") / time if time else None
 
-    @metric(is_share=True)
+    @metric(is_share=True, recent=Ratio(_busy_totals))
     def utilisation(self, sim: Simulation) -> float | None:
         """share of the workers' time spent on tasks"""
         until = int(sim.meters.gauges.get("last job end", 0)) if root_of(sim).is_finished else sim.now
@@ -228,17 +233,17 @@ class Hierarchy(HierarchyInvariants):
     reassigned = counter("reassigned", "tasks moved to another member, after a failure or to share work", unit="tasks")
     done = counter("done", "tasks whose result has reached the root", unit="tasks")
 
-    @metric(unit="jobs")
+    @metric(unit="jobs", cumulative=True)
     def jobs_done(self, sim: Simulation) -> int:
         """jobs whose result the root has combined"""
         return sim.meters.value("jobs")
 
-    @metric(unit="s", theory="d(bs + 2L) + w")
+    @metric(unit="s", theory="d(bs + 2L) + w", cumulative=True)
     def job_time(self, sim: Simulation) -> float | None:
         """mean duration of a job"""
         return sim.meters.value("job time") / SECOND / self.jobs_done(sim) if self.jobs_done(sim) else None
 
-    @metric(unit="tasks")
+    @metric(unit="tasks", cumulative=True)
     def missed_deadlines(self, sim: Simulation) -> int:
         """tasks whose result reached the root late, or is overdue; only a task file has deadlines"""
         root = root_of(sim)

@@ -7,6 +7,7 @@ from engine.agent import Agent
 from engine.declarations import durability, hears, liveness, metric, safety
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, first_half, running_agents
+from engine.recent import Ratio
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise
 from engine.views.main_view import MessageKind
@@ -189,7 +190,11 @@ class Hybrid(ProofOfWork):
         """height of the last justified checkpoint; with a committee, the same as the finalized height"""
         return canonical_node(sim).justified.height
 
-    @metric(unit="blocks", theory="(3K−1)/2 for epochs of K blocks; with a committee, confirmations − 1 + (K−1)/2")
+    @metric(
+        unit="blocks",
+        theory="(3K−1)/2 for epochs of K blocks; with a committee, confirmations − 1 + (K−1)/2",
+        recent=Ratio.mean_of("finality delay"),
+    )
     def finality_delay(self, sim: Simulation) -> float | None:
         """mean distance from the last finalized block to the tip"""
         delays = sim.meters.distributions.get("finality delay")

@@ -81,7 +81,7 @@ class InteropMetrics(Scenario):
     tool_calls = counter(notes.Called, "MCP tool calls that agents have made, not counting their retries")
     tool_executions = counter("executions", "times that a tool has run")
 
-    @metric(theory="1 / (1 − loss), or 1 with deduplication")
+    @metric(theory="1 / (1 − loss), or 1 with deduplication", cumulative=True)
     def executions_per_call(self, sim: Simulation) -> float | None:
         """tool_executions divided by tool_calls"""
         executions = self.tool_executions(sim)

@@ -55,7 +55,7 @@ class KnowledgeMetrics(Scenario):
         sizes = [len(group.members) for group in groups(sim)]
         return max(sizes) / sum(sizes) if sizes else None
 
-    @metric(theory="for a chain that arrives at once")
+    @metric(theory="for a chain that arrives at once", cumulative=True)
     def rounds(self, sim: Simulation) -> int:
         """Most rounds of forward chaining that one update has needed."""
         return int(sim.meters.gauges.get("rounds", 0))

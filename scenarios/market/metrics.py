@@ -96,7 +96,7 @@ class MarketMetrics(Scenario):
         spread = maker_of(sim).period.book.spread if self.params.is_trading else None
         return spread if spread is not None and spread > 0 else None
 
-    @metric(is_share=True, theory="Gode and Sunder's model, with book=best")
+    @metric(is_share=True, theory="Gode and Sunder's model, with book=best", cumulative=True)
     def efficiency(self, sim: Simulation) -> float | None:
         """Surplus as a share of the maximum, over all closed periods; during the first period, the share so far."""
         if not self.params.is_trading or sim.meters.value("possible surplus"):
@@ -104,7 +104,7 @@ class MarketMetrics(Scenario):
         surplus, possible = period_surplus(sim)
         return surplus / possible if possible else None
 
-    @metric(theory="the competitive equilibrium")
+    @metric(theory="the competitive equilibrium", cumulative=True)
     def mean_price(self, sim: Simulation) -> float | None:
         """Mean price of all units traded."""
         return _ratio(sim, "turnover", "units")
@@ -127,17 +127,17 @@ class MarketMetrics(Scenario):
             sim.meters.count(f"{stage} answers", len(row) - row.count(history.NO_ANSWER))
             sim.meters.count(f"correct {stage} answers", row.count(history.CORRECT))
 
-    @metric(is_share=True, theory="Condorcet's jury theorem")
+    @metric(is_share=True, theory="Condorcet's jury theorem", cumulative=True)
     def correct_share(self, sim: Simulation) -> float | None:
         """Share of the questions whose verdict is correct."""
         return _ratio(sim, "correct verdicts", "decided")
 
-    @metric(is_share=True, theory="the accuracy parameter")
+    @metric(is_share=True, theory="the accuracy parameter", cumulative=True)
     def first_accuracy(self, sim: Simulation) -> float | None:
         """Share of the solvers' answers that are correct before the exchange."""
         return _ratio(sim, "correct first answers", "first answers")
 
-    @metric(is_share=True)
+    @metric(is_share=True, cumulative=True)
     def final_accuracy(self, sim: Simulation) -> float | None:
         """Share of the solvers' answers that are correct after the exchange."""
         return _ratio(sim, "correct final answers", "final answers")

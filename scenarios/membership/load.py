@@ -43,6 +43,17 @@ def completed_load(sim: Simulation) -> Load:
     return Load(meters.value("membership messages"), member_time(sim, sim.now - sim.now % sim.params.period_us))
 
 
+def messages_and_member_periods(sim: Simulation) -> tuple[int, float]:
+    """Return `completed_load` with the members' time in periods."""
+    messages, time = completed_load(sim)
+    return messages, time / sim.params.period_us
+
+
+def false_positives_and_member_periods(sim: Simulation) -> tuple[int, float]:
+    """Return the false positives so far, and the periods that all members have run."""
+    return sim.meters.value("false positives"), member_time(sim, sim.now) / sim.params.period_us
+
+
 def _close_periods(sim: Simulation) -> None:
     """Store the totals before the first change in a new period."""
     counters = sim.meters.counters

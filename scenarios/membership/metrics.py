@@ -8,6 +8,7 @@ from typing import Any
 from engine.declarations import counter, hears, metric, sees
 from engine.history.trace import Noted
 from engine.messages import Message
+from engine.recent import Ratio
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise, first_false_premise
@@ -88,7 +89,7 @@ class MembershipMetrics(Scenario):
 
     # Metrics
 
-    @metric(theory="SWIM §3.1: e/(e − 1) in a large group")
+    @metric(theory="SWIM §3.1: e/(e − 1) in a large group", cumulative=True)
     def detection_periods(self, sim: Simulation) -> float | None:
         """Mean periods from a crash until the first member suspects it, or declares it with suspicion=0."""
         return _mean(sim, UNDETECTED)
@@ -97,7 +98,7 @@ class MembershipMetrics(Scenario):
         "false positives", "times that a member has declared another dead that had not crashed and was not overloaded"
     )
 
-    @metric(theory="2 for SWIM; one per monitor for heartbeats")
+    @metric(theory="2 for SWIM; one per monitor for heartbeats", recent=Ratio(load.messages_and_member_periods))
     def messages_per_member_per_period(self, sim: Simulation) -> float | None:
         """Messages that a running member sends per completed period, without the traffic of clients."""
         messages, member_time = load.completed_load(sim)
@@ -106,12 +107,14 @@ class MembershipMetrics(Scenario):
     predictions = counter(notes.Drained, "times that a member has drained because its replies slowed down")
     predictions_correct = counter("predictions correct", "times that a member has crashed while it was draining")
 
-    @metric()
+    @metric(cumulative=True)
     def removal_periods(self, sim: Simulation) -> float | None:
         """Mean periods from a crash until the first member declares it dead."""
         return _mean(sim, UNDECLARED)
 
-    @metric(theory="(1 − q²)(1 − q⁴)ᵏ for SWIM without suspicion")
+    @metric(
+        theory="(1 − q²)(1 − q⁴)ᵏ for SWIM without suspicion", recent=Ratio(load.false_positives_and_member_periods)
+    )
     def false_positive_rate(self, sim: Simulation) -> float | None:
         """False positives per running member per period."""
         member_time = load.member_time(sim, sim.now)

@@ -12,6 +12,7 @@ from engine.base.duration import seconds
 from engine.base.errors import CommandError
 from engine.declarations import Role, arg, command, counter, hears, live_metric, metric, percentile
 from engine.history.trace import Noted
+from engine.recent import Ratio
 from engine.theory import Theory, broken_premise, first_false_premise
 from engine.views.main_view import MessageKind
 from engine.views.panes import Column
@@ -157,7 +158,7 @@ class Messaging(MessagingInvariants):
     latency_p50 = percentile("latency", 0.5, "median time until delivery, response or task completion")
     latency_p95 = percentile("latency", 0.95, "95th percentile of that time")
 
-    @metric(is_share=True)
+    @metric(is_share=True, recent=Ratio.of_counters("remembered", "remembered", "asked"))
     def hit_rate(self, sim: Simulation) -> float | None:
         """share of requests answered from the cache"""
         hits = sim.meters.value("remembered")
@@ -168,7 +169,7 @@ class Messaging(MessagingInvariants):
 
     @live_metric(unit="/s")
     def delivery_rate(self, sim: Simulation) -> float:
-        """messages delivered per second, over a sliding window"""
+        """messages delivered per second"""
         return sim.meters.rate("delivered", sim.now)
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory] | None:

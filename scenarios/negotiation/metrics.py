@@ -131,7 +131,7 @@ class NegotiationMetrics(Scenario):
     aborted = counter(notes.Victim, "jobs aborted to break a deadlock")
     waiting_p95 = percentile("waiting", 0.95, "95th percentile of the time from a request to its grant")
 
-    @metric()
+    @metric(cumulative=True)
     def fairness(self, sim: Simulation) -> float | None:
         """fairness index (Jain) of the total granted to each process; with demands, of the amounts held now"""
         if self.params.mode == "bargaining":

@@ -20,12 +20,14 @@ from engine.declarations import (
     liveness,
     metric,
     one_of,
+    percentile,
     safety,
     sees,
 )
 from engine.history.describe import abbreviate_list
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, running_agents
+from engine.recent import Ratio
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Column
@@ -204,12 +206,12 @@ class Paxos(Scenario):
 
     # Metrics
 
-    @metric(unit="values")
+    @metric(unit="values", cumulative=True)
     def decided(self, sim: Simulation) -> int:
         """values that some agent has learned are chosen"""
         return sim.meters.value("decided")
 
-    @metric(theory="1 without contention")
+    @metric(theory="1 without contention", cumulative=True)
     def rounds_per_decision(self, sim: Simulation) -> float | None:
         """ballots per chosen value; with a stable leader, each run of phase 2 counts as one"""
         rounds = sim.meters.value("proposes" if self.params.has_stable_leader else "begins")
@@ -217,40 +219,44 @@ class Paxos(Scenario):
             rounds += sim.meters.value("decided")
         return _per_decision(sim, rounds)
 
-    @metric()
+    @metric(cumulative=True)
     def messages_per_decision(self, sim: Simulation) -> float | None:
         """messages per chosen value, excluding catch-up messages"""
         return _per_decision(sim, sim.messages["sent"] - sim.meters.value("catch-up messages"))
 
-    @metric(theory="4 in basic Paxos; 2 in Multi-Paxos, or 3 if forwarded to the leader; 2 in Fast Paxos", of="delays")
+    @metric(
+        theory="4 in basic Paxos; 2 in Multi-Paxos, or 3 if forwarded to the leader; 2 in Fast Paxos",
+        of="delays",
+        recent=Ratio.mean_of("delays"),
+    )
     def delays_per_decision(self, sim: Simulation) -> float | None:
         """mean one-way message delays from the first attempt to propose a value until a learner learns it"""
         delays = sim.meters.distributions.get("delays")
         return None if delays is None else delays.mean
 
-    @metric()
+    @metric(cumulative=True)
     def collisions(self, sim: Simulation) -> int:
         """slots whose fast ballot failed because acceptors accepted different values"""
         return len(sim.meters.tables.get("collided", ()))
 
-    @metric()
+    @metric(cumulative=True)
     def preempted(self, sim: Simulation) -> int:
         """ballots abandoned because another proposer had a higher one"""
         return sim.meters.value("preempted")
 
-    @metric(unit="s", of="latency")
-    def commit_latency_p50(self, sim: Simulation) -> float | None:
-        """median time from when a proposer gets a value until it learns that the value is chosen"""
-        return sim.meters.percentile("latency", 0.5)
+    commit_latency_p50 = percentile(
+        "latency", 0.5, "median time from when a proposer gets a value until it learns that the value is chosen"
+    )
 
-    @metric(unit="s", of="latency")
-    def commit_latency_p95(self, sim: Simulation) -> float | None:
-        """95th percentile of the time from when a proposer gets a value until it learns that the value is chosen"""
-        return sim.meters.percentile("latency", 0.95)
+    commit_latency_p95 = percentile(
+        "latency",
+        0.95,
+        "95th percentile of the time from when a proposer gets a value until it learns that the value is chosen",
+    )
 
     @live_metric(unit="/s")
     def decision_rate(self, sim: Simulation) -> float:
-        """values chosen per second, over a sliding window"""
+        """values chosen per second"""
         return sim.meters.rate("decided", sim.now)
 
     theories = staticmethod(theory.theories)

@@ -124,7 +124,7 @@ class PbftMetrics(Scenario):
     requests = counter(notes.Asked, "requests sent by clients")
     committed = counter(notes.Answered, "requests for which the client received f+1 matching replies")
 
-    @metric(theory="2n(n−1) for n replicas, without batching: Castro & Liskov 1999")
+    @metric(theory="2n(n−1) for n replicas, without batching: Castro & Liskov 1999", cumulative=True)
     def messages_per_request(self, sim: Simulation) -> float | None:
         """pre-prepares, prepares and commits per request, excluding retransmissions"""
         return _messages_per_request(sim, client_messages=0)
@@ -136,21 +136,23 @@ class PbftMetrics(Scenario):
 
     view_changes = counter(notes.NewView, "new views that their primary has started")
 
-    @metric(unit="s", theory="five message delays: request, pre-prepare, prepare, commit, reply", of="latency")
-    def commit_latency_p50(self, sim: Simulation) -> float | None:
-        """median time from a request to f+1 matching replies"""
-        return sim.meters.percentile("latency", 0.5)
+    commit_latency_p50 = percentile(
+        "latency",
+        0.5,
+        "median time from a request to f+1 matching replies",
+        theory="five message delays: request, pre-prepare, prepare, commit, reply",
+    )
 
     commit_latency_p95 = percentile("latency", 0.95, "95th percentile of the time from a request to its result")
 
-    @metric(unit="/s")
+    @metric(unit="/s", cumulative=True)
     def throughput(self, sim: Simulation) -> float:
         """requests committed per second, over the whole run"""
         return self.committed(sim) / sim.seconds if sim.now else 0.0
 
     @live_metric(unit="/s", replaces="throughput")
     def recent_throughput(self, sim: Simulation) -> float:
-        """requests committed per second, over a sliding window"""
+        """requests committed per second"""
         return sim.meters.rate("committed", sim.now)
 
     @metric()
@@ -160,7 +162,7 @@ class PbftMetrics(Scenario):
 
     rejected_messages = counter("rejected", "messages discarded as forged or invalid")
 
-    @metric(theory="18f²+9f+2 for 3f+1 replicas, without batching")
+    @metric(theory="18f²+9f+2 for 3f+1 replicas, without batching", cumulative=True)
     def messages_per_request_total(self, sim: Simulation) -> float | None:
         """messages_per_request plus the client's request and the replies"""
         return _messages_per_request(sim, client_messages=self.requests(sim) + sim.meters.value("replies"))

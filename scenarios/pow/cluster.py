@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections import Counter
 
 from msgspec import Struct
@@ -121,7 +121,7 @@ def block_counts(sim: Simulation) -> BlockCounts:
     """Count the canonical blocks, stale blocks and forked heights."""
     chain = canonical_chain(sim)
     height = chain.tip.height
-    settled = [block for block in found_blocks(sim) if not (block.hidden and block.height > height)]
+    settled = _settled(found_blocks(sim), height)
     canonical = [block for block in settled if chain.holds(block.id, block.height)]
     pruned = pruned_totals(sim)
     return BlockCounts(
@@ -131,6 +131,19 @@ def block_counts(sim: Simulation) -> BlockCounts:
         forked=_forked_heights([block for block in settled if block.height <= height]) + pruned.forked,
         tip_time=max([block.time for block in canonical], default=0),
     )
+
+
+def recent_stale_rate(sim: Simulation) -> float | None:
+    """Return the share of the blocks mined in the recent window that are stale; None if there are none."""
+    chain, blocks = canonical_chain(sim), found_blocks(sim)
+    first = bisect_left(blocks, sim.meters.window_start(sim.now), key=_found_time)
+    settled = _settled(blocks[first:], chain.tip.height)
+    return sum(not chain.holds(block.id, block.height) for block in settled) / len(settled) if settled else None
+
+
+def _settled(blocks: list[FoundBlock], height: int) -> list[FoundBlock]:
+    """Return `blocks` without the private ones above `height`, which can still become canonical."""
+    return [block for block in blocks if not (block.hidden and block.height > height)]
 
 
 def _forked_heights(blocks: list[FoundBlock]) -> int:

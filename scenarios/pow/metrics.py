@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from engine.base.duration import SECOND, seconds
 from engine.declarations import counter, hears, metric, percentile
 from engine.history.trace import Noted
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
+from engine.recent import Ratio
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.pow import cluster, notes
@@ -17,6 +18,7 @@ from scenarios.pow.cluster import miner, miners
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
 
+WINDOW_BLOCKS = 20  # the recent window, in block intervals
 SAMPLED_METRICS = (
     "blocks_mined",
     "height",
@@ -62,6 +64,11 @@ class PowMetrics(Scenario):
         "refused_blocks": "bad blocks",
         "refused_transfers": "bad tx",
     }
+
+    def __init__(self, params: Any = None) -> None:
+        super().__init__(params)
+        if self.rate_window == Scenario.rate_window:  # unless a subclass sets its own
+            self.rate_window = WINDOW_BLOCKS * self.params.interval
 
     @hears(notes.Mined)
     def detect_fork(self, sim: Simulation, noted: Noted[notes.Mined]) -> None:
@@ -141,6 +148,7 @@ class PowMetrics(Scenario):
         theory="about (1 − Σ s²)·x/(1+x), s = a miner's share of the hash power, "
         "x = mean delay / mean time between mined blocks",
         is_share=True,
+        recent=cluster.recent_stale_rate,
     )
     def stale_rate(self, sim: Simulation) -> float | None:
         """share of mined blocks that are not on the canonical chain"""
@@ -151,6 +159,7 @@ class PowMetrics(Scenario):
         theory="about 1 − (M/(M+x))^(M−1), M = 1/Σ s², s = a miner's share of the hash power, "
         "x = mean delay / mean time between mined blocks",
         is_share=True,
+        cumulative=True,
     )
     def heights_forked(self, sim: Simulation) -> float | None:
         """share of canonical heights at which more than one block was mined"""
@@ -159,7 +168,7 @@ class PowMetrics(Scenario):
 
     reorgs = counter("reorgs", "chain reorganizations, summed over honest nodes", unit="times")
 
-    @metric(unit="blocks")
+    @metric(unit="blocks", cumulative=True)
     def max_reorg_depth(self, sim: Simulation) -> int:
         """most blocks that an honest node reverted in one reorg"""
         return round(sim.meters.gauges.get("max reorg depth", 0))
@@ -169,6 +178,7 @@ class PowMetrics(Scenario):
         theory="about T·(1 + x(1 − Σ s²)), T = mean time between mined blocks, x = mean delay / T, "
         "s = a miner's share of the hash power; with retargeting every N blocks, "
         "N/(N−1) times the target, or N/(N−2) with retarget_intervals=minus-one",
+        recent=Ratio(lambda sim: (sim.seconds, cluster.canonical_chain(sim).tip.height)),
     )
     def mean_block_interval(self, sim: Simulation) -> float | None:
         """mean time between blocks of the canonical chain"""
@@ -182,7 +192,7 @@ class PowMetrics(Scenario):
     propagation_p50 = percentile("propagation", 0.5, "median time for a block to reach a node")
     propagation_p90 = percentile("propagation", 0.9, "90th percentile of the time for a block to reach a node")
 
-    @metric(unit="tx")
+    @metric(unit="tx", cumulative=True)
     def tx_confirmed(self, sim: Simulation) -> int:
         """transactions on the canonical chain with the required confirmations"""
         chain = cluster.canonical_chain(sim)
@@ -202,17 +212,17 @@ class PowMetrics(Scenario):
         }
         return len(waiting) + chain.tip.transfers - self.tx_confirmed(sim)
 
-    @metric(unit="hashes")
+    @metric(unit="hashes", cumulative=True)
     def hashes(self, sim: Simulation) -> int:
         """hashes computed by all miners; the expected number if mining is sampled"""
         return round(sum(node.hashes_done() for node in miners(sim)))
 
-    @metric(is_share=True)
+    @metric(is_share=True, cumulative=True)
     def revenue_share(self, sim: Simulation) -> dict[str, float]:
         """each miner's share of the canonical blocks"""
         return {node.name: cluster.revenue_share(sim, [node.id]) for node in miners(sim)}
 
-    @metric(theory="Eyal & Sirer 2014, equation 8, for a selfish miner", is_share=True)
+    @metric(theory="Eyal & Sirer 2014, equation 8, for a selfish miner", is_share=True, cumulative=True)
     def attacker_revenue(self, sim: Simulation) -> float | None:
         """the attackers' share of the canonical blocks"""
         attackers = cluster.attackers(sim)
@@ -231,6 +241,7 @@ class PowMetrics(Scenario):
         theory="1 − e^(−x(1−1/M)), exact at a constant difficulty and delay; "
         "M = 1/Σ s², s = a miner's share of the hash power, x = delay / mean time between mined blocks",
         is_share=True,
+        cumulative=True,
     )
     def rival_share(self, sim: Simulation) -> float | None:
         """share of blocks after which another miner found a block within one network delay"""

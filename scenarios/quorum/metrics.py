@@ -10,7 +10,9 @@ from bisect import bisect_right
 
 from engine.base.duration import SECOND, seconds
 from engine.declarations import counter, hears, metric, percentile
+from engine.history.describe import kind_of_type
 from engine.history.trace import Noted
+from engine.recent import Ratio
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.quorum import notes
@@ -28,6 +30,16 @@ def share_within(sim: Simulation, versions: int) -> float | None:
     """Return the share of the gets of written keys that returned one of the last `versions` writes, or a newer one."""
     counts = [sim.meters.value(f"behind {missed}") for missed in range(MAX_STALENESS + 1)]
     return sum(counts[:versions]) / sum(counts) if any(counts) else None
+
+
+def _stale_and_all_reads(sim: Simulation) -> tuple[int, int]:
+    counts = [sim.meters.value(f"behind {missed}") for missed in range(MAX_STALENESS + 1)]
+    return sum(counts[1:]), sum(counts)
+
+
+def _successes_and_attempts(sim: Simulation) -> tuple[int, int]:
+    succeeded = sim.meters.value("reads") + sim.meters.value("writes")
+    return succeeded, succeeded + sim.meters.value(kind_of_type(notes.TimedOut))
 
 
 def _table(sim: Simulation, name: str) -> dict[int, tuple[int, ...]]:
@@ -179,17 +191,16 @@ class QuorumMetrics(Scenario):
         """keys with a running replica that is not up to date"""
         return len(divergent_keys(sim))
 
-    @metric(is_share=True, theory="C(n − w, r) / C(n, r)")
+    @metric(is_share=True, theory="C(n − w, r) / C(n, r)", recent=Ratio(_stale_and_all_reads))
     def stale_rate(self, sim: Simulation) -> float | None:
         """stale reads as a share of the gets that began after a write to their key was acknowledged"""
         fresh = share_within(sim, 1)
         return None if fresh is None else 1 - fresh
 
-    @metric(is_share=True, theory="P(at least r or w of n replicas are up)")
+    @metric(is_share=True, theory="P(at least r or w of n replicas are up)", recent=Ratio(_successes_and_attempts))
     def availability(self, sim: Simulation) -> float | None:
         """share of the operations that succeeded"""
-        succeeded = self.reads(sim) + self.writes(sim)
-        attempted = succeeded + self.unavailable(sim)
+        succeeded, attempted = _successes_and_attempts(sim)
         return succeeded / attempted if attempted else None
 
     @metric(theory="√((nodes − 1) / (nodes × tokens + 1))")

@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.errors import CommandError
 from engine.checkers.guarantees import linearizable
-from engine.declarations import Role, Title, arg, command, hears, metric, one_of, safety, sees
+from engine.declarations import Role, Title, arg, command, hears, metric, one_of, percentile, safety, sees
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, first_half, running_agents
 from engine.simulation import Simulation
@@ -230,17 +230,17 @@ class Raft(StoreScenario):
         """highest term on any server"""
         return max([server.term for server in servers(sim)], default=0)
 
-    @metric()
+    @metric(cumulative=True)
     def leader_changes(self, sim: Simulation) -> int:
         """leaders elected after the first"""
         return max(0, sum([leader != NOBODY for (leader,) in leaders_by_term(sim).values()]) - 1)
 
-    @metric(theory="1 without failures or split votes")
+    @metric(theory="1 without failures or split votes", cumulative=True)
     def elections(self, sim: Simulation) -> int:
         """terms in which an election started"""
         return len(leaders_by_term(sim))
 
-    @metric()
+    @metric(cumulative=True)
     def split_votes(self, sim: Simulation) -> int:
         """terms that ended without a leader"""
         latest = self.term(sim)
@@ -256,27 +256,28 @@ class Raft(StoreScenario):
         """95th percentile of the time from a leader's crash or partition until the followers know the new leader"""
         return sim.meters.percentile("election", 0.95)
 
-    @metric(unit="s")
+    @metric(unit="s", cumulative=True)
     def unavailable(self, sim: Simulation) -> float:
         """total time without a leader that can commit new requests"""
         return unavailable_seconds(sim)
 
-    @metric(unit="entries")
+    @metric(unit="entries", cumulative=True)
     def committed(self, sim: Simulation) -> int:
         """committed entries, including each leader's no-op"""
         return sim.meters.value("committed")
 
-    @metric(unit="s", theory="one round trip to the followers", of="commit")
-    def commit_latency_p50(self, sim: Simulation) -> float | None:
-        """median time from when the leader appends an entry until it commits it"""
-        return sim.meters.percentile("commit", 0.5)
+    commit_latency_p50 = percentile(
+        "commit",
+        0.5,
+        "median time from when the leader appends an entry until it commits it",
+        theory="one round trip to the followers",
+    )
 
-    @metric(unit="s", of="commit")
-    def commit_latency_p95(self, sim: Simulation) -> float | None:
-        """95th percentile of the time from when the leader appends an entry until it commits it"""
-        return sim.meters.percentile("commit", 0.95)
+    commit_latency_p95 = percentile(
+        "commit", 0.95, "95th percentile of the time from when the leader appends an entry until it commits it"
+    )
 
-    @metric(theory="2(n−1) for n servers, without batching")
+    @metric(theory="2(n−1) for n servers, without batching", cumulative=True)
     def messages_per_commit(self, sim: Simulation) -> float | None:
         """AppendEntries requests and responses per committed entry, excluding heartbeats"""
         committed = self.committed(sim)
@@ -287,7 +288,7 @@ class Raft(StoreScenario):
         """entries in the longest log, excluding compacted ones"""
         return max([len(server.log) for server in servers(sim)], default=0)
 
-    @metric()
+    @metric(cumulative=True)
     def snapshots_sent(self, sim: Simulation) -> int:
         """InstallSnapshot requests sent to followers that needed compacted entries"""
         return sim.meters.value("snapshots")

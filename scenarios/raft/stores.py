@@ -270,17 +270,17 @@ class StoreScenario(Scenario):
         if response.version > gauges.get(newest, 0):
             gauges[newest] = response.version
 
-    @metric(unit="/s")
+    @metric(unit="/s", cumulative=True)
     def throughput(self, sim: Simulation) -> float:
         """requests answered per second, over the whole run"""
         return sim.meters.value("answered") / sim.seconds if sim.now else 0.0
 
     @live_metric(unit="/s", replaces="throughput")
     def recent_throughput(self, sim: Simulation) -> float:
-        """requests answered per second, over a sliding window"""
+        """requests answered per second"""
         return sim.meters.rate("answered", sim.now)
 
-    @metric(theory="0 if the store is linearizable")
+    @metric(theory="0 if the store is linearizable", cumulative=True)
     def reads_stale(self, sim: Simulation) -> int:
         """reads that returned an older version than some client had seen before they started"""
         return sim.meters.value("stale")

@@ -6,6 +6,8 @@ Tasks that arrive during the warm-up are counted separately, under names with th
 from __future__ import annotations
 
 from engine.base.duration import MILLISECOND, SECOND, seconds
+from engine.history.describe import kind_of_type
+from engine.recent import Ratio
 from engine.simulation import Simulation
 from scenarios.scaling import cluster, notes
 
@@ -47,6 +49,21 @@ def mean_per_task(sim: Simulation, *names: str, unit: int = 1) -> float | None:
     prefix = measured_prefix(sim)
     tasks = sim.meters.value(f"{prefix}timed")
     return sum(sim.meters.value(prefix + name) for name in names) / tasks / unit if tasks else None
+
+
+def recent_mean(*names: str, unit: int = 1) -> Ratio:
+    """Return `mean_per_task` for the tasks that finished in the recent window, including those of the warm-up."""
+    return Ratio(lambda sim: (sum(counter_total(sim, name) for name in names), count_done(sim) * unit))
+
+
+def response_totals(sim: Simulation) -> tuple[float, int]:
+    """Return the total response time in seconds, and the number of tasks that have ended."""
+    return seconds(sim.meters.value("response")), count_done(sim) + sim.meters.value(kind_of_type(notes.DeadLetter))
+
+
+def service_and_cost(sim: Simulation) -> tuple[float, float]:
+    """Return the useful work and the worker time so far, in µs."""
+    return counter_total(sim, "service"), elapsed_and_cost(sim)[1]
 
 
 def elapsed_and_cost(sim: Simulation) -> tuple[float, float]:

@@ -22,6 +22,7 @@ from engine.history.describe import plural
 from engine.history.trace import Noted, TraceEvent
 from engine.partitions import ProposedPartition, running_agents
 from engine.protocols.workload import Load
+from engine.recent import Percentile, Ratio
 from engine.simulation import Simulation
 from engine.views.main_view import MessageKind
 from engine.views.panes import Column, NarrationLine
@@ -273,12 +274,12 @@ class Scaling(ScalingInvariants):
     def record_done(self, sim: Simulation, noted: Noted[notes.Done]) -> None:
         metrics.record_done(sim, noted.data, noted.time, is_warmup=noted.data.since < self._warmup_end)
 
-    @metric(unit="tasks")
+    @metric(unit="tasks", cumulative=True)
     def arrived(self, sim: Simulation) -> int:
         """tasks that have arrived"""
         return cluster.clients(sim).arrived
 
-    @metric(unit="tasks")
+    @metric(unit="tasks", cumulative=True)
     def done(self, sim: Simulation) -> int:
         """tasks whose result was accepted"""
         return metrics.count_done(sim)
@@ -286,7 +287,7 @@ class Scaling(ScalingInvariants):
     lost = counter(notes.DeadLetter, "tasks dead-lettered after their last retry", unit="tasks")
     retried = counter(notes.Retry, "task retries", unit="tasks")
 
-    @metric(unit="tasks")
+    @metric(unit="tasks", cumulative=True)
     def shed(self, sim: Simulation) -> int:
         """tasks rejected because the pool was saturated"""
         return cluster.coordinator(sim).shed
@@ -301,23 +302,31 @@ class Scaling(ScalingInvariants):
         """desired pool size"""
         return cluster.desired_size(sim)
 
-    @metric(theory="arrival rate / (workers · service rate) for a fixed pool", is_share=True)
+    @metric(
+        theory="arrival rate / (workers · service rate) for a fixed pool",
+        is_share=True,
+        recent=Ratio(metrics.service_and_cost),
+    )
     def utilisation(self, sim: Simulation) -> float | None:
         """useful work per worker-second, including start-up"""
-        _, cost = metrics.elapsed_and_cost(sim)
-        return min(1.0, metrics.counter_total(sim, "service") / cost) if cost else None
+        service, cost = metrics.service_and_cost(sim)
+        return min(1.0, service / cost) if cost else None
 
     @metric(unit="tasks")
     def queue(self, sim: Simulation) -> int:
         """tasks waiting for a worker"""
         return cluster.count_waiting(sim)
 
-    @metric(unit="s", theory="Erlang C for a fixed pool with a central queue")
+    @metric(
+        unit="s",
+        theory="Erlang C for a fixed pool with a central queue",
+        recent=metrics.recent_mean("wait", unit=SECOND),
+    )
     def wait_mean(self, sim: Simulation) -> float | None:
         """mean wait before a task starts, excluding network delay"""
         return metrics.mean_per_task(sim, "wait", unit=SECOND)
 
-    @metric(theory="Erlang C for a fixed pool", is_share=True)
+    @metric(theory="Erlang C for a fixed pool", is_share=True, recent=metrics.recent_mean("delayed"))
     def wait_probability(self, sim: Simulation) -> float | None:
         """share of tasks that have to wait"""
         return metrics.mean_per_task(sim, "delayed")
@@ -326,6 +335,7 @@ class Scaling(ScalingInvariants):
         unit="s",
         theory="Mitzenmacher 2001 for two choices in a large pool; 1/(service rate − arrival rate / workers) for "
         "random routing",
+        recent=metrics.recent_mean("wait", "service", unit=SECOND),
     )
     def time_in_system_mean(self, sim: Simulation) -> float | None:
         """mean time from arrival to completion, excluding network delay"""
@@ -335,17 +345,21 @@ class Scaling(ScalingInvariants):
     latency_p95 = percentile("latency", 0.95, "95th percentile of the time from arrival to result")
     latency_p99 = percentile("latency", 0.99, "99th percentile of the time from arrival to result")
 
-    @metric(unit="worker-seconds")
+    @metric(unit="worker-seconds", cumulative=True)
     def cost(self, sim: Simulation) -> float:
         """total worker time, including start-up and draining"""
         return metrics.elapsed_and_cost(sim)[1] / SECOND
 
-    @metric()
+    @metric(cumulative=True)
     def scalings(self, sim: Simulation) -> int:
         """changes of the desired pool size"""
         return sim.meters.value("grows") + sim.meters.value("shrinks")
 
-    @metric(unit="s", theory="in_system_mean · elapsed / tasks ended, exactly (Little 1961)")
+    @metric(
+        unit="s",
+        theory="in_system_mean · elapsed / tasks ended, exactly (Little 1961)",
+        recent=Ratio(metrics.response_totals),
+    )
     def response_mean(self, sim: Simulation) -> float | None:
         """mean time from scheduled arrival to result, including the wait at the client and network delay"""
         ended = self.done(sim) + self.lost(sim)
@@ -356,7 +370,7 @@ class Scaling(ScalingInvariants):
         """tasks that were accepted and have not ended"""
         return len(cluster.coordinator(sim).open)
 
-    @metric(unit="tasks")
+    @metric(unit="tasks", cumulative=True)
     def in_system_mean(self, sim: Simulation) -> float | None:
         """time-averaged number of tasks in the system, each counted from its scheduled arrival"""
         spent = sim.meters.value("response")
@@ -381,36 +395,42 @@ class Scaling(ScalingInvariants):
         theory="P(wait > t) = C·exp(−(cμ − λ)t) for a fixed pool of c workers with a central queue, "
         "C = Erlang C, λ = arrival rate, μ = service rate",
         is_share=True,
+        recent=metrics.recent_mean("long"),
     )
     def wait_over_1(self, sim: Simulation) -> float | None:
         """share of tasks that have to wait for more than a second"""
         return metrics.mean_per_task(sim, "long")
 
-    @metric(unit="s", theory="the time t at which the Erlang C model gives P(wait > t) = 5%", of="wait")
+    @metric(
+        unit="s",
+        theory="the time t at which the Erlang C model gives P(wait > t) = 5%",
+        of="wait",
+        recent=Percentile(0.95, "wait", f"{metrics.WARMUP}wait"),
+    )
     def wait_p95(self, sim: Simulation) -> float | None:
         """95th percentile of the wait"""
         return sim.meters.percentile(f"{metrics.measured_prefix(sim)}wait", 0.95)
 
-    @metric(theory="the probability that an M/M/c queue is empty", is_share=True)
+    @metric(theory="the probability that an M/M/c queue is empty", is_share=True, cumulative=True)
     def idle_probability(self, sim: Simulation) -> float | None:
         """share of the time in which no worker has a task"""
         occupancy = cluster.managers(sim)[0].occupancy
         span = occupancy.measured_duration(sim.now)
         return occupancy.idle_time(sim.now) / span if span > 0 and not self.params.lead_count else None
 
-    @metric(theory="λ^(d + 1) at utilization λ with d choices (Mitzenmacher 2001)", is_share=True)
+    @metric(theory="λ^(d + 1) at utilization λ with d choices (Mitzenmacher 2001)", is_share=True, cumulative=True)
     def workers_with_2(self, sim: Simulation) -> float | None:
         """time-averaged share of workers with at least two tasks, if tasks queue at the workers"""
         return metrics.share_of_workers_with(sim, 2)
 
-    @metric(theory="λ^(d² + d + 1) at utilization λ with d choices (Mitzenmacher 2001)", is_share=True)
+    @metric(theory="λ^(d² + d + 1) at utilization λ with d choices (Mitzenmacher 2001)", is_share=True, cumulative=True)
     def workers_with_3(self, sim: Simulation) -> float | None:
         """share of workers with at least three tasks"""
         return metrics.share_of_workers_with(sim, 3)
 
     @live_metric(unit="/s")
     def completion_rate(self, sim: Simulation) -> float:
-        """tasks done per second, over a sliding window"""
+        """tasks done per second"""
         return sim.meters.rate("done", sim.now)
 
     @property

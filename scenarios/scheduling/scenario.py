@@ -14,6 +14,7 @@ from engine.declarations import arg, command, counter, hears, metric, sees
 from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, first_half, running
+from engine.recent import Ratio
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise
 from engine.views.main_view import MessageKind, StageView
@@ -228,12 +229,12 @@ class Scheduling(SchedulingInvariants):
     def count_message(self, sim: Simulation, sender: int, message: Any) -> None:
         sim.meters.count("work messages")
 
-    @metric(unit="tasks")
+    @metric(unit="tasks", cumulative=True)
     def done(self, sim: Simulation) -> int:
         """tasks whose result the scheduler has accepted"""
         return sim.meters.value("done")
 
-    @metric(unit="tasks", theory="none for a schedulable set of periodic tasks")
+    @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True)
     def missed_deadlines(self, sim: Simulation) -> int:
         """tasks that were completed late, or are unfinished after their deadline"""
         return sim.meters.value("late") + metrics.overdue(sim)
@@ -243,19 +244,23 @@ class Scheduling(SchedulingInvariants):
         """time from the start to the latest completion"""
         return sim.meters.gauges["last completion"] / SECOND if self.done(sim) else None
 
-    @metric(theory="Σ 1/k² on average for an optimal assignment, Σ 1/k for a greedy one")
+    @metric(theory="Σ 1/k² on average for an optimal assignment, Σ 1/k for a greedy one", cumulative=True)
     def cost(self, sim: Simulation) -> float:
         """busy seconds times the worker's price, including lost work"""
         return metrics.total_cost(sim, self.fleet)
 
-    @metric(theory="Σ C/T for periodic tasks", is_share=True)
+    @metric(
+        theory="Σ C/T for periodic tasks",
+        is_share=True,
+        recent=Ratio(lambda sim: busy_time.totals(sim, sim.params.workers, sim.now)),
+    )
     def utilisation(self, sim: Simulation) -> float | None:
         """share of the workers' time spent on tasks"""
         return busy_time.utilisation(sim, self.params.workers, metrics.elapsed(sim))
 
     rebalanced = counter("rebalanced", "tasks taken from workers that failed, left or were slow", unit="tasks")
 
-    @metric(unit="s", theory="response-time analysis for fixed priorities")
+    @metric(unit="s", theory="response-time analysis for fixed priorities", cumulative=True)
     def max_response(self, sim: Simulation) -> float | None:
         """longest time from a task's arrival to its completion"""
         return sim.meters.gauges["max response"] / SECOND if self.done(sim) else None

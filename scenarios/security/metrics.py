@@ -121,7 +121,7 @@ class SecurityMetrics(Scenario):
     audit_alarms = counter(notes.Alarm, "times that a log has failed the auditor's proofs")
     answered = counter(notes.Answered, "tasks for which the client has a result or a denial")
 
-    @metric()
+    @metric(cumulative=True)
     def breaches(self, sim: Simulation) -> int:
         """Breaches of the access, encryption, retention and audit rules."""
         return sum(compliance.breach_counts(sim).values())

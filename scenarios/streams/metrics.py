@@ -121,7 +121,7 @@ class StreamsMetrics(Scenario):
 
     # Metrics
 
-    @metric()
+    @metric(cumulative=True)
     def produced(self, sim: Simulation) -> int:
         """commands that the orchestrator has created"""
         return cluster.orchestrator(sim).produced
@@ -129,7 +129,7 @@ class StreamsMetrics(Scenario):
     consumed = counter("consumed", "distinct commands that were processed or dead-lettered")
     duplicates = counter("duplicates", "times that a command was consumed again, after a retry, a failure or a seek")
 
-    @metric(theory="0 with acks=all and clean elections")
+    @metric(theory="0 with acks=all and clean elections", cumulative=True)
     def lost(self, sim: Simulation) -> int:
         """commands, results and dead letters that were acknowledged, or sent with acks=0, and are not stored"""
         return accounting.lost_records(sim)
@@ -142,14 +142,14 @@ class StreamsMetrics(Scenario):
     rebalances = counter(notes.Rebalanced, "completed rebalances, including the first assignment")
     partitions_moved = counter("moved", "changes of a partition's owner after the first full assignment")
 
-    @metric(unit="/s")
+    @metric(unit="/s", cumulative=True)
     def throughput(self, sim: Simulation) -> float:
         """distinct commands consumed per second, over the whole run"""
         return sim.meters.value("consumed") / sim.seconds if sim.now else 0.0
 
     @live_metric(unit="/s", replaces="throughput")
     def current_throughput(self, sim: Simulation) -> float:
-        """distinct commands consumed per second, over the last 5 seconds"""
+        """distinct commands consumed per second"""
         return sim.meters.rate("consumed", sim.now)
 
     latency_p95 = percentile("latency", 0.95, "95th percentile of the time from creating a command to consuming it")
@@ -161,7 +161,7 @@ class StreamsMetrics(Scenario):
     )
     results = counter("results", "results that the orchestrator has read, including duplicates")
 
-    @metric()
+    @metric(cumulative=True)
     def lost_results(self, sim: Simulation) -> int:
         """results and dead letters among the lost records"""
         return accounting.lost_results(sim)

@@ -229,7 +229,7 @@ class Voting(VotingInvariants):
         """whether the turnout reaches the quorum"""
         return views.current_tally(sim).weight_present >= chair_of(sim).poll.quorum
 
-    @metric(theory="3 per voter: proposal, ballot and result")
+    @metric(theory="3 per voter: proposal, ballot and result", cumulative=True)
     def messages(self, sim: Simulation) -> int:
         """total messages sent"""
         return sim.messages["sent"]

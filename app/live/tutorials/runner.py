@@ -99,12 +99,19 @@ class TutorialRunner:
     @property
     def metrics(self) -> tuple[str, ...]:
         """The metrics that the current step refers to, most important first."""
+        figure = self.step.figure if self.step else ""
+        is_known = any(metric.name == figure for metric in self.sim.scenario.metrics)
+        return tuple(dict.fromkeys((figure, *self.quoted_metrics))) if is_known else self.quoted_metrics
+
+    @property
+    def quoted_metrics(self) -> tuple[str, ...]:
+        """The metrics whose whole-run values the current step tests or quotes."""
         step = self.step
         if step is None:
             return ()
         known = {metric.name for metric in self.sim.scenario.metrics}
         cited = re.findall(r"{(?:start\.|end\.|change\.)?(\w+)", step.seen)
-        return tuple(dict.fromkeys(word for word in (step.figure, *cited, *step.when.split()) if word in known))
+        return tuple(dict.fromkeys(word for word in (*cited, *step.when.split()) if word in known))
 
     def agent_to_select(self) -> int | None:
         """Return the id of the agent that the user needs next, or None if the step names none."""

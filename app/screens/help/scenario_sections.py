@@ -21,6 +21,12 @@ from scenarios.presets import DEMO
 
 SYMBOL_CELLS = 7
 
+METRICS_LEGEND = (
+    "A value marked “so far” or Σ covers the whole run. Rates, latencies and utilization cover a recent window of "
+    "virtual time, and show – if it has no samples. After a fault, a metric that has clearly moved shows its earlier "
+    "value before →. In a sparkline, ╎ marks a fault and ─ is a constant."
+)
+
 
 class Topic(NamedTuple):
     """The scenario to explain, with a run of each side. `notice` says how to reach the fault keys from here."""
@@ -111,8 +117,10 @@ def _metric_blocks(topic: Topic) -> Iterator[Block]:
     for label, sim in zip(topic.kind.side_labels, topic.runs, strict=False):
         rows = []
         with suppress(*SCENARIO_ERRORS):  # the Metrics pane reports its own errors
-            rows = [(view.label, view.help) for view in sim.scenario.metric_views(sim)]
+            rows = [(view.label, view.description) for view in sim.scenario.metric_views(sim)]
         if rows and label:
             yield Heading(label)
         if rows:
             yield Definitions(rows)
+    if topic.runs:
+        yield Paragraph(METRICS_LEGEND, is_remark=True)

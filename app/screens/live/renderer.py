@@ -149,6 +149,7 @@ class FrameRenderer:
         framer.is_playing = not driver.paused
         framer.has_tutorial = tutorial is not None
         framer.hides_theory = is_predicting
+        framer.quoted_metrics = tutorial.runner.quoted_metrics if tutorial else ()
         framer.is_zoomed = self._layout.is_zoomed
         self._metric_detail.hides_other_seeds = is_predicting
         panes.metrics.pin(tutorial.runner.metrics if tutorial else ())
@@ -179,7 +180,6 @@ class FrameRenderer:
                 mark = "" if report is None else report.mark
                 panes.header.show(status, driver.speed_label, is_paused, self._failed_agents(), mark)
         panes.status_line.show_faults(status.faults)
-        panes.metrics.show_faults(status.faults)
 
     def _failed_agents(self) -> tuple[str, ...]:
         """Return the names of the agents whose code has raised an exception, in the order of their failures."""

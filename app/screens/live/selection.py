@@ -13,6 +13,7 @@ from app.screens.live.shown_run import ShownRun
 from engine.base.duration import brief_duration
 from engine.history.trace import TraceEvent
 from engine.simulation import Simulation
+from engine.views.formatting import WHOLE_RUN
 from engine.views.log import format_event
 from engine.views.main_view import OpenedCall
 from widgets.kit.text import format_count, format_seconds
@@ -131,7 +132,9 @@ class SelectionController:
             detail = f"{message.sender} → {message.receiver}, arrives in {brief_duration(message.time - sim.now)}"
             return SelectionSummary(f"{message.label} m{message.number}", detail, actions, name, is_traced)
         if item.kind == "metric" and (metric := self._panes.metrics.selected_metric):
-            detail = f"{metric.value} {metric.unit}".strip() + (f", theory {metric.theory}" if metric.theory else "")
+            detail = " ".join(filter(None, (metric.value, metric.unit, metric.period)))
+            detail += f", {metric.whole_run} {WHOLE_RUN}" if metric.whole_run else ""
+            detail += f", theory {metric.theory}" if metric.theory else ""
             return SelectionSummary(metric.label, detail, (fault, "zoom", "face"), name)
         if item.kind == "violation":
             violation = sim.invariant_checker.broken[item.key]

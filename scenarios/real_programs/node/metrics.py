@@ -6,6 +6,7 @@ from typing import Any
 
 from engine.base.duration import seconds
 from engine.declarations import counter, hears, metric, percentile
+from engine.recent import Ratio
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.real_programs.node import stable_latency
@@ -32,32 +33,32 @@ LABELS = {
 
 
 class NodeMetrics(Scenario):
-    @metric(is_share=True)
+    @metric(is_share=True, recent=Ratio.of_counters("succeeded", "operations"))
     def availability(self, sim: Simulation) -> float | None:
         """Share of the operations that succeeded."""
         return _ratio(sim, "succeeded", "operations")
 
-    @metric()
+    @metric(cumulative=True)
     def messages_per_operation(self, sim: Simulation) -> float | None:
         """Messages among nodes and services for each operation, without client requests and replies."""
         return _ratio(sim, "server messages", "operations" if self.params.revision == 1 else "maelstrom operations")
 
-    @metric(unit="s")
+    @metric(unit="s", cumulative=True)
     def stable_latency_p50(self, sim: Simulation) -> float | None:
         """Median time from a value's acknowledgement to the last read that lacks it."""
         return stable_latency.stable_latency(sim, 0.5)
 
-    @metric(unit="s")
+    @metric(unit="s", cumulative=True)
     def stable_latency_max(self, sim: Simulation) -> float | None:
         """Highest stable latency."""
         return stable_latency.stable_latency(sim, 1.0)
 
-    @metric(unit="s")
+    @metric(unit="s", cumulative=True)
     def stable_latency_p95(self, sim: Simulation) -> float | None:
         """95th percentile of the stable latency."""
         return stable_latency.stable_latency(sim, 0.95)
 
-    @metric(unit="s")
+    @metric(unit="s", cumulative=True)
     def stable_latency_p99(self, sim: Simulation) -> float | None:
         """99th percentile of the stable latency."""
         return stable_latency.stable_latency(sim, 0.99)

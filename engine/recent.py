@@ -1,0 +1,70 @@
+"""The ways to compute a metric over the recent window, which the Metrics pane shows instead of the whole run.
+
+The window is `Scenario.rate_window` long and slides in ten steps. Only a run with `record` keeps its data.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from engine.declarations import MetricSpec
+    from engine.simulation import Simulation
+
+
+class Percentile:
+    """The percentile `share` (0 to 1) of the recent values of the distributions `names` in `sim.meters`."""
+
+    def __init__(self, share: float, *names: str) -> None:
+        self.share = share
+        self.names = names
+
+    def __call__(self, sim: Simulation) -> float | None:
+        return sim.meters.recent_distribution(self.names, sim.now).percentile(self.share)
+
+
+class Ratio:
+    """The growth of one running total in the window, divided by the growth of another.
+
+    `totals(sim)` returns both since the start of the run, such as the busy time and the available time.
+    """
+
+    def __init__(self, totals: Callable[[Simulation], tuple[float, float]]) -> None:
+        self.totals = totals
+
+    @classmethod
+    def of_counters(cls, numerator: str, *denominator: str) -> Ratio:
+        """Return the ratio of one counter in `sim.meters` to the sum of others."""
+        return cls(lambda sim: (sim.meters.value(numerator), sum(map(sim.meters.value, denominator))))
+
+    @classmethod
+    def mean_of(cls, name: str) -> Ratio:
+        """Return the mean of the distribution `name` in `sim.meters`."""
+
+        def totals(sim: Simulation) -> tuple[float, float]:
+            distribution = sim.meters.distributions.get(name)
+            return (distribution.total, distribution.count) if distribution else (0, 0)
+
+        return cls(totals)
+
+
+Recent = Ratio | Callable[["Simulation"], float | None]
+"""A `Ratio`, a `Percentile`, or any function of the run that covers the time since `sim.meters.window_start`."""
+
+
+def recent_value(sim: Simulation, spec: MetricSpec) -> float | None:
+    """Return the metric's value over the recent window; None if the window has no samples."""
+    if not isinstance(spec.recent, Ratio):
+        return None if spec.recent is None else spec.recent(sim)
+    numerator, denominator = spec.recent.totals(sim)
+    old_numerator, old_denominator = sim.meters.totals_before_window(spec.name, sim.now)
+    if denominator <= old_denominator:
+        return None
+    value = max(0.0, (numerator - old_numerator) / (denominator - old_denominator))
+    return min(1.0, value) if spec.is_share else value  # work that is counted when it ends may predate the window
+
+
+def recent_values(sim: Simulation) -> dict[str, float | None]:
+    """Return the `recent_value` of each metric that declares one, by name."""
+    return {spec.name: recent_value(sim, spec) for spec in sim.scenario.metrics if spec.recent}
