@@ -84,7 +84,7 @@ def is_empty(metric: MetricView) -> bool:
 
 def unit_of(metric: MetricView) -> str:
     """Return the metric's unit, or "" while it has no value."""
-    return clean(metric.unit) if {metric.value, metric.rival} - {NO_VALUE, ""} else ""
+    return clean(metric.unit) if {metric.value, metric.rival, metric.earlier} - {NO_VALUE, ""} else ""
 
 
 def full_label(metric: MetricView) -> str:
@@ -138,7 +138,7 @@ def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: 
     """Return the metric's label and, right-aligned in the last line, its theoretical and actual values."""
     label = full_label(metric)
     value = clean(metric.value)
-    unit = unit_of(metric)
+    unit = unit_of(metric) if metric.rival or metric.value != NO_VALUE else ""
     above, *more = wrap(label, width - 1) if title_height > 1 else ("", label)
     name = " ".join(more)
     if metric.rival and metric.rival != metric.value:

@@ -22,6 +22,7 @@ VALUE_WIDTH = 5  # beside the longest label
 COLUMN_STEP = 7  # the widths of the other columns are multiples of this
 MAX_VALUE_WIDTH = 16
 MAX_UNIT_WIDTH = 14
+MIN_THEORY_WIDTH = 5
 MIN_SPARKLINE_WIDTH = 4
 SHORTEST_SPARKLINE_WIDTH = 2  # in a row that shortens its sparkline to keep its whole label
 PREFERRED_SPARKLINE_WIDTH = 8
@@ -200,7 +201,8 @@ def fit_columns(needed: Widths, width: int) -> Widths:
     text += reserve_column(min(needed.text - text, rest), 0)
     spark += reserve_column(min(PREFERRED_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
     unit = reserve_column(needed.unit, 1)
-    theory = reserve_column(min(needed.theory, max(MAX_VALUE_WIDTH, width // 4)), len(THEORY))
+    room = max(MIN_THEORY_WIDTH, min(rest - len(THEORY), max(MAX_VALUE_WIDTH, width // 4)))
+    theory = reserve_column(min(needed.theory, room), len(THEORY))
     whole_run = reserve_column(needed.whole_run, 0)
     spark += reserve_column(min(MAX_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
     return Widths(text, rival, unit, spark, theory, whole_run)

@@ -292,10 +292,11 @@ class Series:
         """Return the range of the samples that are typical of the time before `now`.
 
         Those are the samples of the last three windows, without the first third of the run, in which it starts up.
+        A run that is shorter than a window has too little history to leave any out.
         """
         end = bisect_left(self.times, now)
         start = min(bisect_left(self.times, now - REFERENCE_WINDOWS * window), end - MIN_REFERENCE_SAMPLES)
-        return slice(max(start, end // 3), end)
+        return slice(max(start, end // 3 if now >= window else 0), end)
 
     def mark_command(self, now: int, verb: str) -> None:
         """Record a command; identical ones with no sample between them are merged."""

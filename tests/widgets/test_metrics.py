@@ -314,10 +314,43 @@ async def test_a_long_description_uses_the_free_lines() -> None:
     [
         ((), "    "),
         ((0.0, 0.0), "  ▁▁"),
-        ((3.0, 6.0), "  ▄▇"),
-        ((-6.0, 0.0, float("nan"), 6.0), "▁▄ ▇"),
-        ((1000.0,) * 50 + (6.0,) * 11 + (0.0,), "▇▇▇▁"),
+        ((1.0, 6.0), "  ▂▆"),
+        ((-6.0, 0.0, float("nan"), 6.0), "▁▃ ▆"),
+        ((0.0, 0.01, 500.0, 1000.0), "▁▂▃▆"),
+        ((7.0,) * 9, "────"),
+        ((23.9, 24.0, 24.3, 24.0), "▃▃▃▃"),
     ],
 )
-def test_a_sparkline_shows_the_latest_values_on_a_scale_that_includes_zero(series, bars):
+def test_a_sparkline_has_a_scale_that_includes_zero_and_keeps_a_steady_level_low(series, bars):
     assert "".join(text for text, _ in sparkline(series, 4)) == bars
+
+
+@pytest.mark.parametrize(
+    ("faults", "width", "bars"),
+    [((20,), 9, "▂▂▂▂╎▆▆▆▆"), ((20,), 3, "▂╎▆"), ((20, 30), 10, "▂▂▂▂╎▆▆╎▆▆"), ((20, 40), 5, "▂▂▆╎▆")],
+)
+def test_a_sparkline_marks_the_latest_faults(faults, width, bars):
+    assert text_of(sparkline((1.0,) * 20 + (9.0,) * 20, width, faults)) == bars
+
+
+def test_the_sparkline_of_a_count_shows_its_growth():
+    assert text_of(sparkline((1000.0, 1010.0, 1020.0, 1050.0, 1050.0), 5, is_count=True)) == "▁▂▃▆▆"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("width", "rows"),
+    [
+        (38, ["latency p50 0.24s → 1.01s", "committed so far 64", "latency p95 0.30s → –"]),
+        (26, ["latency p50 0.24→1.01s", "committed Σ 64", "latency p95 0.30s→–"]),
+    ],
+)
+async def test_a_row_shows_its_earlier_value_and_says_if_it_covers_the_whole_run(width, rows):
+    recent = replace(RISING, label="latency p50", value="1.01", earlier="0.24", unit="s", window=3_000_000)
+    total = replace(RISING, label="committed", value="64", cumulative=True)
+    pane = MetricsPane()
+    async with bench(pane, size=(width, 5)) as (_, pilot):
+        pane.show((recent, total, replace(recent, label="latency p95", value=NO_VALUE, earlier="0.30")))
+        await pilot.pause()
+        assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table)[:3]] == rows
+        assert pane.corner == "last 3s"

@@ -117,7 +117,10 @@ def _metric_blocks(topic: Topic) -> Iterator[Block]:
     for label, sim in zip(topic.kind.side_labels, topic.runs, strict=False):
         rows = []
         with suppress(*SCENARIO_ERRORS):  # the Metrics pane reports its own errors
-            rows = [(view.label, view.description) for view in sim.scenario.metric_views(sim)]
+            rows = [
+                (view.label, f"{view.help} ({view.period})" if view.period else view.help)
+                for view in sim.scenario.metric_views(sim)
+            ]
         if rows and label:
             yield Heading(label)
         if rows:
