@@ -160,6 +160,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         return
     if stopped := [sim.names[agent] for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
         yield Headline((f"No progress: the {stopped[0]} is not running", "No progress"), "warn", STALLED_RANK)
+    elif sim.network.blocks(BOARD, CONTROLLER) or sim.network.blocks(CONTROLLER, BOARD):
+        yield Headline(("No progress: the controller is cut off from the board", "No progress"), "warn", STALLED_RANK)
     elif sim.params.problem == "sudoku":
         if contradiction := _contradiction(sim):
             text = f"Contradiction between {plural(len(contradiction), 'entry')}, marked !"

@@ -164,6 +164,11 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     if divergent:
         verb = "differs" if divergent == 1 else "differ"
         text = f"{divergent} of {len(replicas)} replicas {verb} from {replicas[0].name}"
-        yield Headline((text, f"{divergent} divergent"), "accent", STATUS_RANK)
+        texts = [text, f"{divergent} divergent"]
+        if stopped := [replica.name for replica in replicas if not sim.lifecycle.is_up(replica.id)]:
+            texts.insert(0, f"{text}; no update reaches {abbreviate_list(stopped)}")
+        elif sim.network.cuts:
+            texts.insert(0, f"{text}; updates cannot cross the partition")
+        yield Headline(tuple(texts), "accent", STATUS_RANK)
     else:
         yield Headline(("All replicas have the same value", "Converged"), "good", STATUS_RANK)

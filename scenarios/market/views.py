@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
+from engine.history.describe import plural
 from engine.simulation import Simulation
 from engine.views.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
 from engine.views.panes import AgentRow, Headline
@@ -140,4 +141,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         surplus, possible = period_surplus(sim)
         brief = f"Period {period.number}: surplus {surplus:,} of {possible:,}"
         full = f"{brief}, after {period.quotes:,} of {sim.params.quotes:,} orders"
-        yield Headline((full, brief), "accent", PROGRESS_RANK)
+        texts = (full, brief)
+        if cut_off := sum([sim.network.blocks(agent, HOST) for agent in sim.present()] if sim.network.cuts else ()):
+            texts = (f"{brief}; {plural(cut_off, 'trader')} cannot reach the market maker", brief)
+        yield Headline(texts, "accent", PROGRESS_RANK)

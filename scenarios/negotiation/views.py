@@ -40,6 +40,7 @@ MAX_ROWS = 64
 MAX_QUEUE_NAMES = 8
 DEADLOCK_RANK = 55
 DEAD_HOLDER_RANK = 50
+DEAD_OWNER_RANK = 25
 SUMMARY_RANK = 10
 
 _STATE_TONES: dict[str, Tone] = {"working": "good", "eating": "good", "holding": "good", "waiting": "warn"}
@@ -223,7 +224,7 @@ def owner_detail(sim: Simulation, owner: Owner) -> Words:
 
 
 def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headline]:
-    """Yield the status lines for a deadlock, for a dead holder, and for the ordinary state."""
+    """Yield the status lines for a deadlock, for a dead holder or owner, and for the ordinary state."""
     for knot in current_deadlocks(sim)[:1]:
         brief = f"deadlock: {some([sim.names[process] for process in sorted(knot)], 5)}"
         outlook = "a probe will find it" if configuration.params.policy == "detect" else "no owner will break it"
@@ -233,6 +234,10 @@ def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headlin
         name, expiry = sim.names[session.process], f"lease expires in {remaining}"
         texts = (f"{name} is down and holds {format_amounts(session.held)} · its {expiry}", f"{name}'s {expiry}")
         yield Headline(texts, "warn", DEAD_HOLDER_RANK)
+    for agent in map(sim.agent, sim.present()):
+        if isinstance(agent, Owner) and not sim.lifecycle.is_up(agent.id):
+            brief = f"{agent.name} is not running"
+            yield Headline((f"{brief}: processes that need its resources wait", brief), "warn", DEAD_OWNER_RANK)
     if not configuration.params.has_demands:
         yield _summary(sim, *(("eating", "meal") if configuration.role == "philosopher" else ("working", "job")))
 

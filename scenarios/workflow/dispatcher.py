@@ -142,6 +142,13 @@ class Dispatcher(Agent, ABC):
                     self.ctx.send(worker, messages.Ping())
         self.dispatch()
 
+    def time_until_dead(self, worker: int, next_check: int) -> int:
+        """Return the µs until a check declares a silent `worker` dead, if the next check is in `next_check` µs."""
+        silence = self.ctx.steady + next_check - self.leases[worker].heard_at - self._round_trip
+        return (
+            next_check + max(0, (MISSED_HEARTBEATS * self._interval - silence) // self._interval + 1) * self._interval
+        )
+
     def is_declared_dead(self, worker: int) -> bool:
         """Return whether `worker` gets no tasks until it reports again."""
         return worker not in self.idle and worker not in self.leases

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.agent import Agent
+from engine.base.duration import NEVER
 from engine.history.describe import plural, some
 from engine.simulation import Simulation
 from engine.views.main_view import StageView, at_least
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Tone
+from scenarios.common.countdowns import format_time_left, is_silent, time_left
 from scenarios.workflow import details
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.graph import state_graph
@@ -60,6 +62,17 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     return "dim" if agent.assignment is None else "good", ""
 
 
+def _lease_headline(sim: Simulation, worker: int) -> Iterator[Headline]:
+    """Yield the time until the orchestrator takes back the task of the silent `worker`."""
+    orchestrator = orchestrator_of(sim)
+    task = orchestrator.leases[worker].task
+    if (next_check := time_left(sim, orchestrator, "check workers")) is not None:
+        task_timeout = time_left(sim, orchestrator, ("miss heartbeat", task.token))
+        wait = min(orchestrator.time_until_dead(worker, next_check), NEVER if task_timeout is None else task_timeout)
+        brief = f"{task.state} times out in {format_time_left(wait)}"
+        yield Headline((f"{sim.names[worker]} is silent: {brief}", brief), "warn", OUTAGE_RANK)
+
+
 def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield what keeps the executions from advancing, if anything does."""
     orchestrator = orchestrator_of(sim)
@@ -74,6 +87,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         )
     elif not sim.lifecycle.is_alive(SERVICE):
         yield Headline(("The service is down; workers repeat their calls", "The service is down"), "warn", OUTAGE_RANK)
+    elif silent := [worker for worker in orchestrator.leases if is_silent(sim, worker, ORCHESTRATOR)]:
+        yield from _lease_headline(sim, min(silent, key=lambda worker: orchestrator.leases[worker].heard_at))
     elif queued and not orchestrator.leases:
         brief = f"{plural(queued, 'task')} queued"
         yield Headline((f"{brief}; no available worker can run them", brief), "warn", OUTAGE_RANK)

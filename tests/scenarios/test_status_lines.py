@@ -1,0 +1,64 @@
+"""After a fault, the status line says what the run waits for, and for how long."""
+
+import re
+
+import pytest
+
+from engine.base.duration import SECOND
+from engine.views.framing import Framer
+from scenarios.voting.views import current_tally
+from tests.support.demos import demo
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "command", "delay", "words", "note"),
+    [
+        ("streams", "crash c-01", 0.5, "the coordinator evicts it in", "evicted"),
+        ("streams", "partition c-02 | *", 1.5, "the coordinator evicts it in", "evicted"),
+        ("streams", "crash b-1", 0.5, "the controller fences it in", "fenced"),
+        ("membership", "crash m3", 6, "m3 is down: suspect in . of 7 views, timeout in", "declared-dead"),
+        ("scheduling", "crash w-2", 0.5, "is reassigned in", "worker-dead"),
+        ("workflow", "crash w-*", 0.5, "is silent: .* times out in", "worker-lost"),
+        ("hierarchy", "crash w-2", 0.5, "lead-1 reassigns .* in", "member-lost"),
+        ("hierarchy", "crash lead-1", 0.5, "looks for another lead in", "lead-changed"),
+    ],
+)
+def test_a_countdown_in_the_status_line_ends_when_the_timeout_expires(name, command, delay, words, note):
+    sim = demo(name)
+    sim.run(until=4)
+    sim.apply(command)
+    sim.run(until=4 + delay)
+    due = sim.seconds + float(re.search(rf"{words} ([\d.]+)s", Framer(sim).headline().texts[0])[1])
+    sim.run(until=due)
+    times = [one.time / SECOND for one in sim.trace.notes if one.kind == note and one.time > 4 * SECOND]
+    assert times and times[0] == pytest.approx(due, abs=0.1)
+
+
+def test_a_tied_elimination_is_not_reported_as_a_tied_result():
+    sim = demo("voting", 597234)
+    sim.run(until=5.66)
+    assert current_tally(sim).results_by_rule["irv"].is_tied
+    assert Framer(sim).headline().texts[0] == "“B” wins by plurality, and by every other rule"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "command", "text"),
+    [
+        ("voting", "crash chair", "no poll opens while the chair is not running"),
+        ("interop", "crash tools", "tools is not running: its callers retry after every timeout"),
+        ("blackboard", "partition controller | *", "No progress: the controller is cut off from the board"),
+        ("crdt", "crash r1", "2 of 3 replicas differ from r1; no update reaches r1"),
+        ("market", "partition b-1,b-2 | *", "2 traders cannot reach the market maker"),
+        ("negotiation", "crash cpu", "cpu is not running: processes that need its resources wait"),
+        ("security", "crash broker", "The broker is not running: no request or response is relayed"),
+        ("knowledge", "partition a2 | *", "statements cannot cross the partition"),
+    ],
+)
+def test_the_status_line_says_why_nothing_happens(name, command, text):
+    sim = demo(name)
+    sim.run(until=3)
+    sim.apply(command)
+    sim.run(until=8)
+    assert text in max(sim.scenario.headlines(sim), key=lambda headline: headline.rank).texts[0]
