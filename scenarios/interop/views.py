@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from msgspec import json
+from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
@@ -28,6 +29,7 @@ from scenarios.interop.tool_server import ToolServer
 
 MAX_REMOTE_LANES = 16
 DECODED_MESSAGES = 8
+LABEL_GAP = 3
 REPEATED_RANK, WAITING_RANK, RETRY_RANK, SUMMARY_RANK = 50, 40, 20, 10
 
 _MARKS: dict[str, tuple[str, Tone]] = {
@@ -39,6 +41,7 @@ _MARKS: dict[str, tuple[str, Tone]] = {
     "run-finished": ("◆", "good"),
     "bad-signature": ("✗", "bad"),
 }
+_MEANINGS = {"◆": "executed", "!": "repeated", "=": "deduplicated", "✗": "invalid signature"}
 
 
 def stage(sim: Simulation) -> StageView:
@@ -50,6 +53,8 @@ def stage(sim: Simulation) -> StageView:
     roles = ("tool-server", "remote-agent", "client", "adapter", "legacy-agent")
     lanes = [agent for role in roles for agent in by_role.get(role, [])[:MAX_REMOTE_LANES]]
     diagram = spacetime(sim, lanes, marks=_MARKS, notes={agent: _lane_note(sim, agent) for agent in lanes})
+    marks = [replace(mark, meaning=_MEANINGS.get(mark.glyph, mark.meaning)) for mark in diagram.marks]
+    diagram = replace(diagram, marks=tuple(marks), label_gap=LABEL_GAP)
     table = routes(sim)
     return StageView(
         "Which protocols carry a task",

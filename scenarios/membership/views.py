@@ -53,7 +53,7 @@ def _beliefs(sim: Simulation, group: Census) -> Table:
     """Return a row for each member: the truth, and the opinions of the running members as a bar and in words."""
     members = [member.id for member in group.members[: MAX_FULL_MATRIX + 1]]
     if len(members) > MAX_FULL_MATRIX:
-        members = _notable_members(group, MAX_LISTED)
+        members = list(dict.fromkeys([*group.down[:MAX_LISTED], *_notable_members(group, MAX_LISTED)]))[:MAX_LISTED]
     rows = []
     for member in members:
         health, opinions = sim.health(member), Opinions(sim, group, member)

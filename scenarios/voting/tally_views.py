@@ -109,7 +109,7 @@ def outcome_texts(tally: PollVotes, verb: str) -> tuple[str, ...]:
         others = "; ".join([f"{winner} would by {', '.join(rules)}" for winner, rules in rules_by_winner.items()])
         return f"{brief}; {others}", f"{brief}; {' or '.join(rules_by_winner)} would by other rules", brief
     if tied := [rule for rule, count in tally.results_by_rule.items() if _is_final_tie(count) and count.winner]:
-        return f"{brief}; under {', '.join(tied)} it needs the tie-break", brief
+        return f"{brief}; tie under {', '.join(tied)}", brief
     return f"{brief}, and by every other rule", brief
 
 

@@ -145,9 +145,8 @@ class Dispatcher(Agent, ABC):
     def time_until_dead(self, worker: int, next_check: int) -> int:
         """Return the µs until a check declares a silent `worker` dead, if the next check is in `next_check` µs."""
         silence = self.ctx.steady + next_check - self.leases[worker].heard_at - self._round_trip
-        return (
-            next_check + max(0, (MISSED_HEARTBEATS * self._interval - silence) // self._interval + 1) * self._interval
-        )
+        checks = max(0, (MISSED_HEARTBEATS * self._interval - silence) // self._interval + 1)
+        return next_check + checks * self._interval
 
     def is_declared_dead(self, worker: int) -> bool:
         """Return whether `worker` gets no tasks until it reports again."""

@@ -23,7 +23,7 @@ def draw(part: FactGraph, width: int, height: int, viewport: Viewport) -> Pictur
     top: list[Line] = [title, *summary, []][: max(1, height - 5)]
     room = height - len(top)
     overruled = [fact for fact in part.facts if fact.status == "overruled"][: min(_MAX_OVERRULED, room // 3)]
-    rows = [_inference_row(part, fact, width // 2) for fact in part.facts if fact.is_inferred]
+    rows = [_inference_row(part, fact, max(_MIN_FACT_WIDTH, width // 2)) for fact in part.facts if fact.is_inferred]
     inferences = Table(
         "",
         tuple(rows) or ((TableCell((("  none yet", "dim"),)),),),

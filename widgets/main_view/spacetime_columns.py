@@ -17,8 +17,6 @@ _MARK_WIDTH = 2
 FAULTS = frozenset({"crash", "restart"})
 """The marks that are labelled above the lanes, like messages."""
 _MAX_LABEL_WIDTH = 25
-_LONG_LABEL = 13  # after a longer label, a single space is easy to miss
-_WIDE_GAP = 3
 _MAX_EMPTY_FRACTION = 0.3  # of the width, so that the diagram scrolls less often
 
 
@@ -52,7 +50,7 @@ def visible_steps(part: SpaceTime, row_of: Mapping[int, int], width: int) -> lis
         if phase.sent - busy_until > part.window // 2:
             label = f"+{brief_duration(phase.sent - busy_until)}"
             steps.append(DiagramStep(phase.sent, len(label) + 1, label))
-        steps.append(_phase_step(phase, width, tags))
+        steps.append(_phase_step(phase, width, tags, part.label_gap))
         busy_until = max(busy_until, *[message.due for flow in phase.flows for message in flow.messages])
     return _newest_steps_that_fit(steps, width)
 
@@ -76,11 +74,10 @@ def _split_by_tag(flow: Flow, tags: Mapping[int, str]) -> list[Flow]:
     return [Flow.from_messages(messages) for messages in groups.values()]
 
 
-def _phase_step(phase: Phase, width: int, tags: Mapping[int, str]) -> DiagramStep:
+def _phase_step(phase: Phase, width: int, tags: Mapping[int, str], gap: int) -> DiagramStep:
     flows = tuple([one for flow in phase.flows for one in _split_by_tag(flow, tags)]) if tags else phase.flows
     flows = flows[-max(1, width // ARROW_WIDTH - 2) :]
-    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - _WIDE_GAP))
-    gap = _WIDE_GAP if cells(label) > _LONG_LABEL else 1
+    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - gap))
     return DiagramStep(phase.sent, max(ARROW_WIDTH * len(flows) + 1, cells(label) + gap), label, flows)
 
 

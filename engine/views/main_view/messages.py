@@ -72,6 +72,7 @@ class SpaceTime(StagePart, frozen=True):
     cut: int = -1  # when the current partition started, in µs; −1 if there is none
     agents: int = 0  # the number of agents in the run, which may exceed the number of lanes
     tags: tuple[tuple[int, str], ...] = ()  # (message number, tag) of each false or conflicting message
+    label_gap: int = 1  # cells between the labels of messages; long labels need more
 
     row_field: ClassVar[str] = "lanes"
     shows_traffic: ClassVar[bool] = True

@@ -1,12 +1,15 @@
 """The decoded messages, the status line and the theory."""
 
 import json
+import re
 
 import pytest
 
 from engine.views.framing import Framer
 from scenarios.interop.messages.envelopes import summarize
 from tests.scenarios.interop.support import IDLE, run, traffic
+from tests.widgets.main_view.support import text_lines
+from widgets.main_view.layout import compose
 
 
 def test_the_decoders_recognize_every_message_of_a_run():
@@ -23,6 +26,12 @@ def test_the_details_of_a_message_have_its_description_and_json():
     _, (description, _), (body, _), *_ = sim.scenario.detail(sim, f"message {call.number}").lines
     assert description == "MCP tools/call charge_card"
     assert json.loads(body)["params"]["arguments"] == {"order": 1, "step": 1}
+
+
+def test_the_labels_of_the_sequence_diagram_stand_apart():
+    sim = run("at 1s submit translate", until=2, **IDLE)
+    labels = text_lines(compose(Framer(sim).stage().zoomed_parts, 119, 36))[1]
+    assert len(labels.split()) > 2 and not re.search(r"[a-z] {1,2}[A-Z]", re.sub(r"\+\S+", "+", labels))
 
 
 @pytest.mark.parametrize(

@@ -27,6 +27,16 @@ def test_only_recent_inferences_are_highlighted():
     assert "a2 can join" in text and "★ a2 can join" not in text
 
 
+def test_the_zoomed_graph_starts_at_the_root_of_a_tree():
+    for fact in ("bell part-of bike", "trailer type cycle", "a4 can glue"):
+        first_row = drawn(run_graph(f"at 5s assert a4 {fact}", dataset="workshop"), is_zoomed=True).splitlines()[1]
+        assert first_row[0].isalpha(), first_row
+
+
+def test_an_overruled_fact_names_the_winner():
+    assert "✗ bike at store overruled by bike at bay-1" in drawn(run_graph(dataset="workshop"))
+
+
 def test_a_query_shows_its_answers():
     text = drawn(run_graph("at 3s query a4 bike at ?", dataset="workshop"))
     assert "a4: bike at ? (1)" in text and "bike at bay-1" in text
