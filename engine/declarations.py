@@ -16,7 +16,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from keyword import iskeyword
-from typing import TYPE_CHECKING, Any, Literal, TypeGuard, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, TypeGuard, TypeVar, cast, overload
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -25,7 +25,9 @@ from engine.agent import Agent
 from engine.base.errors import CommandError, ScenarioError
 from engine.commands.specs import ArgKind, ArgSpec, CommandSpec
 from engine.history.describe import help_of, kind_of_type
+from engine.messages import Message
 from engine.notes import Note
+from engine.overrides import function_of
 from engine.recent import Percentile, Recent
 from engine.tutorials import Step
 
@@ -186,9 +188,21 @@ def one_of(kind: type[A], sim: Simulation, agent: int) -> A:
     raise CommandError(f"{instance.name} does not have the role {kind_of_type(kind)}{hint}")
 
 
-_DECLARED = "declares"  # the attribute in which a decorated method holds its spec
+class Mistake(Struct, frozen=True):
+    """A decorator that has no effect. `text` follows the method's name in the warning."""
+
+    text: str
 
 
+_DECLARED = "declares"  # the attribute in which a decorated method holds the list of its specs
+
+DECORATED = "__swarmscope_decorated__"
+"""A list in the module of a scenario file, to which the decorators add the file's functions."""
+
+
+@overload
+def metric(method: M, /) -> M: ...
+@overload
 def metric(
     *,
     unit: str = "",
@@ -198,7 +212,19 @@ def metric(
     is_name: bool = False,
     cumulative: bool = False,
     recent: Recent | None = None,
-) -> Callable[[M], M]:
+) -> Callable[[M], M]: ...
+def metric(
+    method: Any = None,
+    /,
+    *,
+    unit: str = "",
+    theory: str = "",
+    is_share: bool = False,
+    of: str = "",
+    is_name: bool = False,
+    cumulative: bool = False,
+    recent: Recent | None = None,
+) -> Any:
     """Declare a method `(sim)` as a metric. It returns a number, or None if there is no value yet.
 
     For a percentile of values passed to `sim.meters.observe`, `of` names the distribution, which is then drawn too.
@@ -207,15 +233,21 @@ def metric(
     value over the last `rate_window` seconds instead: a `Ratio`, or a function `(sim)`.
     """
     spec = MetricSpec("", "", unit, theory, is_share, of, is_name, "", cumulative or bool(of or recent), recent)
-    return _attach_spec(lambda method: replace(spec, name=method.__name__, help=help_of(method)))
+    decorator = _attach_spec(lambda one: replace(spec, name=one.__name__, help=help_of(one)))
+    return _apply(decorator, method, '@metric(unit="s")')
 
 
-def live_metric(*, unit: str = "", replaces: str = "") -> Callable[[M], M]:
+@overload
+def live_metric(method: M, /) -> M: ...
+@overload
+def live_metric(*, unit: str = "", replaces: str = "") -> Callable[[M], M]: ...
+def live_metric(method: Any = None, /, *, unit: str = "", replaces: str = "") -> Any:
     """Declare a method `(sim)` as a row of the Metrics pane, such as a current rate.
 
     It is not part of `sim.metrics()` or `--json`. With `replaces`, the pane shows it instead of that whole-run metric.
     """
-    return _attach_spec(lambda method: LiveMetricSpec(method.__name__, help_of(method), unit, replaces))
+    decorator = _attach_spec(lambda one: LiveMetricSpec(one.__name__, help_of(one), unit, replaces))
+    return _apply(decorator, method, '@live_metric(unit="/s")')
 
 
 def counter(of: type[Note] | str, help: str, *, unit: str = "", theory: str = "") -> Callable[[Any, Simulation], int]:
@@ -225,7 +257,10 @@ def counter(of: type[Note] | str, help: str, *, unit: str = "", theory: str = ""
     """
     name = _join_note_kinds([of])
     spec = MetricSpec("", help, unit, theory, counts="" if isinstance(of, str) else name, cumulative=True)
-    return _attach_spec(lambda _: spec)(lambda self, sim: sim.meters.value(name))
+    method = _attach_spec(lambda _: spec)(lambda self, sim: sim.meters.value(name))
+    if _is_subclass(of, Message):
+        _warn(f"is always 0, because {name} is a message and not a note; count it in a @sees method")(method)
+    return method
 
 
 def percentile(
@@ -249,22 +284,32 @@ def safety(*notes: NoteKind, of_correct: bool = False, only_if: NoteFilter | Non
     were ever Byzantine are skipped. With `only_if`, so are notes for which `only_if(sim, noted)` is false; consecutive
     invariants with the same function share one call.
     """
+    if method := _bare_method(notes):
+        raise ScenarioError(
+            f"@safety on {method.__name__} needs parentheses; write @safety(SomeNote) to check it for each such note, "
+            "or @safety() to check it after every event"
+        )
     if only_if is not None and not notes:
         raise ScenarioError("only_if filters notes, but this invariant names none; name them, or remove only_if")
     return _invariant_decorator("safety", notes, of_correct, only_if)
 
 
-def durability(method: M) -> M:
+@overload
+def durability(method: M) -> M: ...
+@overload
+def durability() -> Callable[[M], M]: ...
+def durability(method: Any = None) -> Any:
     """Declare a method `(sim, agent)` as a safety invariant that yields the facts which `agent` must keep in a crash.
 
     Each fact is a phrase such as "its vote in term 3". The method is called before `on_crash` and after `on_restart`,
     and a fact that is missing the second time is a violation. Agents that were ever Byzantine are skipped.
     """
-    return _attach_spec(
+    decorator = _attach_spec(
         lambda function: InvariantSpec(
             _name_of_method(function), "safety", help_of(function), function.__name__, "crash|restart", lists_facts=True
         )
-    )(method)
+    )
+    return _apply(decorator, method, "@durability")
 
 
 def sometimes(*notes: NoteKind) -> Callable[[M], M]:
@@ -272,7 +317,7 @@ def sometimes(*notes: NoteKind) -> Callable[[M], M]:
 
     Without `notes`, it is called after every event.
     """
-    return _invariant_decorator("sometimes", notes)
+    return _without_parentheses(notes, "@sometimes(SomeNote)") or _invariant_decorator("sometimes", notes)
 
 
 def _invariant_decorator(
@@ -290,6 +335,9 @@ def _invariant_decorator(
 
 
 def _join_note_kinds(notes: Sequence[NoteKind]) -> str:
+    for one in notes:
+        if not isinstance(one, (str, type)):
+            raise ScenarioError(f"{one!r:.60} is not a note class; name the classes, as in (Committed, Aborted)")
     return "|".join([one if isinstance(one, str) else kind_of_type(one) for one in notes])
 
 
@@ -298,8 +346,13 @@ def hears(*notes: NoteKind) -> Callable[[M], M]:
 
     The engine's own notes are given by name, such as "crash".
     """
+    if bare := _without_parentheses(notes, "@hears(SomeNote)"):
+        return bare
     on = _join_note_kinds(notes)
-    return _attach_spec(lambda method: ObserverSpec(method.__name__, on))
+    decorator = _attach_spec(lambda method: ObserverSpec(method.__name__, on))
+    if not notes or any(_is_subclass(one, Message) for one in notes):
+        return _warn("misses calls, because @hears must name notes; to observe a message, use @sees", decorator)
+    return decorator
 
 
 def sees(*messages: type) -> Callable[[M], M]:
@@ -308,14 +361,22 @@ def sees(*messages: type) -> Callable[[M], M]:
     It sees each message before any misbehaviour or network fault, and does not see the copies that the engine makes to
     retry, flood or publish it.
     """
-    return _attach_spec(lambda method: ObserverSpec(method.__name__, sent=messages))
+    if bare := _without_parentheses(messages, "@sees(SomeMessage)"):
+        return bare
+    decorator = _attach_spec(lambda method: ObserverSpec(method.__name__, sent=messages))
+    if not messages or any(not isinstance(one, type) or issubclass(one, Note) for one in cast("Any", messages)):
+        return _warn("misses calls, because @sees must name message classes; to observe a note, use @hears", decorator)
+    return decorator
 
 
-def liveness(method: M) -> M:
+@overload
+def liveness(method: M) -> M: ...
+@overload
+def liveness() -> Callable[[M], M]: ...
+def liveness(method: Any = None) -> Any:
     """Declare a method `(sim)` as a liveness invariant. It returns what has not happened yet, or an empty string."""
-    return _attach_spec(
-        lambda function: InvariantSpec(_name_of_method(function), "liveness", help_of(function), function.__name__)
-    )(method)
+    decorator = _attach_spec(lambda one: InvariantSpec(_name_of_method(one), "liveness", help_of(one), one.__name__))
+    return _apply(decorator, method, "@liveness")
 
 
 def arg(kind: ArgKind, help: str, *choices: str, may_have_left: bool = False) -> ArgSpec:
@@ -333,21 +394,72 @@ def command(example: str, **args: ArgSpec) -> Callable[[M], M]:
             raise ScenarioError(
                 f"the command {method.__name__} takes {takes}, and declares {', '.join(args) or 'nothing'}"
             )
+        if wrong := [name for name, declared in args.items() if not isinstance(cast("Any", declared), ArgSpec)]:
+            raise ScenarioError(f'the command {method.__name__} must declare {wrong[0]} as in arg("int", "how much")')
         specs = [
             replace(args[parameter.name], name=parameter.name, optional=parameter.default is not parameter.empty)
             for parameter in parameters
         ]
         return CommandSpec(_name_of_method(method), tuple(specs), help_of(method), example)
 
-    return _attach_spec(spec)
+    return _without_parentheses([example], '@command("an example of the command")') or _attach_spec(spec)
 
 
 def _attach_spec(spec: Callable[[Callable[..., Any]], Struct]) -> Callable[[M], M]:
     def mark(method: M) -> M:
-        method.__dict__[_DECLARED] = spec(method)
+        if not hasattr(method, "__name__") or isinstance(method, property):
+            raise ScenarioError(f"only a method can be declared, not a {type(method).__name__}; remove that decorator")
+        if _DECLARED not in vars(method):
+            getattr(method, "__globals__", {}).get(DECORATED, []).append(method)
+        vars(method)[_DECLARED] = _with_spec(specs_of(method), spec(method))
         return method
 
     return mark
+
+
+def _with_spec(specs: Sequence[Struct], new: Struct) -> list[Struct]:
+    """Add `new` to the `specs` of a method. A decorator that is applied twice covers the notes or messages of both."""
+    for old in specs:
+        if isinstance(old, ObserverSpec) and isinstance(new, ObserverSpec):
+            new = replace(new, on=_union(new.on, old.on), sent=tuple(dict.fromkeys((*new.sent, *old.sent))))
+        elif isinstance(old, InvariantSpec) and isinstance(new, InvariantSpec):
+            if replace(old, on=new.on) != new or bool(old.on) != bool(new.on):
+                raise ScenarioError(f"{new.method} is declared as two different invariants; write a method for each")
+            new = replace(new, on=_union(new.on, old.on))
+    return [*(old for old in specs if type(old) is not type(new)), new]
+
+
+def _union(kinds: str, others: str) -> str:
+    return "|".join(dict.fromkeys(filter(None, f"{kinds}|{others}".split("|"))))
+
+
+def _apply(decorator: Callable[[M], M], method: Any, usage: str) -> Any:
+    """Apply `decorator` to `method` if it was written without parentheses, and otherwise return it."""
+    if method is None:
+        return decorator
+    if isinstance(method, (str, type)):
+        raise ScenarioError(f"{usage.partition('(')[0]} does not take the argument {method!r:.60}; write {usage}")
+    return decorator(method)
+
+
+def _bare_method(arguments: Sequence[Any]) -> Any:
+    """Return the method if a decorator got it as its `arguments`, because it lacks its parentheses; otherwise None."""
+    return arguments[0] if len(arguments) == 1 and function_of(arguments[0]) else None
+
+
+def _without_parentheses(arguments: Sequence[Any], usage: str) -> Any:
+    """Return the method, with a warning, if a decorator that needs arguments lacks its parentheses; otherwise None."""
+    method = _bare_method(arguments)
+    return method and _warn(f"is never called, because its decorator needs arguments; write {usage}")(method)
+
+
+def _warn(text: str, decorator: Callable[[M], M] = lambda method: method) -> Callable[[M], M]:
+    """Return a decorator that applies `decorator`, and attaches a `Mistake` with `text`."""
+    return lambda method: _attach_spec(lambda _: Mistake(text))(decorator(method))
+
+
+def _is_subclass(value: object, base: type) -> bool:
+    return isinstance(value, type) and issubclass(value, base)
 
 
 def _name_of_method(method: Callable[..., Any]) -> str:
@@ -367,11 +479,22 @@ def method_named(scenario: object, name: str) -> Any:
 def declared_specs(methods: Mapping[str, Any], kind: type[S]) -> Iterator[S]:
     """Yield the specs of type `kind`, such as `MetricSpec`, that the `methods` of a class declare, in order."""
     for name, method in methods.items():
-        spec = getattr(method, _DECLARED, None)
-        if isinstance(spec, kind):
-            yield spec if getattr(spec, "name", "") else replace(spec, name=name)
+        for spec in specs_of(method):
+            if isinstance(spec, kind):
+                yield spec if getattr(spec, "name", name) else replace(spec, name=name)
+
+
+def specs_of(method: object) -> Sequence[Struct]:
+    """Return what the decorators of `method` declare. It may be a static or a class method."""
+    specs: Sequence[Struct] = getattr(method, _DECLARED, None) or getattr(function_of(method), _DECLARED, ())
+    return specs
 
 
 def is_declared(method: object) -> TypeGuard[Callable[..., Any]]:
-    """Return whether `method` has one of this module's decorators."""
-    return hasattr(method, _DECLARED)
+    """Return whether `method` has one of this module's decorators, or overrides a method that has."""
+    return hasattr(method, _DECLARED) or hasattr(function_of(method), _DECLARED)
+
+
+def declare_override(method: Callable[..., Any]) -> None:
+    """Mark `method`, which overrides a decorated method, as the implementation of that method's declaration."""
+    vars(method).setdefault(_DECLARED, [])

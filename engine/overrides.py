@@ -53,6 +53,11 @@ class Member(Struct, frozen=True):
         """Whether it is a method of any kind."""
         return function_of(self.default) is not None
 
+    @property
+    def returns_series(self) -> bool:
+        """Whether it returns a series of items, which a generator can yield."""
+        return self.annotation.startswith(_SERIES)
+
     def accepts(self, value: object) -> bool:
         """Return whether `value` works as the member's value or result. A list works as a tuple, for example."""
         return _matches(value, _parse(self.annotation), vars(sys.modules[self.owner.__module__]))
@@ -75,9 +80,16 @@ class Member(Struct, frozen=True):
     def _method_mismatch(self, definition: object, kind: type) -> str:
         expected = _parameters(self.default)
         names = [one.name for one in expected]
-        reason = f"it must be a method {self.name}({', '.join(['self', *names])})"
+        if inspect.isfunction(self.default):
+            reason = f"it must be a method {self.name}({', '.join(['self', *names])})"
+        else:
+            reason = f"it must be a @{type(self.default).__name__} that takes ({', '.join(names)})"
         if function_of(definition) is None:
             return "" if callable(definition) and not isinstance(definition, type) else reason
+        if isinstance(self.default, (classmethod, staticmethod)) and inspect.isfunction(definition):
+            definition = staticmethod(definition)  # it is called on the class
+        if deferred := deferred_kind(definition, is_series_allowed=self.returns_series):
+            return f"it must not {deferred}"
         found = _parameters(definition)
         try:
             inspect.Signature(found).bind(*names)
@@ -105,6 +117,14 @@ def function_of(definition: object) -> Callable[..., Any] | None:
     """Return the function behind a method, a class method or a static method; None for any other `definition`."""
     function = definition.__func__ if isinstance(definition, (classmethod, staticmethod)) else definition
     return function if inspect.isfunction(function) else None
+
+
+def deferred_kind(definition: object, *, is_series_allowed: bool = False) -> str:
+    """Return "be async" or "use yield" if a call of the method `definition` does not run its body; otherwise ""."""
+    function = function_of(definition)
+    if inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function):
+        return "be async"
+    return "use yield" if inspect.isgeneratorfunction(function) and not is_series_allowed else ""
 
 
 def is_computed(definition: object) -> bool:

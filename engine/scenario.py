@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from keyword import iskeyword
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 from engine import compat
 from engine.base.errors import CommandError
@@ -19,10 +19,10 @@ from engine.declarations import (
     ObserverSpec,
     Role,
     Title,
-    declared_specs,
     is_declared,
     method_named,
 )
+from engine.inheritance import SPEC_TYPES, declare_overrides, listed_or_inherited, merge, own_specs
 from engine.misbehaviour import Misbehaviour
 from engine.notes import Note
 from engine.params import NetworkParams, SwarmParams
@@ -41,8 +41,6 @@ if TYPE_CHECKING:
     from engine.history.trace import Noted, TraceEvent
     from engine.profile.spec import ProfileSpec
     from engine.simulation import Simulation
-
-S = TypeVar("S")
 
 
 class ComparedSide(NamedTuple):
@@ -118,10 +116,13 @@ class Scenario(compat.DeprecatedScenario):
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
-        methods = dict(vars(cls))
+        declare_overrides(cls)
+        inherited = {name: listed_or_inherited(cls, name, Scenario) for name in SPEC_TYPES}
+        own = {name: own_specs(cls, name) for name in SPEC_TYPES}
         with sharing_names(cls, compat.SCENARIO_ALIASES, is_declared):
             compat.link_aliases(cls, compat.SCENARIO_ALIASES)
-            _complete_declarations(cls, methods)
+            _set_declarations(cls, inherited, own)
+            _set_defaults(cls)
         share_meaningless_declarations(cls)
         compat.warn_of_renamed_methods(cls)
 
@@ -384,24 +385,23 @@ class LazyMetrics(Mapping[str, Any]):
         return len(self._sim.scenario.metrics)
 
 
-def _complete_declarations(cls: type[Scenario], methods: Mapping[str, Any]) -> None:
-    """Add the declarations of the decorated `methods` to those that `cls` lists or inherits, and fill in defaults."""
-    cls.metrics = _merge_declarations(cls.metrics, declared_specs(methods, MetricSpec))
+def _set_declarations(
+    cls: type[Scenario], inherited: Mapping[str, Sequence[Any]], own: Mapping[str, Sequence[Any]]
+) -> None:
+    """Give `cls` its `inherited` and its `own` declarations, which are by the name of the attribute."""
+    for name in SPEC_TYPES:
+        setattr(cls, name, merge(inherited[name], own[name]))
     if cls.foremost:
         cls.metrics = tuple(sorted(cls.metrics, key=lambda one: one.name not in cls.foremost))
-    cls.live_metrics = _merge_declarations(cls.live_metrics, declared_specs(methods, LiveMetricSpec))
-    cls.invariants = _merge_declarations(cls.invariants, declared_specs(methods, InvariantSpec))
-    cls.commands = _merge_declarations(cls.commands, declared_specs(methods, CommandSpec))
     if counted := dict.fromkeys([one.counts for one in cls.metrics if isinstance(one, MetricSpec) and one.counts]):
-        cls.observers = _merge_declarations(cls.observers, iter([ObserverSpec("_count_note", "|".join(counted))]))
-    cls.observers = _merge_declarations(cls.observers, declared_specs(methods, ObserverSpec))
-    cls.description = vars(cls).get("description") or " ".join((cls.__doc__ or "").split()) or cls.description
-    cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", cls.description, maxsplit=1)[0]
+        counting = ObserverSpec("_count_note", "|".join(counted))
+        cls.observers = merge(inherited["observers"], [counting, *own["observers"]])
+
+
+def _set_defaults(cls: type[Scenario]) -> None:
+    """Derive the attributes that `cls` leaves out. An empty one is not set, as it would hide another base class's."""
+    if description := vars(cls).get("description") or " ".join((cls.__doc__ or "").split()) or cls.description:
+        cls.description = description
+        cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", description, maxsplit=1)[0]
     if cls.Params is NetworkParams and any(role.count == "agents" for role in cls.roles):
         cls.Params = SwarmParams
-
-
-def _merge_declarations(before: tuple[S, ...], declared: Iterator[S]) -> tuple[S, ...]:
-    """Merge declarations; a later one replaces an earlier one of the same name."""
-    own: dict[str, Any] = {one.name: one for one in declared}  # type: ignore[attr-defined]
-    return (*(one for one in before if getattr(one, "name", "") not in own), *own.values()) if own else before

@@ -1,0 +1,110 @@
+"""Collects the metrics, invariants, commands and observers of a scenario class from all its base classes.
+
+A class has the declarations of its base classes, from left to right, and then its own. A list such as
+`invariants = (…)` replaces what that class would inherit, and a method replaces the declaration of the same name.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from inspect import getattr_static, isfunction
+from typing import Any
+
+from engine.commands.specs import CommandSpec
+from engine.declarations import (
+    InvariantSpec,
+    LiveMetricSpec,
+    MetricSpec,
+    ObserverSpec,
+    declare_override,
+    declared_specs,
+    is_declared,
+)
+from engine.shared_names import effective_definition, own_definition
+
+SPEC_TYPES: dict[str, type] = {
+    "metrics": MetricSpec,
+    "live_metrics": LiveMetricSpec,
+    "invariants": InvariantSpec,
+    "commands": CommandSpec,
+    "observers": ObserverSpec,
+}
+"""The attributes of `Scenario` that decorators add to, with the type of their items."""
+
+
+def listed_or_inherited(kind: type, attribute: str, root: type) -> tuple[Any, ...]:
+    """Return the declarations that the class `kind` has in `attribute` before those of its own methods are added.
+
+    `root` is `Scenario`. Its subclasses have collected theirs already, unlike plain classes.
+    """
+    listed = vars(kind).get(attribute)
+    if listed is not None and not is_declared(listed):
+        items = tuple(listed) if isinstance(listed, Iterable) and not isinstance(listed, str) else (listed,)
+        is_own = attribute in ("live_metrics", "observers") and not _are_specs(items, attribute)  # a shared name
+        if not is_own:
+            return items
+    by_base = {base: _declarations(base, attribute, root) for base in kind.__bases__}
+    inherited: list[Any] = []
+    for base, specs in by_base.items():
+        taken = {_name(spec) for spec in inherited}
+        replaced = [spec for other in by_base.keys() - {base} for spec in _replaced(other, base, attribute, root)]
+        inherited += [spec for spec in specs if _name(spec) not in taken and spec not in replaced]
+    removed = {_name(spec) for spec in _removed_specs(kind, attribute)}
+    return tuple([spec for spec in inherited if _name(spec) not in removed])
+
+
+def own_specs(kind: type, attribute: str) -> list[Any]:
+    """Return the declarations for `attribute` that the methods of the class `kind` itself make."""
+    methods = {name: own_definition(definition) for name, definition in vars(kind).items()}
+    return list(declared_specs(methods, SPEC_TYPES[attribute]))
+
+
+def merge(before: Sequence[Any], later: Sequence[Any]) -> tuple[Any, ...]:
+    """Join two series of declarations. A `later` one replaces an earlier one of the same name."""
+    names = {_name(spec) for spec in later}
+    return (*(spec for spec in before if _name(spec) not in names), *later)
+
+
+def declare_overrides(kind: type) -> None:
+    """Let each plain method of the class `kind` that overrides a decorated one take over its declaration."""
+    for name, _ in _declared_in_bases(kind):
+        if isfunction(method := own_definition(getattr_static(kind, name))):
+            declare_override(method)
+
+
+def _declarations(kind: type, attribute: str, root: type) -> tuple[Any, ...]:
+    if issubclass(kind, root):
+        return tuple(effective_definition(kind, attribute))
+    return merge(listed_or_inherited(kind, attribute, root), own_specs(kind, attribute))
+
+
+def _replaced(kind: type, sibling: type, attribute: str, root: type) -> list[Any]:
+    """Return the declarations that `kind` has replaced or removed, of the nearest class that `sibling` also extends."""
+    shared = next(base for base in kind.__mro__ if base in sibling.__mro__)
+    kept = _declarations(kind, attribute, root)
+    return [spec for spec in _declarations(shared, attribute, root) if spec not in kept]
+
+
+def _removed_specs(kind: type, attribute: str) -> Iterator[Any]:
+    """Return the declarations of the inherited methods that the class `kind` sets to None."""
+    methods = {name: method for name, method in _declared_in_bases(kind) if getattr_static(kind, name) is None}
+    return declared_specs(methods, SPEC_TYPES[attribute])
+
+
+def _declared_in_bases(kind: type) -> list[tuple[str, Any]]:
+    """Return the name and the method of each decorated method that the class `kind` inherits and hides."""
+    nearest: set[str] = set()
+    hidden: list[tuple[str, Any]] = []
+    for base in kind.__mro__[:-1]:
+        hidden += [(name, own_definition(vars(base)[name])) for name in sorted(nearest.intersection(vars(base)))]
+        nearest.update(vars(base))
+    return [(name, method) for name, method in hidden if is_declared(method)]
+
+
+def _are_specs(items: Sequence[Any], attribute: str) -> bool:
+    return all(isinstance(item, SPEC_TYPES[attribute]) for item in items)
+
+
+def _name(spec: object) -> object:
+    """Return the name of `spec`. An invalid item, which engine/validation.py reports, stands for itself."""
+    return getattr(spec, "name", None) or id(spec)
