@@ -66,7 +66,6 @@ class Auction(AuctionMetrics, AuctionInvariants):
     hunt_variations = ("mode", "rule", "bids", "announce", "managers=1,2", "capacity=1,2", "skills=2,4")
     hunt_params: ClassVar[Mapping[str, Any]] = {"contractors": 3, "tasks": 6}
     experiments = EXPERIMENTS
-    invariants = AuctionInvariants.invariants  # declarations are inherited from the first base class only
     key_event_labels: ClassVar[Mapping[str, str]] = {
         "awarded-again": "re-awarded",
         "given-back": "task returned",

@@ -49,8 +49,6 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {"demo": {"duration": 0.0, "rate": 2.0, "interval": 1.5}}
     preview_at = 8.0
     roles = (Role("r{}", Replica, "replicas", digits=0),)
-    invariants = CrdtInvariants.invariants
-    commands = CrdtCommands.commands
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {"rate": 6.0, "duration": 2.0}

@@ -62,7 +62,6 @@ class Gossip(GossipMetrics, GossipInvariants):
     unsafe = ("leave", "protocol=rumour")  # a rumour may die out before it reaches all agents
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 6, "rumours": 2}
     experiments = EXPERIMENTS
-    invariants = GossipInvariants.invariants  # declarations are inherited from the first base class only
     key_event_labels: ClassVar[Mapping[str, str]] = {
         "rumour": "published",
         "half-know": "half informed",

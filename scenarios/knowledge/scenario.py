@@ -62,7 +62,6 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
         "chain": {"dataset": "chain", "rate": 0.0},
     }
     roles = (Role("a{}", Peer, digits=0),)
-    invariants = KnowledgeInvariants.invariants
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 4.0, "duration": 3.0, "interval": 0.5}

@@ -61,7 +61,6 @@ class Market(MarketMetrics, MarketInvariants):
     numbered_per_role = True
     roles = (*TRADING_ROLES, *SOLVER_ROLES)
     size_params = ("buyers sellers", "buyers", "solvers")
-    invariants = MarketInvariants.invariants
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {

@@ -75,8 +75,6 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     preview_params: ClassVar[Mapping[str, Any]] = {"loss": 0.15, "indirect": 1}
     roles = (Role("m{}", Member, "agents", digits=0), Role("client-{}", Client, "clients", digits=0))
     numbered_per_role = True
-    invariants = MembershipInvariants.invariants
-    observers = (*MembershipMetrics.observers, *MembershipHistory.observers)
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 4, "clients": 1, "rate": 1, "suspicion": 1, "periods": 0}

@@ -67,9 +67,6 @@ class Pbft(PbftMetrics, PbftInvariants):
     roles = (Role("r{}", Replica, "replicas", digits=0, first=0), Role("c-{}", Client, "clients", digits=0))
     titles = (Title("primary", "the primary of the current view", cluster.is_primary),)
     misbehaviours = MISBEHAVIOURS
-    # Declarations are inherited from the first base class only.
-    invariants = PbftInvariants.invariants
-    observers = (*PbftMetrics.observers, *PbftInvariants.observers)
 
     # Fault search
     max_byzantine: ClassVar[Mapping[str, int | str]] = {"replica": "f", "client": 1}

@@ -66,8 +66,6 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
     default_speed = 5.0
     preview_at = 75.0
     misbehaviours = tuple([Misbehaviour(kind_of_type(attack), help_of(attack)) for attack in faults.ATTACKS])
-    invariants = PowInvariants.invariants  # declarations are inherited from the first base class only
-    observers = (*PowMetrics.observers, *PowPruning.observers)
 
     # Fault search. An eclipse lasts until `release`. On a slow ring, propagation takes longer than mining a block.
     # A node whose clock is twelve intervals slow rejects every new block, as Bitcoin does at two hours.

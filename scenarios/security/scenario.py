@@ -69,7 +69,6 @@ class Security(SecurityMetrics, SecurityInvariants):
         Role("c-{}", Client, "clients"),
         Role("p-{}", Party, "parties"),
     )
-    invariants = SecurityInvariants.invariants
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     max_byzantine: ClassVar[Mapping[str, int | str]] = {"broker": 1, "client": 1, "worker": 1, "party": "threshold"}

@@ -83,7 +83,6 @@ class Streams(StreamsMetrics, StreamsInvariants):
         Column("lag", "lag", "right", 5, "uncommitted records in the consumer's partitions"),
         Column("schema", "schema", "right", 6, "version of the schema that it writes, reads or last registered"),
     )
-    invariants = StreamsInvariants.invariants
     misbehaviours = MISBEHAVIOURS
     hunt_params: ClassVar[Mapping[str, Any]] = {
         "brokers": 2,

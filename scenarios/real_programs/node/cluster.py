@@ -45,8 +45,6 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging):
     columns = views.COLUMNS
     metric_labels = LABELS
     key_event_labels = {"phase-started": "phase"}  # noqa: RUF012
-    metrics = NodeMetrics.metrics
-    observers = (*NodeMetrics.observers, *Dispatch.observers, *RequestLogging.observers)
 
     def __init__(self, params: Any = None) -> None:
         super().__init__(params)

@@ -58,7 +58,6 @@ class ProxiedTraffic(ProxyMetrics, CallLogging):
     )
     Params = ProxyParams
     external_commands = frozenset({"says", "responds", "closes", "interrupts", "resumes", "notice", "advice", "ends"})
-    observers = (*ProxyMetrics.observers, *CallLogging.observers)
     is_http: ClassVar[bool] = False
     columns = views.COLUMNS
     message_kinds = views.REPLY_KINDS
