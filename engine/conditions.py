@@ -19,6 +19,7 @@ from engine.commands.role_selectors import is_selectable_attribute, matching_age
 from engine.commands.selection import REST, AgentDirectory, suggest
 from engine.declarations import is_declared
 from engine.history.describe import kind_of_type
+from engine.history.labels import note_display_of
 from engine.history.trace import Noted
 from engine.notes import ENGINE_NOTE_KINDS, Note, Quiet, Repeated
 from engine.views.tone import Health
@@ -204,11 +205,16 @@ def condition_keywords(sim: Simulation) -> list[str]:
 
 def note_kinds(sim: Simulation) -> list[str]:
     """Return the note kinds that can occur in `sim`: the scenario's, then the engine's."""
+    declared = map(kind_of_type, note_classes(sim))
+    return [*dict.fromkeys([*declared, *(noted.kind for noted in sim.trace.notes)]), *sorted(ENGINE_NOTE_KINDS)]
+
+
+def note_classes(sim: Simulation) -> list[type[Note]]:
+    """Return the traced note classes that the packages of the scenario and of the engine define."""
     modules = [one.__module__ for one in type(sim.scenario).__mro__ if one is not object]  # including base scenarios
     packages = tuple([f"{module.removesuffix('.scenario')}." for module in modules if not module.startswith("engine.")])
     traced = [kind for kind in _all_subclasses(Note) if kind is not Repeated and not issubclass(kind, Quiet)]
-    declared = [kind_of_type(kind) for kind in traced if f"{kind.__module__}.".startswith((*packages, "engine."))]
-    return [*dict.fromkeys([*declared, *(noted.kind for noted in sim.trace.notes)]), *sorted(ENGINE_NOTE_KINDS)]
+    return [kind for kind in traced if f"{kind.__module__}.".startswith((*packages, "engine."))]
 
 
 def _all_subclasses(kind: type[Note]) -> Iterator[type[Note]]:
@@ -363,6 +369,8 @@ class _Parser:
         if last == "times" and len(before) > 1 and before[-1].isdecimal():
             *before, last, times = *before[:-2], before[-2], self._parse_count(before[-1], first)
         kinds = note_kinds(sim)
+        if last not in kinds:
+            last = {note_display_of(kind).label: kind_of_type(kind) for kind in note_classes(sim)}.get(last, last)
         if last in kinds and len(before) < 2:
             for who in before:
                 self._check_selector(who, first)

@@ -1,12 +1,12 @@
-"""Declarations of how messages and agents are displayed: their labels, their fields and what each field means.
+"""Declarations of how messages, notes and agents are displayed: their labels, their fields and what each field means.
 
-A message class or an agent class assigns one to its `display` attribute. A declaration has no effect on a run, and
+A message, note or agent class assigns one to its `display` attribute. A declaration has no effect on a run, and
 scripts and JSON output keep the names of the code. engine/views/ formats the values.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from operator import attrgetter
 from typing import Any, Protocol
 
@@ -29,7 +29,7 @@ NUMBER_FORMATS = ("agent", "time", "duration", "percent")
 
 
 class Field(Struct, frozen=True):
-    """A displayed value of a message or an agent, with its `label` and a few words of `meaning`.
+    """A displayed value of a message, a note or an agent, with its `label` and a few words of `meaning`.
 
     `source` is the attribute that holds the value (default: `label`), a dotted path, or a function of the message or
     agent. `format` is `agent`, `time`, `duration` (both in µs), `percent`, a combination as in `shown_as`, or a
@@ -72,6 +72,19 @@ class MessageDisplay:
         self.fields = fields
         self.rule = rule
         self.short_label = short_label
+
+
+class NoteDisplay:
+    """How a note class is displayed: the `fields` that need a label or a format, and the attributes that are `hidden`.
+
+    Other fields are shown by name. A class inherits the fields and the hidden attributes of its bases, but not the
+    `label`, which defaults to the note's kind.
+    """
+
+    def __init__(self, *fields: Field, label: str = "", hidden: Iterable[str] = ()) -> None:
+        self.fields = fields
+        self.label = label
+        self.hidden = frozenset(hidden)
 
 
 class AgentDisplay:

@@ -11,6 +11,7 @@ from msgspec.structs import asdict
 
 from engine import compat
 from engine.base.errors import ScenarioError
+from engine.display import NoteDisplay
 from engine.history.describe import kind_of_type
 from engine.shared_names import sharing_names
 from engine.views.tone import Tone
@@ -58,7 +59,7 @@ class Note(Struct, frozen=True):
     are fields or properties. A note without `event_text` appears only in the log. `key_event` starts with a glyph and
     puts the note on the timeline. To compute the texts or the tone from the fields, override `get_event_text`,
     `get_key_event` and `get_tone`. If `shown_if` names a parameter, the texts appear only in runs in which it is true.
-    A note can also be read like a dict of its fields.
+    A `NoteDisplay` in `display` gives the labels and units for the log. A note can also be read like a dict.
     """
 
     event_text: ClassVar[str] = ""
@@ -138,6 +139,8 @@ class Repeated(Note, kw_only=True):
 
     times: int = 0
     per: ClassVar[str] = ""
+
+    display = NoteDisplay(hidden=("times",))
 
 
 def traits_of(note: type[Any]) -> tuple[str, bool, bool] | None:

@@ -236,11 +236,11 @@ class LogPane(LineList):
         pieces.append((f"{agent} ", "plain"))
         if peer:
             pieces += [("◂ " if line.peer else "  ", "dim"), (f"{peer} ", "plain")]
-        if room <= self._kind_width and event_glyph(line.kind) == UNKNOWN:
+        if room <= self._kind_width and event_glyph(line.kind) == UNKNOWN and line.kind != "note":
             pieces.append((f"{clean(line.kind)} ", tone))
         ink, room = "plain" if tone == "dim" else tone, width - line_cells(pieces)
-        if not line.message_kind:
-            return [*pieces, (clip_words(clean(line.summary), room), ink)]
+        if line.kind == "note" or not line.message_kind:
+            return [*pieces, (clip_words(clean(" ".join([line.summary, *line.fields])), room), ink)]
         label = clean(line.summary)
         label = label if cells(label) <= room else clip(clean(line.short_label) or label, room)
         return [*pieces, (label + fitting_fields(line.fields, room - cells(label)), ink)]

@@ -9,15 +9,16 @@ from typing import cast
 
 from engine.base.duration import brief_duration
 from engine.history.describe import abbreviate_list, plural
-from engine.history.labels import label_of
+from engine.history.labels import label_of, note_display_of
 from engine.history.step_filters import messages_of_latest_event
 from engine.history.trace import Noted, TraceEvent
-from engine.notes import Note, template_fields
+from engine.notes import Note
 from engine.runtime.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 from engine.views.events import engine_event_line, scenario_event_line
 from engine.views.log import format_event
+from engine.views.note_summaries import note_fields
 from engine.views.panes import Headline, Item
 from engine.views.passages import Fate
 from engine.views.sequence import describe_fate
@@ -92,10 +93,13 @@ def _describe_notes(sim: Simulation, event: TraceEvent) -> Iterator[str]:
 
 
 def _summarize_note(sim: Simulation, note: Noted) -> str:
-    """Return the kind of `note`, with its first field if that is a short name: `heard f1`, `executed 9`."""
-    fields = template_fields(note.data, sim.names.__getitem__) if isinstance(note.data, Note) else {}
-    first = str(next(iter(fields.values()), ""))
-    return f"{note.kind} {first}" if NAME.fullmatch(first) else note.kind
+    """Return the label of `note`, with its first field if that is a short name: `received f1`, `executed 9`."""
+    if not isinstance(note.data, Note):
+        return note.kind
+    label = note_display_of(type(note.data)).label
+    fields = note_fields(note.data, ValueFormatter.for_agent(sim, note.agent))
+    first = fields[0].partition("=")[2] if fields else ""
+    return f"{label} {first}" if NAME.fullmatch(first) else label
 
 
 def _describe_changes(before: Sequence[Item], after: Sequence[Item]) -> list[str]:

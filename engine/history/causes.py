@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from engine.base.duration import brief_duration
+from engine.history.labels import event_label
 from engine.history.trace import Noted, Trace, TraceEvent
 from engine.runtime.events import KIND, NOBODY, NUMBER, TARGET, Continuation, Kind
 from engine.views.passages import Fate
@@ -126,7 +127,8 @@ def describe_cause(event: TraceEvent, find: Find, *, first: bool = False, messag
 def _describe_event(event: TraceEvent, summary: str, reason: str) -> str:
     who, peer, summary = event.agent or "nobody", event.peer, summary.strip()
     if event.note:
-        return f"{who}: {event.kind} {summary}" if event.agent_id != NOBODY else f"{event.kind}: {summary}"
+        label = event_label(event)
+        return f"{who}: {label} {summary}" if event.agent_id != NOBODY else f"{label}: {summary}"
     match event.kind:
         case "timer":
             return f"timer “{summary}” of {who} expires"

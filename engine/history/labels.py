@@ -1,4 +1,4 @@
-"""The labels of messages and their fields, and matching the names that users type against them."""
+"""The labels of messages, notes and their fields, and matching the names that users type against them."""
 
 from __future__ import annotations
 
@@ -6,9 +6,11 @@ from collections.abc import Iterable
 from functools import lru_cache
 from typing import Any
 
-from engine.display import MessageDisplay
+from engine.display import Field, MessageDisplay, NoteDisplay
 from engine.history.describe import kind_of, kind_of_type
+from engine.history.trace import TraceEvent
 from engine.messages import Wrapped
+from engine.notes import Note
 from engine.runtime.envelope import ENVELOPE_DISPLAYS, Envelope
 
 
@@ -54,6 +56,26 @@ def display_of(kind: Any) -> MessageDisplay:
     A class without one inherits only the fields, because it is another kind with another handler.
     """
     return _cached_display(kind)
+
+
+@lru_cache(maxsize=1024)
+def _cached_note_display(kind: type[Any]) -> NoteDisplay:
+    declared = [vars(base).get("display") for base in reversed(kind.__mro__)]
+    displays = [display for display in declared if isinstance(display, NoteDisplay)]
+    fields = {one.path or one.label: one for display in displays for one in display.fields if isinstance(one, Field)}
+    label = declared[-1].label if isinstance(declared[-1], NoteDisplay) else ""
+    hidden = frozenset[str]().union(*[display.hidden for display in displays])
+    return NoteDisplay(*fields.values(), label=label or kind_of_type(kind), hidden=hidden)
+
+
+def note_display_of(kind: Any) -> NoteDisplay:
+    """Return the declaration of the note class `kind`, with its label and everything that it inherits."""
+    return _cached_note_display(kind)
+
+
+def event_label(event: TraceEvent) -> str:
+    """Return the label of the note that `event` records, or the kind of any other event."""
+    return note_display_of(type(event.message)).label if event.note and isinstance(event.message, Note) else event.kind
 
 
 def labels_by_kind(classes: Iterable[type[Any]]) -> dict[str, str]:

@@ -1,17 +1,19 @@
-"""Finds mistakes in the `display` declarations of messages and agents, by applying them to a run."""
+"""Finds mistakes in the `display` declarations of messages, notes and agents, by applying them to a run."""
 
 from __future__ import annotations
 
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from itertools import takewhile
 from typing import Any
 
 from engine.agent import Agent
 from engine.commands.selection import suggest
 from engine.display import NUMBER_FORMATS, AgentDisplay, Field, Format, MessageDisplay
 from engine.history.describe import kind_of_type
-from engine.history.labels import display_of, fold_name, is_declared, label_of_type
+from engine.history.labels import display_of, fold_name, is_declared, label_of_type, note_display_of
+from engine.notes import Note
 from engine.runtime.events import MESSAGE, TARGET
 from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
@@ -54,13 +56,16 @@ def agent_class_problems(kind: Any) -> Iterator[str]:
 
 
 def run_problems(sim: Simulation, first_event: int = 1) -> Iterator[str]:
-    """Apply the declarations to the agents of `sim` and to its messages since `first_event`, and describe failures."""
+    """Describe the declarations that fail on the agents of `sim`, or on its messages and notes since `first_event`."""
     for agent in map(sim.agent, sim.present()):
         yield from _agent_problems(sim, agent)
     for _, event in sim.trace.ring.newest(sim.events - first_event + 1):
         if is_message(sim, event):
             formatter = ValueFormatter.for_agent(sim, event[TARGET], is_strict=True)
             yield from _message_problems(Summary(event[MESSAGE], formatter))
+    for note in takewhile(lambda note: note.index >= first_event, reversed(sim.trace.notes)):
+        if isinstance(note.data, Note):
+            yield from _note_problems(ValueFormatter.for_agent(sim, note.agent, is_strict=True), note.data)
 
 
 def _field_problems(kind: type, fields: Iterable[Any]) -> Iterator[str]:
@@ -96,6 +101,17 @@ def _agent_problems(sim: Simulation, agent: Agent) -> Iterator[str]:
 def _message_problems(summary: Summary) -> Iterator[str]:
     for layer in summary.layers():
         yield from _value_problems(summary.formatter, layer, display_of(type(layer)).fields)
+
+
+def _note_problems(formatter: ValueFormatter, note: Note) -> Iterator[str]:
+    kind = type(note)
+    if isinstance(vars(kind).get("display"), (MessageDisplay, AgentDisplay)):
+        yield f"{kind.__name__} is a note, so its display must be a NoteDisplay"
+    display = note_display_of(kind)
+    yield from _field_problems(kind, getattr(getattr(kind, "display", None), "fields", ()))
+    yield from _value_problems(formatter, note, display.fields)
+    for name in sorted(display.hidden.difference(note.keys())):
+        yield f"the display of {kind.__name__} hides {name!r}, which does not exist{suggest(name, list(note.keys()))}"
 
 
 def _value_problems(formatter: ValueFormatter, owner: Any, fields: Iterable[Field]) -> Iterator[str]:

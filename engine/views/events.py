@@ -146,7 +146,7 @@ def engine_event_line(event: TraceEvent) -> NarrationLine | None:
             text = f"{who} now runs {factor:g}× slower."
             text, tone = (f"{who} runs at normal speed again.", "good") if factor == 1 else (text, "warn")
         case "clock":
-            text, tone = f"{who}'s clock is {_describe_clock(data)}.", "warn"
+            text, tone = f"{who}'s clock is {describe_clock(data)}.", "warn"
         case "broken":
             text = f"Invariant {data.get('invariant', '')} violated: {detail}."
         case "refused":
@@ -158,7 +158,7 @@ def engine_event_line(event: TraceEvent) -> NarrationLine | None:
     return NarrationLine(event.time, text, tone)
 
 
-def _describe_clock(data: Mapping[str, Any]) -> str:
+def describe_clock(data: Mapping[str, Any]) -> str:
     """Describe the offset or drift in the `data` of a clock note."""
     rate = data.get("rate")
     if rate == 0:

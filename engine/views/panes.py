@@ -215,11 +215,11 @@ class LogLine(Struct, frozen=True):
     kind: str  # deliver, lost, drop, timer, start, crash, restart, command, note, failed …
     agent: str
     peer: str
-    summary: str  # the label of a message; the text of any other event
+    summary: str  # the label of a message or a note; the text of any other event
     cause: int | None = None
     tone: Tone = "plain"
-    fields: tuple[str, ...] = ()  # of a message; a narrow pane drops them from the end
-    message_kind: str = ""  # the name of a message in scripts, which filters also match
+    fields: tuple[str, ...] = ()  # of a message or a note; a narrow pane drops them from the end
+    message_kind: str = ""  # the name of a message or a note in scripts, which filters also match
     short_label: str = ""  # for a pane in which the label does not fit
 
 

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Sequence
 from heapq import nsmallest
 from itertools import islice
 
-from engine.history.labels import label_of
+from engine.history.labels import event_label, label_of
 from engine.history.ring import CAPACITY
 from engine.history.trace import Noted, Trace, TraceEvent
 from engine.runtime.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, Event, Kind
@@ -139,8 +139,8 @@ def _sequence_mark(sim: Simulation, event: TraceEvent, serial: int = 0) -> Seque
         time=event.time,
         agent=EVERYONE if is_global else event.agent_id,
         who=event.agent,
-        kind=event.kind,
-        text=format_event(sim, event) if is_global or event.kind == "timer" else event.summary,
+        kind=event_label(event),
+        text=format_event(sim, event),
         cause=event.cause,
         tone=tone,
     )

@@ -37,12 +37,12 @@ class FieldValue(NamedTuple):
         is_unset = is_empty(self.value) or (type(self.value) in (int, float) and not self.value)
         return self.field.summary and not (self.field.optional and is_unset)
 
-    def summary(self) -> str:
+    def summary(self, max_length: int = MAX_VALUE_LENGTH) -> str:
         """Return `label=value`. Quotes or brackets delimit a value of several words."""
         text = replace(self.formatter, is_compact=True).field_text(self.field, self.value)
         is_delimited = text[:1] + text[-1:] in ("[]", "()", "{}")
-        if len(text) > MAX_VALUE_LENGTH:
-            text = f"{text[: MAX_VALUE_LENGTH - 1]}…{text[-1] if is_delimited else ''}"
+        if len(text) > max_length:
+            text = f"{text[: max_length - 1]}…{text[-1] if is_delimited else ''}"
         return f'{self.field.label}="{text}"' if " " in text and not is_delimited else f"{self.field.label}={text}"
 
 
@@ -75,13 +75,13 @@ class Summary(Struct, eq=False):
         """The texts that follow the label, the most important first. A narrow pane drops them from the end."""
         if self.formatted is None:
             named = [one.summary() for one in self.field_values() if one.is_in_summary]
-            self.formatted = tuple(map(_printable, [*self.unnamed_content(), *named]))
+            self.formatted = tuple(map(printable, [*self.unnamed_content(), *named]))
         return self.formatted
 
     @property
     def text(self) -> str:
         """The label and all fields."""
-        return " ".join([_printable(self.label), *self.fields])
+        return " ".join([printable(self.label), *self.fields])
 
     def layers(self) -> list[Any]:
         """Return the envelopes and wrappers of the message from the outside in, and last the message inside them."""
@@ -146,5 +146,6 @@ def _covered_fields(kind: Any) -> frozenset[str]:
     return frozenset([*content, *[one.path.partition(".")[0] for one in display_of(kind).fields]])
 
 
-def _printable(text: str) -> str:
+def printable(text: str) -> str:
+    """Return `text` with a space for each character that cannot be printed."""
     return text if text.isprintable() else "".join([char if char.isprintable() else " " for char in text])

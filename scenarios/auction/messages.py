@@ -29,7 +29,8 @@ State = Literal["waiting", "bidding", "awarded", "done", "expired", "refused"]
 ROUNDS_PER_TERM = 10_000  # a round's number is term × ROUNDS_PER_TERM + attempt
 
 
-def _format_round(round: int, _: Formatter) -> str:
+def format_round(round: int, _: Formatter) -> str:
+    """Format the number of a round of bidding as its attempt and its term."""
     term, attempt = divmod(round, ROUNDS_PER_TERM)
     return f"attempt {attempt} in term {term}"
 
@@ -40,7 +41,7 @@ def _format_task_ids(tasks: tuple[tuple[Any, ...], ...], formatter: Formatter) -
 
 TASK = Field("task", "the id of the task, or of the item for sale")
 MARKET = Field("market", "the market that owns the task, counted from 0", summary=False)
-ROUND = Field("round", "the round of bidding", format=_format_round, summary=False)
+ROUND = Field("round", "the round of bidding", format=format_round, summary=False)
 TERM = Field("term", "the manager's term of leadership", summary=False)
 SENT = Field("sentAt", "the requester's clock, from which the lease is counted", "sent", "time", summary=False)
 TRADE_ROUND = Field("round", "counts the requests for quotes on this task", summary=False)

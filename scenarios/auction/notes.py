@@ -2,10 +2,18 @@
 
 from __future__ import annotations
 
-from engine.base.duration import brief_duration
+from engine.base.duration import SECOND, brief_duration
+from engine.display import Field, Formatter, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
+from scenarios.auction.messages import format_round
 from scenarios.common.key_events import Recurring
+from scenarios.common.note_fields import REASON
+
+
+def _format_seconds(seconds: float, formatter: Formatter) -> str:
+    return formatter.text(seconds * SECOND, "duration")
+
 
 # --- tasks, bids and awards -----------------------------------------------------------------------
 
@@ -19,6 +27,12 @@ class Announced(Recurring):
     called: int = 0
     per = "task"
     tone = "warn"
+
+    display = NoteDisplay(
+        Field("description", "what the task is", "about"),
+        Field("contractors", "how many contractors were asked", "called"),
+        hidden=("market",),
+    )
 
     def get_event_text(self) -> str:
         """Report only re-announcements."""
@@ -37,6 +51,8 @@ class Late(Note):
     event_text = "Ignored a late bid from {bidder} for {task}."
     tone = "dim"
 
+    display = NoteDisplay(label="late-bid")
+
 
 class Duplicate(Note):
     """A contractor bid twice in one round."""
@@ -46,6 +62,8 @@ class Duplicate(Note):
     event_text = "Ignored a duplicate bid from {bidder} for {task}."
     tone = "dim"
 
+    display = NoteDisplay(label="duplicate-bid")
+
 
 class Nobody(Note):
     """The first round of bidding for a task had no winner."""
@@ -54,6 +72,8 @@ class Nobody(Note):
     why: str
     event_text = "No award for {task}: {why}. {who} will retry."
     tone = "dim"
+
+    display = NoteDisplay(REASON, label="no-winner")
 
 
 class Awarded(Recurring):
@@ -70,6 +90,15 @@ class Awarded(Recurring):
     sold: bool
     per = "task"
     tone = "accent"
+
+    display = NoteDisplay(
+        Field("winner", "the contractor that won", "to", "agent"),
+        Field("round", "the round of bidding", format=format_round),
+        Field("bids", "the number of bids"),
+        Field("bestBid", "the best bid", "best"),
+        Field("noReply", "contractors that did not answer", "missing"),
+        Field("isSale", "an item was sold, not a task assigned", "sold"),
+    )
 
     def get_event_text(self) -> str:
         """Name the winner, and explain the price."""
@@ -96,6 +125,8 @@ class AwardedAgain(Note):
     key_event = "↻ {task} re-awarded to {to}"
     tone = "accent"
 
+    display = NoteDisplay(Field("winner", "the contractor that won", "to", "agent"), label="re-awarded")
+
 
 # --- execution and outcomes -----------------------------------------------------------------------
 
@@ -108,6 +139,13 @@ class Began(Note):
     load: int
     lasts: int
 
+    display = NoteDisplay(
+        Field("round", "the round of bidding", format=format_round),
+        Field("running", "the tasks that the agent is running", "load"),
+        Field("duration", "how long the task takes", "lasts", "duration"),
+        label="started",
+    )
+
 
 class Delivered(Note):
     """A task was completed or an item bought. `waited` is the time from arrival to the start of work, in µs."""
@@ -117,6 +155,13 @@ class Delivered(Note):
     waited: int
     sold: bool = False
     tone = "good"
+
+    display = NoteDisplay(
+        Field("round", "the round of bidding", format=format_round),
+        Field("waitTime", "from arrival to the start of work", "waited", "duration"),
+        Field("isSale", "an item was sold, not a task assigned", "sold"),
+        label="completed",
+    )
 
     def get_event_text(self) -> str:
         """Report only tasks, because a sale involves no work."""
@@ -131,6 +176,8 @@ class GaveUp(Note):
     event_text = "{who} abandons {task}: {why}."
     tone = "warn"
 
+    display = NoteDisplay(REASON, label="abandoned")
+
 
 class LeaseLost(Recurring):
     """The lease on an award expired at the manager."""
@@ -141,6 +188,8 @@ class LeaseLost(Recurring):
     event_text = "Lease on {task} expired: {holder} {why}."
     key_event = "↯ {holder} loses {task}"
     tone = "bad"
+
+    display = NoteDisplay(REASON, label="lease-expired")
 
 
 class GivenBack(Recurring):
@@ -153,6 +202,10 @@ class GivenBack(Recurring):
     key_event = "↶ {by} returns {task}"
     tone = "warn"
 
+    display = NoteDisplay(
+        Field("contractor", "the contractor that gave it up", "by", "agent"), REASON, label="task-returned"
+    )
+
 
 class Barred(Recurring):
     """A manager temporarily excluded a contractor whose trust fell too low."""
@@ -162,6 +215,11 @@ class Barred(Recurring):
     lasts: int  # µs
     key_event = "⊘ {who} bars {contractor}"
     tone = "warn"
+
+    display = NoteDisplay(
+        Field("trust", "the contractor's trust score, from 0 to 1"),
+        Field("duration", "how long the contractor is excluded", "lasts", "duration"),
+    )
 
     def get_event_text(self) -> str:
         duration = brief_duration(self.lasts)
@@ -176,6 +234,8 @@ class Paid(Note):
     amount: float
     alone: bool = False
 
+    display = NoteDisplay(Field("unreplicated", "the other manager has no record of the completion", "alone"))
+
 
 class Expired(Recurring):
     """A task ended without being completed in time."""
@@ -186,6 +246,8 @@ class Expired(Recurring):
     key_event = "∅ {task} expired"
     tone = "bad"
 
+    display = NoteDisplay(REASON)
+
 
 class Untaken(Recurring):
     """A task ended because all contractors refused it."""
@@ -195,6 +257,8 @@ class Untaken(Recurring):
     event_text = "{task} was refused: {why}."
     key_event = "∅ {task} refused"
     tone = "warn"
+
+    display = NoteDisplay(REASON, label="refused-by-all")
 
 
 class Ended(Quiet):
@@ -208,6 +272,8 @@ class Done(Note):
     """The number of paid tasks reached a milestone: 1, 10, 20, 50 and so on."""
 
     many: int
+
+    display = NoteDisplay(Field("paidTasks", "the tasks that have been paid for", "many"), label="milestone")
 
     def get_key_event(self) -> str:
         return "✓ first task done" if self.many == 1 else "✓ {many} tasks done"
@@ -229,6 +295,12 @@ class TookOver(Note):
     key_event = "♛ {who} takes over"
     tone = "warn"
 
+    display = NoteDisplay(
+        Field("openTasks", "the tasks that it inherits", "open"),
+        Field("leasesExpireIn", "until the predecessor's leases have expired", "wait", _format_seconds),
+        hidden=("market",),
+    )
+
     @property
     def tasks(self) -> str:
         """The number of open tasks, as text."""
@@ -244,6 +316,8 @@ class SteppedDown(Note):
     key_event = "♕ {who} steps down"
     tone = "warn"
 
+    display = NoteDisplay(hidden=("market",))
+
 
 # --- trades and commands --------------------------------------------------------------------------
 
@@ -258,6 +332,8 @@ class Traded(Note):
     event_text = "{by} trades {task} to the cheaper {who} for {price:.2f}."
     tone = "accent"
 
+    display = NoteDisplay(Field("from", "the previous holder", "by", "agent"))
+
 
 class Distrusts(Recurring):
     """An agent stopped trading with another. The first such note about an agent is a key event."""
@@ -267,6 +343,8 @@ class Distrusts(Recurring):
     per = "other"
     event_text = "{who} stops trading with {other}, which failed {task} and earlier tasks."
     tone = "warn"
+
+    display = NoteDisplay(Field("peer", "the agent that it stops trading with", "other", "agent"))
 
     def get_key_event(self) -> str:
         return "⊘ {other} is distrusted" if self.times == 1 else ""

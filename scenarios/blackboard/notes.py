@@ -2,8 +2,14 @@
 
 from __future__ import annotations
 
+from engine.display import Field, Formatter, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note
+
+
+def _format_text(text: str, _: Formatter) -> str:
+    """Keep a row of digits from being shortened like a hash."""
+    return text
 
 
 class Posed(Note):
@@ -11,11 +17,15 @@ class Posed(Note):
     event_text = "Problem {problem} is on the board."
     key_event = "◇ problem {problem}"
 
+    display = NoteDisplay(label="problem-posted")
+
 
 class Given(Note):
     """A clue of the problem is on the board."""
 
     entry: int
+
+    display = NoteDisplay(label="clue-posted")
 
 
 class Activated(Note):
@@ -70,6 +80,8 @@ class Solved(Note):
     solution: str
     key_event = "✓ problem {problem} is solved"
     tone = "good"
+
+    display = NoteDisplay(Field("solution", "the solution", format=_format_text))
 
     def get_event_text(self) -> str:
         return "Problem {problem} is solved" + (": it is {solution}." if self.solution.isalpha() else ".")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.errors import abbreviate
+from engine.display import Field, Formatter, NoteDisplay
 from engine.notes import AgentId, Note
 from scenarios.crdt.clocks import Clock
 from scenarios.crdt.datatypes.base import Operation, Request
@@ -17,6 +18,10 @@ def describe(request: Request) -> str:
     return f"{request.verb} {abbreviate(request.text) or request.amount}"
 
 
+def _format_request(request: Request, _: Formatter) -> str:
+    return describe(request)
+
+
 class Updated(Note):
     """A replica has made a local update."""
 
@@ -24,6 +29,8 @@ class Updated(Note):
     operation: Operation
     value: str
     event_text = "{who} {action}."
+
+    display = NoteDisplay(Field("request", "the update as the user stated it", format=_format_request))
 
     @property
     def action(self) -> str:
@@ -39,12 +46,20 @@ class Merged(Note):
     old_value: str
     value: str
 
+    display = NoteDisplay(
+        Field("before", "the value before the merge", "old_value"),
+        Field("after", "the value after the merge", "value"),
+        hidden=("old_clock",),
+    )
+
 
 class HeldBack(Note):
     origin: AgentId
     number: int
     event_text = "{who} holds back update {number} of {origin} until its predecessors arrive."
     tone = "warn"
+
+    display = NoteDisplay(Field("update", "the update's number at its origin", "number"))
 
 
 # The observer in metrics.py records the following notes, because a merged state does not show its single updates.

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AgentId, Note
 from engine.views.tone import Tone
+from scenarios.common.note_fields import REASON
 from scenarios.generals.messages import Order
 
 
@@ -25,6 +27,8 @@ class Rejects(Note):
     event_text = "{who} rejects a {why} “{order}” from {sender}."
     tone = "warn"
 
+    display = NoteDisplay(REASON)
+
 
 class Decides(Note):
     order: Order
@@ -37,6 +41,8 @@ class Verdict(Note):
     outcome: str
     is_good: bool
     event_text = "Outcome: {outcome}."
+
+    display = NoteDisplay(Field("succeeded", "the campaign met its conditions", "is_good"))
 
     def get_key_event(self) -> str:
         return "✓ loyal generals agree" if self.is_good else "! no consensus"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AgentId, Note, Quiet, Repeated
 from engine.views.tone import Tone
 
@@ -15,6 +16,8 @@ class Rumour(Note):
     version: int
     text: str
     tone = "accent"
+
+    display = NoteDisplay(label="published")
 
     def get_event_text(self) -> str:
         action = "publishes {key}" if self.version == 1 else "publishes version {version} of {key}"
@@ -32,6 +35,8 @@ class Heard(Note):
     origin: int
     text: str
 
+    display = NoteDisplay(Field("origin", "the agent that published the update", format="agent"), label="received")
+
 
 class Replaced(Note):
     """An agent replaced an update with a newer version."""
@@ -48,6 +53,8 @@ class Deleted(Note):
     key_event = "✕ {who} deletes {key}"
     tone = "accent"
 
+    display = NoteDisplay(Field("deathCertificate", "a death certificate replaces the update", "has_certificate"))
+
     def get_event_text(self) -> str:
         if self.has_certificate:
             return "{who} deletes {key} and spreads a death certificate."
@@ -61,12 +68,18 @@ class HeardCertificate(Note):
     version: int
     origin: int
 
+    display = NoteDisplay(
+        Field("origin", "the agent that deleted the update", format="agent"), label="certificate-received"
+    )
+
 
 class Discarded(Note):
     """An agent removed its copy of an update, or an expired death certificate."""
 
     key: str
     was_hot: bool
+
+    display = NoteDisplay(Field("wasSpreading", "the agent was still spreading it", "was_hot"))
 
 
 class LostInterest(Note):
@@ -86,12 +99,16 @@ class Stale(Note):
 
     key: str
 
+    display = NoteDisplay(label="redundant")
+
 
 class Discovered(Note):
     """An agent learned of a neighbour that started later, and made it a peer."""
 
     other: AgentId
     capability: str
+
+    display = NoteDisplay(Field("peer", "the new neighbour", "other", "agent"))
 
 
 class Distrusts(Note):
@@ -100,11 +117,18 @@ class Distrusts(Note):
     other: AgentId
     silent: bool
 
+    display = NoteDisplay(
+        Field("peer", "the peer with a bad reputation", "other", "agent"),
+        Field("unresponsive", "it did not reply", "silent"),
+    )
+
 
 class Trusts(Note):
     """An agent stopped avoiding a peer."""
 
     other: AgentId
+
+    display = NoteDisplay(Field("peer", "the peer whose reputation has recovered", "other", "agent"))
 
 
 # --- summaries ------------------------------------------------------------------------------------
@@ -119,11 +143,20 @@ class Known(Note):
     of: int
     event_text = "{share} of the agents ({count}/{of}) have {key}."
 
+    display = NoteDisplay(
+        Field("informed", "the agents that have the update", "count"),
+        Field("agents", "the live agents", "of"),
+        label="coverage",
+        hidden=("share",),
+    )
+
 
 class HalfKnow(Known):
     """An update reached half of the agents. This is a key event."""
 
     key_event = "◑ half have {key}"
+
+    display = NoteDisplay(label="half-informed")
 
 
 class AllKnow(Note):
@@ -135,6 +168,8 @@ class AllKnow(Note):
     key_event = "◉ all have {key}"
     tone = "good"
 
+    display = NoteDisplay(label="all-informed")
+
 
 class AllKnowAgain(Note):
     """An update reached the last of the agents that joined or restarted after it had spread."""
@@ -142,6 +177,8 @@ class AllKnowAgain(Note):
     key: str
     event_text = "{who} catches up on {key}: all agents have it again."
     tone = "good"
+
+    display = NoteDisplay(label="all-informed-again")
 
 
 class Agreed(Note):
@@ -161,6 +198,12 @@ class Cold(Note):
     key: str
     left: int
     of: int
+
+    display = NoteDisplay(
+        Field("residue", "the live agents that never received it", "left"),
+        Field("agents", "the live agents", "of"),
+        label="rumour-died",
+    )
 
     def get_event_text(self) -> str:
         if self.left:
@@ -214,6 +257,8 @@ class Newcomer(Note):
     capability: str
     event_text = "{who} discovers the new agent {other} (capability: {capability})."
 
+    display = NoteDisplay(Field("peer", "the new agent", "other", "agent"))
+
 
 class WellKnown(Note):
     """Half of the agents have discovered a new agent."""
@@ -221,6 +266,8 @@ class WellKnown(Note):
     other: AgentId
     event_text = "Half of the agents have discovered {other} through gossip."
     tone = "good"
+
+    display = NoteDisplay(Field("peer", "the new agent", "other", "agent"))
 
 
 class FirstDistrust(Note):
@@ -231,6 +278,11 @@ class FirstDistrust(Note):
     key_event = "⊘ {who} stops trusting {other}"
     tone = "warn"
     shown_if = "trust"
+
+    display = NoteDisplay(
+        Field("peer", "the peer with a bad reputation", "other", "agent"),
+        Field("unresponsive", "it did not reply", "silent"),
+    )
 
     def get_event_text(self) -> str:
         reason = "did not reply" if self.silent else "sent a conflicting update"
@@ -244,3 +296,5 @@ class Shunned(Note):
     event_text = "Half of the agents distrust and avoid {other}."
     tone = "warn"
     shown_if = "trust"
+
+    display = NoteDisplay(Field("peer", "the peer with a bad reputation", "other", "agent"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import brief_duration
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import is_notable
@@ -12,6 +13,8 @@ class AboutTasks(Note):
     """Base class of notes about a number of tasks."""
 
     count: int
+
+    display = NoteDisplay(Field("tasks", "the number of tasks", "count"))
 
     @property
     def tasks(self) -> str:
@@ -36,6 +39,12 @@ class JobDone(Note):
     work: int
     tone = "good"
 
+    display = NoteDisplay(
+        Field("result", "the sum of the job's results", "total"),
+        Field("duration", "from the start of the job", format="duration"),
+        Field("work", "the time that one worker would have needed", format="duration"),
+    )
+
     def get_event_text(self) -> str:
         return f"Job {self.job} is done after {brief_duration(self.duration)}; its result is {self.total:,}."
 
@@ -47,6 +56,8 @@ class Ordered(AboutTasks):
     """A lead sends an order."""
 
     member: AgentId
+
+    display = NoteDisplay(label="assigned")
 
     def get_event_text(self) -> str:
         return "{who} delegates {tasks} to {member}." if self.count else "{who} withdraws its order to {member}."

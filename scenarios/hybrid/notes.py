@@ -1,7 +1,9 @@
 """The notes of a hybrid run. Every node detects these events, but only the first reports each."""
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AgentId, Note
 from scenarios.common.key_events import is_notable
+from scenarios.common.note_fields import REASON
 
 
 class Justified(Note):
@@ -23,6 +25,8 @@ class Finalised(Note):
     event_text = "Checkpoint {block} at height {height} is finalized: {why}."
     tone = "good"
 
+    display = NoteDisplay(REASON)
+
     def get_key_event(self) -> str:
         """Return the key-event text for the first epochs and for round numbers."""
         return "◆ finalized height {height}" if is_notable(self.epoch) else ""
@@ -36,6 +40,8 @@ class Spurned(Note):
     key_event = "⊘ more work cannot revert height {height}"
     tone = "good"
 
+    display = NoteDisplay(label="branch-ignored")
+
 
 class Caught(Note):
     """A node has two signed statements that together prove an offence."""
@@ -46,6 +52,8 @@ class Caught(Note):
     key_event = "≠ {culprit} is slashable"
     tone = "bad"
 
+    display = NoteDisplay(label="offence-proved")
+
 
 class Logged(Note):
     """A node appended a committee's next batch to its log. `paid` counts the payments in it."""
@@ -54,6 +62,8 @@ class Logged(Note):
     seq: int
     digest: str
     paid: int
+
+    display = NoteDisplay(Field("payments", "the payments in the batch", "paid"))
 
     def get_event_text(self) -> str:
         """Report only batches that contain payments."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 
@@ -16,6 +17,8 @@ class Discovered(Note):
     agent: AgentId
     skills: tuple[str, ...]
     is_signed: bool
+
+    display = NoteDisplay(Field("signed", "its description has a valid signature", "is_signed"))
 
     def get_event_text(self) -> str:
         source = "verifies the ANP description" if self.is_signed else "reads the A2A agent card"
@@ -58,6 +61,11 @@ class Completed(Note):
     duration: int  # µs since the order was delegated
     event_text = "{who} receives the result of order {order} from {agent}."
     tone = "good"
+
+    display = NoteDisplay(
+        Field("taskId", "the id of the A2A task", "task_id"),
+        Field("duration", "from the order to its result", format="duration"),
+    )
 
 
 class Rejected(Note):
@@ -131,6 +139,8 @@ class RunFinished(Note):
 
     text: str
 
+    display = NoteDisplay(Field("input", "the input of the run", "text"))
+
 
 # The observer
 
@@ -153,6 +163,8 @@ class RanAgain(Recurring):
     event_text = "{who} has run {runs} times for {text}: ACP cannot recognize a retry."
     key_event = "! {who} ran again"
     tone = "warn"
+
+    display = NoteDisplay(Field("input", "the input of the run", "text"))
 
 
 class FirstResult(Note):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note
 
@@ -33,12 +34,19 @@ class Revised(Note):
     rounds: int
     has_removed: bool
 
+    display = NoteDisplay(Field("removedFacts", "facts were removed from the graph", "has_removed"))
+
 
 class Inferred(Note):
     fact: str
     others: int
     stated_at: int  # tells a new inference of the same fact from the same inference by another agent
     tone = "accent"
+
+    display = NoteDisplay(
+        Field("moreFacts", "the facts that were inferred with it", "others"),
+        Field("statedAt", "when the statement behind it was made", "stated_at", "time"),
+    )
 
     def get_event_text(self) -> str:
         return f"{{who}} infers {{fact}}{_and_others(self.others)}."
@@ -48,6 +56,11 @@ class Withdrawn(Note):
     fact: str
     others: int
     stated_at: int
+
+    display = NoteDisplay(
+        Field("moreFacts", "the facts that were withdrawn with it", "others"),
+        Field("statedAt", "when the statement behind it was made", "stated_at", "time"),
+    )
 
     def get_event_text(self) -> str:
         return f"{{who}} no longer infers {{fact}}{_and_others(self.others)}."
@@ -62,6 +75,11 @@ class Overruled(Note):
     event_text = "Contradiction: {winner} by {winning_source} overrules {fact} by {source}."
     key_event = "≠ {winning_source} overrules {source}"
     tone = "warn"
+
+    display = NoteDisplay(
+        Field("winningSource", "the source of the fact that stands", "winning_source", "agent"),
+        Field("statedAt", "when the statement behind it was made", "stated_at", "time"),
+    )
 
 
 class Answered(Note):

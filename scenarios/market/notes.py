@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from engine.display import Field, Formatter, NoteDisplay
 from engine.notes import AgentId, Note
 from engine.views.tone import Tone
 from scenarios.market.book import RestingOrder
+
+
+def _format_order(order: RestingOrder, _: Formatter) -> str:
+    return f"{order.quantity:,} at {order.price:,}"
 
 
 class Opened(Note):
@@ -19,6 +24,8 @@ class Closed(Note):
     event_text = "Period {period} closes after {quotes:,} orders."
     key_event = "■ period {period} closes"
     tone = "accent"
+
+    display = NoteDisplay(Field("orders", "the orders of the period", "quotes"))
 
 
 class Instructed(Note):
@@ -69,11 +76,18 @@ class Traded(Note):
     event_text = "{buyer} buys {quantity:,} from {seller} at {price}."
     tone = "good"
 
+    display = NoteDisplay(
+        Field("bid", "the buyer's order", format=_format_order),
+        Field("ask", "the seller's order", format=_format_order),
+    )
+
 
 class Called(Note):
     quantity: int
     price: int
     tone = "accent"
+
+    display = NoteDisplay(label="market-cleared")
 
     def get_event_text(self) -> str:
         return "The call clears {quantity:,} at {price}." if self.quantity else ""
@@ -94,6 +108,8 @@ class Decided(Note):
     votes: int
     answers: int
     is_correct: bool
+
+    display = NoteDisplay(Field("correct", "the decision is the true answer", "is_correct"))
 
     def get_event_text(self) -> str:
         verdict = "correct" if self.is_correct else "wrong"

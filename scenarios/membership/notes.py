@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
 from engine.views.formatting import format_decimal
@@ -26,6 +27,8 @@ class Suspected(Recurring):
     event_text = "{who} suspects {member}: no {missing}."
     key_event = "? {member} is suspected"
     tone = "warn"
+
+    display = NoteDisplay(Field("awaited", "the message that did not arrive", "missing"))
 
 
 class DeclaredDead(Recurring):

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from engine.display import Field, Formatter, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
-from scenarios.messaging.messages import ANY_RECEIVER, AppMessage, Id, Question
+from scenarios.messaging.messages import ANY_RECEIVER, ID, AppMessage, Id, Question
+
+
+def _format_receiver(agent: int, formatter: Formatter) -> str:
+    return "any" if agent == ANY_RECEIVER else formatter.agent(agent)
 
 
 class Sent(Note):
@@ -14,12 +19,16 @@ class Sent(Note):
     id: Id
     to: int
 
+    display = NoteDisplay(ID, Field("to", "the receiver", format=_format_receiver))
+
 
 class Transmission(Note):
     """A transmission of one or more messages: a first attempt or a retry."""
 
     to: AgentId
     letters: int
+
+    display = NoteDisplay(Field("messages", "the messages that it carries", "letters"))
 
 
 class Delivered(Note):
@@ -29,6 +38,10 @@ class Delivered(Note):
     to: AgentId
     writer: AgentId
     tone = "good"
+
+    display = NoteDisplay(
+        Field("id", "the message's correlation id", "letter"), Field("from", "the original sender", "writer", "agent")
+    )
 
     @property
     def message(self) -> AppMessage:
@@ -60,6 +73,12 @@ class Duplicate(Note):
     to: int
     acted: bool
 
+    display = NoteDisplay(
+        ID,
+        Field("to", "the receiver", format="agent"),
+        Field("processedAgain", "the receiver processed it again", "acted"),
+    )
+
 
 class Executed(Quiet):
     """A worker has run a task. `is_repeat` is whether the same worker has run it before."""
@@ -77,6 +96,8 @@ class RanAgain(Recurring):
     key_event = "▣ {who} runs a task again"
     tone = "warn"
 
+    display = NoteDisplay(Field("task", "the task's number at its producer", "number"))
+
 
 class Answered(Note):
     """The response to a request. `remembered` is whether it came from the cache."""
@@ -86,6 +107,13 @@ class Answered(Note):
     remembered: bool
     text: str
     told: bool
+
+    display = NoteDisplay(
+        ID,
+        Field("requestedAt", "when the request was created", "born", "time"),
+        Field("cached", "the response came from the cache", "remembered"),
+        hidden=("told",),
+    )
 
     def get_event_text(self) -> str:
         return "{who} gets the response “{text}”." if self.told else ""
@@ -98,6 +126,12 @@ class Expired(Note):
     to: int
     receiver: int
 
+    display = NoteDisplay(
+        ID,
+        Field("nextHop", "the agent that it was being sent to", "to", "agent"),
+        Field("receiver", "the final receiver", format=_format_receiver),
+    )
+
 
 class GivenUp(Recurring):
     """A dead letter: `peer`, the next hop, has not acked the last attempt."""
@@ -108,6 +142,14 @@ class GivenUp(Recurring):
     tries: int
     key_event = "✉ no ack from {peer}"
     tone = "warn"
+
+    display = NoteDisplay(
+        ID,
+        Field("to", "the final receiver", format="agent"),
+        Field("nextHop", "the agent that did not ack", "peer", "agent"),
+        Field("attempts", "how often it was sent", "tries"),
+        label="dead-letter",
+    )
 
     def get_event_text(self) -> str:
         attempts = plural(self.tries, "attempt")
@@ -121,6 +163,8 @@ class Redelivered(Recurring):
     key_event = "↺ task of {worker} requeued"
     tone = "warn"
 
+    display = NoteDisplay(ID)
+
 
 class Full(Note):
     waiting: int
@@ -128,11 +172,15 @@ class Full(Note):
     key_event = "▣ {who} is full"
     tone = "warn"
 
+    display = NoteDisplay(Field("queued", "the tasks in the queue", "waiting"), label="queue-full")
+
 
 class Connected(Note):
     """A connection has been opened."""
 
     to: int
+
+    display = NoteDisplay(Field("to", "the other end of the connection", format="agent"))
 
 
 class Discovered(Note):

@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+from engine.display import Field, Formatter, NoteDisplay
 from engine.notes import AgentId, Note, Quiet
 from engine.views.formatting import format_percent
 from scenarios.common.key_events import Recurring
 from scenarios.negotiation.amounts import Amounts, format_amounts
 
 
+def _format_amounts(amounts: Amounts, _: Formatter) -> str:
+    return format_amounts(amounts)
+
+
 class AboutAmounts(Note):
     """A note whose text can use `{what}`."""
 
     amounts: Amounts
+
+    display = NoteDisplay(Field("amounts", "the amount of each resource", format=_format_amounts))
 
     @property
     def what(self) -> str:
@@ -109,6 +116,8 @@ class Deadlock(Recurring):
     key_event = "↻ deadlock of {size} processes"
     tone = "bad"
 
+    display = NoteDisplay(hidden=("size",))
+
 
 # Bargainers
 
@@ -130,12 +139,19 @@ class Proposed(_WithShare, Note):
     share: float  # for the opponent
     event_text = "{who} offers its opponent {percent} in round {round}."
 
+    display = NoteDisplay(Field("share", "the opponent's share", format="percent"))
+
 
 class Rejected(_WithShare, Note):
     share: float
     least: float
     event_text = "{who} rejects {percent}, because waiting a round is worth {least_percent}."
     tone = "warn"
+
+    display = NoteDisplay(
+        Field("share", "the offered share", format="percent"),
+        Field("minimum", "the value of waiting a round", "least", "percent"),
+    )
 
     @property
     def least_percent(self) -> str:
@@ -150,7 +166,11 @@ class Agreed(_WithShare, Recurring):
     key_event = "✓ {who} accepts {percent}"
     tone = "good"
 
+    display = NoteDisplay(Field("share", "its own share", format="percent"))
+
 
 class Confirmed(_WithShare, Note):
     share: float  # its own
     event_text = "{who} learns that its offer was accepted, and keeps {percent}."
+
+    display = NoteDisplay(Field("share", "its own share", format="percent"))

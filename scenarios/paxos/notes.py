@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AgentId, Note
 
 
@@ -16,6 +17,8 @@ class Begins(BallotNote):
     """A proposer starts phase 1."""
 
     onwards: bool
+
+    display = NoteDisplay(Field("allLaterSlots", "the ballot also covers every later slot", "onwards"), label="phase-1")
 
     def get_event_text(self) -> str:
         if self.onwards:
@@ -37,12 +40,16 @@ class Promised(BallotNote):
 
     owner: AgentId
 
+    display = NoteDisplay(Field("proposer", "the owner of the ballot", "owner", "agent"))
+
 
 class Proposes(BallotNote):
     """A proposer starts phase 2."""
 
     value: str
     event_text = "{who} proposes “{value}” for slot {slot}."
+
+    display = NoteDisplay(label="phase-2")
 
 
 class Votes(BallotNote):
@@ -51,11 +58,15 @@ class Votes(BallotNote):
     owner: AgentId
     value: str
 
+    display = NoteDisplay(Field("proposer", "the owner of the ballot", "owner", "agent"), label="accepted")
+
 
 class Refuses(BallotNote):
     """An acceptor rejects a ballot of the proposer `owner`."""
 
     owner: AgentId
+
+    display = NoteDisplay(Field("proposer", "the owner of the ballot", "owner", "agent"), label="rejected")
 
 
 class Preempted(BallotNote):
@@ -89,6 +100,8 @@ class Learnt(Note):
     owner: AgentId
     number: int
 
+    display = NoteDisplay(hidden=("owner", "number"))
+
 
 class Decided(Note):
     """The first `Learnt` of a slot."""
@@ -105,3 +118,7 @@ class Done(Note):
 
     value: str
     waited: int
+
+    display = NoteDisplay(
+        Field("latency", "since the value was submitted", "waited", "duration"), label="own-value-chosen"
+    )

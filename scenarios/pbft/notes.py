@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from engine.base.duration import brief_duration
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
 from engine.views.tone import Tone
 from scenarios.common.key_events import is_milestone
+from scenarios.common.note_fields import REASON
 
 # --- clients --------------------------------------------------------------------------------------
 
@@ -17,6 +19,8 @@ class Asked(Note):
     timestamp: int
     digest: str
 
+    display = NoteDisplay(Field("timestamp", "numbers the client's requests (t)"), label="request-sent")
+
 
 class AsksAll(Note):
     """A client's retransmission timer expired."""
@@ -24,6 +28,8 @@ class AsksAll(Note):
     timestamp: int
     event_text = "{who} timed out on request {timestamp} and resends it to all replicas."
     tone = "warn"
+
+    display = NoteDisplay(Field("timestamp", "numbers the client's requests (t)"), label="request-resent")
 
 
 class Answered(Note):
@@ -33,6 +39,11 @@ class Answered(Note):
     result: str
     waited: int  # the request's latency in µs
     late: bool  # the latency exceeded the client's timeout
+
+    display = NoteDisplay(
+        Field("timestamp", "numbers the client's requests (t)"),
+        Field("latency", "from the request to f+1 matching replies", "waited", "duration"),
+    )
 
     def get_event_text(self) -> str:
         """Report only refused and late requests."""
@@ -56,6 +67,8 @@ class Accepts(Note):
     view: int
     digest: str
 
+    display = NoteDisplay(Field("seq", "the sequence number of the batch", "number"), label="pre-prepared")
+
 
 class Executed(Note):
     """A replica executed a batch. `requests` has the client, timestamp and digest of each request that was new."""
@@ -67,6 +80,8 @@ class Executed(Note):
     digest: str
     requests: tuple[tuple[int, int, str], ...]
 
+    display = NoteDisplay(Field("requests", "the requests in the batch that were new", count=True))
+
 
 class WantsView(Note):
     """A replica left the view `before` and sent a view-change. `joins` is True if f+1 others did so first."""
@@ -74,6 +89,13 @@ class WantsView(Note):
     view: int
     before: int
     joins: bool
+
+    display = NoteDisplay(
+        Field("newView", "the view that it asks for", "view"),
+        Field("oldView", "the view that it leaves", "before"),
+        Field("followsOthers", "f+1 other replicas asked first", "joins"),
+        label="view-change-sent",
+    )
 
 
 class HoldsQuorum(Quiet):
@@ -91,6 +113,8 @@ class NewView(Note):
     key_event = "♛ view {view}, primary {who}"
     tone = "accent"
 
+    display = NoteDisplay(Field("carriedOver", "the sequence numbers taken from earlier views", "kept"))
+
     def get_event_text(self) -> str:
         carried_over = plural(self.kept, "sequence number") if self.kept else "nothing"
         return f"View {{view}} started with primary {{who}}; {carried_over} carried over."
@@ -100,6 +124,8 @@ class CutsLog(Note):
     """A checkpoint became stable at a replica, which truncated its log."""
 
     seq: int
+
+    display = NoteDisplay(label="log-truncated")
 
 
 class CatchesUp(Note):
@@ -111,6 +137,10 @@ class CatchesUp(Note):
     event_text = "State transfer: {who} fetched checkpoint {seq} from {source}, skipping ahead from seq {before}."
     key_event = "↥ state transfer to {who}, seq {seq}"
     tone = "accent"
+
+    display = NoteDisplay(
+        Field("lastExecuted", "the last sequence number that it had executed", "before"), label="state-transferred"
+    )
 
 
 class Multicast(Quiet):
@@ -147,6 +177,12 @@ class Rejected(Note):
     event_text = "{who} rejected a forged or invalid {what} that claims to be from {claims} ({count} so far)."
     tone = "warn"
 
+    display = NoteDisplay(
+        Field("message", "the kind of the rejected message", "what"),
+        Field("claimedSender", "the sender that the message names", "claims", "agent"),
+        hidden=("count",),
+    )
+
     def get_key_event(self) -> str:
         return "⊘ {who} rejected a {what}" if self.count == 1 else ""
 
@@ -161,6 +197,10 @@ class Final(Note):
     event_text = "Seq {seq} executed by a quorum: {what}."
     tone = "good"
 
+    display = NoteDisplay(
+        Field("requests", "the requests in the batch", "what"), label="executed-by-quorum", hidden=("count", "of")
+    )
+
     def get_key_event(self) -> str:
         return "✓ seq {seq} executed" if is_milestone(self.seq) else ""
 
@@ -173,6 +213,8 @@ class ViewChange(Note):
     count: int
     why: str
     tone = "warn"
+
+    display = NoteDisplay(Field("votes", "the view-change messages so far", "count"), REASON)
 
     def get_event_text(self) -> str:
         if self.why:
@@ -190,6 +232,8 @@ class Stable(Note):
     quorum: int
     event_text = "Checkpoint {seq} is stable ({quorum} matching digests). Log truncated."
 
+    display = NoteDisplay(label="checkpoint-stable")
+
 
 # --- Byzantine behaviour --------------------------------------------------------------------------
 
@@ -203,6 +247,8 @@ class Equivocates(Note):
     event_text = "{who} equivocates: it sent the backups two different pre-prepares for seq {seq}."
     tone = "bad"
 
+    display = NoteDisplay(hidden=("first",))
+
     def get_key_event(self) -> str:
         return "≠ {who} equivocates in view {view}" if self.first else ""
 
@@ -215,6 +261,8 @@ class Unfair(Note):
     key_event = "≠ {who} censors {client}"
     tone = "bad"
 
+    display = NoteDisplay(label="client-ignored")
+
 
 class TwoFaced(Note):
     """A client sent a second, different request with the same timestamp."""
@@ -224,6 +272,10 @@ class TwoFaced(Note):
     first: bool
     event_text = "{who} equivocates: it sent two different requests with timestamp {timestamp}."
     tone = "bad"
+
+    display = NoteDisplay(
+        Field("timestamp", "numbers the client's requests (t)"), label="conflicting-request", hidden=("first",)
+    )
 
     def get_key_event(self) -> str:
         return "≠ {who} sends conflicting requests" if self.first else ""

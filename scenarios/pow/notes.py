@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note
 from engine.views.tone import Tone
 from scenarios.common.key_events import is_milestone, is_notable
+from scenarios.common.note_fields import REASON
 
 _WITHHELD = " and withholds it."
 
@@ -14,6 +16,8 @@ class CountedNote(Note):
     """A note of which only some occurrences are key events. `times` numbers the occurrences from 1."""
 
     times: int
+
+    display = NoteDisplay(hidden=("times",))
 
     def get_key_event(self) -> str:
         """Return the key-event text for the first occurrences and for round numbers."""
@@ -28,6 +32,8 @@ class Mined(Note):
     parent: str
     hidden: bool = False
 
+    display = NoteDisplay(Field("withheld", "the miner does not publish the block", "hidden"))
+
 
 class Retarget(Note):
     """The difficulty, in expected hashes per block, changes after this height."""
@@ -37,6 +43,11 @@ class Retarget(Note):
     after: int
     key_event = "± retarget to {after:,} hashes per block"
     tone = "accent"
+
+    display = NoteDisplay(
+        Field("oldDifficulty", "expected hashes per block until now", "before"),
+        Field("newDifficulty", "expected hashes per block from here on", "after"),
+    )
 
     def get_event_text(self) -> str:
         direction = "rises" if self.after > self.before else "falls"
@@ -49,12 +60,16 @@ class Adopted(Note):
     block: str
     height: int
 
+    display = NoteDisplay(label="new-tip")
+
 
 class Aside(Note):
     """A node stored a valid block that is not on its active chain."""
 
     block: str
     height: int
+
+    display = NoteDisplay(label="side-block")
 
 
 class LeftBranch(Note):
@@ -65,6 +80,12 @@ class LeftBranch(Note):
     depth: int
     height: int
 
+    display = NoteDisplay(
+        Field("oldTip", "the tip before the switch", "left"),
+        Field("newTip", "the tip after the switch", "joined"),
+        label="switched-branch",
+    )
+
 
 class RefusedBlock(Note):
     """A node rejected an invalid or mutated block. `maker` is the miner that the block names."""
@@ -73,12 +94,18 @@ class RefusedBlock(Note):
     why: str
     maker: AgentId
 
+    display = NoteDisplay(
+        REASON, Field("miner", "the miner that the block names", "maker", "agent"), label="block-rejected"
+    )
+
 
 class RefusedTransfer(Note):
     """A node rejected a transaction that is invalid at its current tip."""
 
     transfer: str
     why: str
+
+    display = NoteDisplay(Field("tx", "the id of the transaction", "transfer"), REASON, label="tx-rejected")
 
 
 class Shipped(Note):
@@ -106,6 +133,8 @@ class Spoiled(Note):
 
     block: str
     height: int
+
+    display = NoteDisplay(label="invalid-block-sent")
 
 
 class Revealed(CountedNote):
@@ -151,6 +180,11 @@ class DoubleSpendWins(Note):
     event_text = "The private branch of {who} leads, {blocks} blocks to {against}."
     tone = "bad"
 
+    display = NoteDisplay(
+        Field("privateBlocks", "the length of the private branch", "blocks"),
+        Field("publicBlocks", "the length of the public branch", "against"),
+    )
+
 
 class DoubleSpendEnds(CountedNote):
     """The attacker gave up, because its private branch was too far behind."""
@@ -161,6 +195,12 @@ class DoubleSpendEnds(CountedNote):
     event_text = "{who} abandons its double spend: its private branch trails, {blocks} blocks to {against}."
     key_event = "✓ {who} abandons its double spend"
     tone = "good"
+
+    display = NoteDisplay(
+        Field("privateBlocks", "the length of the private branch", "blocks"),
+        Field("publicBlocks", "the length of the public branch", "against"),
+        label="double-spend-abandoned",
+    )
 
 
 # --- commands -------------------------------------------------------------------------------------
@@ -184,6 +224,8 @@ class Eclipsed(Note):
     key_event = "◎ {who} is eclipsed"
     tone = "bad"
 
+    display = NoteDisplay(Field("attackers", "the node's only peers", "by"))
+
 
 class Released(Note):
     """An eclipse ended."""
@@ -200,6 +242,8 @@ class Hashpower(Note):
     event_text = "{who} now has {percent:g}% of the hash power."
     key_event = "∆ {who} has {percent:g}% of the hash power"
     tone = "accent"
+
+    display = NoteDisplay(Field("share", "the miner's share of the hash power", format="percent"))
 
     @property
     def percent(self) -> float:
@@ -240,6 +284,12 @@ class Fork(CountedNote):
     key_event = "⋎ fork at height {height}"
     tone = "warn"
 
+    display = NoteDisplay(
+        Field("blocksBehind", "the lead of the longest branch", "behind"),
+        Field("withheld", "the miner does not publish the block", "hidden"),
+        Field("partitioned", "the network is partitioned", "cut"),
+    )
+
     def get_event_text(self) -> str:
         mined = "{who} mines {block} at height {height}"
         if self.hidden:
@@ -259,6 +309,10 @@ class Reorg(CountedNote):
     depth: int
     height: int
     key_event = "↶ reorg of {many} at {height}"
+
+    display = NoteDisplay(
+        Field("oldTip", "the tip before the switch", "left"), Field("newTip", "the tip after the switch", "joined")
+    )
 
     def get_event_text(self) -> str:
         return "Reorg on {who}: {left} → {joined}, depth {depth}."
@@ -287,3 +341,5 @@ class Refusal(Note):
     why: str
     event_text = "{who} rejects {what}: {why}."
     tone = "good"
+
+    display = NoteDisplay(Field("item", "the rejected block or transaction", "what"), REASON, label="first-rejection")

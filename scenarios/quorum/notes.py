@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.quorum.versions import Version, Versions, format_versions
@@ -36,6 +37,8 @@ class Got(Note):
 
     event_text = "{who} gets {key}: {result}."
 
+    display = NoteDisplay(Field("latency", "from the request to its result", format="duration"), label="get-done")
+
 
 class Wrote(Note):
     """A put or delete has been acknowledged after `latency` µs."""
@@ -46,6 +49,12 @@ class Wrote(Note):
     latency: int
     version: Version
     tone = "good"
+
+    display = NoteDisplay(
+        Field("timestamp", "the client's clock at the write", format="time"),
+        Field("latency", "from the request to its acknowledgement", format="duration"),
+        label="put-done",
+    )
 
     def get_event_text(self) -> str:
         return "{who} deletes {key}." if self.value is None else "{who} puts {key} = {value}."
@@ -101,6 +110,8 @@ class Purged(Note):
     timestamp: int
     tombstones: Versions
     event_text = "{who} purges the tombstone of {key}, whose grace period has ended."
+
+    display = NoteDisplay(Field("timestamp", "the client's clock at the deletion", format="time"))
 
 
 class Discarded(Quiet):

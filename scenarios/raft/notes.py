@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
+from scenarios.common.note_fields import REASON
 
 
 class Stands(Note):
@@ -12,6 +14,8 @@ class Stands(Note):
     term: int
     tentative: bool
     tone = "warn"
+
+    display = NoteDisplay(Field("preVote", "it is a pre-vote", "tentative"), label="candidate")
 
     def get_event_text(self) -> str:
         if self.tentative:
@@ -28,6 +32,8 @@ class Elected(Note):
     event_text = "{who} is elected leader of term {term} with {votes}/{voters} votes."
     key_event = "♛ {who} leads term {term}"
     tone = "accent"
+
+    display = NoteDisplay(Field("votes", "the votes that it received"), Field("voters", "the servers that can vote"))
 
 
 class NewTerm(Note):
@@ -52,11 +58,15 @@ class StepsDown(Note):
     key_event = "▽ {who} steps down"
     tone = "warn"
 
+    display = NoteDisplay(REASON)
+
 
 class Received(Note):
     """A leader appends an entry to its log."""
 
     entry: int  # the index; the main view uses the same name, so that "why" can trace an entry to this note
+
+    display = NoteDisplay(Field("index", "the index of the new entry", "entry"), label="appended")
 
 
 class Overwrites(Note):
@@ -65,6 +75,11 @@ class Overwrites(Note):
     first: int
     count: int
     tone = "warn"
+
+    display = NoteDisplay(
+        Field("fromIndex", "the first deleted entry", "first"),
+        Field("entries", "the number of deleted entries", "count"),
+    )
 
     def get_event_text(self) -> str:
         return f"{{who}} deletes {plural(self.count, 'conflicting entry')} from index {{first}}."
@@ -80,6 +95,11 @@ class Committed(Note):
     first: int
     last: int
 
+    display = NoteDisplay(
+        Field("fromIndex", "the first newly committed entry", "first"),
+        Field("toIndex", "the last newly committed entry", "last"),
+    )
+
 
 class Installed(Note):
     """A follower installs the leader's snapshot."""
@@ -90,6 +110,8 @@ class Installed(Note):
     key_event = "↥ {who} installs a snapshot"
     tone = "accent"
 
+    display = NoteDisplay(label="snapshot-installed")
+
 
 class Changes(Note):
     """A leader appends a configuration entry."""
@@ -99,6 +121,8 @@ class Changes(Note):
     key_event = "⇄ {members}"
     tone = "accent"
 
+    display = NoteDisplay(label="config-changed")
+
 
 class HandsOver(Note):
     """A leader starts a leadership transfer to `heir`."""
@@ -106,6 +130,8 @@ class HandsOver(Note):
     heir: AgentId
     event_text = "{who} starts a leadership transfer to {heir} and stops accepting requests."
     tone = "accent"
+
+    display = NoteDisplay(Field("target", "the server that is to lead next", "heir", "agent"), label="transfer-started")
 
 
 class TransferAborted(Note):

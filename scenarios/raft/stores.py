@@ -12,7 +12,7 @@ from engine.agent import Agent
 from engine.base.duration import SECOND, seconds
 from engine.base.errors import CommandError
 from engine.declarations import arg, command, hears, live_metric, liveness, metric, one_of
-from engine.display import AgentDisplay, Field, MessageDisplay
+from engine.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
 from engine.history.describe import abbreviate_list
 from engine.history.trace import Noted
 from engine.ignored_params import Ignored
@@ -116,6 +116,8 @@ class Asked(Note):
     call: str
     key: str
 
+    display = NoteDisplay(label="request-sent")
+
 
 class Answered(Note):
     """A client receives a response that wrote or observed `version` of the key."""
@@ -124,6 +126,8 @@ class Answered(Note):
     key: str
     version: int
     waited: int  # µs
+
+    display = NoteDisplay(Field("latency", "from the request to its response", "waited", "duration"))
 
 
 class Client(Agent):

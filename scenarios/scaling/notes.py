@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from engine.base.duration import SECOND, format_duration
+from engine.display import Field, Formatter, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import Note, Quiet
 from engine.views.formatting import format_decimal
+from scenarios.common.note_fields import REASON
 
 # Reasons for a retry.
 WORKER_SILENT = "its worker is silent"
@@ -15,6 +17,10 @@ WORKER_EJECTED = "its worker was ejected"
 def format_tenths(micros: int) -> str:
     """Format a duration in µs, rounded down to a tenth of a second."""
     return format_duration(max(0, micros) // (SECOND // 10) * (SECOND // 10))
+
+
+def _format_factor(thousandths: int, _: Formatter) -> str:
+    return f"{format_decimal(thousandths / 1000)}×"
 
 
 # Tasks
@@ -28,6 +34,14 @@ class Done(Note):
     since: int = 0
     wait: int = 0
     service: int = 0
+
+    display = NoteDisplay(
+        Field("worker", "the worker that ran it", format="agent"),
+        Field("arrivedAt", "when the task was due", "since", "time"),
+        Field("queueTime", "the time before it started", "wait", "duration"),
+        Field("serviceTime", "the time that it ran", "service", "duration"),
+        label="task-done",
+    )
 
 
 class Executed(Quiet):
@@ -49,6 +63,8 @@ class Retry(Note):
     why: str
     tone = "warn"
 
+    display = NoteDisplay(REASON)
+
     def get_event_text(self) -> str:
         if self.attempt == 1 and self.why in (WORKER_SILENT, WORKER_EJECTED):
             return ""  # the event about the worker covers its tasks
@@ -61,6 +77,8 @@ class DeadLetter(Note):
     why: str
     since: int
     tone = "bad"
+
+    display = NoteDisplay(REASON, Field("arrivedAt", "when the task was due", "since", "time"))
 
     def get_event_text(self) -> str:
         return f"{{who}} dead-letters task {{task}} after {plural(self.attempts, 'attempt')}: {{why}}."
@@ -79,6 +97,8 @@ class Degraded(Note):
     key_event = "! {who} is saturated"
     tone = "bad"
 
+    display = NoteDisplay(Field("queued", "the tasks in the queue", "waiting"), label="saturated")
+
     def get_event_text(self) -> str:
         backlog = f"{plural(self.waiting, 'task')} queued at the limit of {plural(self.workers, 'worker')}"
         return f"{{who}} is saturated and sheds low-priority tasks: {backlog}."
@@ -91,6 +111,8 @@ class Relieved(Note):
     key_event = "✓ {who} stops shedding"
     tone = "good"
 
+    display = NoteDisplay(Field("queued", "the tasks in the queue", "waiting"), label="shedding-stopped")
+
 
 class Spike(Note):
     """A temporary change of the load. `factor` is in thousandths."""
@@ -98,6 +120,11 @@ class Spike(Note):
     factor: int
     length: int
     tone = "warn"
+
+    display = NoteDisplay(
+        Field("factor", "the load relative to the normal one", format=_format_factor),
+        Field("duration", "how long the spike lasts", "length", "duration"),
+    )
 
     def get_event_text(self) -> str:
         return f"{{who}} send {self.factor / 1000:g} times as many tasks for {format_duration(self.length)}."
@@ -110,6 +137,8 @@ class Closed(Note):
     arrived: int
     event_text = "{who} stop submitting tasks, after {arrived:,} in total."
     key_event = "■ arrivals end"
+
+    display = NoteDisplay(Field("tasks", "the tasks that were submitted", "arrived"), label="arrivals-ended")
 
 
 # The size of the pool
@@ -124,6 +153,13 @@ class Scaled(Note):
     policy: str
     turn: bool
 
+    display = NoteDisplay(
+        Field("from", "the previous desired size", "before"),
+        Field("to", "the new desired size", "wanted"),
+        REASON,
+        Field("reversal", "the previous change had the other direction", "turn"),
+    )
+
     def get_key_event(self) -> str:
         """Mark only the first of several steps in one direction."""
         return self.key_event if self.turn else ""
@@ -134,10 +170,14 @@ class Grows(Scaled):
     key_event = "↑ {who} scales up: {before} → {wanted}"
     tone = "accent"
 
+    display = NoteDisplay(label="scale-up")
+
 
 class Shrinks(Scaled):
     event_text = "{who} scales down from {before} to {wanted}: {why}."
     key_event = "↓ {who} scales down: {before} → {wanted}"
+
+    display = NoteDisplay(label="scale-down")
 
 
 class Held(Note):
@@ -147,6 +187,13 @@ class Held(Note):
     recommended: int
     made: int
     why: str
+
+    display = NoteDisplay(
+        Field("workers", "the size that is kept", "at"),
+        Field("heldSince", "when the higher recommendation was made", "made", "time"),
+        REASON,
+        label="scale-down-held",
+    )
 
     def get_event_text(self) -> str:
         return f"{{who}} holds at {plural(self.at, 'worker')}: {{why}}."
@@ -159,6 +206,14 @@ class Pool(Note):
     wanted: int
     low: int
     high: int
+
+    display = NoteDisplay(
+        Field("workers", "the actual size", "size"),
+        Field("desired", "the desired size", "wanted"),
+        Field("min", "the smallest allowed size", "low"),
+        Field("max", "the largest allowed size", "high"),
+        label="pool-size",
+    )
 
 
 class Policy(Note):
@@ -195,11 +250,15 @@ class Unwanted(Note):
     worker: str
     event_text = "{who} rejects {worker}: the pool is full."
 
+    display = NoteDisplay(label="worker-rejected")
+
 
 class Suspected(Note):
     worker: str
     silence: int
     tone = "warn"
+
+    display = NoteDisplay(Field("silentFor", "the time since its last heartbeat", "silence", "duration"))
 
     def get_event_text(self) -> str:
         return f"{{who}} suspects {{worker}}, silent for {format_tenths(self.silence)}, and stops assigning to it."
@@ -220,6 +279,10 @@ class Dead(Note):
     key_event = "† {worker} declared dead"
     tone = "bad"
 
+    display = NoteDisplay(
+        Field("silentFor", "the time since its last heartbeat", "silence", "duration"), label="declared-dead"
+    )
+
     def get_event_text(self) -> str:
         tasks = f"{plural(self.tasks, 'task')} reclaimed" if self.tasks else "it had no tasks"
         return f"{{who}} declares {{worker}} dead: its lease expired; {tasks}."
@@ -233,6 +296,10 @@ class Ejected(Note):
     pace: int
     key_event = "⊘ {worker} ejected"
     tone = "warn"
+
+    display = NoteDisplay(
+        REASON, Field("slowdown", "its run times relative to the expected ones", "pace", _format_factor)
+    )
 
     def get_event_text(self) -> str:
         if self.why == "hoards":
@@ -252,3 +319,5 @@ class Drained(Note):
     """A worker leaves. `held` lists its unfinished tasks."""
 
     held: tuple[int, ...]
+
+    display = NoteDisplay(Field("unfinishedTasks", "the tasks that it still had", "held"))

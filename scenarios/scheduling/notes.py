@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import brief_duration
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
@@ -51,6 +52,10 @@ class Completed(Note):
     event_text = "{worker} completed {task}."
     tone = "good"
 
+    display = NoteDisplay(
+        Field("responseTime", "from its arrival to its result", "response", "duration"), hidden=("number",)
+    )
+
 
 class FinishedLate(Recurring):
     """A task is completed `lateness` µs after its deadline."""
@@ -60,6 +65,8 @@ class FinishedLate(Recurring):
     event_text = "{task} missed its deadline by {late}."
     key_event = "! {task} missed its deadline"
     tone = "bad"
+
+    display = NoteDisplay(Field("lateness", "the time since its deadline", format="duration"))
 
     @property
     def late(self) -> str:
@@ -128,6 +135,8 @@ class Submitted(Note):
 
     count: int
     tone = "accent"
+
+    display = NoteDisplay(Field("tasks", "the number of new tasks", "count"))
 
     def get_event_text(self) -> str:
         return f"The scheduler receives {plural(self.count, 'extra task')}."

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AgentId, Note, Quiet, Repeated
 from engine.views.tone import Tone
 from scenarios.security.decisions import Decision
@@ -66,6 +67,8 @@ class Disposed(Note):
     record: int
     age: int
 
+    display = NoteDisplay(Field("age", "how long the worker kept the data", format="duration"))
+
 
 # Certificates and the audit
 
@@ -86,6 +89,8 @@ class Audited(Note):
 
     owner: AgentId
     size: int
+
+    display = NoteDisplay(Field("treeSize", "the verified entries of the log", "size"))
 
 
 class Tampered(Note):
@@ -108,6 +113,8 @@ class Alarm(Note):
 class Attacked(Note):
     how: Interference
     victim: AgentId
+
+    display = NoteDisplay(Field("attack", "what the adversary did to the message", "how"))
 
     def get_event_text(self) -> str:
         return {
@@ -137,6 +144,8 @@ class Overheard(Note):
     body: Body
     tone = "bad"
 
+    display = NoteDisplay(hidden=("packet",))
+
     @property
     def text(self) -> str:
         return self.body.text
@@ -162,6 +171,8 @@ class Computed(Note):
     event_text = "{who} computes the sum {total}, and {yes} votes for yes."
     key_event = "✓ {who} has the result"
     tone = "good"
+
+    display = NoteDisplay(Field("sum", "the sum of the inputs", "total"), Field("yesVotes", "the votes for yes", "yes"))
 
 
 class Inconsistent(Note):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural, some
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
@@ -65,6 +66,8 @@ class RecordsLost(Recurring):
     key_event = "✕ {partition} loses records"
     tone = "bad"
 
+    display = NoteDisplay(Field("records", "the acknowledged records that are gone", "count"))
+
     def get_event_text(self) -> str:
         return f"{{partition}} has lost {plural(self.count, 'acknowledged record')}."
 
@@ -121,6 +124,8 @@ class BecameLeader(Note):
     partition: str
     leader_epoch: int
 
+    display = NoteDisplay(Field("leaderEpoch", "counts the partition's leaders", "leader_epoch"))
+
 
 class IsrShrunk(Note, _AboutPartitions):
     """The controller removes a lagging follower from in-sync replica sets."""
@@ -146,6 +151,8 @@ class Truncated(Note):
     count: int
     tone = "warn"
 
+    display = NoteDisplay(Field("records", "the deleted records", "count"))
+
     def get_event_text(self) -> str:
         return f"{{who}} truncates {plural(self.count, 'record')} from {{partition}} to match the leader."
 
@@ -170,6 +177,8 @@ class Rebalanced(Recurring):
     withheld: int
     key_event = "⇄ generation {generation}"
     tone = "accent"
+
+    display = NoteDisplay(Field("members", "the consumers in the group"))
 
     def get_event_text(self) -> str:
         text = f"Generation {{generation}} assigns {plural(self.assigned, 'partition')}"
@@ -253,6 +262,8 @@ class OffsetReset(Note):
     event_text = "The group's offset in {partition} moves from {old} to {new}."
     tone = "accent"
 
+    display = NoteDisplay(Field("fromOffset", "the offset before", "old"), Field("toOffset", "the offset after", "new"))
+
 
 class Skipped(Note):
     """A consumer or the orchestrator continues at the earliest retained offset."""
@@ -263,6 +274,8 @@ class Skipped(Note):
     event_text = "{who} skips from offset {old} to {new} in {partition}: retention has deleted those records."
     tone = "bad"
 
+    display = NoteDisplay(Field("fromOffset", "the offset before", "old"), Field("toOffset", "the offset after", "new"))
+
 
 class Rewound(Note):
     """A consumer finds that the new leader lacks records that it has read."""
@@ -272,6 +285,8 @@ class Rewound(Note):
     new: int
     event_text = "{who} rewinds from offset {old} to {new} in {partition}: the log was truncated."
     tone = "warn"
+
+    display = NoteDisplay(Field("fromOffset", "the offset before", "old"), Field("toOffset", "the offset after", "new"))
 
 
 # Schemas

@@ -2,9 +2,19 @@
 
 from __future__ import annotations
 
+from engine.display import Field, Formatter, NoteDisplay
 from engine.notes import AgentId, Note, Quiet
+from scenarios.common.note_fields import REASON
 from scenarios.voting.choice.profiles import Ranking, format_ranking
 from scenarios.voting.messages import Ballot
+
+
+def _format_ranking(ranking: Ranking, _: Formatter) -> str:
+    return format_ranking(ranking)
+
+
+def _format_ballot(ballot: Ballot, formatter: Formatter) -> str:
+    return _format_ranking(ballot.ranking, formatter) if ballot.ranking else f"via {formatter.agent(ballot.delegate)}"
 
 
 class Opened(Note):
@@ -23,11 +33,18 @@ class NextPoll(Quiet):
 class Cast(Note):
     ballot: Ballot
 
+    display = NoteDisplay(Field("ballot", "the ranking, or the delegate", format=_format_ballot))
+
 
 class Accepted(Note):
     voter: AgentId
     delegate: AgentId
     ranking: Ranking
+
+    display = NoteDisplay(
+        Field("castBy", "the voter, or its delegate", "delegate", "agent"),
+        Field("ranking", "the voter's preference, best first", format=_format_ranking),
+    )
 
     @property
     def order(self) -> str:
@@ -45,6 +62,8 @@ class Rejected(Note):
     event_text = "Ballot from {voter} rejected: {why}."
     tone = "warn"
 
+    display = NoteDisplay(REASON)
+
 
 class Plotted(Note):
     ballot: str
@@ -53,6 +72,8 @@ class Plotted(Note):
     event_text = "Strategic voters agree on {ballot} to elect {challenger} instead of {instead}."
     key_event = "! strategic vote for {challenger:.20}"
     tone = "warn"
+
+    display = NoteDisplay(Field("insteadOf", "the winner under sincere voting", "instead"), label="strategic-voting")
 
 
 class Cycle(Note):
@@ -79,6 +100,8 @@ class Lapsed(Note):
     event_text = "Poll {poll} closed without a decision: {why}."
     key_event = "○ poll {poll}: no decision"
     tone = "warn"
+
+    display = NoteDisplay(REASON, label="no-decision")
 
 
 class Informed(Note):

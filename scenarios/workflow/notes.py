@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import SECOND, brief_duration
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AgentId, Note, Repeated
 from engine.views.formatting import format_decimal
@@ -24,6 +25,8 @@ class Timed(Note):
 
     execution: int
     duration: int
+
+    display = NoteDisplay(Field("duration", "the length of the wait", format="duration"))
 
     @property
     def length(self) -> str:
@@ -47,12 +50,16 @@ class StateEntered(Note):
     previous: str = ""  # empty for the first state of a branch
     is_catch: bool = False
 
+    display = NoteDisplay(Field("caught", "a Catch led to this state", "is_catch"))
+
 
 class ExecutionSucceeded(Repeated):
     execution: int
     took: str
     event_text = "e-{execution} succeeded after {took}."
     tone = "good"
+
+    display = NoteDisplay(Field("duration", "how long the execution took", "took"))
 
     def get_key_event(self) -> str:
         return "✓ e-{execution} succeeded" if self.times <= MARKED_ENDINGS else ""
@@ -192,6 +199,8 @@ class Approved(Note):
     quorum: int
     event_text = "e-{execution} is approved by {yes} of {voters} workers."
     tone = "good"
+
+    display = NoteDisplay(Field("approvals", "the workers that approved", "yes"))
 
 
 class Rejected(Note):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.notes import Note, Quiet
 from scenarios.real_programs.node.calls import Call
 
@@ -33,6 +34,8 @@ class ProgramExited(Note):
     how: str
     event_text = "{who} {how}."
     tone = "bad"
+
+    display = NoteDisplay(Field("status", "how the program ended", "how"))
 
 
 class UnknownDestination(Note):

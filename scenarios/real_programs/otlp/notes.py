@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AnomalyNote, Note
 
 
@@ -14,6 +15,8 @@ class Returned(Note):
     callee: str
     took: str
     event_text = "{who} called {callee}, which took {took}."
+
+    display = NoteDisplay(Field("duration", "how long the call took", "took"))
 
 
 class SpanFailed(AnomalyNote):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.notes import AnomalyNote, Note, Quiet
 from engine.views.tone import Tone
 from scenarios.real_programs.proxy.messages import Message, Packet
@@ -43,6 +44,12 @@ class Answered(Note):
     is_failure: bool
     event_text = "{outcome}, after {after}."
 
+    display = NoteDisplay(
+        Field("latency", "from the request to its response", "micros", "duration"),
+        Field("failed", "the call failed", "is_failure"),
+        hidden=("after",),
+    )
+
     def get_tone(self) -> Tone:
         return "warn" if self.is_failure else "plain"
 
@@ -66,6 +73,8 @@ class FaultApplied(Note):
     event_text = "{who} {effect} the {message_kind} {subject}."
     key_event = "◆ {effect} {subject}"
     tone = "warn"
+
+    display = NoteDisplay(Field("message", "the kind of the affected message", "message_kind"))
 
 
 class NoReply(AnomalyNote):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.display import Field, NoteDisplay
 from engine.history.describe import plural
 from engine.notes import AnomalyNote, Note
 
@@ -15,6 +16,8 @@ class WorkerExited(Note):
     how: str
     event_text = "{who} {how}."
     tone = "bad"
+
+    display = NoteDisplay(Field("status", "how the program ended", "how"))
 
 
 class Connected(Note):
@@ -62,6 +65,11 @@ class RemovedUnread(AnomalyNote):
     count: int
     is_inferred: bool
     key_event = "✗ {stream} lost unread entries"
+
+    display = NoteDisplay(
+        Field("entries", "the entries that the group never read", "count"),
+        Field("inferred", "the removal was not observed directly", "is_inferred"),
+    )
 
     def get_event_text(self) -> str:
         entries = f"{plural(self.count, 'entry')} of {{stream}} {'was' if self.count == 1 else 'were'} removed"

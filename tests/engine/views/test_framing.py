@@ -204,7 +204,7 @@ def test_the_log_names_agents_and_omits_default_values() -> None:
     sim.run(until=2)
     lines = {line.kind: line for line in Framer(sim).log().lines if line.agent == "a-03"}
     assert (lines["deliver"].summary, lines["deliver"].fields) == ("Message", ("id=a-01#1", "body=hello"))
-    assert lines["delivered"].summary == "letter a-01#1, to a-03, writer a-01"
+    assert (lines["note"].summary, lines["note"].fields) == ("delivered", ("id=a-01#1", "to=a-03", "from=a-01"))
 
 
 def test_log_lines_have_a_tone() -> None:

@@ -8,13 +8,14 @@ import pytest
 
 from app.commandline.cli import main
 from engine.agent import Agent
-from engine.display import AgentDisplay, Field, MessageDisplay
+from engine.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
 from engine.history.labels import is_named
 from engine.messages import Message
+from engine.notes import Note
 from engine.runtime.envelope import Envelope
 from engine.runtime.events import MESSAGE
 from engine.runtime.message_edits import edit_message
-from engine.views.display_check import agent_class_problems, message_class_problems
+from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
 from engine.views.effects import effects_of
 from engine.views.state import state_of
 from engine.views.summaries import Summary
@@ -125,6 +126,29 @@ def test_mistakes_in_declarations_are_described():
     problems = " ".join([*message_class_problems([Twin, Replicate]), *agent_class_problems(Confused)])
     for words in ("'size' of Twin has no meaning", "unknown format 'clock'", "also names Replicate", "an AgentDisplay"):
         assert words in problems
+
+
+def test_mistakes_in_a_short_label_and_in_the_declaration_of_a_note_are_described():
+    class Terse(Message):
+        display = MessageDisplay("Ack", short_label="Acked")
+
+    class Served(Note):
+        waited: int
+        display = NoteDisplay(Field("latency", "the wait", "wait", "duration"), hidden=["nonce"])
+
+    sim = launch("raft", {}, 7)
+    sim.step()
+    sim.note(0, Served(5))
+    problems = " ".join([*message_class_problems([Terse]), *run_problems(sim)])
+    for words in ("short label of Terse is not shorter", "reads 'wait', which does not exist", "hides 'nonce'"):
+        assert words in problems
+
+
+def test_a_list_of_one_number_does_not_read_as_a_count():
+    class Submitted(Message):
+        tasks: tuple[int, ...]
+
+    assert Summary(Submitted((64,)), FORMATTER).text == "Submitted tasks=[64]"
 
 
 def test_the_state_of_a_raft_server_starts_with_the_names_of_the_paper():

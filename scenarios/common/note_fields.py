@@ -1,0 +1,7 @@
+"""Declarations of the fields that the notes of several scenarios have."""
+
+from __future__ import annotations
+
+from engine.display import Field
+
+REASON = Field("reason", "why it happened", "why")
