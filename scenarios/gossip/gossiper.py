@@ -61,10 +61,9 @@ class Gossiper(Member):
         Field("view", "members in its partial view", count=True),
         Field(
             "distrusted",
-            "unresponsive peers, skipped for a while",
+            "unresponsive peers; skipped if trust=yes",
             "distrusted_until",
             lambda value, formatter: formatter.text(list(value), "agent"),
-            when=lambda agent: agent._params.trust,
         ),
         timers={"call": "gossip round", PERIOD_TIMER: "next update", EXPIRY_TIMER: "death certificate expiry"},
     )
