@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 import os
 import signal
+import sys
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any, ClassVar, Protocol, runtime_checkable
@@ -16,11 +16,12 @@ from textual.dom import DOMNode
 from textual.driver import Driver
 from textual.widget import Widget
 
-from app.commandline.interrupts import TERMINATION_SIGNALS
+from app.commandline.interrupts import handle_termination_signals
 from app.error_guards import guard_widget
 from app.internal_errors import ErrorLog, ErrorReport
 from app.keys import SUSPEND
 from app.palette import screen_actions
+from app.platforms import IS_WINDOWS
 from app.program import EXIT_SIGNAL_BASE
 from app.screens.interfaces import RunViewer
 from app.terminal.clipboard import copy_to_tmux, preview_text
@@ -123,32 +124,29 @@ class BaseApp(PatchedApp):
     # The terminal
 
     def get_driver_class(self) -> type[Driver]:
-        """Return Swarmscope's terminal driver on systems where Textual would use its Linux driver."""
+        """Return Swarmscope's variant of the terminal driver that Textual would use, if there is one."""
         default = super().get_driver_class()
-        try:
-            from textual.drivers.linux_driver import LinuxDriver
-        except ImportError:
-            return default
-        if default is not LinuxDriver:
-            return default
-        from app.terminal.driver import TolerantDriver
-
-        return TolerantDriver
+        if sys.platform == "win32":
+            from app.terminal.windows_driver import TolerantDriver
+        else:
+            from app.terminal.posix_driver import TolerantDriver
+        return TolerantDriver if default in TolerantDriver.__bases__ else default
 
     def exit_on_signals(self) -> None:
         """Exit cleanly on a termination signal, so that the terminal is restored."""
         if self.is_headless:
             return
-        for number in TERMINATION_SIGNALS:
-            with suppress(NotImplementedError, RuntimeError):  # not supported on every system
-                asyncio.get_running_loop().add_signal_handler(number, self.exit, None, EXIT_SIGNAL_BASE + number)
+        with suppress(RuntimeError, ValueError):  # outside the main thread
+            handle_termination_signals(lambda number: self.exit(None, EXIT_SIGNAL_BASE + number))
 
     def action_suspend_process(self) -> None:
         """Stop the whole process group, including a program that started this one, until the shell resumes it."""
         if hasattr(self.focused, "action_undo"):  # in a text field, ctrl+z means undo
             raise SkipAction
         driver = self.terminal_driver
-        if driver is None or not driver.can_suspend or os.getpgrp() == os.getsid(0):
+        if IS_WINDOWS:
+            self.notify("Cannot suspend on Windows; use WSL for that. Press ctrl+q to quit.")
+        elif driver is None or not driver.can_suspend or os.getpgrp() == os.getsid(0):
             self.notify("Cannot suspend: there is no shell to resume Swarmscope from. Press ctrl+q to quit.")
         else:
             os.killpg(0, signal.SIGTSTP)

@@ -6,14 +6,18 @@ import errno
 import glob
 import os
 import stat
+import time
 import weakref
 from contextlib import suppress
 from io import FileIO
 from pathlib import Path
 
+from app.platforms import IS_WINDOWS
+
 OPEN_FILES = Path("/proc/self/fd")
 """On Linux, a file without a name can be linked through its entry in this folder."""
 MAX_STEM_CHARACTERS = 40  # leaves room for a suffix within the 255 bytes of a file name
+RETRY_DELAYS_S = (0.01, 0.02, 0.05, 0.1, 0.3)
 
 
 class Draft:
@@ -70,7 +74,7 @@ class Draft:
             with suppress(FileNotFoundError):
                 _add_name(self.target, backup)
                 self._backup = backup
-        self._temporary.replace(self.target)
+        _replace(self._temporary, self.target)
         if not self._is_unnamed:
             self.file = FileIO(self.target, "r+")
 
@@ -84,7 +88,7 @@ class Draft:
         if new_name is not None:
             with suppress(OSError):
                 _add_name(self.target, new_name)
-        backup.replace(self.target)
+        _replace(backup, self.target)
 
     def remove_backup(self) -> None:
         """Delete the replaced file."""
@@ -142,6 +146,16 @@ def _add_name(file: Path, name: Path) -> None:
         if os.path.lexists(name):
             raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST), str(name)) from None
         file.rename(name)
+
+
+def _replace(file: Path, target: Path) -> None:
+    """Rename `file` to `target`. Windows refuses while either is open, for example in a virus scanner, so retry."""
+    for delay in RETRY_DELAYS_S if IS_WINDOWS else ():
+        with suppress(PermissionError):
+            file.replace(target)
+            return
+        time.sleep(delay)
+    file.replace(target)
 
 
 def _remove(file: Path) -> None:

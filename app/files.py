@@ -9,7 +9,6 @@ from __future__ import annotations
 import io
 import os
 import select
-import shlex
 import stat
 import sys
 from collections.abc import Iterator
@@ -20,6 +19,7 @@ from types import TracebackType
 from typing import BinaryIO, Self, TextIO
 
 from app.draft import Draft, remove_drafts
+from app.platforms import is_broken_pipe, quote_word
 from engine.base.errors import FileError as FileError
 from scenarios.inputs.access import is_visitor
 from scenarios.inputs.text import invalid_name_message, user_path
@@ -206,7 +206,7 @@ class OutputFile:
                 f"{self.path} already exists; choose another name, or overwrite it with --force"
             ) from None
         except OSError as error:
-            if isinstance(error, BrokenPipeError) and self._is_stdout:
+            if is_broken_pipe(error) and self._is_stdout:
                 raise
             name = "standard output" if self.path == STDOUT else self.path
             failure = "cannot be written any more" if self._is_published else "cannot be written"
@@ -258,7 +258,7 @@ def _named_descriptor(path: str) -> int | None:
 def open_output(path: str, *, force: bool = False) -> Iterator[TextIO]:
     """Yield a text file that becomes `path` if the block succeeds, as `OutputFile` describes. Raises FileError."""
     with OutputFile(path, force=force) as output, output.buffered() as buffer:
-        text = io.TextIOWrapper(buffer, encoding="utf-8")
+        text = io.TextIOWrapper(buffer, encoding="utf-8", newline="")
         yield text
         text.flush()
 
@@ -337,7 +337,7 @@ def remove_file(path: str) -> None:
 
 def shell_quote(file: str) -> str:
     """Quote a file name for a shell command, and keep it from being read as an option."""
-    return shlex.quote(f"./{file}" if file.startswith("-") else file)
+    return quote_word(f"./{file}" if file.startswith("-") else file)
 
 
 def unused_file_name(stem: str, suffix: str) -> str:

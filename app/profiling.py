@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gc
-import time
 import tracemalloc
 from collections.abc import Callable, Iterator
 from cProfile import Profile
@@ -12,6 +11,7 @@ from types import FunctionType
 from typing import Any
 
 import engine
+from app.platforms import cpu_time
 from engine.agent import Agent
 from engine.simulation import Simulation
 
@@ -26,7 +26,7 @@ def profile_cpu(sim: Simulation, until: float | None) -> tuple[list[dict[str, An
     The first lists each agent handler and scenario method with its cumulative share, the largest first. The second
     splits the time between the scenario's code, the engine and Python itself.
     """
-    profile = Profile(time.process_time)
+    profile = Profile(cpu_time)
     profile.runcall(sim.finish, until)
     profile.create_stats()
     stats: Any = profile.stats
@@ -47,7 +47,7 @@ def profile_cpu(sim: Simulation, until: float | None) -> tuple[list[dict[str, An
 def _layer_of(file: str) -> str:
     if file.startswith(ENGINE_PATH):
         return "the engine"
-    if file.startswith(("~", "<")) or "/lib/python" in file:
+    if file.startswith(("~", "<")) or any(part in file for part in ("/lib/python", "\\Lib\\")):
         return "Python"
     return "the scenario"
 

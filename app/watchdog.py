@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import _thread
+import math
 import signal
 import sys
 import threading
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
 
 TIMEOUT_S = 5.0  # without progress; a stuck handler is detected within twice this time
 MAX_IMPORT_TIMEOUTS = 12  # a lazy import of a large library can take several timeouts on a loaded machine
+POLL_INTERVAL_S = 0.05  # of the timer on Windows
 
 
 class StuckError(Exception):
@@ -40,9 +44,9 @@ def raise_if_stuck(
     """Raise `error` inside the block if `progress()` returns the same value for `timeout_s` seconds.
 
     Importing a module counts as progress, and a single import may take `MAX_IMPORT_TIMEOUTS` times as long.
-    This needs SIGALRM, so it has no effect on Windows or outside the main thread.
+    This has no effect outside the main thread. On Windows, it interrupts a loop, but not a blocking call.
     """
-    if not hasattr(signal, "SIGALRM") or threading.current_thread() is not threading.main_thread():
+    if threading.current_thread() is not threading.main_thread():
         yield
         return
     previous: object = None
@@ -60,14 +64,47 @@ def raise_if_stuck(
         previous = current
         was_importing = is_importing
 
-    old_handler = signal.signal(signal.SIGALRM, on_alarm)
-    interval = timeout_s or TIMEOUT_S
-    signal.setitimer(signal.ITIMER_REAL, interval, interval)
+    old_handler = signal.signal(_ALARM, on_alarm)
+    _set_timer(timeout_s or TIMEOUT_S)
     try:
         yield
     finally:
-        signal.setitimer(signal.ITIMER_REAL, 0)
-        signal.signal(signal.SIGALRM, old_handler)
+        _set_timer(math.inf)
+        signal.signal(_ALARM, old_handler)
+
+
+if sys.platform == "win32":
+
+    class _Timer:
+        """Stands in for `setitimer`, which Windows lacks. A thread simulates SIGFPE, which Python does not use."""
+
+        def __init__(self) -> None:
+            self._interval_s = self._due = math.inf
+            self._thread = threading.Thread(target=self._ring, daemon=True)
+
+        def set(self, interval_s: float) -> None:
+            self._interval_s = interval_s
+            self._due = time.monotonic() + interval_s
+            if self._thread.ident is None:
+                self._thread.start()
+
+        def _ring(self) -> None:
+            while True:
+                time.sleep(POLL_INTERVAL_S)
+                if time.monotonic() >= self._due:
+                    self._due = time.monotonic() + self._interval_s
+                    _thread.interrupt_main(_ALARM)
+
+    _ALARM = signal.SIGFPE
+    _set_timer = _Timer().set
+
+else:
+    _ALARM = signal.SIGALRM
+
+    def _set_timer(interval_s: float) -> None:
+        """Send `_ALARM` at this interval, which may be infinite."""
+        seconds = 0 if interval_s == math.inf else interval_s
+        signal.setitimer(signal.ITIMER_REAL, seconds, seconds)
 
 
 def _count_imports(frame: FrameType | None) -> int:

@@ -20,6 +20,7 @@ from multiprocessing.process import BaseProcess
 from types import ModuleType, TracebackType
 from typing import Generic, NamedTuple, Self, TypeVar
 
+from app.platforms import IS_WINDOWS
 from engine.base.errors import SwarmscopeError
 from scenarios.registry import SOURCE
 
@@ -29,6 +30,7 @@ R = TypeVar("R")
 TARGET_BATCH_S = 0.05
 MAX_BATCH_GROWTH = 4  # the factor from one batch size to the next
 MAX_CONSECUTIVE_DEATHS = 3
+MAX_WINDOWS_JOBS = 60  # Windows cannot wait for many more pipes at once
 PROCESSES_DIED = (
     "worker processes died repeatedly; the system may be out of memory, or the scenario's code exits the process"
 )
@@ -94,6 +96,8 @@ class WorkerPool(Generic[T, R]):
     def __init__(self, work: Callable[[T], R], jobs: int = 0) -> None:
         self._work = work
         self._jobs = jobs or available_cores()
+        if IS_WINDOWS:
+            self._jobs = min(self._jobs, MAX_WINDOWS_JOBS)
         self._idle: list[Worker] = []
         self._busy: dict[Connection, tuple[Worker, list[T]]] = {}
         self._finished: deque[tuple[list[T], BatchResult[R]]] = deque()
@@ -133,8 +137,8 @@ class WorkerPool(Generic[T, R]):
             yield from self._drain_finished()  # after sending, so that the workers do not wait for the caller
             if not self._busy:
                 return
-            for pipe in wait(list(self._busy)):
-                assert isinstance(pipe, Connection)
+            ready = wait(list(self._busy))
+            for pipe in [pipe for pipe in self._busy if pipe in ready]:
                 worker, batch = self._busy.pop(pipe)
                 try:
                     result: BatchResult[R] = pipe.recv()

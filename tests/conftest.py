@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gc
-import shlex
 import signal
 from collections.abc import Callable
 from pathlib import Path
@@ -14,10 +13,12 @@ from hypothesis import settings
 
 from app.commandline import cli
 from app.commandline.cli import GC_THRESHOLDS
+from app.platforms import IS_WINDOWS
 from scenarios.registry import names
 from tests.support.examples import COMMIT, RELAY
 from tests.support.fidelity import pytest_terminal_summary  # noqa: F401 - prints the table of what was published
 from tests.support.selection import is_for_scenario, is_in_sample, one_case_per_function
+from tests.support.shell import split_command
 
 pytest.register_assert_rewrite("tests.app", "tests.scenarios", "tests.support.cli", "tests.support.live_screen")
 
@@ -80,6 +81,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         items[:] = chosen
 
 
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if IS_WINDOWS and item.get_closest_marker("posix"):
+        pytest.skip("needs Linux or macOS")
+
+
 @pytest.fixture(scope="session")
 def _homes(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return tmp_path_factory.mktemp("homes")
@@ -89,7 +95,8 @@ def _homes(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def _own_home(_homes: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Isolate every test from the user's files and terminal settings."""
     home = Path(mkdtemp(dir=_homes))  # pytest's own would look through all folders so far, for each test
-    monkeypatch.setenv("HOME", str(home))
+    for name in ("HOME", "USERPROFILE", "WIN_PD_OVERRIDE_LOCAL_APPDATA", "WIN_PD_OVERRIDE_APPDATA"):
+        monkeypatch.setenv(name, str(home))
     for name in ("CONFIG", "DATA", "STATE", "CACHE"):
         monkeypatch.setenv(f"XDG_{name}_HOME", str(home / name.lower()))
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
@@ -123,7 +130,7 @@ def run_cli(capfd):
     """Run a command, assert its exit status, and return its standard output and standard error."""
 
     def run_command(command, status=0):
-        result = cli.main(shlex.split(command))
+        result = cli.main(split_command(command))
         output = capfd.readouterr()
         assert result == status, output
         return output

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -19,6 +18,7 @@ from app.commandline.options import (
 )
 from app.commandline.types import Seed, VirtualTime
 from app.plaintext import print_text
+from app.platforms import cpu_time
 from engine.base.duration import seconds
 
 if TYPE_CHECKING:
@@ -80,9 +80,9 @@ def measure(new_simulation: Callable[[], Simulation], until: float | None) -> di
     cpu_times: list[float] = []
     while sum(cpu_times) < TIMING_BUDGET_S and len(cpu_times) < MAX_TIMED_RUNS:
         sim = new_simulation()
-        started = time.process_time()
+        started = cpu_time()
         sim.finish(until)
-        cpu_times.append(time.process_time() - started)
+        cpu_times.append(cpu_time() - started)
     cpu = max(median(cpu_times), 1e-6)
     sim = new_simulation()
     handlers, layers = profile_cpu(sim, until)

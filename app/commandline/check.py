@@ -23,6 +23,7 @@ from app.commandline.formatting import GAP, wrap_after_prefix
 from app.commandline.output import Data, as_json
 from app.guides.effects import false_claims
 from app.live.tutorials.headless import play_headless
+from app.platforms import quote_word
 from app.watchdog import FatalStuckError, raise_if_stuck
 from engine.base.errors import CommandError, ParameterError, ScenarioError, StateError, SwarmscopeError
 from engine.base.streams import Stream
@@ -458,7 +459,7 @@ def format_check_result(result: Data) -> str:
     """Format a check's `result` as text: one line, followed by the problem and how to reproduce it."""
     if result["passed"]:
         return f"✓ {result['promise']}"
-    settings = "".join(f" -p {name}={value}" for name, value in result["params"].items())
+    settings = "".join(f" -p {quote_word(f'{name}={value}')}" for name, value in result["params"].items())
     lines = [
         f"✗ {result['promise']}: failed",
         wrap_after_prefix(result["problem"], GAP * 2),

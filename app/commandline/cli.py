@@ -12,6 +12,7 @@ from pathlib import Path
 from app.commandline.screen import open_menu
 from app.files import discard_buffered_output
 from app.plaintext import print_error
+from app.platforms import IS_WINDOWS, is_broken_pipe
 from app.program import (
     COMPLETION_VARIABLE,
     EXIT_BROKEN_PIPE,
@@ -34,7 +35,7 @@ few reference cycles, so it can collect much less often.
 def main(args: Sequence[str] | None = None) -> int:
     """Run the command line with `args` (default: `sys.argv`) and return the exit status."""
     gc.set_threshold(*GC_THRESHOLDS)
-    _open_missing_streams()
+    _set_up_streams()
     try:
         return _run_command(args)
     finally:
@@ -59,8 +60,6 @@ def _run_command(args: Sequence[str] | None) -> int:
         if status < EXIT_SIGNAL_BASE:  # After a signal, the terminal may be gone.
             sys.stdout.flush()
         return status
-    except BrokenPipeError:
-        return EXIT_BROKEN_PIPE  # The reader closed the pipe, as `| head` does.
     except KeyboardInterrupt:
         print_error("interrupted")
         return EXIT_INTERRUPTED
@@ -68,6 +67,8 @@ def _run_command(args: Sequence[str] | None) -> int:
         print_error(str(error))
         return EXIT_USAGE
     except OSError as error:
+        if is_broken_pipe(error):
+            return EXIT_BROKEN_PIPE  # The reader closed the pipe, as `| head` does.
         print_error(f"{error.filename or 'standard output'}: {error.strerror or error}")
         return EXIT_USAGE
     except BaseException:  # Scenario code can raise any exception.
@@ -87,11 +88,17 @@ def _dispatch(args: list[str]) -> int:
     return dispatch(args)
 
 
-def _open_missing_streams() -> None:
-    """Connect missing standard streams (`>&-`) to the null device, and make output replace unencodable characters."""
+def _set_up_streams() -> None:
+    """Connect missing standard streams (`>&-`) to the null device, and make output replace unencodable characters.
+
+    On Windows, files and pipes get the same bytes as on other systems, instead of a code page and CRLF.
+    """
     for name, mode in (("stdin", "r"), ("stdout", "w"), ("stderr", "w")):
         stream = getattr(sys, name)
         if stream is None:
             setattr(sys, name, Path(os.devnull).open(mode, encoding="utf-8"))  # noqa: SIM115
         elif mode == "w" and hasattr(stream, "reconfigure"):
             stream.reconfigure(errors="replace")
+            if IS_WINDOWS and not stream.isatty():
+                encoding = None if os.environ.get("PYTHONIOENCODING") else "utf-8"
+                stream.reconfigure(encoding=encoding, errors="replace", newline="\n")

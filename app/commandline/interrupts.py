@@ -9,8 +9,10 @@ from contextlib import contextmanager
 from types import FrameType
 
 INTERRUPT = (signal.SIGINT,)
-TERMINATION_SIGNALS = tuple(signal.Signals[name] for name in ("SIGINT", "SIGTERM", "SIGHUP") if hasattr(signal, name))
-"""The termination signals that this platform supports."""
+TERMINATION_SIGNALS = tuple(
+    signal.Signals[name] for name in ("SIGINT", "SIGTERM", "SIGHUP", "SIGBREAK") if hasattr(signal, name)
+)
+"""The termination signals that this platform supports. SIGBREAK is Ctrl+Break on Windows."""
 
 
 class SignalError(Exception):
@@ -19,6 +21,26 @@ class SignalError(Exception):
     def __init__(self, number: int) -> None:
         super().__init__(f"ended by signal {number}")
         self.number = number
+
+
+def handle_termination_signals(handler: Callable[[int], object]) -> None:
+    """Call `handler` with the number of each termination signal, in the running event loop and until that closes."""
+    import asyncio  # slow to import, and most commands need no event loop
+
+    loop = asyncio.get_running_loop()
+
+    def pass_to_loop(number: int, frame: FrameType | None) -> None:
+        if loop.is_closed():
+            signal.signal(number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL)
+            signal.raise_signal(number)
+        else:
+            loop.call_soon_threadsafe(handler, number)
+
+    for number in TERMINATION_SIGNALS:
+        try:
+            loop.add_signal_handler(number, handler, int(number))
+        except NotImplementedError:  # Windows
+            signal.signal(number, pass_to_loop)
 
 
 @contextmanager

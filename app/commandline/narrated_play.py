@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import os
-import select
 import sys
-import time
 from collections import deque
-from collections.abc import Iterator
 
 from msgspec.structs import replace
 
+from app.commandline.line_reader import END_OF_INPUT_KEYS, LineReader
 from app.commandline.narrated_tutorial import NarratedTutorial
 from app.commandline.narrator import Narrator
 from app.live.driver import Driver
 from app.plaintext import print_text
+from app.platforms import is_terminal
 from app.program import PROGRAM
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
@@ -25,38 +23,6 @@ from scenarios.launch import read_script
 
 POLL_INTERVAL_S = 0.05  # How often the clock and standard input are checked.
 MAX_EVENTS_PER_POLL = 2_000  # Keeps input responsive when the simulation cannot keep up.
-
-
-class LineReader:
-    """Reads lines from standard input without blocking indefinitely."""
-
-    def __init__(self) -> None:
-        self._partial_line = b""
-        try:
-            self._file = sys.stdin.fileno()
-        except (OSError, ValueError):
-            self._file = -1
-
-    @property
-    def has_ended(self) -> bool:
-        """Whether standard input is closed or unavailable."""
-        return self._file < 0
-
-    def read_lines(self, timeout: float) -> Iterator[str]:
-        """Yield the available lines, waiting up to `timeout` seconds for input."""
-        if self.has_ended:
-            time.sleep(timeout)
-            return
-        while select.select([self._file], [], [], timeout)[0]:
-            timeout = 0.0
-            data = os.read(self._file, 65_536)
-            if not data:
-                self._file = -1
-                data = b"\n" if self._partial_line else b""  # The last line may lack a newline.
-            *complete_lines, self._partial_line = (self._partial_line + data).split(b"\n")
-            yield from [line.decode(errors="replace").strip() for line in complete_lines]
-            if self.has_ended:
-                return
 
 
 class NarratedPlayback:
@@ -74,7 +40,7 @@ class NarratedPlayback:
         self._sims = [history.sim for history in self._runs.histories]
         self._narrators = [Narrator(sim, label) for sim, label in zip(self._sims, scenario.side_labels, strict=True)]
         self._tutorial = NarratedTutorial(self._runs, tutorial, self._run_typed_command) if tutorial else None
-        self._is_terminal = sys.stdin.isatty()
+        self._is_terminal = is_terminal(sys.stdin)
         self._lines: deque[str] = deque()  # read, but not yet handled
         self._horizon = round(scenario.horizon * SECOND)
         self._pace_origin = (driver.clock(), 0)  # The real and virtual time from which playback is paced.
@@ -85,7 +51,8 @@ class NarratedPlayback:
             narrator.print_intro()
         if self._is_terminal:
             name = self._sims[0].names[-1]
-            print_text(f"Type commands, such as: crash {name}. Press Ctrl+D to let the run finish, or Ctrl+C to quit.")
+            keys = f"Press {END_OF_INPUT_KEYS} to let the run finish, or Ctrl+C to quit."
+            print_text(f"Type commands, such as: crash {name}. {keys}")
         if self._tutorial:
             self._tutorial.update()
         timeout = 0.0

@@ -5,13 +5,14 @@ from __future__ import annotations
 import os
 import sys
 
+from app.platforms import is_terminal
 from app.program import PROGRAM
 from engine.base.errors import ScenarioError
 
 
 def has_terminal() -> bool:
     """Return whether standard input and output are both terminals."""
-    return sys.stdin.isatty() and sys.stdout.isatty()
+    return is_terminal(sys.stdin) and is_terminal(sys.stdout)
 
 
 def require_terminal(feature: str) -> None:

@@ -10,6 +10,7 @@ import click
 from app.commandline.options import complete_scenario, normalize_scenario, print_warnings
 from app.commandline.play import create_session, session_options
 from app.plaintext import print_text
+from app.platforms import require_posix
 
 if TYPE_CHECKING:
     from app.live.session import Session
@@ -67,6 +68,8 @@ def serve(
     Prints a link that contains a token. Each tab that opens the link gets its own session, which starts with SCENARIO
     or with the menu. Visitors cannot use the server's files, apart from those named here. Needs swarmscope[serve].
     """
+    require_posix("serve")  # to confine visitors, and to end their process groups
+
     import secrets
 
     from app.serve.site import Site

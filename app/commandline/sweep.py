@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping
 from contextlib import ExitStack
 from pathlib import Path
@@ -23,6 +24,7 @@ from app.commandline.options import (
 )
 from app.commandline.types import Seed, UserPath, VirtualTime
 from app.plaintext import print_error, print_text
+from app.platforms import portable_path
 from app.program import EXIT_FAILED, EXIT_INTERRUPTED, EXIT_USAGE
 from engine.base.duration import seconds
 
@@ -134,7 +136,9 @@ def sweep(
             seeds=seeds or DEFAULT_SEEDS,
             seed=seed or 0,
             latin=latin,
-            params={name: value if name in overrides else [value] for name, value in values.items()},
+            params={
+                name: _with_portable_paths(value) if name in overrides else [value] for name, value in values.items()
+            },
         )
     if parquet:
         check_parquet()
@@ -238,3 +242,8 @@ def _print_report(report: SweepReport, play: PlayCommand) -> None:
         print_lines(draw(report.chart, width, height))
         print_text("")
     print_text(format_details(report, play))
+
+
+def _with_portable_paths(values: str) -> str:
+    """Write `/` in those of the comma-separated `values` that name files, because the rows store them."""
+    return ",".join(portable_path(value) if os.path.isfile(value) else value for value in values.split(","))  # noqa: PTH113

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-import shlex
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -11,6 +10,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from app.files import shell_quote
+from app.platforms import quote_word
 from app.program import PROGRAM
 
 if TYPE_CHECKING:
@@ -155,5 +155,5 @@ def play_command(
     if seed is not None:
         words += ["--seed", str(seed)]
     for name, value in params.items():
-        words += ["-p", shlex.quote(f"{name}={value}")]
+        words += ["-p", quote_word(f"{name}={value}")]
     return " ".join(words)

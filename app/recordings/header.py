@@ -7,12 +7,13 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from app.platforms import portable_path
 from app.recordings.format import FORMAT, MAGIC, default_params, quote
 from app.recordings.inputs import snapshot_inputs
 from app.recordings.source import hash_source
 from app.version import __version__
 from engine.base.errors import ParameterError
-from engine.params import read_params
+from engine.params import all_file_parameters, read_params
 from engine.scenario import Scenario
 from scenarios.registry import is_file_name
 
@@ -39,7 +40,10 @@ class RecordingHeader:
         self.name = name
         self.labels = scenario.side_labels
         self._kind = type(scenario)
-        self._params = {**default_params(self._kind), **params}
+        files = {
+            name: portable_path(str(params[name])) for name in all_file_parameters(scenario.params) if name in params
+        }
+        self._params = {**default_params(self._kind), **params, **files}
         self._explicit = _explicit_defaults(self._kind, params)
         self._seed = seed
         self._tutorial = tutorial
@@ -88,8 +92,8 @@ def _explicit_defaults(kind: type[Scenario], params: Mapping[str, object]) -> li
 
 def _relative_path(path: str, folder: str | None) -> str:
     if folder is None:
-        return path
+        return portable_path(path)
     try:
-        return os.path.relpath(path, folder)
+        return portable_path(os.path.relpath(path, folder))
     except ValueError:  # The file is on another drive.
-        return str(Path(path).resolve())
+        return Path(path).resolve().as_posix()

@@ -15,6 +15,7 @@ from tempfile import TemporaryDirectory
 from platformdirs import user_cache_path
 
 from app.files import FileError, replace_file
+from app.platforms import IS_WINDOWS, spellings_of_stored_path
 from app.recordings.recording import Recording, RecordingError, StoredInput
 from engine.params import NetworkParams, all_file_parameters
 from scenarios.inputs.text import MEGABYTE, user_path
@@ -51,12 +52,17 @@ def restore_inputs(recording: Recording, file: str) -> Recording:
     params = dict(recording.params)
     warnings = list(recording.warnings)
     for name, stored in recording.inputs.items():
-        original = user_path(params.get(name, str(getattr(recording.kind.Params(), name, ""))))
+        given = params.get(name, str(getattr(recording.kind.Params(), name, "")))
+        original = _existing([user_path(spelling) for spelling in spellings_of_stored_path(given)])
         if not stored.path:
             if not _has_contents(original, stored):
                 params[name] = str(_extract(stored, original.name, file))
+            elif original != user_path(given):
+                params[name] = str(original)
             continue
-        beside = Path(os.path.normpath(Path(file).parent / stored.path))
+        beside = _existing(
+            [Path(os.path.normpath(Path(file).parent / spelling)) for spelling in spellings_of_stored_path(stored.path)]
+        )
         candidates = [path for path in (original, beside) if os.path.isfile(path)]  # noqa: PTH113 - never raises
         if not candidates:
             raise RecordingError(
@@ -68,6 +74,11 @@ def restore_inputs(recording: Recording, file: str) -> Recording:
         if unchanged is None:
             warnings.append(f"The input file {params[name]} has changed since it was recorded.")
     return recording._replace(params=params, warnings=tuple(warnings))
+
+
+def _existing(paths: list[Path]) -> Path:
+    """Return the first of `paths` that is a file, or else the last."""
+    return next(filter(os.path.isfile, paths), paths[-1])
 
 
 def _extract(stored: StoredInput, name: str, file: str) -> Path:
@@ -89,9 +100,8 @@ def _extract(stored: StoredInput, name: str, file: str) -> Path:
         fallback = Path(_temporary_folder().name) / relative
         replace_file(fallback, content)
     except (FileError, OSError):
-        raise RecordingError(
-            f"cannot extract the input file of {file} to {path}; set XDG_CACHE_HOME to a writable folder"
-        ) from None
+        advice = "make that folder writable" if IS_WINDOWS else "set XDG_CACHE_HOME to a writable folder"
+        raise RecordingError(f"cannot extract the input file of {file} to {path}; {advice}") from None
     return fallback
 
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from app.platforms import is_terminal, spellings_of_stored_path
 from app.recordings.recording import RecordingError
 from app.recordings.source import is_same_source
 from engine.base.printable import clean
@@ -102,8 +103,10 @@ class Trust:
 
 def _resolve(name: str, recording: str) -> str:
     """Resolve the scenario path `name` relative to the recording's folder, or else to the working directory."""
-    beside = os.path.normpath(os.path.join(os.path.dirname(recording), name))  # noqa: PTH118, PTH120 - may be any text
-    return beside if _exists(beside) else name
+    spellings = spellings_of_stored_path(name)
+    folder = os.path.dirname(recording)  # noqa: PTH120 - may be any text
+    beside = [os.path.normpath(os.path.join(folder, spelling)) for spelling in spellings]  # noqa: PTH118
+    return next(filter(_exists, [*beside, *spellings]), name)
 
 
 def _exists(name: str) -> bool:
@@ -115,7 +118,7 @@ def _exists(name: str) -> bool:
 
 def can_ask() -> bool:
     """Return whether there is a terminal at which to prompt the user."""
-    return sys.stdin.isatty() and sys.stderr.isatty()
+    return is_terminal(sys.stdin) and is_terminal(sys.stderr)
 
 
 def ask(question: str) -> bool:

@@ -20,7 +20,7 @@ from aiohttp import WSCloseCode, WSMsgType, hdrs, web
 from aiohttp.typedefs import Handler
 
 import styles
-from app.commandline.interrupts import TERMINATION_SIGNALS
+from app.commandline.interrupts import handle_termination_signals
 from app.files import FileError
 from app.plaintext import print_error
 from app.program import EXIT_SIGNAL_BASE
@@ -214,8 +214,7 @@ def serve(server: Server, announce: Callable[[Site], None]) -> int:
 
     async def run() -> int:
         signals: asyncio.Queue[int] = asyncio.Queue()
-        for number in TERMINATION_SIGNALS:
-            asyncio.get_running_loop().add_signal_handler(number, signals.put_nowait, number)
+        handle_termination_signals(signals.put_nowait)
         async with server.listening():
             announce(server.site)
             return EXIT_SIGNAL_BASE + await signals.get()

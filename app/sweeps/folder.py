@@ -6,6 +6,7 @@ from __future__ import annotations
 import csv
 import io
 import os
+import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from importlib import import_module
@@ -23,6 +24,7 @@ from app.sweeps.spec import SPEC_FILE, SweepSpec, read_spec
 from app.sweeps.trial import Row
 from engine.base.install import missing_package
 
+WINDOWS_LOCK_OFFSET = 1 << 40  # far beyond the rows, because Windows lets no other process read a locked byte
 RESULTS_FILE = "results.jsonl"
 TABLE_FILE = "results.csv"
 PARQUET_FILE = "results.parquet"
@@ -189,14 +191,19 @@ def _decode(line: bytes) -> Row | None:
 def _lock(file: BinaryIO) -> None:
     """Raise FileError if another process writes to the file: every run would be stored twice."""
     try:
-        import fcntl
-    except ImportError:  # Windows
-        return
-    try:
-        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        if sys.platform == "win32":
+            import msvcrt
+
+            file.seek(WINDOWS_LOCK_OFFSET)
+            msvcrt.locking(file.fileno(), msvcrt.LK_NBLCK, 1)
+            file.seek(0, os.SEEK_END)
+        else:
+            import fcntl
+
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError as error:
         file.close()
-        if isinstance(error, BlockingIOError):
+        if isinstance(error, PermissionError if sys.platform == "win32" else BlockingIOError):
             raise FileError(
                 f"{file.name} is being written by another sweep; wait for it to finish, or stop it"
             ) from None

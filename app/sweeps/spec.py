@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from app.files import FileError, shell_quote
 from app.plaintext import to_json
+from app.platforms import portable_path
 from app.program import PROGRAM
 from engine.sweep.ranges import format_value
 from scenarios.inputs.text import MEGABYTE, FileType, read_text
@@ -48,9 +49,9 @@ class SweepSpec(Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=T
 
     def as_toml(self) -> str:
         """Return the text of the file."""
-        values = {"version": self.version, **msgspec.to_builtins(self)}
+        values = {"version": self.version, **msgspec.to_builtins(self), "scenario": portable_path(self.scenario)}
         params = values.pop("params", {})
-        inputs = values.pop("inputs", {})
+        inputs = {portable_path(path): digest for path, digest in values.pop("inputs", {}).items()}
         lines = [HEADER, *[f"{name} = {to_json(value)}" for name, value in values.items()]]
         lines += ["", "[params]", *[f"{name} = {to_json(value)}" for name, value in params.items()]]
         if inputs:

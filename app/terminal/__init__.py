@@ -1,1 +1,1 @@
-"""Terminal input and output: the driver, the key queue, ASCII fallbacks and the clipboard."""
+"""Terminal input and output: the drivers, the parser, the key queue, ASCII fallbacks and the clipboard."""

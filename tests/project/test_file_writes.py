@@ -24,6 +24,7 @@ EXCEPTIONS = {
     ("app/sweeps/folder.py", "open"): "only appends rows",
     ("app/sweeps/remote.py", "fdopen"): "standard output",
     ("app/real_programs/watch/attach/sockets.py", "unlink"): "a dead relay's socket",
+    ("app/real_programs/watch/attach/sockets.py", "open"): "a new file with a relay's address, on Windows",
     ("app/export/chart_output.py", "save"): "into an open file",
 }
 """The other calls that change files, by module and function, and why each is safe."""

@@ -10,8 +10,11 @@ from pathlib import Path
 import pytest
 import textual
 
+from app.platforms import IS_WINDOWS
 from tests.support.paths import ROOT
 
+DRIVER = "textual.drivers.windows_driver:WindowsDriver" if IS_WINDOWS else "textual.drivers.linux_driver:LinuxDriver"
+OTHER_SYSTEMS_DRIVER = "app/terminal/posix_driver.py" if IS_WINDOWS else "app/terminal/windows_driver.py"
 PRIVATE_NAMES = {
     "app/textual_internals.py": {
         "textual.app:App": [
@@ -50,7 +53,7 @@ PRIVATE_NAMES = {
     "app/serve/process.py": {
         "textual_serve.app_service:AppService": ["_open_app_process", "_process", "_stdin", "_task"],
     },
-    "app/terminal/driver.py": {
+    "app/terminal/parser.py": {
         "textual._xterm_parser:XTermParser": [
             "_awaiting",
             "_gen",
@@ -58,22 +61,23 @@ PRIVATE_NAMES = {
             "_timeout_time",
             "_tokens",
         ],
-        "textual.app:App": ["_exit"],
+    },
+    "app/terminal/driver.py": {
         "textual.drivers._writer_thread:WriterThread": ["_queue"],
+        DRIVER: ["_app", "_disable_mouse_support", "_enable_mouse_support", "_mouse", "_writer_thread"],
+        "textual.events:MouseEvent": ["_x", "_y"],
+    },
+    "app/terminal/posix_driver.py": {
+        "textual.app:App": ["_exit"],
         "textual.drivers.linux_driver:LinuxDriver": [
             "_app",
             "_debug",
-            "_disable_mouse_support",
-            "_enable_mouse_support",
             "_file",
             "_loop",
-            "_mouse",
             "_query_in_band_window_resize",
             "_sigcont_application",
             "_sigtstp_application",
-            "_writer_thread",
         ],
-        "textual.events:MouseEvent": ["_x", "_y"],
     },
     "widgets/kit/drawing.py": {"textual.dom:DOMNode": ["_attach", "_component_styles"]},
     "widgets/kit/strips.py": {
@@ -128,7 +132,7 @@ def private_uses(path):
     return uses
 
 
-@pytest.mark.parametrize("file", PRIVATE_NAMES)
+@pytest.mark.parametrize("file", sorted(PRIVATE_NAMES.keys() - {OTHER_SYSTEMS_DRIVER}))
 def test_textual_has_each_private_name(file):
     missing = []
     for location, names in PRIVATE_NAMES[file].items():
@@ -147,7 +151,7 @@ def test_no_other_private_name_is_used():
         if path.stem == "__main__" or not re.search(r"textual|widgets|screens", path.read_text(encoding="utf-8")):
             continue
         file = path.relative_to(ROOT).as_posix()
-        uses = private_uses(path)
+        uses = set() if file == OTHER_SYSTEMS_DRIVER else private_uses(path)
         if file in PRIVATE_NAMES:  # a private module that disappears fails at import
             listed = {name for names in PRIVATE_NAMES[file].values() for name in names}
             uses = {name for name in uses - listed if not name.startswith("textual.")}

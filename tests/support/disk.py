@@ -2,7 +2,6 @@
 
 import errno
 import os
-import resource
 from contextlib import contextmanager
 from io import FileIO
 from itertools import count
@@ -71,6 +70,8 @@ def failing_disks(interruption=None):
 @contextmanager
 def file_size_limit(size):
     """Make the kernel refuse writes beyond `size` bytes, as `ulimit -f` does. The block must not print."""
+    import resource  # POSIX only
+
     before = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (size, before[1]))
     try:

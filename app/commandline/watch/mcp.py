@@ -16,9 +16,10 @@ from app.commandline.real_time import raise_run_error
 from app.commandline.types import UserPath
 from app.commandline.watch.options import WatchOptions, body_limit_option, launch_watch, record_option, seed_option
 from app.commandline.watch.proxy_options import proxy_params, reply_timeout_option
+from app.platforms import quote_word
 
 if TYPE_CHECKING:
-    from socket import socket
+    from app.real_programs.watch.attach.sockets import Listener
 
 SCENARIO = "watch-mcp"
 
@@ -42,9 +43,8 @@ def mcp(server: tuple[str, ...], socket_path: str | None, reply_timeout: str, bo
     Exit status: that of the server, 0 after a signal, 2 for invalid input.
     """
     import asyncio
-    import shlex
 
-    from app.real_programs.realtime.processes import ProgramError, check_program
+    from app.real_programs.realtime.processes import ProgramError, check_executable
     from app.real_programs.watch.attach.publisher import Publisher
     from app.real_programs.watch.proxy.gateway import Gateway
     from app.real_programs.watch.proxy.relay import Relay
@@ -59,10 +59,10 @@ def mcp(server: tuple[str, ...], socket_path: str | None, reply_timeout: str, bo
     redactor = Redactor(os.environ)
     shown = redactor.arguments(server)
     try:
-        check_program(server)
+        check_executable(server)
     except ProgramError as error:  # the whole command line may have been given as one word
         raise ProgramError(redactor.text(str(error))) from None
-    params = proxy_params(shlex.join(shown), reply_timeout)
+    params = proxy_params(" ".join(map(quote_word, shown)), reply_timeout)
     gateway = Gateway(redactor, body_limit=body_limit)
     with _listening(socket_path, shown) as listener:
         run = launch_watch(SCENARIO, params, gateway, options, server, partial(check_faults, is_http=False))
@@ -82,7 +82,7 @@ def _carries_messages(file: str) -> bool:
 
 
 @contextmanager
-def _listening(socket_path: str | None, redacted_server: Sequence[str]) -> Iterator[socket | None]:
+def _listening(socket_path: str | None, redacted_server: Sequence[str]) -> Iterator[Listener | None]:
     """Yield the socket for `watch attach`, or None if the default one is not available, and then remove it."""
     from app.real_programs.watch.attach.sockets import AttachError, default_socket, listen
 
@@ -98,6 +98,7 @@ def _listening(socket_path: str | None, redacted_server: Sequence[str]) -> Itera
             yield listener
         finally:
             listener.close()
-            path.unlink(missing_ok=True)
+            with suppress(OSError):  # On Windows, a screen may be reading it.
+                path.unlink()
         return
     yield None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
-from app.commandline.interrupts import TERMINATION_SIGNALS
+from app.commandline.interrupts import handle_termination_signals
 from app.real_programs.realtime.run import RealTimeRun
 
 
@@ -17,8 +17,7 @@ def serve_headless(run: RealTimeRun) -> int:
         run.finish()
 
     async def serve() -> None:
-        for number in TERMINATION_SIGNALS:
-            asyncio.get_running_loop().add_signal_handler(number, end_by_signal, int(number))
+        handle_termination_signals(end_by_signal)
         await run.serve()
 
     asyncio.run(serve())

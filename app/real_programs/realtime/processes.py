@@ -16,6 +16,7 @@ from functools import partial
 from pathlib import Path
 from typing import IO, Protocol
 
+from app.platforms import IS_WINDOWS, portable_path, require_posix
 from app.real_programs.realtime import guardian
 from app.real_programs.realtime.fake_clock import FakeClock
 from engine.base.errors import SwarmscopeError
@@ -46,18 +47,24 @@ class ProgramListener(Protocol):
 
 
 def check_program(command: Sequence[str]) -> None:
+    """Raise SwarmscopeError unless a `Supervisor` can run `command`. Windows cannot stop and continue a process."""
+    require_posix("running real programs")
+    check_executable(command)
+
+
+def check_executable(command: Sequence[str]) -> None:
     """Raise ProgramError unless `command` starts with an executable file."""
-    if os.name != "posix":
-        raise ProgramError("running real programs needs Linux or macOS; on Windows, use WSL")
     program = command[0]
     if shutil.which(program):
         return
     if os.path.isdir(program):  # noqa: PTH112 - unlike Path.is_dir, it accepts any text
         reason = "it is a directory; name the executable file"
     elif not os.path.lexists(program):
-        reason = "there is no such file" if "/" in program else "it is not on the PATH"
+        reason = "there is no such file" if "/" in portable_path(program) else "it is not on the PATH"
         is_command_line = " " in program
         reason += "; write the program and its arguments as separate words" if is_command_line else "; check the name"
+    elif IS_WINDOWS:
+        reason = "it is not executable; put its interpreter first, such as python"
     elif os.access(program, os.X_OK):
         reason = f"it is not on the PATH; write ./{program}"
     else:

@@ -86,7 +86,12 @@ class RealTimeRun:
     """
 
     def __init__(
-        self, sim: Simulation, source: Source, clock: Callable[[], float] = time.monotonic, *, is_headless: bool = False
+        self,
+        sim: Simulation,
+        source: Source,
+        clock: Callable[[], float] = time.perf_counter,
+        *,
+        is_headless: bool = False,
     ) -> None:
         self.sim = sim
         self.source = source

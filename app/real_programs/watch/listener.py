@@ -5,13 +5,13 @@ from __future__ import annotations
 import asyncio
 import ipaddress
 import logging
-import os
 from collections.abc import Awaitable, Callable, Collection
 from functools import lru_cache
 from urllib.parse import urlsplit
 
 from aiohttp import web
 
+from app.platforms import describe_socket_error
 from engine.base.errors import SwarmscopeError
 
 LOOPBACK = "127.0.0.1"
@@ -61,7 +61,7 @@ class Listener:
         try:
             await web.TCPSite(self._runner, self.host, self.port).start()
         except OSError as error:
-            reason = os.strerror(error.errno) if error.errno and error.errno > 0 else error.strerror
+            reason = describe_socket_error(error)
             raise SwarmscopeError(f"cannot listen on {self.url}: {reason}; choose another --port or --host") from None
         self.port = self._runner.addresses[0][1]
 

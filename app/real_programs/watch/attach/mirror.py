@@ -16,7 +16,7 @@ from app.real_programs.watch.attach.protocol import Answer, AttachRequest, Hello
 from app.real_programs.watch.attach.sockets import AttachError, connect
 from app.real_programs.watch.limits import MAX_BODIES_CHARS
 from app.real_programs.watch.proxy.framing import LINE_END, Splitter
-from app.real_programs.watch.proxy.pipes import READ_BYTES, PipeReader
+from app.real_programs.watch.proxy.pipes import READ_BYTES
 from app.version import __version__
 from engine.base.errors import CommandError
 from engine.commands.grammar import parse_script
@@ -83,10 +83,19 @@ class Mirror(Source):
 
     async def _follow(self) -> None:
         try:
-            await PipeReader(self._connection.fileno(), self._apply_chunk).read_to_end()
+            self._connection.setblocking(False)
+            while chunk := await self._receive():
+                self._apply_chunk(chunk)
+                await asyncio.sleep(0)  # `sock_recv` does not yield while there is data
         except Exception as error:
             self._run.end(error)
         self._run.end()
+
+    async def _receive(self) -> bytes:
+        try:
+            return await asyncio.get_running_loop().sock_recv(self._connection, READ_BYTES)
+        except OSError:  # the relay was killed
+            return b""
 
     def _apply_chunk(self, chunk: bytes) -> None:
         for frame in self._splitter.feed(chunk):

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import socket
 from collections.abc import Mapping
 from contextlib import suppress
+from hmac import compare_digest
 from typing import Any
 
 import msgspec
@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from app.real_programs.realtime.run import RealTimeRun
 from app.real_programs.watch.attach.protocol import Answer, AttachRequest, Hello, Update, encode
+from app.real_programs.watch.attach.sockets import Listener
 from app.version import __version__
 from engine.base.duration import parse_duration
 from engine.base.errors import CommandError
@@ -28,7 +29,7 @@ FAREWELL_TIMEOUT_S = 1.0  # for screens to take the last updates
 class Publisher:
     """Serves `run` on the socket `listener`, if there is one. A slow screen falls behind, and never delays traffic."""
 
-    def __init__(self, run: RealTimeRun, params: Mapping[str, Any], listener: socket.socket | None) -> None:
+    def __init__(self, run: RealTimeRun, params: Mapping[str, Any], listener: Listener | None) -> None:
         self._run = run
         self._params = dict(params)
         self._listener = listener
@@ -38,7 +39,7 @@ class Publisher:
 
     async def open(self) -> None:
         if self._listener is not None:
-            self._server = await asyncio.start_unix_server(self._accept, sock=self._listener)
+            self._server = await asyncio.start_server(self._accept, sock=self._listener.socket)
 
     async def close(self) -> None:
         """Send the last updates of the run, which has ended."""
@@ -58,6 +59,8 @@ class Publisher:
     async def _serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
             with suppress(OSError, ValueError, msgspec.DecodeError):  # the screen has left, or was only a probe
+                if not await self._is_admitted(reader):
+                    return
                 request = msgspec.json.decode(await reader.readline(), type=AttachRequest)
                 if request.command:
                     writer.write(encode(self._apply(request.command)))
@@ -67,6 +70,14 @@ class Publisher:
                 await writer.wait_closed()
         finally:
             writer.close()
+
+    async def _is_admitted(self, reader: asyncio.StreamReader) -> bool:
+        """Return whether the connection starts with the listener's token, which may be empty."""
+        assert self._listener is not None
+        try:
+            return compare_digest(await reader.readexactly(len(self._listener.token)), self._listener.token)
+        except asyncio.IncompleteReadError:
+            return False
 
     def _apply(self, text: str) -> Answer:
         try:

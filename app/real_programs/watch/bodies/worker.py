@@ -11,6 +11,7 @@ import json
 import os
 import pickle
 import struct
+import subprocess
 import sys
 from contextlib import suppress
 from pathlib import Path
@@ -96,6 +97,7 @@ async def _start() -> asyncio.subprocess.Process:
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.DEVNULL,  # a traceback could quote a body
         start_new_session=True,  # Ctrl+C must not end it before the last bodies are recorded
+        creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),  # the same on Windows
     )
 
 

@@ -4,26 +4,45 @@ from __future__ import annotations
 
 import asyncio
 import os
-import signal
-from collections.abc import Awaitable, Sequence
-from contextlib import suppress
+from collections.abc import Awaitable, Iterator, Sequence
+from contextlib import contextmanager
 from typing import IO, Any
 
-from app.commandline.interrupts import TERMINATION_SIGNALS
+from app.commandline.interrupts import handle_termination_signals
 from app.plaintext import print_error
+from app.platforms import IS_WINDOWS
 from app.program import EXIT_SIGNAL_BASE
-from app.real_programs.realtime.processes import ProgramError, describe_exit, start_guardian
+from app.real_programs.realtime.processes import describe_exit
 from app.real_programs.realtime.run import RealTimeRun
 from app.real_programs.watch.attach.publisher import Publisher
 from app.real_programs.watch.proxy.framing import LINE_END, Splitter, StreamFrame
 from app.real_programs.watch.proxy.gateway import Gateway
 from app.real_programs.watch.proxy.pipes import PipeReader, PipeWriter
+from app.real_programs.watch.proxy.server import Server
+from app.real_programs.watch.proxy.threaded_pipes import ThreadedPipeReader, ThreadedPipeWriter
 from scenarios.real_programs.proxy.failures import Failure
 from scenarios.real_programs.proxy.messages import Side
 
 STDIN, STDOUT = 0, 1
 EXIT_TIMEOUT_S = 30.0  # for the server to exit after its input has ended, and for delayed messages
 TERMINATE_TIMEOUT_S = 2.0  # between SIGTERM and SIGKILL
+
+_Reader = ThreadedPipeReader if IS_WINDOWS else PipeReader
+_Writer = ThreadedPipeWriter if IS_WINDOWS else PipeWriter
+
+
+@contextmanager
+def _non_blocking_output() -> Iterator[None]:
+    """Make standard output non-blocking, unless it is a terminal, which is shared with other programs."""
+    if IS_WINDOWS:  # where a thread writes it
+        yield
+        return
+    was_blocking = os.get_blocking(STDOUT)
+    os.set_blocking(STDOUT, os.isatty(STDOUT))
+    try:
+        yield
+    finally:
+        os.set_blocking(STDOUT, was_blocking)
 
 
 class Relay:
@@ -38,28 +57,23 @@ class Relay:
         self._gateway = gateway
         self._publisher = publisher
         self._writers: dict[Side, PipeWriter] = {}  # by receiver
-        self._group = 0  # the server's process group, while it runs
         self._status = 0
-        self._error: ProgramError | None = None
         self._signal = 0
         self._is_stopping = asyncio.Event()
 
     async def serve(self) -> int:
         """Relay until the server exits or a signal arrives. Return the exit status. Raise SwarmscopeError."""
-        for number in TERMINATION_SIGNALS:
-            asyncio.get_running_loop().add_signal_handler(number, self._stop, int(number))
+        handle_termination_signals(self._stop)
         await self._gateway.open(self._run)
         serving = asyncio.create_task(self._serve_run())
-        was_blocking = os.get_blocking(STDOUT)
         try:
             await self._publisher.open()
-            os.set_blocking(STDOUT, os.isatty(STDOUT))  # a terminal is shared with other programs
-            await self._relay()
+            with _non_blocking_output():
+                await self._relay()
         except Exception as error:
             self._run.end(error)
             raise
         finally:
-            os.set_blocking(STDOUT, was_blocking)
             self._is_stopping.set()
             self._run.finish()
             await serving
@@ -79,33 +93,29 @@ class Relay:
         self._run.finish()  # at once, because the host may follow with SIGKILL
 
     async def _relay(self) -> None:
-        guardian, channel = start_guardian(self._command, stderr=None)
-        assert guardian.stdin and guardian.stdout
-        os.set_blocking(guardian.stdin.fileno(), False)
-        self._writers = {"client": PipeWriter(STDOUT), "server": PipeWriter(guardian.stdin.fileno())}
-        reports = asyncio.create_task(self._read_reports(channel.fileno()))
-        requests = asyncio.create_task(self._pass_input(guardian.stdin))
-        replies = asyncio.create_task(self._pass_lines("server", guardian.stdout.fileno()))
+        server = Server(self._command)
+        self._writers = {"client": _Writer(STDOUT), "server": _Writer(server.input.fileno())}
+        exit_status = asyncio.create_task(server.wait())
+        requests = asyncio.create_task(self._pass_input(server.input))
+        replies = asyncio.create_task(self._pass_lines("server", server.output.fileno()))
         try:
-            await self._wait(asyncio.shield(reports), asyncio.shield(requests))
-            if self._error:
-                raise self._error
-            if reports.done():
+            await self._wait(asyncio.wait([exit_status, requests], return_when=asyncio.FIRST_COMPLETED))
+            has_exited = exit_status.done()
+            if not has_exited:
+                server.terminate()
+                await asyncio.wait([exit_status], timeout=TERMINATE_TIMEOUT_S)
+            if exit_status.done():
+                self._status = exit_status.result()
+            if has_exited:
                 await self._wait(self._pass_last_replies(replies), timeout=EXIT_TIMEOUT_S)
                 self._gateway.report_end(f"before the server {describe_exit(self._status)}")
-            elif self._group:
-                with suppress(ProcessLookupError, PermissionError):
-                    os.killpg(self._group, signal.SIGTERM)
-                await asyncio.wait([reports], timeout=TERMINATE_TIMEOUT_S)
         finally:
-            for task in (reports, requests, replies):
+            for task in (exit_status, requests, replies):
                 task.cancel()
-            await asyncio.wait([reports, requests, replies])
+            await asyncio.wait([exit_status, requests, replies])
             for writer in self._writers.values():
                 writer.stop()
-            for stream in (channel, guardian.stdin, guardian.stdout):  # the guardian kills what is left
-                stream.close()
-            guardian.wait()
+            server.close()
         for task in (requests, replies):
             if not task.cancelled():
                 task.result()
@@ -116,23 +126,6 @@ class Relay:
         await asyncio.wait(futures, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
         for future in futures:
             future.cancel()
-
-    async def _read_reports(self, channel: int) -> None:
-        """Read the guardian's reports until it exits."""
-        splitter = Splitter(LINE_END)
-
-        def handle_chunk(chunk: bytes) -> None:
-            for frame in splitter.feed(chunk):
-                kind, _, value = frame.data.decode().strip().partition(" ")
-                if kind == "pid":
-                    self._group = int(value)
-                elif kind == "exit":
-                    self._group, self._status = 0, int(value)
-                else:
-                    hint = "if it is a script, check its #! line"
-                    self._error = ProgramError(f"cannot start {self._command[0]}: {value}; {hint}")
-
-        await PipeReader(channel, handle_chunk).read_to_end()
 
     async def _pass_input(self, server_input: IO[bytes]) -> None:
         """Pass on the host's lines. Then close the server's input, and give it time to exit."""
@@ -158,7 +151,7 @@ class Relay:
             for frame in splitter.feed(chunk):
                 self._pass_line(sender, frame, writer)
 
-        await PipeReader(descriptor, pass_chunk, writer).read_to_end()
+        await _Reader(descriptor, pass_chunk, writer).read_to_end()
         for frame in splitter.finish():
             self._pass_line(sender, frame, writer)
 

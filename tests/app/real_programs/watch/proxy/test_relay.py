@@ -5,6 +5,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+from contextlib import closing
 from pathlib import Path
 
 import psutil
@@ -152,7 +153,7 @@ def test_attach_chooses_among_the_running_relays(folder):
         sockets.find_relay("")
     paths = [sockets.default_socket(["python3", f"./{name}.py"]) for name in ("shop", "files", "killed")]
     sockets.listen(paths[2]).close()
-    with sockets.listen(paths[0]), sockets.listen(paths[1]):
+    with closing(sockets.listen(paths[0])), closing(sockets.listen(paths[1])):
         assert sockets.find_relay("sh") == paths[0]
         with pytest.raises(sockets.AttachError, match=r"name one of files-\d+, shop-\d+$"):
             sockets.find_relay("")

@@ -12,8 +12,8 @@ from textual._ansi_sequences import ANSI_SEQUENCES_KEYS
 from textual._xterm_parser import XTermParser
 from textual.message import Message
 
-from app.terminal import driver as terminal
-from app.terminal.driver import TolerantParser
+from app.terminal import parser as terminal
+from app.terminal.parser import TolerantParser
 
 
 class Time:

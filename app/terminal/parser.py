@@ -1,0 +1,174 @@
+"""A parser of terminal input that tolerates any input.
+
+Textual's parser raises on some sequences, reads unknown ones as keys (so a terminal's reply would type letters), and
+waits forever for the end of a paste. This module splits the input into characters, control sequences and pastes as
+ECMA-48 and xterm define them. Only complete sequences reach Textual's parser, one at a time, and those that it cannot
+parse are dropped.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from textual import constants, events
+from textual._time import get_time
+from textual._xterm_parser import BRACKETED_PASTE_END, BRACKETED_PASTE_START, XTermParser
+from textual.message import Message
+from textual.messages import InBandWindowResize
+
+ESC = "\x1b"
+STRINGS = frozenset("]P_^X")
+"""The characters after ESC that start a control string: OSC, DCS, APC, PM and SOS. It ends with BEL or ST."""
+MAX_SEQUENCE_LENGTH = 64  # characters of a control sequence
+PASTE_TIMEOUT_S = 1.0  # an unterminated paste ends after this long without input
+UNKNOWN = "\ufffd"  # replaces bytes that are not UTF-8
+
+_KITTY = re.compile(r"\x1b\[(\d+)(?::[\d:]*)?(?:;(\d*)(?::(\d*))?)?(;[\d:]*)?([u~ABCDEFHPQRS])")
+_RELEASE = "3"  # the event type of a key release
+
+
+class TolerantParser(XTermParser):
+    """Textual's parser behind a lexer that passes on only complete sequences."""
+
+    def __init__(self, debug: bool = False) -> None:
+        super().__init__(debug)
+        self._partial = ""  # an incomplete sequence
+        self._pasted: list[str] | None = None  # the text of a paste in progress
+        self._in_string = False
+        self._last_input = get_time()
+
+    def feed(self, data: str) -> Iterable[Message]:
+        """Parse `data` and yield its messages. Empty data marks the end of the input."""
+        if not data:
+            yield from super().feed(data)
+            return
+        self._last_input = get_time()
+        for character in data:
+            yield from self._consume_character(character)
+
+    def tick(self) -> Iterable[Message]:
+        """Yield the messages that a timeout completes: the escape key, an alt key or an unterminated paste."""
+        quiet = get_time() - self._last_input
+        if self._pasted is not None:
+            if quiet >= PASTE_TIMEOUT_S:
+                yield from self._end_paste()
+            return
+        if quiet >= constants.ESCAPE_DELAY:
+            held, self._partial, self._in_string = self._partial, "", False
+            if len(held) <= 2:  # the escape key, or a key with alt
+                yield from self._escape_or_alt_key(held)
+
+    def _consume_character(self, character: str) -> Iterator[Message]:
+        if self._pasted is not None:
+            self._pasted.append(character)
+            if character == BRACKETED_PASTE_END[-1] and "".join(self._pasted[-6:]) == BRACKETED_PASTE_END:
+                del self._pasted[-6:]
+                yield from self._end_paste()
+        elif self._in_string:
+            self._partial = character if character == ESC else self._partial + character
+            if character == "\x07" or self._partial == ESC + "\\":
+                self._partial, self._in_string = "", False
+            elif len(self._partial) > 1:
+                self._partial = ""
+        elif self._partial:
+            yield from self._continue_sequence(character)
+        elif character == ESC:
+            self._partial = ESC
+        elif character != UNKNOWN:
+            yield from self._forward_to_parser(character)
+
+    def _continue_sequence(self, character: str) -> Iterator[Message]:
+        """Handle the next `character` of an escape sequence."""
+        held = self._partial
+        if character == ESC:  # a new sequence starts
+            self._partial = ESC
+            if len(held) == 1:
+                yield from self._escape_or_alt_key(held)
+            return
+        self._partial = held = held + character
+        if len(held) == 2:
+            if character in "[O" or character in STRINGS:
+                return
+            self._partial = ""
+            yield from self._escape_or_alt_key(held)
+        elif held[1] in STRINGS:
+            self._in_string = True
+            self._partial = ""
+            yield from self._consume_character(character)
+        elif _is_complete(held):
+            self._partial = ""
+            yield from self._handle_sequence(held)
+        elif character < " " or character == "\x7f":  # a key interrupts the sequence
+            self._partial = ""
+            yield from self._consume_character(character)
+        elif len(held) > MAX_SEQUENCE_LENGTH:  # too long: drop the rest of it
+            self._partial = held[:MAX_SEQUENCE_LENGTH]
+
+    def _handle_sequence(self, sequence: str) -> Iterator[Message]:
+        """Handle a complete control `sequence`."""
+        if len(sequence) > MAX_SEQUENCE_LENGTH or not sequence.isascii():
+            return
+        if sequence == BRACKETED_PASTE_START:
+            self._pasted = []
+            return
+        key = _KITTY.fullmatch(sequence)
+        if key is not None:
+            code, modifiers, kind, text, end = key.groups(default="")
+            if kind == _RELEASE:
+                return
+            # Textual understands neither alternate key codes nor the press and repeat event types.
+            plain = f"{ESC}[{code}{';' if modifiers or text else ''}{modifiers}{text}{end}"
+            sequence = plain if ":" in sequence else sequence
+        yield from self._forward_to_parser(sequence)
+
+    def _escape_or_alt_key(self, held: str) -> Iterator[Message]:
+        """Yield the escape key, or a key pressed with alt."""
+        if held == ESC:
+            yield events.Key("escape", ESC)
+        elif held:
+            known = list(self._sequence_to_key_events(held))
+            yield from known or self._sequence_to_key_events(held[1:], alt=True)
+
+    def _forward_to_parser(self, text: str) -> Iterator[Message]:
+        """Pass a character or a complete sequence to Textual's parser. Drop it if the parser fails."""
+        try:
+            for character in text:
+                yield from filter(_is_acceptable, super().feed(character))
+        except Exception:
+            self._reset()
+        if self._awaiting.timeout is not None:  # the parser expects more although the sequence is complete
+            self._reset()
+
+    def _end_paste(self) -> Iterator[Message]:
+        text = "".join(self._pasted or ()).replace("\x00", "")
+        self._pasted = None
+        if text:
+            yield events.Paste(text)
+
+    def _reset(self) -> None:
+        self._tokens.clear()
+        self._timeout_time = None
+        self._gen = self.parse(self._tokens.append)
+        self._awaiting = next(self._gen)
+
+
+def _is_complete(sequence: str) -> bool:
+    """Return whether a `sequence` that starts with ESC and `[` or `O` is complete."""
+    last = sequence[-1]
+    if sequence[1] == "O":
+        return not last.isdigit()
+    if sequence.startswith(f"{ESC}[M"):  # an X10 mouse report: any three more characters
+        return len(sequence) == 6
+    if sequence == f"{ESC}[[":  # a Linux console function key: one more character
+        return False
+    return ("@" <= last <= "~" and len(sequence) > 2) or (last == "$" and sequence[2:-1].isdigit())
+
+
+def _is_acceptable(message: Message) -> bool:
+    """Return whether `message` may reach the application. Sizes come from the operating system, never from input."""
+    if isinstance(message, (events.Resize, InBandWindowResize)):
+        return False
+    if isinstance(message, events.Key):
+        return all(not 0xD800 <= ord(c) < 0xE000 for c in f"{message.character or ''}{message.key}")
+    return True
