@@ -17,8 +17,8 @@ from app.platforms import IS_WINDOWS
 from scenarios.registry import names
 from tests.support.examples import COMMIT, RELAY
 from tests.support.fidelity import pytest_terminal_summary  # noqa: F401 - prints the table of what was published
+from tests.support.platforms import split_command
 from tests.support.selection import is_for_scenario, is_in_sample, one_case_per_function
-from tests.support.shell import split_command
 
 pytest.register_assert_rewrite("tests.app", "tests.scenarios", "tests.support.cli", "tests.support.live_screen")
 
@@ -60,6 +60,11 @@ def pytest_configure(config: pytest.Config) -> None:
     if name is not None and name not in names():
         cause = f"there is no scenario {name!r}" if name else "no scenario was named"
         raise pytest.UsageError(f"{cause}; use make test-scenario NAME=raft with one of: {', '.join(names())}")
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    if not any(map(item.get_closest_marker, ("integration", "slow", "fidelity", "terminal"))):
+        item.add_marker("quick")
 
 
 @pytest.hookimpl(trylast=True)  # after -m and -k

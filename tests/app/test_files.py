@@ -10,6 +10,7 @@ import pytest
 
 from app import draft
 from app.files import FileError, NameTakenError, OutputFile, open_output, remove_unfinished, replace_file
+from app.platforms import IS_WINDOWS
 from tests.support.disk import contents, failing_disks, file_size_limit
 from tests.support.paths import ROOT
 
@@ -63,6 +64,7 @@ def test_a_name_that_is_taken_during_the_write_is_not_overwritten(folder):
     assert contents(folder) == {"out.txt": b"theirs\n"}
 
 
+@pytest.mark.posix
 def test_a_symbolic_link_and_the_permissions_of_its_target_stay(old):
     old.chmod(0o640)
     link = old.with_name("link")
@@ -71,7 +73,8 @@ def test_a_symbolic_link_and_the_permissions_of_its_target_stay(old):
     assert (link.is_symlink(), old.read_bytes(), old.stat().st_mode & 0o777) == (True, b"new\n", 0o640)
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file away")
+@pytest.mark.skipif(not IS_WINDOWS and os.geteuid() != 0, reason="only root can give a file away")
+@pytest.mark.posix
 def test_the_owner_stays(old):
     os.chown(old, 1234, 5678)
     write(old, force=True)
@@ -83,6 +86,7 @@ def test_a_new_file_has_the_usual_permissions(old):
     assert old.with_name("new.txt").stat().st_mode == old.stat().st_mode
 
 
+@pytest.mark.posix
 def test_a_dangling_link_needs_force(folder):
     (folder / "link").symlink_to("missing")
     with pytest.raises(NameTakenError):
@@ -103,13 +107,14 @@ def test_the_longest_file_name_can_be_replaced(folder):
     [
         (".", "it is a folder"),
         ("missing/out", "No such file"),
-        ("x" * 300, "name too long"),
-        ("loop", "symbolic links"),
+        pytest.param("x" * 300, "name too long", marks=pytest.mark.posix),
+        pytest.param("loop", "symbolic links", marks=pytest.mark.posix),
     ],
     ids=["folder", "missing folder", "long name", "loop"],
 )
 def test_an_unusable_name_is_refused_before_the_work_starts(tmp_path, name, cause):
-    (tmp_path / "loop").symlink_to("loop")
+    if name == "loop":
+        (tmp_path / "loop").symlink_to("loop")
     with pytest.raises(FileError, match=cause):
         OutputFile(tmp_path / name, force=True)
 
@@ -123,6 +128,7 @@ def test_a_read_only_file_is_not_replaced(tmp_path, monkeypatch, name, cause):
     assert contents(tmp_path) == {"out.txt": b"old\n"}
 
 
+@pytest.mark.posix
 def test_a_named_pipe_is_written_and_not_replaced(tmp_path):
     pipe = tmp_path / "pipe"
     os.mkfifo(pipe)
@@ -135,6 +141,7 @@ def test_a_named_pipe_is_written_and_not_replaced(tmp_path):
 
 
 @pytest.mark.parametrize("force", [False, True])
+@pytest.mark.posix
 def test_a_file_that_the_shell_has_opened_is_appended_to(tmp_path, force):
     log = tmp_path / "log"
     log.write_bytes(b"old\n")
@@ -173,6 +180,7 @@ def test_a_discarded_file_leaves_nothing(old, name):
 
 
 @pytest.mark.parametrize("name", ["out.txt", "other.txt"])
+@pytest.mark.posix
 def test_a_file_that_another_process_has_put_in_place_is_not_discarded(old, name):
     file = published(old.with_name(name))
     replace_file(old.with_name(name), b"theirs\n")
@@ -197,6 +205,7 @@ def test_no_failure_while_publishing_loses_the_old_file(old, interruption):
 
 
 @pytest.mark.parametrize("tail", [b"", b"short\n", b"same length\n", b"a much longer tail than before\n"])
+@pytest.mark.posix
 def test_a_failed_update_leaves_the_previous_content_whatever_the_size_limit(tmp_path, tail):
     before, after = b"first\nthe old tail, cut\n", b"first\nnext\n" + tail
     needed = max(len(before), len(after))
@@ -229,6 +238,7 @@ os.kill(os.getpid(), signal.SIGKILL)
 
 @pytest.mark.integration
 @pytest.mark.parametrize("kind", ["unnamed", "named"])
+@pytest.mark.posix
 def test_a_killed_process_leaves_the_old_file(tmp_path, kind):
     path = tmp_path / "out[1].txt"
     path.write_bytes(b"old\n")

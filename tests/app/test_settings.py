@@ -18,8 +18,10 @@ from app.screens.menu.screen import MenuScreen
 from app.settings import EXAMPLE, Settings, read_settings, save_theme, settings_file, trusted_folders
 from tests.support.app import Clock, choosing, live, opened, playing, press, settle, shown, toasts
 from tests.support.paths import ROOT
+from tests.support.platforms import DRIVE
 
 Write = Callable[[str, str], str]
+A, B = f"{DRIVE}/a", f"{DRIVE}/b"
 NOT_A_KEY = "is not a key; use a name such as x, F, ctrl+x, f5 or space"
 
 
@@ -111,12 +113,12 @@ def test_keys_may_be_written_as_they_are_typed(write: Write, text: str, key: str
     ],
 )
 def test_only_the_invalid_line_is_ignored(write: Write, section: str, line: str, warning: str) -> None:
-    lines = ["[keys]", "crash = 'f7'", "restart = 'f8'", "[look]", "signs = 'plain'", "[trust]", "folders = ['/a']"]
+    lines = ["[keys]", "crash = 'f7'", "restart = 'f8'", "[look]", "signs = 'plain'", "[trust]", f"folders = ['{A}']"]
     index = {"keys": 2, "look": 4, "trust": 6}[section]
     lines.insert(index, line)
     settings = read(write, "\n".join(lines))
     assert warnings(settings) == [f"line {index + 1}: {warning}"]
-    assert (settings.keys, settings.signs, settings.trusted) == ({"crash": "f7", "restart": "f8"}, "plain", ("/a",))
+    assert (settings.keys, settings.signs, settings.trusted) == ({"crash": "f7", "restart": "f8"}, "plain", (A,))
 
 
 @pytest.mark.parametrize(
@@ -145,8 +147,8 @@ def test_a_malformed_header_still_begins_its_section(write: Write, header: str) 
 
 
 def test_only_the_invalid_item_is_ignored(write: Write) -> None:
-    settings = read(write, "[trust]\nfolders = [\n  '/a',\n  /b,\n  '/c',\n]\n[keys]\ncrash = 'f7,spcae'")
-    assert (settings.trusted, settings.keys) == (("/a", "/c"), {"crash": "f7"})
+    settings = read(write, f"[trust]\nfolders = [\n  '{A}',\n  /b,\n  '{B}',\n]\n[keys]\ncrash = 'f7,spcae'")
+    assert (settings.trusted, settings.keys) == ((A, B), {"crash": "f7"})
     assert [warning.partition(":")[0] for warning in warnings(settings)] == ["line 4", "line 8"]
 
 
@@ -250,7 +252,7 @@ def test_no_default_key_is_reserved_by_tmux_or_screen() -> None:
         (lambda path: path.write_bytes(b"#" * 200_000), "is 0.1 MB"),
         (lambda path: path.write_text("keys = " + 5_000 * "["), "nested too deeply"),
         (Path.mkdir, "is a folder"),
-        (os.mkfifo, "is not a regular file"),
+        pytest.param(lambda path: os.mkfifo(path), "is not a regular file", marks=pytest.mark.posix),
     ],
 )
 def test_an_unreadable_file_gives_the_defaults_and_a_warning(tmp_path: Path, make, warning: str) -> None:
@@ -334,18 +336,20 @@ def test_a_theme_that_cannot_be_edited_is_left_alone(write: Write) -> None:
 
 
 def test_a_bad_line_does_not_revoke_trust() -> None:
-    path, warned = install("[keys]\ncrash = X\n[trust]\nfolders = ['/a']"), []
-    assert trusted_folders(warned.append) == ("/a",)
+    path, warned = install(f"[keys]\ncrash = X\n[trust]\nfolders = ['{A}']"), []
+    assert trusted_folders(warned.append) == (A,)
     assert [warning.partition(":")[0] for warning in warned] == [f"{path}, line 2"]
 
 
 def test_folders_are_trusted_by_name(write: Write) -> None:
     settings = read(write, '[trust]\nfolders = ["~/mine"]')
-    assert settings.trusted == (str(Path.home() / "mine"),)
+    assert [*map(Path, settings.trusted)] == [Path.home() / "mine"]
 
 
-@pytest.mark.parametrize("folder", ["mine", ".", "~nobody-here/mine", "/a\\u0000"])
+@pytest.mark.parametrize(
+    "folder", ["mine", ".", pytest.param("~nobody-here/mine", marks=pytest.mark.posix), "/a\\u0000"]
+)
 def test_a_relative_folder_is_not_trusted(write: Write, folder: str) -> None:
-    settings = read(write, f'[trust]\nfolders = ["{folder}", "/b"]')
+    settings = read(write, f'[trust]\nfolders = ["{folder}", "{B}"]')
     [warning] = settings.warnings
-    assert settings.trusted == ("/b",) and warning.endswith('is not an absolute path; write it like "~/scenarios"')
+    assert settings.trusted == (B,) and warning.endswith('is not an absolute path; write it like "~/scenarios"')

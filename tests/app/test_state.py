@@ -214,6 +214,7 @@ except FileError as error:
     assert {path: path.read_bytes() for path in Path.home().rglob("*") if path.is_file()} == before
 
 
+@pytest.mark.posix
 def test_replacing_a_file_keeps_its_link_and_permissions(tmp_path):
     target, link = tmp_path / "dotfile", tmp_path / "link"
     target.write_text("old")
@@ -232,6 +233,7 @@ def test_an_interrupted_replacement_leaves_only_the_old_file(tmp_path):
     assert (path.read_text(), list(tmp_path.iterdir())) == ("old", [path])
 
 
+@pytest.mark.posix
 def test_only_regular_files_are_replaced(tmp_path):
     os.mkfifo(tmp_path / "pipe")
     with pytest.raises(FileError, match="pipe cannot be written: it is not a regular file"):

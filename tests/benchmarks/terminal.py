@@ -2,23 +2,26 @@
 
 from __future__ import annotations
 
-import fcntl
 import os
-import pty
 import re
 import select
 import signal
 import struct
 import subprocess
 import sys
-import termios
 import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import gettempdir
 from types import TracebackType
 
+from app.platforms import IS_WINDOWS
 from tests.support.paths import ROOT
+
+if not IS_WINDOWS:
+    import fcntl
+    import pty
+    import termios
 
 SIZE = (120, 40)
 ESCAPES = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|[PX^_\]].*?(?:\x1b\\|\x07)|[ -/]*[0-~])", re.DOTALL)

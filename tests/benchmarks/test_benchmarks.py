@@ -45,6 +45,8 @@ from tests.support.paths import ROOT
 from tests.support.planted import Planted
 from tests.support.planted_nodes import RAFT
 
+pytestmark = pytest.mark.posix
+
 
 @pytest.fixture(autouse=True)
 def _no_full_collections(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import resource
 import statistics
 import subprocess
 import sys
@@ -12,10 +11,14 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from app.platforms import IS_WINDOWS
 from app.worker_pool import available_cores
 from tests.benchmarks.figures import Figure
 from tests.support.processes import EXAMPLE_NODES
 from tests.support.virtual_time import build_go_module
+
+if not IS_WINDOWS:
+    import resource
 
 TEST = ("-w", "broadcast", "--nodes", "5", "--rate", "10", "--time-limit", "20", "--recovery", "10", "--seed", "7")
 REAL_TIME_S = 30

@@ -13,6 +13,7 @@ import swarmscope
 from engine.base.errors import CommandError, ParameterError, ScenarioError
 from engine.scenario import Scenario
 from scenarios.registry import SCENARIOS, find, names
+from tests.support.platforms import reason_for_missing
 
 Write = Callable[[str, str], str]
 
@@ -111,7 +112,9 @@ def test_an_error_in_a_file_is_reported_with_its_line(write: Write, text: str, m
 
 
 def test_a_file_that_cannot_be_read_is_refused(write: Write, tmp_path: Path) -> None:
-    with pytest.raises(ScenarioError, match=r"^nowhere/mine\.py cannot be read: No such file"):
+    with pytest.raises(
+        ScenarioError, match=rf"^nowhere.mine\.py cannot be read: {reason_for_missing('nowhere/mine.py')}"
+    ):
         find("nowhere/mine.py")
     with pytest.raises(ScenarioError, match="is a folder; a scenario must be a file"):
         find(f"{tmp_path}/")

@@ -20,6 +20,7 @@ from app.commandline.formatting import format_table
 from app.live.session import Session, ViewingOptions
 from engine.params import ParamSpec
 from tests.support.cli import refused, told
+from tests.support.platforms import reason_for_missing
 
 # --- help -----------------------------------------------------------------------------------------
 
@@ -195,7 +196,7 @@ def test_a_scenarios_own_command_is_part_of_the_language(
         (["run", "nonsense"], "choose from messaging"),
         (["describe", "gosip"], "did you mean 'gossip'?"),
         (["play", "gosip"], "did you mean 'gossip'?"),
-        (["run", "./none.py"], "none.py cannot be read: No such file or directory"),
+        (["run", "./none.py"], f"none.py cannot be read: {reason_for_missing('none.py')}"),
         (["run", "RELAY", "-p", "agents=1"], "agents=1 is invalid: agents must be 2 to 1000"),
         (["run", "RELAY", "-p", "agents=many"], "'many' is not a whole number; agents must be 2 to 1000"),
         (["run", "RELAY", "--seed", "1e999999"], "'1e999999' is not a valid seed"),
@@ -273,7 +274,7 @@ def test_a_script_that_cannot_be_read_is_refused(
     latin.write_bytes(b"\xef\xbb\xbf# faults\ncrash caf\xe9\n")
     assert (
         refused(capsys, "run", relay, "--script", str(missing))
-        == f"{missing} cannot be read: No such file or directory"
+        == f"{missing} cannot be read: {reason_for_missing(missing)}"
     )
     assert "is a folder" in refused(capsys, "run", relay, "--script", str(tmp_path))
     assert f"{latin}, line 2 is not valid UTF-8" in refused(capsys, "run", relay, "--script", str(latin))
@@ -447,6 +448,7 @@ def completed(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatc
 def test_scenarios_and_parameters_are_completed(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, relay: str
 ) -> None:
+    relay = Path(relay).as_posix()
     assert completed(capsys, monkeypatch, "run", "gos") == [["gossip"]]
     assert completed(capsys, monkeypatch, "run", relay, "-p", "ag") == [["agents=", "how many runners"]]
     assert completed(capsys, monkeypatch, "run", relay, "-p", "stumble=") == [["stumble=yes"], ["stumble=no"]]
@@ -455,7 +457,7 @@ def test_scenarios_and_parameters_are_completed(
     assert completed(capsys, monkeypatch, "run", "nobody", "-p", "ag") == []
 
 
-@pytest.mark.parametrize("shell", ["bash", "zsh", "fish"])
+@pytest.mark.parametrize("shell", [pytest.param("bash", marks=pytest.mark.posix), "zsh", "fish"])
 def test_the_completion_script_calls_the_program_back(capsys: pytest.CaptureFixture[str], shell: str) -> None:
     assert f"_SWARMSCOPE_COMPLETE={shell}_complete" in told(capsys, "completion", shell)
 

@@ -181,7 +181,7 @@ def test_a_share_with_a_comma_is_an_error_that_offers_a_point(run_cli):
 def test_a_count_and_a_share_survive_a_recording(run_cli):
     Path("saved.txt").write_text("at 1s crash 7, 5%\n")
     run_cli("run gossip --until 2 --script saved.txt --record a.swarm")
-    assert "crash 7,5%" in Path("a.swarm").read_text()
+    assert "crash 7,5%" in Path("a.swarm").read_text(encoding="utf-8")
     run_cli("replay a.swarm --verify")
 
 

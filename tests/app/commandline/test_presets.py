@@ -1,6 +1,7 @@
 """Parameter presets: `--preset`, `preset=`, and the demo preset of a plain `play`."""
 
 import json
+import shlex
 from pathlib import Path
 
 import pytest
@@ -116,7 +117,7 @@ def test_describe_lists_the_presets(capsys, mine):
 
 
 def test_presets_are_completed(mine, monkeypatch):
-    monkeypatch.setenv("COMP_LINE", f"swarmscope run {mine} --preset s")
+    monkeypatch.setenv("COMP_LINE", f"swarmscope run {shlex.quote(str(mine))} --preset s")
     assert [item.value for item in preset_completions("s")] == ["slow"]
 
 

@@ -18,7 +18,7 @@ from tests.support.paths import ROOT
 START = "import sys; from swarmscope import main; sys.exit(main())"
 """Equivalent to the installed command, but `-c` puts the working directory first on `sys.path`."""
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="pipes and signals of POSIX")
+pytestmark = pytest.mark.posix
 
 
 def environment(*path: str, **others: str) -> dict[str, str]:

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from app.commandline.cli import main
+from app.files import shell_quote
 from app.worker_pool import WorkerPool
 from engine.sweep.plan import Job
 
@@ -191,7 +192,7 @@ def test_json_has_the_statistics_and_the_rows(capsys: pytest.CaptureFixture[str]
 def test_a_violation_is_reported_with_the_command_that_opens_it(capsys: pytest.CaptureFixture[str], relay: str) -> None:
     out = output_of(capsys, relay, "-p", "limit=1,1000", "--seeds", "2", "--jobs", "1", status=1)
     assert "2 of 4 runs violated limit kept" in out
-    assert f"swarmscope play {relay} -p limit=1 --seed 0" in " ".join(out.split())
+    assert f"swarmscope play {shell_quote(relay)} -p limit=1 --seed 0" in " ".join(out.split())
 
 
 def test_an_invariant_can_be_charted(capsys: pytest.CaptureFixture[str], relay: str) -> None:

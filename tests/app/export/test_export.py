@@ -200,7 +200,7 @@ def test_a_recording_without_a_digest_is_refused(capsys: pytest.CaptureFixture[s
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(os.name != "posix", reason="signals of POSIX")
+@pytest.mark.posix
 @pytest.mark.parametrize(
     ("format_name", "number", "ending"),
     [

@@ -139,7 +139,7 @@ def test_a_damaged_progress_file_is_backed_up_before_it_is_replaced() -> None:
 def test_an_autosave_folder_that_cannot_be_created_is_named() -> None:
     autosave_folder().parent.mkdir(parents=True)
     autosave_folder().write_text("in the way", encoding="utf-8")
-    with pytest.raises(FileError, match=r"shelf cannot be created: File exists$"):
+    with pytest.raises(FileError, match=r"shelf cannot be created: .*exists"):
         leave(1, "crash a-03")
 
 

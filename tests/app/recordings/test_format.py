@@ -170,7 +170,7 @@ def test_an_embedded_input_replays_without_a_writable_cache(run_cli, monkeypatch
     Path("lunch.soc").write_text(BALLOTS, encoding="utf-8")
     run_cli("run voting -p profile=lunch.soc --record run.swarm")
     Path("lunch.soc").unlink()
-    monkeypatch.setenv("XDG_CACHE_HOME", str(Path("run.swarm").absolute()))
+    monkeypatch.setattr(inputs, "user_cache_path", lambda name: Path("run.swarm").absolute() / name)
     run_cli("replay run.swarm --verify")
 
 
@@ -188,13 +188,15 @@ def test_a_large_input_is_stored_as_a_hash_and_a_relative_path(run_cli, monkeypa
     Path("old/runs").mkdir(parents=True)
     Path("old/lunch.soc").write_text(BALLOTS, encoding="utf-8")
     run_cli("run voting -p profile=old/lunch.soc --record old/runs/run.swarm")
-    assert re.search(r"^input profile \d+ \w{64} at \.\./lunch.soc\n\n", Path("old/runs/run.swarm").read_text(), re.M)
+    assert re.search(
+        r"^input profile \d+ \w{64} at \.\./lunch.soc\n\n", Path("old/runs/run.swarm").read_text(encoding="utf-8"), re.M
+    )
     shutil.move("old", "new")
     run_cli("replay new/runs/run.swarm --verify")
     Path("new/lunch.soc").write_text(BALLOTS.replace("4: 1,2\n5:", "5: 1,2\n4:"), encoding="utf-8")
-    assert "new/lunch.soc has changed" in run_cli("replay new/runs/run.swarm --verify", 1).out
+    assert f"{Path('new/lunch.soc')} has changed" in run_cli("replay new/runs/run.swarm --verify", 1).out
     Path("new/lunch.soc").unlink()
-    assert "needs the input file new/lunch.soc" in run_cli("replay new/runs/run.swarm --verify", 2).err
+    assert f"needs the input file {Path('new/lunch.soc')}" in run_cli("replay new/runs/run.swarm --verify", 2).err
 
 
 @pytest.mark.integration

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import resource
 import signal
 import subprocess
 import sys
@@ -25,6 +24,7 @@ from app.commandline import cli
 from app.commandline.interrupts import defer_signals
 from app.files import FileError, shell_quote
 from app.live.driver import Driver
+from app.platforms import IS_WINDOWS
 from app.recordings.check import check
 from app.recordings.diff import compare, differing_metrics, find_divergence
 from app.recordings.format import MAGIC, split_branch_suffix
@@ -43,6 +43,7 @@ from engine.commands.vocabulary import Crash, ScheduledCommand
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from tests.support.app import Clock, forward, playing, press, settle, shown, toasts
+from tests.support.disk import file_size_limit
 from tests.support.recordings import assert_reproduces, header_of
 
 SCRIPT = "at 2s crash a-03\nat 4s restart a-03\n"
@@ -174,6 +175,7 @@ def test_two_outputs_cannot_share_standard_output(option: str, capsys: pytest.Ca
 
 
 @pytest.mark.parametrize("name", ["run.swarm", "my run.swarm", "-x", "a'b", "x$(id).swarm"])
+@pytest.mark.posix
 def test_file_names_in_messages_are_quoted_for_the_shell(name: str, tmp_path: Path) -> None:
     (tmp_path / name).write_text("found", encoding="utf-8")
     found = subprocess.run(f"cat {shell_quote(name)}", shell=True, cwd=tmp_path, capture_output=True, check=True)
@@ -200,7 +202,7 @@ def test_diff_reports_the_divergence_and_the_metrics(
 
 
 @pytest.mark.integration
-@pytest.mark.skipif(not hasattr(signal, "SIGKILL"), reason="needs kill -9")
+@pytest.mark.posix
 def test_a_recording_replays_after_the_process_is_killed_at_any_moment(tmp_path: Path) -> None:
     path = tmp_path / "killed.swarm"
     arguments = ["run", "gossip", "-p", "agents=300", "-p", "rumours=0", "--until", "100000", "--record", str(path)]
@@ -226,7 +228,7 @@ def has_events(path: Path) -> bool:
 
 
 @pytest.mark.integration
-@pytest.mark.skipif(os.name != "posix", reason="signals of POSIX")
+@pytest.mark.posix
 def test_ctrl_c_ends_a_recording_between_two_events(tmp_path: Path) -> None:
     path = tmp_path / "stopped.swarm"
     arguments = ["run", "gossip", "-p", "agents=300", "-p", "rumours=0", "--until", "100000", "--record", str(path)]
@@ -283,7 +285,7 @@ def test_an_output_cannot_be_an_input_or_have_an_empty_name(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     Path("read").write_text("heal\n", encoding="utf-8")
-    Path("link").symlink_to("read")
+    (Path("link").hardlink_to if IS_WINDOWS else Path("link").symlink_to)("read")
     assert cli.main([*command, "--force"]) == 2
     assert said in capsys.readouterr().err
     assert Path("read").read_text(encoding="utf-8") == "heal\n"
@@ -536,16 +538,20 @@ def test_a_missing_or_binary_file_is_refused(tmp_path: Path) -> None:
         read(str(tmp_path / "nothing"))
     with pytest.raises(RecordingError, match="is a folder"):
         read(str(tmp_path))
-    os.mkfifo(tmp_path / "pipe")  # which nobody writes to: to open it would take for ever
-    with pytest.raises(RecordingError, match="is not a regular file"):
-        read(str(tmp_path / "pipe"))
     with pytest.raises(RecordingError, match="it contains a NUL"):
         read(f"{tmp_path}/run\0.swarm")
-    with pytest.raises(RecordingError, match="is not a regular file"):
-        read("/dev/zero")
     (tmp_path / "noise").write_bytes(b"\xff\xfe\x00")
     with pytest.raises(RecordingError, match="not valid UTF-16"):
         read(str(tmp_path / "noise"))
+
+
+@pytest.mark.posix
+def test_a_pipe_or_a_device_is_refused(tmp_path: Path) -> None:
+    os.mkfifo(tmp_path / "pipe")  # which nobody writes to: to open it would take for ever
+    with pytest.raises(RecordingError, match="is not a regular file"):
+        read(str(tmp_path / "pipe"))
+    with pytest.raises(RecordingError, match="is not a regular file"):
+        read("/dev/zero")
 
 
 @pytest.mark.slow
@@ -694,18 +700,13 @@ def test_a_script_that_stops_at_an_error_leaves_no_file(option: str, tmp_path: P
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="needs /dev/full")
 @pytest.mark.parametrize("option", ["--record", "--trace"])
+@pytest.mark.posix
 def test_a_full_disk_leaves_no_empty_file_that_takes_the_name(
     option: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file = tmp_path / "out"
-    full = resource.getrlimit(resource.RLIMIT_FSIZE)
-    before = signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
-    resource.setrlimit(resource.RLIMIT_FSIZE, (0, full[1]))  # nothing can be written to any file
-    try:
+    with file_size_limit(0):
         assert cli.main(["run", "gossip", "--until", "1", option, str(file)]) == 2
-    finally:
-        resource.setrlimit(resource.RLIMIT_FSIZE, full)
-        signal.signal(signal.SIGXFSZ, before)
     assert not file.exists()
     assert "cannot be written: File too large" in capsys.readouterr().err
     assert cli.main(["run", "gossip", "--until", "1", option, "/dev/full"]) == 2

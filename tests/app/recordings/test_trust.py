@@ -14,6 +14,7 @@ from app.recordings.reader import find_built_in, read
 from app.recordings.recording import RecordingError
 from app.recordings.source import hash_of_file
 from app.recordings.trust import Trust
+from app.settings import settings_file
 
 SCENARIO = """
 from pathlib import Path
@@ -92,6 +93,7 @@ def test_a_changed_file_needs_allow_changed(workspace: Workspace, capsys: pytest
     assert workspace.has_run()
 
 
+@pytest.mark.posix
 def test_a_file_in_a_trusted_folder_runs_but_a_symlink_out_of_it_does_not(workspace: Workspace, tmp_path: Path) -> None:
     folder = tmp_path / "trusted"
     folder.mkdir()
@@ -127,6 +129,7 @@ def test_a_recording_finds_its_file_from_wherever_it_is_replayed(
         read("runs/one.swarm", trusting.find)
 
 
+@pytest.mark.posix
 def test_a_link_to_a_scenario_and_a_copy_of_it_are_the_same_version(workspace: Workspace, tmp_path: Path) -> None:
     link, copy = tmp_path / "link.py", tmp_path / "copy.py"
     link.symlink_to(workspace.file)
@@ -138,9 +141,9 @@ def test_a_link_to_a_scenario_and_a_copy_of_it_are_the_same_version(workspace: W
 
 
 def test_the_settings_say_which_folders_are_trusted(workspace: Workspace, tmp_path: Path) -> None:
-    settings = tmp_path / "config" / "swarmscope" / "settings.toml"
+    settings = settings_file()
     settings.parent.mkdir(parents=True)
-    settings.write_text(f'[trust]\nfolders = ["{tmp_path}"]', encoding="utf-8")
+    settings.write_text(f'[trust]\nfolders = ["{tmp_path.as_posix()}"]', encoding="utf-8")
     assert cli.main(["replay", str(workspace.recording), "--verify"]) == 0
 
 

@@ -9,6 +9,8 @@ from app.serve.offer import Offer
 from app.serve.server import STATIC_FILES, Server
 from app.serve.site import ServeError, Site
 
+pytestmark = pytest.mark.posix
+
 TOKEN = "0123456789abcdef"
 ROUTES = ["/?token={}", "/{}/static/page.js", "/{}/ws", "/{}/download/" + "0" * 32]
 

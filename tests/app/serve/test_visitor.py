@@ -1,7 +1,6 @@
 """A visitor's session, tested through the WebSocket of a real server."""
 
 import asyncio
-import signal
 from contextlib import asynccontextmanager
 from pathlib import Path
 
@@ -11,7 +10,7 @@ from aiohttp import ClientSession, WSMsgType
 from tests.support.examples import RELAY
 from tests.support.serve import PATIENCE_S, Terminal, run_server, wait_until
 
-pytestmark = pytest.mark.integration
+pytestmark = [pytest.mark.posix, pytest.mark.integration]
 
 COLUMNS, ROWS = 120, 30
 ENTER = "\r"
@@ -105,7 +104,7 @@ async def test_visitors_share_no_saved_runs_and_cannot_open_files(tmp_path):
                 await second.type("o", until="Visitors cannot open files")
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
+@pytest.mark.parametrize("number", [15, 9], ids=["SIGTERM", "SIGKILL"])
 async def test_nothing_is_left_when_the_server_ends_during_a_hunt(tmp_path, number):
     with run_server(tmp_path) as server:
         async with open_tab(server) as tab:

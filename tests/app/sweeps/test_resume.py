@@ -1,7 +1,6 @@
 """A sweep folder always shows its rows, and takes more only if they would be comparable."""
 
 import csv
-import fcntl
 import json
 import shlex
 import subprocess
@@ -14,10 +13,11 @@ import swarmscope
 from app.commandline.cli import main
 from app.files import replace_file
 from app.settings import settings_file
-from app.sweeps.folder import SweepFolder
+from app.sweeps.folder import RowWriter, SweepFolder
 from app.sweeps.results import read_results
 from tests.support.examples import RELAY
 from tests.support.paths import ROOT
+from tests.support.platforms import split_command
 
 GOSSIP = ["gossip", "-p", "agents=5,6", "-p", "mode=push,pull", "--seeds", "2", "--until", "2s", "--out", "kept"]
 OWN = ["./relay.py", "-p", "limit=1,1000", "--seeds", "2", "--out", "kept"]
@@ -54,7 +54,7 @@ def edit(path, old, new):
 
 def offered(error):
     """The arguments of the command in a message."""
-    return shlex.split(error[error.index("swarmscope sweep") :].splitlines()[0])[2:]
+    return split_command(error[error.index("swarmscope sweep") :].splitlines()[0])[2:]
 
 
 @pytest.mark.integration
@@ -234,8 +234,7 @@ def test_a_folder_from_a_newer_release_is_shown_and_left_unchanged(sweep):
 def test_a_folder_that_another_sweep_is_writing_is_only_shown(sweep):
     sweep(*GOSSIP)
     store(stored()[:5])
-    with RESULTS.open("ab") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
+    with RowWriter(SweepFolder(RESULTS.parent)):
         status, output, error = sweep(*GOSSIP, "--json")
     assert (status, json.loads(output)["runs"], len(stored())) == (2, 5, 5)
     assert "is being written by another sweep" in error

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import errno
-import fcntl
 import os
 import select
 import signal
@@ -17,10 +16,14 @@ from typing import Self
 
 import pytest
 
+from app.platforms import IS_WINDOWS
 from tests.support.paths import ROOT
 
-pty = pytest.importorskip("pty", reason="there are no pseudo-terminals here")
-termios = pytest.importorskip("termios", reason="there are no pseudo-terminals here")
+if not IS_WINDOWS:
+    import fcntl
+    import pty
+    import termios
+
 pyte = pytest.importorskip("pyte")
 
 TIMEOUT_S = 60.0  # long enough for a heavily loaded machine

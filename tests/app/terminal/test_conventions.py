@@ -10,7 +10,7 @@ import pytest
 
 from tests.app.terminal.support import Open
 
-pytestmark = pytest.mark.terminal
+pytestmark = [pytest.mark.posix, pytest.mark.terminal]
 
 GOSSIP = ("play", "gossip", "-p", "agents=8", "--seed", "7", "--paused")
 COLOUR = re.compile(rb"\x1b\[[0-9;]*(?:[34]8;2;|[34]8;5;)")

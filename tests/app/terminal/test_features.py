@@ -13,7 +13,7 @@ import pytest
 
 from tests.app.terminal.support import GOSSIP, Open, Terminal
 
-pytestmark = pytest.mark.terminal
+pytestmark = [pytest.mark.posix, pytest.mark.terminal]
 
 CLIPBOARD = re.compile(rb"\x1b\]52;c;([^\x07]*)\x07")
 CTRL_Z = "\x1a"

@@ -15,7 +15,7 @@ from scenarios.registry import SCENARIOS
 from tests.app.terminal.support import GOSSIP, MODES, TIMEOUT_S, Open
 from tests.support.paths import ROOT
 
-pytestmark = pytest.mark.terminal
+pytestmark = [pytest.mark.posix, pytest.mark.terminal]
 
 
 def test_a_session_from_the_menu_through_faults_and_back(terminal: Open) -> None:
@@ -171,7 +171,7 @@ def test_a_tiny_terminal_gets_one_sentence(terminal: Open, arguments: tuple[str,
     here.assert_restored()
 
 
-@pytest.mark.parametrize(("number", "status"), [(signal.SIGTERM, 143), (signal.SIGINT, 130), (signal.SIGHUP, 129)])
+@pytest.mark.parametrize(("number", "status"), [(15, 143), (2, 130), (1, 129)], ids=["SIGTERM", "SIGINT", "SIGHUP"])
 def test_the_terminal_is_restored_after_a_signal(terminal: Open, number: int, status: int) -> None:
     here = terminal(*GOSSIP, "--speed", "max")
     here.wait_for("2 Messages", "done")

@@ -21,6 +21,7 @@ from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.common.traces import read_trace
 from scenarios.launch import launch
+from tests.support.platforms import reason_for_missing
 
 
 def times(seed: int = 1, **params: Any) -> list[float]:
@@ -216,5 +217,7 @@ def test_an_invalid_trace_is_rejected(write: Callable[[str, str], str], text: st
 
 
 def test_a_missing_trace_is_rejected() -> None:
-    with pytest.raises(ParameterError, match=r"trace=nowhere\.csv cannot be read: No such file"):
+    with pytest.raises(
+        ParameterError, match=rf"trace=nowhere\.csv cannot be read: {reason_for_missing('nowhere.csv')}"
+    ):
         launch("scaling", {"arrivals": "trace", "trace": "nowhere.csv"}, 1)

@@ -13,6 +13,8 @@ from scenarios.launch import launch, launch_side
 from scenarios.registry import find, names
 from tests.support.examples import RELAY
 
+pytestmark = pytest.mark.posix
+
 ANY_FILE = FileType("file", 100_000)
 
 

@@ -11,7 +11,7 @@ from app.real_programs.realtime.processes import Supervisor
 from tests.support.paths import ROOT
 from tests.support.processes import EXAMPLE_NODES, PYTHON, Transcript, status_of, until
 
-pytestmark = pytest.mark.integration
+pytestmark = [pytest.mark.posix, pytest.mark.integration]
 
 FAMILY = """
 import os, subprocess, sys

@@ -8,6 +8,8 @@ import pytest
 from app.real_programs.realtime.processes import ProgramError
 from app.real_programs.virtual.program import recognize_program
 
+pytestmark = pytest.mark.posix
+
 
 def kind_and_settings(*command):
     *_, kind, settings = recognize_program(command).server_command

@@ -9,7 +9,7 @@ import pytest
 from app.real_programs.virtual import process
 from tests.support.virtual_time import loaded
 
-pytestmark = pytest.mark.integration
+pytestmark = [pytest.mark.posix, pytest.mark.integration]
 
 PYTHON = os.environ.get("SWARMSCOPE_TEST_PYTHON", sys.executable)
 

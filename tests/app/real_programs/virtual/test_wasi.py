@@ -10,6 +10,8 @@ from app.real_programs.virtual.guest.wasi.files import CREATE, PREOPENED, RIGHT_
 from app.real_programs.virtual.guest.wasi.memory import LinearMemory
 from tests.support.virtual_time import loaded
 
+pytestmark = pytest.mark.posix
+
 # Prints a random letter, and copies one read to its output. Then it sleeps for two seconds, and traps.
 MODULE = r"""
 (module

@@ -95,6 +95,7 @@ def test_the_notification_shows_the_start_of_a_long_text() -> None:
     assert preview_text("\n".join("abcdefg")) == "a\nb\nc\n… 7 lines"
 
 
+@pytest.mark.posix
 def test_inside_tmux_the_text_is_also_copied_to_its_buffer(monkeypatch: pytest.MonkeyPatch, tmp_path: Any) -> None:
     monkeypatch.delenv("TMUX", raising=False)
     assert not clipboard.copy_to_tmux("one")

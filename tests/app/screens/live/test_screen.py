@@ -613,7 +613,7 @@ async def test_key_save(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None
 
 
 @pytest.mark.integration
-@pytest.mark.skipif(not hasattr(os, "mkfifo"), reason="there are no pipes with names here")
+@pytest.mark.posix
 @pytest.mark.parametrize("key", ["s", "e"])
 async def test_the_screen_writes_to_new_files_only_and_waits_for_no_pipe(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, key: str

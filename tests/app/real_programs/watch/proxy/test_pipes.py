@@ -12,6 +12,8 @@ import pytest
 
 from app.real_programs.watch.proxy.pipes import MAX_UNWRITTEN_BYTES, READ_BYTES, PipeReader, PipeWriter
 
+pytestmark = pytest.mark.posix
+
 Pipe = tuple[BinaryIO, BinaryIO]
 
 

@@ -1,12 +1,15 @@
 """The stdio relay, as a host starts it, and the screen that attaches to it."""
 
+import asyncio
 import json
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
-from contextlib import closing
+from contextlib import chdir, closing, suppress
 from pathlib import Path
+from types import SimpleNamespace
 
 import psutil
 import pytest
@@ -14,9 +17,12 @@ import pytest
 from app.application import SwarmscopeApp
 from app.commandline.cli import main
 from app.live.session import Session
+from app.platforms import IS_WINDOWS
 from app.real_programs.realtime.launch import launch_real_time
 from app.real_programs.watch.attach import sockets
 from app.real_programs.watch.attach.mirror import Mirror
+from app.real_programs.watch.attach.protocol import AttachRequest, encode
+from app.real_programs.watch.attach.publisher import Publisher
 from app.real_programs.watch.limits import MAX_MESSAGE_BYTES
 from engine.base.errors import CommandError
 from engine.commands.grammar import parse
@@ -33,8 +39,7 @@ for line in sys.stdin:
 @pytest.fixture
 def folder(monkeypatch):
     """Work in a folder whose path is short enough for a socket."""
-    with tempfile.TemporaryDirectory(dir="/tmp") as path:
-        monkeypatch.chdir(path)
+    with tempfile.TemporaryDirectory(dir=None if IS_WINDOWS else "/tmp") as path, chdir(path):
         monkeypatch.setattr(sockets, "SOCKET_ROOT", Path(path))
         yield Path(path)
 
@@ -71,6 +76,7 @@ def recorded_anomalies(capsys):
 
 
 @pytest.mark.integration
+@pytest.mark.posix
 def test_any_bytes_pass_unchanged_and_credentials_are_not_recorded(start, capsys):
     lines = [
         b'{ "method":"x", "params":{"echo":"hunter2a\\ud800\\u001b"} }\r',
@@ -87,7 +93,9 @@ def test_any_bytes_pass_unchanged_and_credentials_are_not_recorded(start, capsys
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("ending", [signal.SIGTERM, signal.SIGINT, None])
+@pytest.mark.parametrize(
+    "ending", [*[pytest.param(number, marks=pytest.mark.posix) for number in (signal.SIGTERM, signal.SIGINT)], None]
+)
 def test_the_recording_is_complete_however_the_relay_ends(start, capsys, ending):
     relay = start(script="fault drop replies count=1\nfault fail tool=refund\nfault delay 20ms replies")
     send(relay, tool_call(1), tool_call(2), tool_call(3, "refund"))
@@ -99,6 +107,7 @@ def test_the_recording_is_complete_however_the_relay_ends(start, capsys, ending)
 
 
 @pytest.mark.integration
+@pytest.mark.posix
 async def test_no_process_survives_a_killed_relay(start):
     relay = start("sh", "-c", "trap '' TERM HUP; sleep 600 & echo ready; wait")
     assert relay.stdout.readline() == b"ready\n"
@@ -114,7 +123,7 @@ async def test_an_attached_screen_shows_the_past_and_injects_a_fault(start):
     relay = start(script="fault duplicate replies count=1")
     send(relay, *[tool_call(number, n=number) for number in range(150)])
     assert all(relay.stdout.readline() for _ in range(151))
-    assert Path("s").stat().st_mode & 0o777 == 0o600
+    assert IS_WINDOWS or Path("s").stat().st_mode & 0o777 == 0o600
     mirror = Mirror(Path("s"))
     run = launch_real_time("watch-mcp", mirror.hello.params, 0, (), mirror, is_headless=False)
     mirror.start(run, ())
@@ -148,6 +157,22 @@ def test_the_time_limit_of_attach_counts_from_now_and_leaves_the_relay_running(s
     assert json.loads(relay.stdout.readline())["id"] == 2
 
 
+async def test_a_connection_without_the_token_cannot_send_commands():
+    commands = []
+    run = SimpleNamespace(apply=commands.append, sim=SimpleNamespace(scenario=SimpleNamespace(commands=())))
+    listener = sockets.Listener(socket.create_server(("127.0.0.1", 0)), b"right")
+    publisher = Publisher(run, {}, listener)
+    await publisher.open()
+    for token, count in ((b"wrong", 0), (b"right", 1)):
+        reader, writer = await asyncio.open_connection(*listener.socket.getsockname())
+        writer.write(token + encode(AttachRequest("heal")))
+        with suppress(ConnectionError):
+            await reader.read()
+        writer.close()
+        assert len(commands) == count
+    await publisher.close()
+
+
 def test_attach_chooses_among_the_running_relays(folder):
     with pytest.raises(sockets.AttachError, match="no relay is running"):
         sockets.find_relay("")
@@ -157,7 +182,11 @@ def test_attach_chooses_among_the_running_relays(folder):
         assert sockets.find_relay("sh") == paths[0]
         with pytest.raises(sockets.AttachError, match=r"name one of files-\d+, shop-\d+$"):
             sockets.find_relay("")
-    paths[0].parent.chmod(0o755)
+
+
+@pytest.mark.posix
+def test_a_folder_of_sockets_that_others_can_open_is_refused(folder):
+    sockets.default_socket(["server"]).parent.chmod(0o755)
     with pytest.raises(sockets.AttachError, match="only you can open"):
         sockets.find_relay("")
 
@@ -166,13 +195,15 @@ def test_attach_chooses_among_the_running_relays(folder):
     ("arguments", "message"),
     [
         (["--", "./missing"], "no such file"),
-        (["--script", "bad.txt", "--record", "kept", "--force", "--", "cat"], "bad.txt, line 2"),
-        (["--reply-timeout", "0s", "--", "cat"], "--reply-timeout=0s is invalid: --reply-timeout must be"),
-        (["--body-limit", "lots", "--", "cat"], "'lots' is not a size"),
-        (["--body-limit", "17MB", "--", "cat"], "give a size from 2 kB to 16 MB"),
-        (["--script", "-", "--", "cat"], "--script cannot be -"),
-        (["--record", "/dev/stdout", "--force", "--", "cat"], "needs another file"),
-        (["--socket", "kept", "--", "cat"], "exists already"),
+        (["--script", "bad.txt", "--record", "kept", "--force", "--", sys.executable], "bad.txt, line 2"),
+        (["--reply-timeout", "0s", "--", sys.executable], "--reply-timeout=0s is invalid: --reply-timeout must be"),
+        (["--body-limit", "lots", "--", sys.executable], "'lots' is not a size"),
+        (["--body-limit", "17MB", "--", sys.executable], "give a size from 2 kB to 16 MB"),
+        (["--script", "-", "--", sys.executable], "--script cannot be -"),
+        pytest.param(
+            ["--record", "/dev/stdout", "--force", "--", sys.executable], "needs another file", marks=pytest.mark.posix
+        ),
+        (["--socket", "kept", "--", sys.executable], "exists already"),
     ],
 )
 def test_bad_input_is_refused_before_the_server_starts(folder, capsys, arguments, message):

@@ -34,7 +34,7 @@ def test_an_invalid_url_is_refused_and_not_repeated(url):
     [
         (("--workers", "2"), "needs a program"),
         (("--", "true"), "needs --workers"),
-        (("--workers", "1", "--", "./absent"), "there is no such file"),
+        pytest.param(("--workers", "1", "--", "./absent"), "there is no such file", marks=pytest.mark.posix),
         (("--stuck-after", "soon"), "--stuck-after=soon is invalid"),
     ],
 )
@@ -46,9 +46,14 @@ def test_invalid_options_are_refused(capsys, url, arguments, expected):
     ("command", "workers", "expected"),
     [
         ("crash redis", (), "add --workers N"),
-        ("crash redis", ("--workers", "1", "--", "true"), "redis is not a process that Swarmscope started"),
-        ("freeze 1", ("--workers", "1", "--", "true"), "1 of worker"),
-        ("loss 10%", ("--workers", "1", "--", "true"), "needs a proxy"),
+        pytest.param(
+            "crash redis",
+            ("--workers", "1", "--", "true"),
+            "redis is not a process that Swarmscope started",
+            marks=pytest.mark.posix,
+        ),
+        pytest.param("freeze 1", ("--workers", "1", "--", "true"), "1 of worker", marks=pytest.mark.posix),
+        pytest.param("loss 10%", ("--workers", "1", "--", "true"), "needs a proxy", marks=pytest.mark.posix),
     ],
 )
 def test_impossible_faults_in_a_script_are_refused(capsys, tmp_path, url, command, workers, expected):
