@@ -159,7 +159,8 @@ class SwarmscopeApp(BaseApp):
             return False
         self.add_recent_run(session, live.run.scenario.title, session.file)
         if isinstance(self.screen, LiveScreen):
-            live.copy_view_from(self.screen)
+            if session.scenario == self.screen.session.scenario and session.tutorial == self.screen.session.tutorial:
+                live.copy_view_from(self.screen)  # the run is reset
             self.switch_screen(live)
         else:
             self.push_screen(live)

@@ -158,12 +158,21 @@ LIVE: tuple[Action, ...] = (
     Action("real-time", "0", "real_time", "Real time", "Run at one virtual second per second", TIME, 30),
     Action("flat-out", "f", "max_speed", "Max speed", "Run as fast as possible", TIME, 17),
     Action("crash", "c", "crash", "Crash", "Crash the selected agent; only its durable state survives", FAULTS, 0),
-    Action("restart", "r", "restart", "Restart", "Restart the selected agent", FAULTS, 0),
+    Action("restart", "r", "restart", "Restart", "Restart the selected agent, or the only one that is down", FAULTS, 0),
     Action("partition", "p", "partition", "Partition", "Partition the network", FAULTS, 0),
-    Action("heal", "h", "heal", "Heal", "Heal all partitions", FAULTS, 0),
-    Action("links", "l", "links", "Links", "Set latency, loss, duplication, reordering or bandwidth", FAULTS, 6),
-    Action("misbehave", "b", "byzantine", "Byzantine", "Give the selected agent a Byzantine fault", FAULTS, 5),
+    Action("heal", "h", "heal", "Heal", "Heal all partitions; without one, undo the link faults", FAULTS, 0),
+    Action("links", "l", "links", "Links", "Set latency, loss, duplication, reordering or bandwidth", FAULTS, 2),
+    Action("misbehave", "b", "byzantine", "Byzantine", "Give the selected agent a Byzantine fault", FAULTS, 2),
     Action("own", "i", "inject", "Inject", "Run one of the scenario's commands", FAULTS, 2),
+    Action(
+        "next-fault",
+        "N",
+        "next_fault",
+        "Next fault",
+        "Run the next suggested fault or its repair, or skip ahead to its effect",
+        FAULTS,
+        40,
+    ),
     Action("agents", "1", "pane(1)", "Agents", "Focus the Agents pane", NAVIGATION, 30),
     Action("messages", "2", "pane(2)", "Messages", "Focus the Messages pane", NAVIGATION, 30),
     Action(
@@ -302,7 +311,13 @@ LIVE: tuple[Action, ...] = (
     Action("over", "R", "reset", "Reset", "Reset the run to its start", RUN, 19),
     Action("new-seed", "ctrl+r", "new_seed", "New seed", "Reset the run with a new seed", RUN, 30, "^r"),
     Action(
-        "tour.on", "T", "tutorial('on')", "Next step", "Go to the next step, doing what this one asks for", TUTORIAL, 30
+        "tour.on",
+        "T",
+        "tutorial('on')",
+        "Next step",
+        "Go to the next step, doing what this one asks for; at the end, start the next tutorial",
+        TUTORIAL,
+        30,
     ),
     Action(
         "tour.back",
@@ -454,7 +469,9 @@ COMPARE_ONLY: tuple[Action, ...] = (
     Action("compare.parting", "P", "divergence", "Divergence", "Go to the point where the two runs diverge", TIME, 0),
 )
 """The actions that only the comparison screen has."""
-MUTATING = frozenset(("branch", "crash", "restart", "partition", "heal", "links", "misbehave", "own", "new-seed"))
+MUTATING = frozenset(
+    ("branch", "crash", "restart", "partition", "heal", "links", "misbehave", "own", "next-fault", "new-seed")
+)
 """The actions that a read-only run refuses."""
 _NOT_IN_COMPARISON = MUTATING | {
     "command",

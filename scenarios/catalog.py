@@ -60,6 +60,7 @@ CATALOG = (
         tags=("epidemic", "anti-entropy", "rumour", "rumor", "broadcast", "eventual consistency"),
         menu_position=190,
         chapters=(
+            CatalogChapter(5, "First steps", ("first",)),
             CatalogChapter(20, "Partitions and joins", ("partition", "newcomers")),
             CatalogChapter(30, "Gossip protocols", ("last", "cold", "two-truths")),
         ),

@@ -188,6 +188,8 @@ def _main_text(view: TutorialView, width: int) -> list[Block]:
     """Return the step's instruction, explanation or problem, and its keys."""
     if view.is_finished:
         blocks = [_paragraph("Tutorial complete.", "good!", width)]
+        if view.keys:
+            blocks.append(_wrap_key_hints(view.keys, width + 2, STEP_KEY_STYLE))
         return [*blocks, _paragraph(view.next_suggestion, "plain", width)] if view.next_suggestion else blocks
     if view.problem:
         text = _wrap_after_mark(NO, "bad!", view.problem, "title", width)

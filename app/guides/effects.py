@@ -7,25 +7,28 @@ at the scenario's default speed.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import partial
 from typing import NamedTuple
 
+from app.live.tutorials.watcher import StepWatcher
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
+from engine.commands.paired_runs import selectors_in_command
 from engine.commands.values import quote
-from engine.conditions import Condition, NoteCondition, read_condition
+from engine.conditions import agents_selected_by
 from engine.guide import FaultToTry
-from engine.history.trace import Noted
 from engine.scenario import Scenario
 from engine.simulation import Simulation
-from scenarios.common.side_by_side import runs_for_command
+from engine.tutorials import Step
+from scenarios.common.side_by_side import runs_by_label, runs_for_command
 from scenarios.guides import demo_runs
+from scenarios.launch import read_script
 
 WARM_UP_S = 10
 STEP_S = 30
 """The time that a step has to show its effect. What it `stops` must be absent from the second half."""
 POLLS_PER_S = 5
+SELECTOR_POLLS = 10 * POLLS_PER_S
+"""How often a step looks for an agent with the title or the state that its command selects."""
 
 
 class _Outcome(NamedTuple):
@@ -63,15 +66,31 @@ def false_claims(kind: type[Scenario], fault: FaultToTry, seed: int) -> Iterator
         earlier.append(step.command)
 
 
-def complete_command(command: str, sim: Simulation) -> str:
-    """Return `command` with the agents that its key applies to by default, if it names none."""
+def complete_command(command: str, sim: Simulation, selected: str = "") -> str:
+    """Return `command` with the agents that its key applies to by default, if it names none.
+
+    `selected` is the name of the selected agent. The default is the first agent.
+    """
     if command in ("crash", "restart"):
-        return f"{command} {quote(sim.names[sim.present()[0]])}"
+        down = [sim.names[one] for one in sim.present() if command == "restart" and sim.lifecycle.is_down(one)]
+        return f"{command} {quote(down[0] if down else selected or sim.names[sim.present()[0]])}"
     if command != "partition":
         return command
     side = sim.scenario.default_partition(sim).side
     groups = [[quote(sim.names[one]) for one in sim.present() if (one in side) == is_in] for is_in in (True, False)]
     return f"partition {' | '.join(map(','.join, groups))}"
+
+
+def watch_conditions(kind: type[Scenario], runs: Sequence[Simulation], conditions: str) -> dict[str, StepWatcher]:
+    """Return a watcher for each of the `conditions` of a step, by its text. Raises CommandError for an invalid one."""
+    sides = runs_by_label(kind, runs)
+    watchers = {}
+    for text in _split(conditions):
+        label, _, condition = text.rpartition(": ")
+        if label and label not in sides:
+            raise CommandError(f"{text!r} names the side {label!r}, which the scenario does not have")
+        watchers[text] = StepWatcher(Step(text, when=condition), sides[label] if label else runs[0], {})
+    return watchers
 
 
 def _observe(kind: type[Scenario], runs: Sequence[Simulation], commands: Sequence[str], step: FaultToTry) -> _Outcome:
@@ -80,71 +99,55 @@ def _observe(kind: type[Scenario], runs: Sequence[Simulation], commands: Sequenc
     for command in commands[:-1]:
         apply_command(kind, runs, command)
         advance(kind, runs, STEP_S)
-    watcher = _Watcher(kind, runs)
-    watcher.add(step.causes)
+    watchers = watch_conditions(kind, runs, step.causes)
     apply_command(kind, runs, commands[-1])
+    met: set[str] = set()
     for poll in range(STEP_S * POLLS_PER_S):
         if poll == STEP_S * POLLS_PER_S // 2:
-            watcher.add(step.stops)
+            watchers |= watch_conditions(kind, runs, step.stops)
         advance(kind, runs, 1 / POLLS_PER_S)
-        watcher.poll()
+        met |= {text for text, watcher in watchers.items() if text not in met and watcher.check()}
     violated = {
         one["name"] for sim in runs for one in sim.invariants() if one["kind"] == "safety" and one["holds"] is False
     }
-    return _Outcome(watcher.met, violated)
+    return _Outcome(met, violated)
+
+
+def virtual_duration(kind: type[Scenario], screen_s: float) -> int:
+    """Return the virtual time (µs) that passes in `screen_s` seconds on the screen."""
+    return max(1, round(screen_s * kind.default_speed * SECOND))
 
 
 def advance(kind: type[Scenario], runs: Sequence[Simulation], screen_s: float) -> None:
     """Run every side for as long as `screen_s` seconds on the screen take."""
-    until = runs[0].now + round(screen_s * kind.default_speed * SECOND)
+    until = runs[0].now + virtual_duration(kind, screen_s)
     for sim in runs:
         sim.run_to(until)
 
 
+def lacks_target(kind: type[Scenario], runs: Sequence[Simulation], command: str) -> bool:
+    """Return whether `command` selects a title or a state that no agent has at the moment. Raises CommandError."""
+    titles = {title.name for sim in runs for title in sim.scenario.titles}
+    words = [
+        term.name
+        for scheduled in read_script(complete_command(command, runs[0]), kind)
+        for selector in selectors_in_command(scheduled.command)
+        for term in selector.items
+        if term.name in titles or term.name.startswith("state:")
+    ]
+    return not all(any(agents_selected_by(sim, word) for sim in runs) for word in words)
+
+
 def apply_command(kind: type[Scenario], runs: Sequence[Simulation], command: str) -> None:
-    """Give the command of a step to the sides that support it. Like a user, wait for a `state:` that it selects."""
-    for _ in range(WARM_UP_S * POLLS_PER_S if "state:" in command else 0):
-        try:
-            return _apply_now(kind, runs, command)
-        except CommandError:
-            advance(kind, runs, 1 / POLLS_PER_S)
-    return _apply_now(kind, runs, command)
-
-
-def _apply_now(kind: type[Scenario], runs: Sequence[Simulation], command: str) -> None:
-    scheduled = parse(complete_command(command, runs[0]), {spec.name: spec for spec in kind.commands})
-    if scheduled is not None:
+    """Give the command of a step to the sides that support it. Like a user, wait for an agent that it selects."""
+    for _ in range(SELECTOR_POLLS):
+        if not lacks_target(kind, runs, command):
+            break
+        advance(kind, runs, 1 / POLLS_PER_S)
+    for scheduled in read_script(complete_command(command, runs[0]), kind):
         for sim in runs_for_command(scheduled.command, runs):
             sim.apply(scheduled)
 
 
 def _split(conditions: str) -> list[str]:
     return [condition.strip() for condition in conditions.split(";") if condition.strip()]
-
-
-class _Watcher:
-    """Collects in `met` the conditions that have been true. Each counts notes from the moment when it is added."""
-
-    def __init__(self, kind: type[Scenario], runs: Sequence[Simulation]) -> None:
-        self.met: set[str] = set()
-        self._runs = dict(zip(kind.side_labels, runs, strict=True))
-        self._conditions: dict[str, tuple[Simulation, Condition]] = {}
-        for sim in runs:
-            sim.trace.on_note = partial(self._count, sim)
-
-    def add(self, conditions: str) -> None:
-        for text in _split(conditions):
-            label, _, condition = text.rpartition(": ")
-            if label and label not in self._runs:
-                raise CommandError(f"{text!r} names the side {label!r}, which the scenario does not have")
-            sim = self._runs[label] if label else next(iter(self._runs.values()))
-            self._conditions[text] = sim, read_condition(condition, sim)
-
-    def poll(self) -> None:
-        self.met |= {text for text, (sim, one) in self._conditions.items() if text not in self.met and one.holds(sim)}
-
-    def _count(self, source: Simulation, note: Noted) -> None:
-        for sim, condition in self._conditions.values():
-            for leaf in condition.leaf_conditions():
-                if sim is source and isinstance(leaf, NoteCondition):
-                    leaf.on_note(sim, note)

@@ -13,6 +13,8 @@ _LINK_FIELDS = {"latency": "latency", "loss": "loss", "duplicate": "duplication"
 
 def instruction(command: str, kind: type[Scenario]) -> str:
     """Return a sentence in a guide's markup that tells the user how to give `command` in a run of `kind`."""
+    if one_of := re.fullmatch(r"(\w+) 1 of (state:[a-z]+)( [\w-]+)?", command):
+        return instruction("{} {}{}".format(*one_of.groups("")), kind).replace("each agent", "an agent", 1)
     match command.split():
         case ["heal"]:
             return "Press {heal}."

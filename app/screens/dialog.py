@@ -111,8 +111,12 @@ class CommandDialog(Dialog):
         return []
 
     def action_accept(self) -> None:
+        self.run_commands(self.commands)
+
+    def run_commands(self, build: Callable[[], list[str]]) -> None:
+        """Run the commands that `build` returns and close the dialog, or show an error and leave it open."""
         try:
-            for command in self.commands():
+            for command in build():
                 self.run_command(command)
         except CommandError as error:
             self.show_error(error.message)

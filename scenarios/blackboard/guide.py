@@ -31,7 +31,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Post wrong digits",
             command="byzantine boxes wrong",
-            effect="The checker refutes its digits. After `strikes` refutations, the controller picks it last.",
+            effect="The checker refutes its digits, until the controller demotes it. That takes `strikes` refutations.",
             causes="demoted",
         ),
         FaultToTry(
@@ -46,7 +46,7 @@ GUIDE = Guide(
             effect="No source is activated, so work stops.",
             stops="posted",
             then=FaultToTry(
-                title="Restart it",
+                title="Restart the controller",
                 command="restart controller",
                 effect="Work resumes, although the controller keeps no durable state.",
                 causes="posted 3 times",

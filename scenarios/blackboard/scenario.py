@@ -151,7 +151,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
 
     # Commands
 
-    @command("retract r1c3", entry=arg("text", "the number of an entry, or a cell of the Sudoku"))
+    @command("retract last", entry=arg("text", "the number of an entry, last for the newest, or a cell of the Sudoku"))
     def retract(self, sim: Simulation, entry: str) -> None:
         """Retract an entry, and all entries that rest on it."""
         board = self._running_board(sim)
@@ -191,6 +191,8 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
             if entry := grid_of(entries).filled.get(cell):
                 return entry
             raise CommandError(f"cannot retract {cell_name(cell)}: the cell is empty")
+        if name == "last" and entries:
+            return entries[max(entries)]
         if entry := next((entry for number, entry in entries.items() if str(number) == name), None):
             return entry
         raise CommandError(f"there is no entry {abbreviate(name)!r} on the board; give a number from the main view")

@@ -27,7 +27,7 @@ GUIDE = Guide(
             title="Crash a worker",
             command="crash w-2",
             effect="The scheduler reassigns one task. The lead reassigns the worker's whole share.",
-            causes="Central: reassigned = 1; Hierarchy: reassigned > 1",
+            causes="Central: reassigned > {start.reassigned}; Hierarchy: reassigned > {start.reassigned}",
         ),
         FaultToTry(
             title="Crash the top",

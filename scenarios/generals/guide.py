@@ -25,7 +25,7 @@ GUIDE = Guide(
     },
     faults=(
         FaultToTry(
-            title="Make the commander the only traitor",
+            title="Remove the traitor",
             command="byzantine g1,g2,g3 honest",
             effect="No traitor is left.",
             causes="not any * byzantine",
@@ -33,7 +33,8 @@ GUIDE = Guide(
                 title="Split the orders",
                 command="byzantine commander split",
                 effect=(
-                    "It sends different orders. The lieutenants relay them and take the majority, so they still agree."
+                    "The commander sends different orders, yet the lieutenants agree. They relay the orders and take "
+                    "the majority."
                 ),
                 causes="commander byzantine and verdict 2 times and agreed = 1",
             ),
@@ -47,7 +48,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Delay every message",
             command="latency 1s",
-            effect="Orders arrive after their round and count as lost, so the loyal lieutenants retreat.",
+            effect="Orders miss their round, so the loyal lieutenants retreat.",
             stops="2 of * state:attacks",
         ),
     ),

@@ -41,7 +41,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Lose most messages",
             command="loss 80%",
-            effect="An update still spreads, but so slowly that the next one appears before it reaches every agent.",
+            effect="No update reaches every agent before the next one appears. Each still spreads, but slowly.",
             stops="coverage = 100%",
         ),
         FaultToTry(

@@ -125,7 +125,7 @@ FIRST = Experiment(
             command="restart a-01",
         ),
     ),
-    then="Next, split the network: swarmscope play gossip --tutorial partition",
+    then="The Tutorials tab of the menu lists the whole course.",
 )
 
 PARTITION = Experiment(

@@ -31,9 +31,9 @@ GUIDE = Guide(
         ),
         FaultToTry(
             title="Crash a worker",
-            command="crash w-2",
-            effect="Its lead gives its tasks to its siblings.",
-            causes="lead-1 member-lost and reassigned > 0",
+            command="crash w-8",
+            effect="Its lead detects the crash, and gives any tasks to its siblings.",
+            causes="lead-3 member-lost",
         ),
         FaultToTry(
             title="Return wrong results",

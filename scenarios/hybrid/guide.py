@@ -16,7 +16,7 @@ GUIDE = Guide(
     ),
     faults=(
         FaultToTry(
-            title="Silence half of the stake",
+            title="Silence half the stake",
             command="byzantine v1,v2 silent",
             effect="Finality stalls while the chain grows.",
             causes="v1 byzantine and mined 10 times",
@@ -26,7 +26,7 @@ GUIDE = Guide(
             title="Vote twice",
             command="byzantine v2 votes-twice",
             effect="v2 becomes slashable, and no safety invariant is violated.",
-            causes="slashable > 0",
+            causes="slashable > {start.slashable}",
         ),
         FaultToTry(
             title="Partition the network",

@@ -38,11 +38,10 @@ GUIDE = Guide(
             effect="Tool calls time out, and the agents retry them.",
             causes="call-retried",
             then=FaultToTry(
-                title="Restart it",
+                title="Restart the tool server",
                 command="restart tools",
                 effect=(
-                    "agent-2, which uses MCP 2025-11-25, has lost its session and initializes again. The others "
-                    "continue."
+                    "agent-2 has lost its session, and initializes again. It uses MCP 2025-11-25. The others continue."
                 ),
                 causes="agent-2 session-lost and not agent-1 session-lost",
             ),
@@ -50,7 +49,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Drop the artifacts",
             command="byzantine agent-1 drops-artifacts",
-            effect="Its tasks complete without a result, and the client fetches it with `GetTask`.",
+            effect="Tasks complete without a result, so the client calls `GetTask`.",
             causes="polled",
         ),
     ),

@@ -32,7 +32,7 @@ GUIDE = Guide(
             title="Crash a provider",
             command="crash a3",
             effect="The tasks that need its skills lose their provider. The status line lists what fails with it.",
-            causes="matched < 2",
+            causes="a3 crashed and matched < 2",
         ),
         FaultToTry(
             title="Isolate an agent",

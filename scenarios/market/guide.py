@@ -29,7 +29,7 @@ GUIDE = Guide(
             effect="Trading halts.",
             stops="placed",
             then=FaultToTry(
-                title="Restart it",
+                title="Restart the maker",
                 command="restart maker",
                 effect="Trading resumes from the durable book.",
                 causes="traded",
@@ -38,14 +38,17 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash the best buyers",
             command="crash b-1,b-2,b-3,b-4",
-            effect="The buyers with the highest values are missing from later periods, and `efficiency` falls.",
-            causes="efficiency < 65%",
+            effect=(
+                "`efficiency` falls once a whole period has closed without them. That can take 30 seconds. These "
+                "buyers have the highest values."
+            ),
+            causes="closed 2 times and (efficiency < 80% or efficiency < {start.efficiency - 0.005})",
         ),
         FaultToTry(
             title="Spoof the book",
             command="byzantine s-1 spoof",
             effect="s-1 places fake bids and cancels them.",
-            causes="cancelled > 0",
+            causes="cancelled > {start.cancelled}",
         ),
     ),
     charts=(LINE_CHART, SEQUENCE_DIAGRAM),

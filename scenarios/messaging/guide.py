@@ -47,7 +47,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Drop all acks",
             command="byzantine a-02 ungrateful",
-            effect="Its senders keep retrying, so a-02 receives each message several times.",
+            effect="Senders keep retrying, so a-02 receives each message several times.",
             causes="a-02 duplicate 5 times",
         ),
     ),

@@ -26,15 +26,15 @@ GUIDE = Guide(
     },
     faults=(
         FaultToTry(
-            title="Crash the processes that are working",
+            title="Crash working processes",
             command="crash state:working",
             effect="Their resources stay blocked until their leases expire.",
             causes="lease-expired",
         ),
         FaultToTry(
-            title="Partition the holders from the owners",
+            title="Cut off the holders",
             command="partition",
-            effect="A holder cannot renew its lease. It gives up before the owner frees the resource.",
+            effect="A holder cannot renew its lease, and gives up. The owner then frees the resource.",
             causes="lease-lost and lease-expired",
         ),
         FaultToTry(

@@ -27,7 +27,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash a minority",
             command="crash a-1,a-2",
-            effect="Three of five acceptors are still a quorum, so values are chosen as before.",
+            effect="Three of five acceptors are a quorum, so values are still chosen.",
             causes="a-1 crashed and learnt 3 times",
         ),
         FaultToTry(
@@ -36,7 +36,7 @@ GUIDE = Guide(
             effect="No ballot reaches a quorum, so nothing is chosen.",
             stops="decided",
             then=FaultToTry(
-                title="Restart one",
+                title="Restart one acceptor",
                 command="restart a-1",
                 effect="Values are chosen again.",
                 causes="decided",

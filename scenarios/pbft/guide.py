@@ -28,7 +28,7 @@ GUIDE = Guide(
             causes="new-view",
         ),
         FaultToTry(
-            title="Split the replicas in half",
+            title="Partition the replicas",
             command="partition",
             effect="Neither side has a quorum, so nothing commits.",
             stops="executed",
@@ -40,9 +40,9 @@ GUIDE = Guide(
             ),
         ),
         FaultToTry(
-            title="Make the primary equivocate",
+            title="Let the primary lie",
             command="byzantine primary equivocator",
-            effect="It sends conflicting pre-prepares. Correct replicas still agree.",
+            effect="The primary sends conflicting pre-prepares. Correct replicas still agree.",
             causes="equivocates",
         ),
     ),

@@ -29,23 +29,23 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash a node",
             command="crash n3",
-            effect="Each key keeps at least two of its three replicas, so operations still succeed.",
-            causes="n3 crashed and wrote 5 times and unavailable = 0",
+            effect="Each key keeps two of three replicas, so operations still succeed.",
+            causes="n3 crashed and wrote 5 times and unavailable = {start.unavailable}",
         ),
         FaultToTry(
             title="Crash three nodes",
             command="crash n1,n2,n3",
-            effect="Keys with only one replica left have no quorum, so their operations time out.",
+            effect="Keys with one replica left have no quorum, so operations time out.",
             causes="timed-out",
             then=FaultToTry(
-                title="Restart them",
+                title="Restart the nodes",
                 command="restart n1,n2,n3",
                 effect="Every key has a quorum again.",
                 stops="timed-out",
             ),
         ),
         FaultToTry(
-            title="Acknowledge writes without storing them",
+            title="Drop acknowledged writes",
             command="byzantine n1,n3,n4 drop-writes",
             effect="A quorum loses an acknowledged write, and a get returns a stale value.",
             causes="stale-read and linearizable broken",

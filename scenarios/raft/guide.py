@@ -26,14 +26,14 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash the leader",
             command="crash leader",
-            effect="A follower's election timer runs out. It starts a new term, and wins the election.",
-            causes="leader_changes > 0",
+            effect="A follower times out, starts a new term, and wins the election.",
+            causes="leader_changes > {start.leader_changes}",
         ),
         FaultToTry(
             title="Isolate the leader",
             command="partition leader | *",
             effect="The old leader cannot commit, and the other servers elect a new one.",
-            causes="leader_changes > 0",
+            causes="leader_changes > {start.leader_changes}",
             then=FaultToTry(
                 title="Heal",
                 command="heal",
@@ -48,7 +48,7 @@ GUIDE = Guide(
                 "Elections time out before the votes arrive, so the term keeps rising. The status line suggests an "
                 "`election_timeout`."
             ),
-            causes="split_votes > 2",
+            causes="split_votes > {start.split_votes + 2}",
         ),
     ),
     charts=(SEQUENCE_DIAGRAM, VIOLATION),

@@ -33,21 +33,21 @@ GUIDE = Guide(
     faults=(
         FaultToTry(
             title="Crash a worker",
-            command="crash w-1",
-            effect="It is suspected, and then declared dead. A new worker replaces it.",
+            command="crash 1 of state:busy",
+            effect="The worker is suspected, declared dead, and replaced.",
             causes="suspected and dead and ready",
         ),
         FaultToTry(
             title="Slow a worker down",
-            command="byzantine w-1 slow",
-            effect="Its heartbeats continue, so only the task durations reveal the failure. The coordinator ejects it.",
+            command="byzantine 1 of state:busy slow",
+            effect="The coordinator ejects it. Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected",
         ),
         FaultToTry(
             title="Overload the pool",
             command="spike x10 for 40s",
-            effect="The pool grows to its limit, and the coordinator sheds low-priority tasks.",
-            causes="shed > 100",
+            effect="The pool grows, and the coordinator sheds low-priority tasks.",
+            causes="shed > {start.shed + 100}",
         ),
     ),
     charts=(LINE_CHART,),

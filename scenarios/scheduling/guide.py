@@ -19,7 +19,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash a worker",
             command="crash w-2",
-            effect="The scheduler declares it dead, and starts its task again on another worker.",
+            effect="The scheduler declares it dead, and reassigns its task.",
             causes="worker-dead",
         ),
         FaultToTry(

@@ -27,7 +27,7 @@ GUIDE = Guide(
     },
     faults=(
         FaultToTry(
-            title="Set a worker's clock forward",
+            title="Skew a worker's clock",
             command="skew w-1 +60s",
             effect="w-1 considers every task expired, and denies it.",
             stops="w-1 allowed",
@@ -35,13 +35,13 @@ GUIDE = Guide(
         FaultToTry(
             title="Steal a key",
             command="attack stolen-key",
-            effect="The adversary reads records as the nurse c-1, until the authority revokes the key.",
+            effect="The adversary reads records as c-1, until the key is revoked.",
             causes="key-stolen and revoked",
         ),
         FaultToTry(
             title="Rewrite an audit log",
             command="tamper w-1",
-            effect="The log no longer matches its signed tree head, so the auditor raises an alarm.",
+            effect="The auditor raises an alarm. The log does not match its signed tree head.",
             causes="alarm",
         ),
     ),

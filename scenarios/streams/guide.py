@@ -33,12 +33,12 @@ GUIDE = Guide(
                 "After `session_timeout`, the group rebalances. Other consumers take over, and repeat its "
                 "uncommitted work."
             ),
-            causes="evicted and rebalanced and partitions_moved > 0",
+            causes="evicted and rebalanced and partitions_moved > {start.partitions_moved}",
         ),
         FaultToTry(
             title="Crash a broker",
             command="crash b-1",
-            effect="Writes to the partitions that it leads wait until the controller elects an in-sync replica.",
+            effect="Its partitions get new leaders. Writes wait until the controller elects an in-sync replica.",
             causes="fenced and leader-elected",
         ),
         FaultToTry(

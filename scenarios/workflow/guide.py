@@ -34,7 +34,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash two workers",
             command="crash w-1,w-2",
-            effect="After three missed heartbeats, the orchestrator gives their tasks to other workers.",
+            effect="After three missed heartbeats, their tasks go to other workers.",
             causes="worker-lost",
         ),
         FaultToTry(
@@ -43,7 +43,7 @@ GUIDE = Guide(
             effect="No execution advances.",
             stops="state-entered",
             then=FaultToTry(
-                title="Restart it",
+                title="Restart the orchestrator",
                 command="restart orch",
                 effect="It replays the histories, and the executions continue. Timers keep their due times.",
                 causes="recovered and state-entered",
@@ -55,7 +55,7 @@ GUIDE = Guide(
             effect="Workers repeat their calls, and no effect is applied.",
             stops="effect-applied",
             then=FaultToTry(
-                title="Restart it",
+                title="Restart the service",
                 command="restart service",
                 effect="The calls succeed.",
                 causes="effect-applied",

@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import random
 import re
 
 import pytest
 
-from app.commandline.check import GUIDE_SEED
-from app.guides.effects import STEP_S, WARM_UP_S, advance, apply_command, false_claims
+from app.guides.effects import STEP_S, WARM_UP_S, advance, apply_command, virtual_duration
 from app.guides.markup import spans
+from app.guides.walkthrough import Walkthrough
+from app.live.launch import start_session
+from app.live.session import Session
 from engine.views.chart_guides import EVERY_CHART, VIOLATION
+from engine.views.faults import active_faults
 from engine.views.framing import Framer
 from engine.views.main_view import Lifelines
 from scenarios.guides import declared_guide, demo_runs
 from scenarios.registry import BUILT_IN, find, names
+from tests.support.app import Clock
 from widgets.kit.viewport import Viewport
 from widgets.main_view.parts import draw
 
@@ -87,12 +92,56 @@ def test_each_action_id_in_a_guide_exists(name):
     assert [text for text in prose if "{" in text] == []
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", [GUIDE_SEED, 1, 2])
+@pytest.mark.parametrize("name", BUILT_IN)
+def test_each_title_and_the_first_sentence_of_each_effect_fit_in_80_columns(name):
+    steps = [step for fault in declared_guide(find(name)).faults for step in fault.steps()]
+    sentences = [step.effect.replace("`", "").split(". ")[0].removesuffix(".") for step in steps]
+    assert [step.title for step in steps if len(f" N {step.title} ") > 80 * 0.35] == []
+    assert [sentence for sentence in sentences if len(f" ✓ Seen: {sentence}. ") > 80] == []
+
+
+def check_faults_in_order(name, seed):
+    """Take every offer, after random pauses. A third of the seeds each start at once, early and late."""
+    kind, rng = find(name), random.Random(seed)
+    driver = start_session(Session(name, kind.presets["demo"], seed, paused=True), Clock())
+    sims = [history.sim for history in driver.runs.histories]
+    walkthrough = Walkthrough(driver, declared_guide(kind).faults)
+
+    def wait(seconds):
+        driver.go_to_time(driver.sim.now + virtual_duration(kind, seconds))
+        walkthrough.follow()
+
+    def violations():
+        return {invariant for sim in sims for invariant in sim.invariant_checker.broken}
+
+    wait([0, rng.uniform(0, 10), rng.uniform(60, 120)][seed % 3])
+    faults_at_start = {fault.kind for sim in sims for fault in active_faults(sim)}
+    seen = []
+    while offer := walkthrough.offer:
+        walkthrough.advance()
+        if walkthrough.is_waiting:
+            walkthrough.advance()
+        if walkthrough.effect:
+            step, verdict = walkthrough.effect
+            assert (step.title, verdict) == (offer, "seen")
+            seen.append(step)
+        assert not violations() or any("broken" in step.causes for step in seen)
+        wait(rng.choice([0, rng.uniform(0, 5), rng.uniform(5, 30)]))
+    assert seen == [step for fault in walkthrough.faults for step in fault.steps()]
+    assert {fault.kind for sim in sims for fault in active_faults(sim)} <= faults_at_start
+
+
+@pytest.mark.integration
 @pytest.mark.parametrize("name", names())
-def test_each_fault_has_its_stated_effect(name, seed):
-    kind = find(name)
-    assert [claim for fault in declared_guide(kind).faults for claim in false_claims(kind, fault, seed)] == []
+def test_the_faults_work_in_order_in_one_run(name):
+    check_faults_in_order(name, seed=names().index(name))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(100, 108))
+@pytest.mark.parametrize("name", names())
+def test_the_faults_work_in_order_with_many_seeds(name, seed):
+    check_faults_in_order(name, seed + 8 * names().index(name))
 
 
 @pytest.mark.slow

@@ -13,7 +13,9 @@ def tutorial_view(runner: TutorialRunner, keys: tuple[KeyHint, ...] = (), notice
     count = len(tutorial.steps)
     earlier = tuple([result.explanation for _, result in sorted(runner.results.items()) if result.explanation])
     if attempt is None:
-        return TutorialView(tutorial.title, count, count, earlier, is_finished=True, next_suggestion=tutorial.then)
+        return TutorialView(
+            tutorial.title, count, count, earlier, keys=keys, is_finished=True, next_suggestion=tutorial.then
+        )
     step, result = attempt.step, attempt.result
     explanation = result.explanation if result else ""
     repeats_instruction = explanation and not (step.command or step.keys or step.ask)

@@ -101,6 +101,11 @@ def _drawn_charts(runs: Sequence[Simulation]) -> list[ChartGuide]:
 
 
 def _fault_blocks(guide: Guide, topic: Topic) -> Iterator[Block]:
+    if guide.faults:
+        yield Paragraph(
+            "On the live screen, {next-fault} runs these faults in turn, and repairs each before the next. The last "
+            "line says what to watch. You can also inject them yourself:"
+        )
     for fault in guide.faults:
         yield Heading(fault.title)
         steps = [(instruction(step.command, topic.kind), step.effect) for step in fault.steps()]

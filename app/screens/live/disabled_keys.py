@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from app.guides.repairs import agent_names, is_down, link_resets
 from app.keys import MUTATING
 from app.live.runs import Runs
 
 
 def unavailable_actions(
-    runs: Runs, *, is_agent_down: bool, has_tutorial: bool, has_status_event: bool
+    runs: Runs, *, is_agent_down: bool, has_tutorial: bool, has_suggestions: bool, has_status_event: bool
 ) -> frozenset[str]:
     """Return the ids of the actions that would have no effect on `runs`.
 
@@ -17,10 +18,11 @@ def unavailable_actions(
     sims = [history.sim for history in runs.histories]
     is_unavailable = {
         "crash": is_agent_down,
-        "restart": not is_agent_down,
-        "heal": not any(sim.network.cuts for sim in sims),
-        "misbehave": not any(sim.scenario.misbehaviours for sim in sims),
+        "restart": not is_agent_down and len(agent_names(sims, is_down)) != 1,
+        "heal": not any(sim.network.cuts for sim in sims) and not link_resets(sims),
+        "misbehave": is_agent_down or not any(sim.scenario.misbehaviours for sim in sims),
         "own": not any(sim.scenario.user_command_specs() for sim in sims),
+        "next-fault": not has_suggestions,
         "switch": len(history.tree.branches) < 2,
         "compare": len(history.tree.branches) < 2,
         "end": not history.is_behind,

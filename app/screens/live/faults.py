@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from app.guides.repairs import agent_names, is_down, link_resets
 from app.screens.dialog import CommandDialog
 from app.screens.live.commands import CommandController
 from app.screens.live.dialogs.byzantine import ByzantineDialog
@@ -19,12 +20,12 @@ from engine.commands.vocabulary import Command
 from engine.conditions import agents_selected_by
 from engine.runtime.control import HONEST
 
-LINK_COMMANDS = (
-    vocabulary.SetLatency,
-    vocabulary.SetLoss,
-    vocabulary.SetDuplicate,
-    vocabulary.SetReorder,
-    vocabulary.SetBandwidth,
+LinkCommand = (
+    vocabulary.SetLatency
+    | vocabulary.SetLoss
+    | vocabulary.SetDuplicate
+    | vocabulary.SetReorder
+    | vocabulary.SetBandwidth
 )
 PREFILLED_NOTICE = "Filled in by the tutorial: press enter"
 
@@ -56,25 +57,35 @@ class FaultController:
             self._commands.run_and_draw(f"crash {quote(name)}")
 
     def restart(self) -> None:
-        if self._host.refuse_if_read_only() or self._filters.refuse_if_agent_hidden():
+        """Restart the only agent that is down, or else the selected one."""
+        if self._host.refuse_if_read_only():
             return
-        name = self._selection.agent_name
-        if any(self._is_down_on_each_side(name)):
+        name, down = self._selection.agent_name, agent_names(self._run.sims, is_down)
+        if len(down) == 1 and name not in down:
+            self._commands.run_and_draw(f"restart {quote(down[0])}")
+        elif self._filters.refuse_if_agent_hidden():
+            return
+        elif any(self._is_down_on_each_side(name)):
             self._commands.run_and_draw(f"restart {quote(name)}")
         else:
-            self._host.refuse(f"Cannot restart {name}: already running.")
+            hint = f" Select one of the {len(down):,} agents that are down." if down else ""
+            self._host.refuse(f"Cannot restart {name}: already running.{hint}")
 
     def _is_down_on_each_side(self, name: str) -> list[bool]:
         """Return whether the agent with this name is down, for each side that has one."""
         return [sim.lifecycle.is_down(sim.ids[name]) for sim in self._run.sims if name in sim.ids]
 
     def heal(self) -> None:
+        """Heal the partitions. If there are none, undo the link faults."""
         if self._host.refuse_if_read_only():
             return
         if any(sim.network.cuts for sim in self._run.sims):
             self._commands.run_and_draw("heal")
+        elif resets := link_resets(self._run.sims):
+            for command in resets:
+                self._commands.run_and_draw(command)
         else:
-            self._host.inform("Nothing to heal: the network is not partitioned.")
+            self._host.inform("Nothing to heal: the network has no partition and no link faults.")
 
     def open_partition_dialog(self) -> None:
         if self._host.refuse_if_read_only():
@@ -115,16 +126,16 @@ class FaultController:
             return
         selected = self._selection.agent_name
         expected = self._expected_command()
-        if isinstance(expected, LINK_COMMANDS) and expected.links is None:
-            self._open_prefilled(LinkDialog(selected, prefill=expected))
+        if isinstance(expected, LinkCommand) and expected.links is None:
+            self._open_prefilled(LinkDialog(self._run.sim, selected, prefill=expected))
         else:
-            self._commands.open_dialog(LinkDialog(selected))
+            self._commands.open_dialog(LinkDialog(self._run.sim, selected))
 
     def open_dialog_for_link(self, first: int, second: int) -> None:
         """Open the link dialog for the link between two agents."""
         if not self._host.refuse_if_read_only():
             link = self._run.agent_name(first), self._run.agent_name(second)
-            self._commands.open_dialog(LinkDialog(self._selection.agent_name, link))
+            self._commands.open_dialog(LinkDialog(self._run.sim, self._selection.agent_name, link))
 
     def open_byzantine_dialog(self) -> None:
         if self._host.refuse_if_read_only():
@@ -135,6 +146,9 @@ class FaultController:
             self._host.inform(f"{scenario.title} has no Byzantine faults. Use crash, freeze or slow.")
             return
         name = self._selection.agent_name
+        if all(self._is_down_on_each_side(name)):
+            self._host.refuse(f"Cannot make {name} Byzantine: it is down. Restart it, or select another agent.")
+            return
         agents = [sim.agent(sim.ids[name]) for sim in sims if name in sim.ids]
         current = next((agent.mode for agent in agents if agent.mode != HONEST), HONEST)
         applicable = [mode for mode in modes if any(mode.is_for(type(agent)) for agent in agents)]

@@ -11,6 +11,7 @@ from textual.widgets import Static
 from app.keys import Action
 from app.screens.live.footer import LiveFooter
 from app.screens.live.layout_presets import MAIN_VIEW
+from app.screens.live.offer import FaultOffer
 from app.screens.live.pane_container import MainViewContainer, PaneContainer
 from app.screens.live.selection_line import SelectionLine
 from widgets.agents import AgentsPane
@@ -49,6 +50,7 @@ class LivePanes:
         self.container = PaneContainer({**self.by_number, MAIN_VIEW: self.main_view_container})
         self.selection_line = SelectionLine(actions, next_branch)
         self.timeline = Timeline(id="timeline")
+        self.offer = FaultOffer()
         self.footer = LiveFooter(actions)
 
     def compose(self) -> ComposeResult:
@@ -57,7 +59,7 @@ class LivePanes:
         yield self.status_line
         yield self.tabs
         yield self.container
-        yield Horizontal(self.selection_line, self.timeline, id="below-panes")
+        yield Horizontal(self.selection_line, self.timeline, self.offer, id="below-panes")
 
     def is_shown(self, number: int) -> bool:
         """Return whether the layout includes the pane with this number."""

@@ -39,6 +39,7 @@ from app.screens.live.prompt_bar import PromptBar
 from app.screens.live.renderer import FrameRenderer
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
+from app.screens.live.suggestion import SuggestionController
 from app.screens.live.tutorial import TutorialController, open_tutorial
 from app.screens.replay_report import ReplayReportDialog
 from app.screens.sized import SizedScreen
@@ -89,6 +90,7 @@ class LiveScreen(SizedScreen):
         self.filters = FilterController(self, run, panes, self.pane_layout, self.selection)
         self.commands = CommandController(self, run, app.command_history)
         self.faults = FaultController(self, run, self.selection, self.filters, self.commands)
+        self.suggestions = SuggestionController(self, run, panes, self.selection)
         self.clipboard = ClipboardController(self, run, self.selection, self.commands)
         self.playback = self._create_playback()
         self.causes = self._create_causes()
@@ -128,9 +130,10 @@ class LiveScreen(SizedScreen):
             self.selection.clear,
             self.odds.clear,
             self.pane_layout.clear_zoom,
+            self.suggestions.dismiss_caption,
         ]
         """Escape calls these in turn, until one of them has something to clear."""
-        driver.idle_tasks = [self.findings.work, self.odds.work, self.metric_detail.work]
+        driver.idle_tasks = [self.suggestions.work, self.findings.work, self.odds.work, self.metric_detail.work]
 
     def _create_layout(self) -> LayoutController:
         return LayoutController(self, self.panes, self.run.scenario.name)
@@ -160,6 +163,7 @@ class LiveScreen(SizedScreen):
             self.driver.runs,
             is_agent_down=self.sim.lifecycle.is_down(self.selection.agent),
             has_tutorial=self.tutorial is not None,
+            has_suggestions=self.suggestions.is_enabled,
             has_status_event=self.renderer.headline.index > 0,
         )
 
@@ -224,12 +228,14 @@ class LiveScreen(SizedScreen):
         if self.is_mounted:
             if self.tutorial:
                 self.tutorial.update()
+            self.suggestions.update()
             self.renderer.draw(everything=everything, is_behind_dialog=self.app.screen is not self)
 
     def draw_selection(self) -> None:
         unavailable = self.unavailable_actions
         self.panes.selection_line.show(self.selection.summary(), unavailable)
         self.panes.footer.show(paused=self.driver.paused, unavailable=unavailable)
+        self.suggestions.draw()
 
     def open_dialog(self, dialog: Dialog) -> None:
         dialog.set_class(self.tutorial is not None and self.tutorial.pane.has_class("-beside"), "-beside-tutorial")
@@ -411,6 +417,9 @@ class LiveScreen(SizedScreen):
 
     def action_inject(self) -> None:
         self.faults.open_inject_dialog()
+
+    def action_next_fault(self) -> None:
+        self.suggestions.advance()
 
     def action_command(self) -> None:
         self.commands.open_prompt()
@@ -598,6 +607,9 @@ class LiveScreen(SizedScreen):
         """Go `on` to the next step, go `back` to the previous one, or `leave` the tutorial."""
         if self.tutorial is None:
             self.inform("This run is not a tutorial. The Tutorials tab of the menu lists them.")
+        elif command == "on" and (following := self.tutorial.next_session()):
+            app_services(self.app).play(following)
+            return
         elif command == "leave":
             self.tutorial.leave()
             self.tutorial = None

@@ -41,6 +41,11 @@ class SelectionLine(KeyHints):
         self._starts_branch = 0
         self._summary = SelectionSummary("")
 
+    @property
+    def is_wide(self) -> bool:
+        """Whether the line takes most of its row."""
+        return bool(self._summary.target)
+
     def show(self, summary: SelectionSummary, unavailable: frozenset[str] = frozenset()) -> None:
         """Draw `summary`, without the keys whose ids are in `unavailable`."""
         available = {action.id for action in self._actions} - unavailable
@@ -49,7 +54,7 @@ class SelectionLine(KeyHints):
         if (summary, starts_branch) != (self._summary, self._starts_branch):
             self._summary = summary
             self._starts_branch = starts_branch
-            self.set_class(bool(summary.target), "-wide")
+            self.set_class(self.is_wide, "-wide")
             self.redraw_changed()
 
     def _fill_line(self, line: Line, width: int) -> None:

@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from functools import cached_property
 
 from textual.geometry import Size
 
 from app.keys import BY_ID, LIVE, Action
 from app.live.driver import Driver
-from app.live.session import Session
+from app.live.session import Session, experiment_session
 from app.live.tutorials.attempt import Attempt
 from app.live.tutorials.bookmark import BookmarkWriter
 from app.live.tutorials.presenter import tutorial_view
-from app.live.tutorials.progress import mark_completed
+from app.live.tutorials.progress import mark_completed, next_tutorial
 from app.live.tutorials.runner import TutorialRunner
 from engine.base.errors import CommandError
 from engine.declarations import Experiment
 from engine.views.tutorial import KeyHint
+from scenarios.registry import find
 from widgets.kit.drawing import Drawing
 from widgets.kit.pane import Pane
 from widgets.tutorial import COMPACT_HEIGHT, PANEL_WIDTH, STRIP_HEIGHT, TutorialPane
@@ -45,6 +47,7 @@ class TutorialController:
         show_pane: Callable[[Pane], None],
     ) -> None:
         self._driver = driver
+        self._scenario = session.scenario
         self._panes = panes
         self._key_of = key_of
         self._select = select
@@ -136,7 +139,9 @@ class TutorialController:
     def _step_keys(self) -> tuple[KeyHint, ...]:
         """Return the keys that the user should press next."""
         runner, attempt = self.runner, self.runner.attempt
-        if attempt is None or runner.is_asking:
+        if attempt is None:
+            return (self._key_hint("tour.on", f"start “{self._following[1].title}”"),) if self._following else ()
+        if runner.is_asking:
             return ()
         if runner.is_step_complete:
             return (self._key_hint("pause", "continue"),)
@@ -178,6 +183,22 @@ class TutorialController:
         return "skip"
 
     # Input
+
+    def next_session(self) -> Session | None:
+        """Return the session of the next tutorial, or None if this one is unfinished or the last."""
+        if self.runner.attempt is not None or self._following is None:
+            return None
+        scenario, tutorial = self._following
+        return experiment_session(scenario, find(scenario), tutorial)
+
+    @cached_property
+    def _following(self) -> tuple[str, Experiment] | None:
+        """The next tutorial, after the name or path of its scenario."""
+        siblings = [one.name for one in self._driver.runs.scenario.experiments if one.steps]
+        if (following := next_tutorial(self._scenario, self.runner.tutorial.name, siblings)) is None:
+            return None
+        scenario, name = following
+        return scenario, next(one for one in find(scenario).experiments if one.name == name)
 
     @property
     def expected_command(self) -> str:

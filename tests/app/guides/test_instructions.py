@@ -18,6 +18,7 @@ from tests.support.app import playing, press, write
         ("crash leader", "Select the leader and press {crash}."),
         ("restart s1,s2,s3", "Select each of s1, s2 and s3 and press {restart}."),
         ("crash state:follower", "Select each agent in the state `follower` and press {crash}."),
+        ("crash 1 of state:follower", "Select an agent in the state `follower` and press {crash}."),
         ("byzantine s2 forgets-log", "Select s2, press {misbehave} and choose `forgets-log`."),
         ("partition s2 | *", "Select s2, and press {partition}, `2` and `enter`."),
         ("duplicate 20%", "Press {links} and set duplication to `20%`."),

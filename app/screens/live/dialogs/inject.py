@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import zip_longest
+from string import digits
+from typing import ClassVar
 
 from rich.text import Text
 from textual import on
 from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
 from textual.widget import Widget
 from textual.widgets import Input, Select
 
@@ -28,6 +31,8 @@ OPTIONAL = "optional"
 class InjectDialog(CommandDialog):
     """Asks for a command of `scenario` and its arguments. `selected` is the selected agent; `prefill` is filled in."""
 
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("enter", "accept_or_cancel", "Apply", priority=True)]
+
     def __init__(
         self, scenario: Scenario, sim: Simulation, selected: str, prefill: ScenarioCommand | None = None
     ) -> None:
@@ -45,30 +50,34 @@ class InjectDialog(CommandDialog):
             FormRow("command", Select(options, value=initial, allow_blank=False, id="inject-command", compact=True))
         )
 
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """Leave enter to a list while it is open."""
+        return action != "accept_or_cancel" or not any(select.expanded for select in self.query(Select))
+
     @property
     def _selected_spec(self) -> CommandSpec:
         return self._specs[str(self.query_one("#inject-command", Select).value)]
 
     @on(Select.Changed, "#inject-command")
     async def _show_arguments(self) -> None:
-        """Show a row for each argument of the chosen command, and focus the first one that needs a value."""
+        """Show a row for each argument of the chosen command, and focus the first that is empty or is free text."""
         form = self.query_one(Form)
         await form.remove_children(form.children[1:])
-        missing: list[Widget] = []
+        editable: list[Widget] = []
         for argument, value in zip(self._selected_spec.args, self._initial_values(), strict=True):
             if len(argument.choices) == 1:  # a fixed keyword
                 continue
             control = _control_for(argument, value)
             await form.mount(FormRow(argument.name.replace("_", " "), control, _hint_for(argument)))
-            if not value and not argument.optional:
-                missing.append(control)
-        if missing:
-            missing[0].focus()
+            if (not value or argument.kind == "text") and not argument.optional:
+                editable.append(control)
+        if editable:
+            editable[0].focus()
         else:
-            self.query_one("#accept" if self._prefill else "#inject-command").focus()
+            self.query_one("#inject-command").focus()
 
     def _initial_values(self) -> list[str]:
-        """Return the prefilled arguments, or else ones based on the command's example. Free text starts empty."""
+        """Return the prefilled arguments, or else ones based on the command's example."""
         spec = self._selected_spec
         if self._prefill and self._prefill.name == spec.name:
             return [str(value) for _, value in zip_longest(spec.args, self._prefill.args, fillvalue="")]
@@ -78,7 +87,7 @@ class InjectDialog(CommandDialog):
         for argument, value in zip_longest(spec.args, examples):
             if argument.kind in AGENT_ARGUMENT_KINDS:
                 values.append(self._agent_with_role_of(str(value), excluded=values))
-            elif argument.optional or argument.kind == "text" or value is None:
+            elif argument.optional or value is None:
                 values.append("")
             else:
                 values.append(str(value))
@@ -87,7 +96,8 @@ class InjectDialog(CommandDialog):
     def _agent_with_role_of(self, example: str, excluded: Sequence[str]) -> str:
         """Return an agent with the role of the agent `example`, preferably the selected one, or "" if there is none."""
         agents = [self._sim.agent(agent) for agent in self._sim.present()]
-        role = next((agent.role for agent in agents if agent.name == example), "")
+        alike = [agent for agent in agents if agent.name.rstrip(digits) == example.rstrip(digits)]  # b-1 for b-01
+        role = next((agent.role for agent in agents if agent.name == example), alike[0].role if alike else "")
         names = [agent.name for agent in agents if (not role or agent.role == role) and agent.name not in excluded]
         if not names:
             return ""

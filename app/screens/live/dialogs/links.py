@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from functools import partial
 from typing import NamedTuple
 
+from textual import on
 from textual.app import ComposeResult
-from textual.widgets import Input, Select
+from textual.widgets import Button, Input, Select
 
+from app.guides.repairs import link_command, link_resets
 from app.screens.dialog import CommandDialog
 from app.screens.form import Form, FormRow
 from engine.commands.grammar import parse
 from engine.commands.values import quote
 from engine.commands.vocabulary import Command
+from engine.simulation import Simulation
 
 
 class LinkField(NamedTuple):
@@ -19,7 +24,7 @@ class LinkField(NamedTuple):
 
     command: str
     label: str
-    placeholder: str
+    examples: str
     is_percentage: bool = False
 
 
@@ -32,38 +37,76 @@ FIELDS = (
 )
 
 
+class LinkScope(NamedTuple):
+    """A set of links, with its text in a command. `pairs` has the ids of their ends, and is None for all links."""
+
+    label: str
+    text: str
+    pairs: Sequence[tuple[int, int]] | None = None
+
+
 class LinkDialog(CommandDialog):
-    """Asks for faults on all links, on those of the `selected` agent, or on one `link`.
+    """Asks for faults on all links of `sim`, on those of the `selected` agent, or on one `link`.
 
     `prefill` is a link command whose value is filled in.
     """
 
     HEADING = "Link faults"
-    DESCRIPTION = "An empty field keeps its current value."
+    DESCRIPTION = "An empty field shows its current value, and keeps it."
 
-    def __init__(self, selected: str, link: tuple[str, str] | None = None, *, prefill: Command | None = None) -> None:
+    def __init__(
+        self, sim: Simulation, selected: str, link: tuple[str, str] | None = None, *, prefill: Command | None = None
+    ) -> None:
         super().__init__()
+        self._sim = sim
         self._initial_field, _, self._initial_value = str(prefill or "latency").partition(" ")
-        self.scopes: list[tuple[str, str]] = []
-        """The sets of links to choose from, each with its label and its text in a command."""
+        self.scopes: list[LinkScope] = []
         if link is not None:
             first, second = map(quote, link)
-            self.scopes.append((f"the link {first} – {second}, both ways", f"{first} - {second}"))
-            self.scopes.append((f"only {first} to {second}", f"{first} > {second}"))
-        self.scopes.append(("all links", ""))
-        self.scopes.append((f"the links of {selected}, both ways", f"{quote(selected)} - *"))
-        self.scopes.append((f"the outgoing links of {selected}", f"{quote(selected)} > *"))
+            pair = sim.ids[link[0]], sim.ids[link[1]]
+            self.scopes += [
+                LinkScope(f"the link {first} – {second}, both ways", f"{first} - {second}", [pair, pair[::-1]]),
+                LinkScope(f"only {first} to {second}", f"{first} > {second}", [pair]),
+            ]
+        agent = sim.ids[selected]
+        outgoing = [(agent, other) for other in sim.others(agent)]
+        incoming = [(other, agent) for other in sim.others(agent)]
+        self.scopes += [
+            LinkScope("all links", ""),
+            LinkScope(f"the links of {selected}, both ways", f"{quote(selected)} - *", outgoing + incoming),
+            LinkScope(f"the outgoing links of {selected}", f"{quote(selected)} > *", outgoing),
+        ]
 
     def fields(self) -> ComposeResult:
+        options = [(scope.label, scope.text) for scope in self.scopes]
         with Form():
-            yield FormRow("on", Select(self.scopes, allow_blank=False, id="link-scope", compact=True))
+            yield FormRow("on", Select(options, allow_blank=False, id="link-scope", compact=True))
             for field in FIELDS:
                 value = self._initial_value if field.command == self._initial_field else ""
-                control = Input(value, placeholder=field.placeholder, id=f"link-{field.command}", compact=True)
-                yield FormRow(field.label, control)
+                yield FormRow(field.label, Input(value, id=f"link-{field.command}", compact=True), field.examples)
+
+    def buttons(self) -> ComposeResult:
+        yield from super().buttons()
+        if link_resets([self._sim]):
+            yield Button("Reset all links", id="reset-links", compact=True)
 
     def on_mount(self) -> None:
         self.query_one(f"#link-{self._initial_field}", Input).focus()
+
+    @on(Select.Changed, "#link-scope")
+    def _show_current_values(self, event: Select.Changed) -> None:
+        network = self._sim.network
+        pairs = next(scope.pairs for scope in self.scopes if scope.text == event.value)
+        links = [network.link_settings(*pair) for pair in (network.links if pairs is None else pairs)]
+        if not pairs:
+            links.append(network.default_link)
+        for field in FIELDS:
+            values = {link_command(field.command, getattr(link, field.command)).partition(" ")[2] for link in links}
+            self.query_one(f"#link-{field.command}", Input).placeholder = " or ".join(sorted(values))
+
+    @on(Button.Pressed, "#reset-links")
+    def _reset_links(self) -> None:
+        self.run_commands(partial(link_resets, [self._sim]))
 
     def commands(self) -> list[str]:
         """Return a command for each field that is filled in."""

@@ -10,7 +10,7 @@ from app.live.tutorials.progress import completed_tutorials, mark_completed
 from app.screens.menu.course import course_progress
 from scenarios.course import COURSE, Chapter
 from scenarios.registry import find, names
-from tests.support.app import NARROW, choosing, live, playing, press, shown
+from tests.support.app import NARROW, WIDE, choosing, live, playing, press, shown
 
 SHORT = (Chapter("One", "gossip", ("partition", "last")), Chapter("Two", "pow", ("fork",)))
 
@@ -83,14 +83,29 @@ async def test_enter_continues_the_course() -> None:
         await press(pilot, "tab")
         text = " ".join(shown(menu.app).split())
         assert f"Course 1/{len(COURSE)} ▰▱▱" in text
-        assert (
-            "● 1 Message delivery 3/3" in text and "◉ 2 Partitions and joins" in text and "○ 3 Gossip protocols" in text
-        )
+        assert "● 1 First steps 1/1" in text and "◉ 2 Message delivery" in text and "○ 3 Partitions and joins" in text
         await press(pilot, "enter")
-        assert (live(menu.app).session.scenario, live(menu.app).session.tutorial) == ("gossip", "partition")
-        mark_completed("gossip", "partition")
-        mark_completed("gossip", "newcomers")
+        assert (live(menu.app).session.scenario, live(menu.app).session.tutorial) == ("messaging", "two-generals")
+        for lesson in COURSE[1].tutorials:
+            mark_completed("messaging", lesson)
         await press(pilot, "m")
-        assert "◉ 3 Gossip protocols" in " ".join(shown(menu.app).split())
+        assert "◉ 3 Partitions and joins" in " ".join(shown(menu.app).split())
         await press(pilot, "enter")
-        assert live(menu.app).session.experiment == "last"
+        assert live(menu.app).session.experiment == "partition"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("size", [NARROW, WIDE])
+async def test_the_first_tutorial_counts_and_a_key_starts_the_next(size) -> None:
+    async with choosing(size=size) as (menu, pilot):
+        await press(pilot, "tab", "enter")
+        first = live(menu.app)
+        assert first.session.tutorial == "first"
+        while first.tutorial.runner.attempt:
+            await press(pilot, "T")
+        following = next(one for one in find("messaging").experiments if one.name == "two-generals")
+        assert f"start “{following.title[:10]}" in shown(menu.app)
+        await press(pilot, "T")
+        assert live(menu.app).tutorial.runner.tutorial == following
+        await press(pilot, "m")
+        assert f"Course 1/{len(COURSE)}" in shown(menu.app)

@@ -1,0 +1,93 @@
+"""Builds the commands that undo faults."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any, NamedTuple
+
+from engine.commands import vocabulary as c
+from engine.commands.values import quote
+from engine.runtime.control import HONEST
+from engine.simulation import Simulation
+from engine.views.faults import NORMAL_SLOWNESS
+
+LINK_COMMANDS = {
+    "latency": c.SetLatency,
+    "loss": c.SetLoss,
+    "duplicate": c.SetDuplicate,
+    "reorder": c.SetReorder,
+    "bandwidth": c.SetBandwidth,
+}
+"""Each attribute of a link, and the command that sets it."""
+
+
+class Repair(NamedTuple):
+    """Commands that undo faults, and a short title for them."""
+
+    title: str
+    commands: tuple[str, ...]
+
+
+def repair_of(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Repair | None:
+    """Return the repair of the active faults of the kinds that the commands `given` inject, or None if there are none.
+
+    Other faults stay, such as a traitor that a parameter asks for.
+    """
+    repairs = [*_network_repairs(given, runs), *_agent_repairs(given, runs)]
+    if len(repairs) > 1:
+        return Repair("Undo the faults", tuple([command for repair in repairs for command in repair.commands]))
+    return repairs[0] if repairs else None
+
+
+def link_resets(runs: Sequence[Simulation]) -> list[str]:
+    """Return the commands that give every link the settings of the scenario's parameters again."""
+    commands = []
+    for network in [sim.network for sim in runs]:
+        for name in LINK_COMMANDS:
+            configured = getattr(network.configured, name)
+            has_overrides = any(getattr(link, name) is not None for link in network.links.values())
+            if has_overrides or getattr(network.default_link, name) != configured:
+                commands.append("latency default" if name == "latency" else link_command(name, configured))
+    return list(dict.fromkeys(commands))
+
+
+def link_command(name: str, value: Any) -> str:
+    """Return the command that sets the attribute `name` of every link to `value`."""
+    return str(LINK_COMMANDS[name]((value or None) if name == "bandwidth" else value))
+
+
+def agent_names(runs: Sequence[Simulation], test: Callable[[Simulation, int], object]) -> list[str]:
+    """Return the names of the agents that pass `test` on any side."""
+    return list(dict.fromkeys(sim.names[agent] for sim in runs for agent in sim.present() if test(sim, agent)))
+
+
+def is_down(sim: Simulation, agent: int) -> bool:
+    """Return whether `agent` has crashed or failed."""
+    return sim.lifecycle.is_down(agent)
+
+
+def _network_repairs(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Iterator[Repair]:
+    kinds = {type(command) for command in given}
+    if kinds & {c.Partition, c.OneWay} and any(sim.network.cuts for sim in runs):
+        yield Repair("Heal", ("heal",))
+    if not kinds.isdisjoint(LINK_COMMANDS.values()) and (resets := link_resets(runs)):
+        yield Repair("Restore the links", tuple(resets))
+
+
+def _agent_repairs(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Iterator[Repair]:
+    kinds = {type(command) for command in given}
+    modes = {command.mode for command in given if isinstance(command, c.Byzantine)} - {HONEST}
+    if modes:  # a Byzantine agent may crash itself
+        kinds.add(c.Crash)
+    rules: tuple[tuple[type, Callable[[Simulation, int], object], str, str], ...] = (
+        (c.Byzantine, lambda sim, agent: sim.agents[agent].mode in modes, "Make {} honest", "byzantine {} honest"),
+        (c.Crash, is_down, "Restart {}", "restart {}"),
+        (c.Freeze, lambda sim, agent: sim.lifecycle.is_frozen(agent), "Thaw {}", "thaw {}"),
+        (c.Slow, lambda sim, agent: sim.agents[agent].ctx.slowness != NORMAL_SLOWNESS, "Speed up {}", "slow {} 1x"),
+        (c.Skew, lambda sim, agent: sim.agents[agent].ctx.ahead, "Set the clock of {}", "skew {} +0s"),
+        (c.Skew, lambda sim, agent: sim.agents[agent].ctx.drift, "Stop the drift of {}", "skew {} +0%"),
+    )
+    for kind, is_faulty, title, command in rules:
+        if kind in kinds and (names := agent_names(runs, is_faulty)):
+            who = names[0] if len(names) == 1 else f"{len(names):,} agents"
+            yield Repair(title.format(who), (command.format(",".join(map(quote, names))),))

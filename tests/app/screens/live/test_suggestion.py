@@ -1,0 +1,130 @@
+"""The key for the suggested faults, and the two lines that it draws."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.settings import read_settings
+from engine.base.duration import SECOND
+from scenarios.registry import find
+from swarmscope import FaultToTry, Guide
+from tests.support.app import NARROW, WIDE, playing, press, settle, shown, toasts
+
+pytestmark = pytest.mark.integration
+
+PBFT = {"scenario": "pbft", "params": find("pbft").presets["demo"]}
+
+
+def offer(screen):
+    """Return the drawn text to the right of the timeline."""
+    region = screen.panes.offer.region
+    return shown(screen.app).splitlines()[region.y][region.x :].strip() if screen.panes.offer.display else ""
+
+
+def footer(screen):
+    return shown(screen.app).splitlines()[-1].strip()
+
+
+async def go_to_time(screen, pilot, now):
+    screen.driver.go_to_time(now)
+    screen.draw(everything=True)
+    await settle(pilot)
+
+
+@pytest.mark.parametrize("size", [NARROW, WIDE])
+async def test_the_lines_follow_the_run_through_a_fault_its_repair_and_rewinds(size):
+    effect = "The backups time out and change the view."
+    async with playing(**PBFT, size=size) as (screen, pilot):
+        sim = screen.sim
+        await go_to_time(screen, pilot, SECOND)
+        assert offer(screen) == "N Crash the primary" and "c Crash" in footer(screen)
+        await press(pilot, "N")
+        assert sim.lifecycle.is_down(sim.ids["r0"])
+        assert offer(screen) == "N Skip ahead" and footer(screen).startswith(f"Watch: {effect}")
+        await press(pilot, "N")
+        changed = next(note.time for note in sim.trace.notes if note.kind == "new-view")
+        seen = sim.now
+        assert 0 <= seen - changed < SECOND // 10
+        assert offer(screen) == "N Restart r0" and footer(screen).startswith(f"✓ Seen: {effect}")
+        await go_to_time(screen, pilot, seen + SECOND)
+        await press(pilot, "N")
+        assert not sim.lifecycle.is_down(sim.ids["r0"])
+        assert offer(screen) == "N Partition the replicas" and "c Crash" in footer(screen)
+
+        for now, expected in (
+            (changed - 1, ("N Skip ahead", "Watch:")),
+            (seen, ("N Restart r0", "✓ Seen:")),
+            (SECOND // 2, ("N Crash the primary", "space")),
+        ):
+            await go_to_time(screen, pilot, now)
+            assert offer(screen) == expected[0] and footer(screen).startswith(expected[1])
+
+        await press(pilot, "p", "enter")  # on a second branch
+        await go_to_time(screen, pilot, seen)
+        assert offer(screen) == "N Heal" and "c Crash" in footer(screen)
+        await press(pilot, "x")
+        assert offer(screen) == "N Restart r0" and footer(screen).startswith("✓ Seen:")
+        await press(pilot, "escape")
+        assert offer(screen) == "N Restart r0" and "c Crash" in footer(screen)
+
+
+async def test_the_effect_is_found_when_the_user_jumps_past_it():
+    async with playing(**PBFT) as (screen, pilot):
+        await press(pilot, "N")
+        await go_to_time(screen, pilot, 10 * SECOND)
+        assert footer(screen).startswith("✓ Seen:")
+
+
+async def test_a_repair_by_hand_leads_to_the_next_fault():
+    async with playing(find("gossip").presets["demo"]) as (screen, pilot):
+        await press(pilot, "N", "h")
+        assert offer(screen) == "N Lose most messages"
+
+
+async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repairs(monkeypatch):
+    monkeypatch.setattr(find("gossip"), "guide", Guide(), raising=False)
+    async with playing(size=NARROW) as (screen, pilot):
+        await press(pilot, "down")
+        offers = []
+        for _ in range(6):
+            offers.append(offer(screen).removeprefix("N "))
+            await press(pilot, "N")
+        assert offers[1::2] == ["Restart a-02", "Heal", "Restore the links"]
+        assert offer(screen) == "No more faults" and not screen.run.framer.status().faults
+
+
+async def test_a_refused_fault_is_skipped_and_a_missing_effect_is_reported(monkeypatch):
+    faults = (
+        FaultToTry("Crash a stranger", "crash a-99", "It stops."),
+        FaultToTry("Freeze an agent", "freeze a-01", "a-02 crashes. Press {why}.", causes="a-02 crashed"),
+    )
+    monkeypatch.setattr(find("gossip"), "guide", Guide(faults=faults), raising=False)
+    async with playing() as (screen, pilot):
+        await press(pilot, "N")
+        assert toasts(screen.app)[0].startswith("Skipped “Crash a stranger”") and offer(screen) == "N Freeze an agent"
+        await press(pilot, "N", "N")
+        assert footer(screen).startswith("✗ Not seen: a-02 crashes. Press w.") and offer(screen) == "N Thaw a-01"
+
+
+async def test_a_condition_that_was_already_true_is_not_called_seen(monkeypatch):
+    fault = FaultToTry("Crash", "crash a-01", "Time passes.", causes="time >= 0")
+    monkeypatch.setattr(find("gossip"), "guide", Guide(faults=(fault,)), raising=False)
+    async with playing() as (screen, pilot):
+        await press(pilot, "N", "N")
+        assert footer(screen).startswith("Watch:") and offer(screen) == "N Restart a-01"
+
+
+async def test_a_users_binding_keeps_the_key(tmp_path):
+    file = tmp_path / "settings.toml"
+    file.write_text('[keys]\ncrash = "N"\n', encoding="utf-8")
+    async with playing(settings=read_settings(file)) as (screen, pilot):
+        await press(pilot, "N")
+        assert screen.sim.commands[-1].endswith("crash a-01") and offer(screen) == "^p Restart a-01"
+
+
+async def test_a_tutorial_has_no_offer():
+    async with playing({"agents": 40}, tutorial="first") as (screen, pilot):
+        await press(pilot, "N")
+        assert offer(screen) == "" and "A tutorial is running" in toasts(screen.app)[0]
+        await press(pilot, "E")
+        assert offer(screen) == "N Partition the network"
