@@ -85,7 +85,7 @@ class FaultController:
             for command in resets:
                 self._commands.run_and_draw(command)
         else:
-            self._host.inform("Nothing to heal: the network has no partition and no link faults.")
+            self._host.inform("Nothing to heal: the network is not partitioned.")
 
     def open_partition_dialog(self) -> None:
         if self._host.refuse_if_read_only():

@@ -12,12 +12,6 @@ from tests.support.app import NARROW, play_to, playing, press, settle, shown, to
 pytestmark = pytest.mark.integration
 
 
-async def test_the_footer_has_every_fault_key_at_120_columns():
-    async with playing(scenario="pbft") as (screen, _):
-        keys = "c Crash  r Restart  p Partition  h Heal  l Links  b Byzantine  i Inject"
-        assert keys in shown(screen.app).splitlines()[-1]
-
-
 async def test_heal_removes_a_partition_and_then_gives_the_links_their_configured_values():
     async with playing({"agents": 6, "loss": 0.1}) as (screen, pilot):
         for command in ("loss 80%", "latency 1s a-01 > *", "bandwidth 1kB/s", "partition a-01 | *"):

@@ -32,7 +32,7 @@ async def go_to_time(screen, pilot, now):
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])
-async def test_the_lines_follow_the_run_through_a_fault_its_repair_and_rewinds(size):
+async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rewinds(size):
     effect = "The backups time out and change the view."
     async with playing(**PBFT, size=size) as (screen, pilot):
         sim = screen.sim
