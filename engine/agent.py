@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Mapping
+from types import AsyncGeneratorType, CoroutineType, GeneratorType
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from engine import compat
@@ -76,7 +77,8 @@ class Agent:
             name = _cache_handler_name(kind)
         handler = getattr(self, name, None)
         if handler is not None:
-            handler(sender, message)
+            if (result := handler(sender, message)) is not None:
+                _check_result(self, name, result)
         elif isinstance(message, Message) or _has_typed_handlers(type(self)):
             raise CommunicationError(missing_handler_error(type(self), kind))
         else:
@@ -123,7 +125,8 @@ class Agent:
         return {key: value for key, value in vars(self).items() if key not in ENGINE_ATTRIBUTES}
 
 
-_RESERVED_HANDLERS = frozenset(name for name in vars(Agent) if name.startswith("on_"))
+HANDLERS = frozenset(name for name in vars(Agent) if name.startswith("on_"))
+"""The names of the handlers that every agent has. No message class can have one of them."""
 
 _HANDLER_NAMES: dict[type[Any], str] = {}  # by message class; a lookup is faster than a call through `lru_cache`
 _MAX_HANDLER_NAMES = 512
@@ -139,7 +142,25 @@ def dispatch_timer(self: Agent, name: Any) -> None:
     if handler is None:
         missing = method.replace(" ", "_")
         raise ScenarioError(f"{type(self).__name__} has no method {missing}() for the timer {name!r}; add one")
-    handler(*arguments)
+    if (result := handler(*arguments)) is not None:
+        _check_result(self, method.replace(" ", "_"), result)
+
+
+def _check_result(agent: Agent, handler: str, result: object) -> None:
+    """Raise ScenarioError if `result` shows that the body of the method `handler` has not run."""
+    if isinstance(result, CoroutineType):
+        result.close()  # Python would warn that it was never awaited
+    if isinstance(result, (AsyncGeneratorType, CoroutineType, GeneratorType)):
+        deferred = "use yield" if isinstance(result, GeneratorType) else "be async"
+        raise ScenarioError(waiting_handler_error(type(agent), handler, deferred))
+
+
+def waiting_handler_error(agent: type[Agent], handler: str, deferred: str) -> str:
+    """Return the error text for a `handler` that waits. `deferred` is "be async" or "use yield"."""
+    return (
+        f"{agent.__name__}.{handler} must not {deferred}, because handlers cannot wait; "
+        "call self.ctx.set_timer(name, delay), and continue in on_timer"
+    )
 
 
 def handler_of(message: type[Any]) -> str:
@@ -152,19 +173,19 @@ def _cache_handler_name(message: type[Any]) -> str:
     if len(_HANDLER_NAMES) >= _MAX_HANDLER_NAMES:  # Each reload of a scenario creates new classes.
         _HANDLER_NAMES.clear()
     name = handler_of(message)
-    _HANDLER_NAMES[message] = name = "" if name in _RESERVED_HANDLERS else name
+    _HANDLER_NAMES[message] = name = "" if name in HANDLERS else name
     return name
 
 
 def _has_typed_handlers(agent: type[Agent]) -> bool:
     """Return whether the class `agent` has a handler for any message type."""
-    return any(name.startswith("on_") and name not in _RESERVED_HANDLERS for name in dir(agent))
+    return any(name.startswith("on_") and name not in HANDLERS for name in dir(agent))
 
 
 def missing_handler_error(agent: type[Agent], message: type[Any]) -> str:
     """Return the error text for an `agent` class that cannot handle the class `message`."""
     name = handler_of(message)
-    if name in _RESERVED_HANDLERS:
+    if name in HANDLERS:
         return (
             f"{name} is a reserved handler, so no message class can be called {message.__name__}; give it another name"
         )

@@ -10,6 +10,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from inspect import getattr_static, isfunction
 from typing import Any
 
+from msgspec import Struct
+
 from engine.commands.specs import CommandSpec
 from engine.declarations import (
     InvariantSpec,
@@ -20,7 +22,7 @@ from engine.declarations import (
     declared_specs,
     is_declared,
 )
-from engine.shared_names import effective_definition, own_definition
+from engine.shared_names import base_members, effective_definition, own_definition
 
 SPEC_TYPES: dict[str, type] = {
     "metrics": MetricSpec,
@@ -70,6 +72,14 @@ def declare_overrides(kind: type) -> None:
     for name, _ in _declared_in_bases(kind):
         if isfunction(method := own_definition(getattr_static(kind, name))):
             declare_override(method)
+
+
+def wrap_single_items(kind: type) -> None:
+    """Make a tuple of each declaration of the class `kind` that lacks its comma, as in `roles = (Role(…))`."""
+    for name, member in base_members(kind).items():
+        item = vars(kind).get(name)
+        if isinstance(item, Struct) and not member.is_method and member.returns_series and member.accepts((item,)):
+            setattr(kind, name, (item,))
 
 
 def _declarations(kind: type, attribute: str, root: type) -> tuple[Any, ...]:

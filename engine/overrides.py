@@ -12,7 +12,7 @@ import sys
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
 from functools import cache
 from numbers import Real
-from types import CodeType, MemberDescriptorType
+from types import CodeType, FunctionType, MemberDescriptorType
 from typing import Any
 
 from msgspec import Struct
@@ -78,7 +78,7 @@ class Member(Struct, frozen=True):
         return f"it must {'return' if self.is_method else 'be'} {self.annotation}, not {found}"
 
     def _method_mismatch(self, definition: object, kind: type) -> str:
-        expected = _parameters(self.default)
+        expected = parameters_of(self.default)
         names = [one.name for one in expected]
         if inspect.isfunction(self.default):
             reason = f"it must be a method {self.name}({', '.join(['self', *names])})"
@@ -90,7 +90,7 @@ class Member(Struct, frozen=True):
             definition = staticmethod(definition)  # it is called on the class
         if deferred := deferred_kind(definition, is_series_allowed=self.returns_series):
             return f"it must not {deferred}"
-        found = _parameters(definition)
+        found = parameters_of(definition)
         try:
             inspect.Signature(found).bind(*names)
         except TypeError:
@@ -139,23 +139,30 @@ def is_built_in(module: str) -> bool:
 
 def is_used_by_class(name: str, kind: type) -> bool:
     """Return whether a user's method of the class `kind`, other than `name` itself, reads the attribute `name`."""
-    functions = [
-        definition.fget if isinstance(definition, property) else function_of(definition)
+    return any(reads_attribute(function.__code__, name) for function in user_functions(kind, without=name))
+
+
+def user_functions(kind: type, *, without: str = "") -> list[FunctionType]:
+    """Return the functions of the user's methods and properties in the class `kind`, except the one named `without`."""
+    definitions = [
+        getattr(definition, "__wrapped__", definition)
         for base in kind.__mro__
         if not is_built_in(base.__module__)
-        for other, definition in vars(base).items()
-        if other != name
+        for name, definition in vars(base).items()
+        if name != without
     ]
-    return any(_reads(function.__code__, name) for function in functions if inspect.isfunction(function))
+    functions = [one.fget if isinstance(one, property) else function_of(one) for one in definitions]
+    return [function for function in functions if inspect.isfunction(function)]
 
 
-def _reads(code: CodeType, name: str) -> bool:
+def reads_attribute(code: CodeType, name: str) -> bool:
+    """Return whether `code`, or a function inside it, reads an attribute called `name`."""
     if name in code.co_names and any(one.argval == name and one.opname in _READS for one in dis.get_instructions(code)):
         return True
-    return any(_reads(one, name) for one in code.co_consts if isinstance(one, CodeType))
+    return any(reads_attribute(one, name) for one in code.co_consts if isinstance(one, CodeType))
 
 
-def _parameters(method: Any) -> list[inspect.Parameter]:
+def parameters_of(method: Any) -> list[inspect.Parameter]:
     """Return the parameters of `method` that a caller passes."""
     function = function_of(method)
     assert function is not None

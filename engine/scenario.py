@@ -22,7 +22,7 @@ from engine.declarations import (
     is_declared,
     method_named,
 )
-from engine.inheritance import SPEC_TYPES, declare_overrides, listed_or_inherited, merge, own_specs
+from engine.inheritance import SPEC_TYPES, declare_overrides, listed_or_inherited, merge, own_specs, wrap_single_items
 from engine.misbehaviour import Misbehaviour
 from engine.notes import Note
 from engine.params import NetworkParams, SwarmParams
@@ -116,6 +116,7 @@ class Scenario(compat.DeprecatedScenario):
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
+        wrap_single_items(cls)
         declare_overrides(cls)
         inherited = {name: listed_or_inherited(cls, name, Scenario) for name in SPEC_TYPES}
         own = {name: own_specs(cls, name) for name in SPEC_TYPES}

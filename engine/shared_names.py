@@ -54,6 +54,7 @@ class SharedName:
         self.own = own
         self.inherited = inherited
         self.reason = reason
+        self.__wrapped__ = own  # for code that inspects the user's functions
 
     def __get__(self, instance: object, kind: type) -> Any:
         caller = sys._getframe(1)
@@ -144,7 +145,7 @@ def share_names(kind: type) -> None:
 def _shared_names(kind: type, aliases: Mapping[str, str], is_own: Callable[[object], bool]) -> Iterator[SharedName]:
     """Yield a `SharedName` for each member that the class `kind` defines, or may define, for its own purposes."""
     user_classes = [base for base in kind.__mro__[:-1] if not is_built_in(base.__module__)]
-    members = {name: member for base in reversed(kind.__mro__) for name, member in _members(base).items()}
+    members = base_members(kind)
     for name in [name for name in members if any(name in vars(base) for base in user_classes)]:
         member = members[aliases.get(name, name)]
         owner = next(base for base in user_classes if name in vars(base))
@@ -189,6 +190,11 @@ def _inherited(kind: type, member: Member, aliases: Mapping[str, str], is_own: C
             if not (is_own(found) or member.mismatch(found, kind) or _is_ambiguous(member, found, kind)):
                 return found
     return member.default
+
+
+def base_members(kind: type) -> dict[str, Member]:
+    """Return the members that the class `kind` inherits from the base classes in `ORIGINAL_MEMBERS`, by name."""
+    return {name: member for base in reversed(kind.__mro__) for name, member in _members(base).items()}
 
 
 @lru_cache(maxsize=256)

@@ -30,6 +30,7 @@ from engine.history.snapshot import Savable, restore, take_checkpoint
 from engine.history.trace import Noted, Trace
 from engine.ignored_params import ignored_warnings
 from engine.invariants import Invariants
+from engine.mistakes import declaration_warnings
 from engine.notes import Note, traits_of
 from engine.runtime.breakpoints import Breakpoints
 from engine.runtime.calendar import Calendar
@@ -54,7 +55,6 @@ from engine.validation import (
     check_metrics,
     check_population,
     check_scenario,
-    declaration_warnings,
     describe_scenario_error,
     errors_attributed_to,
 )

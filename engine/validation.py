@@ -9,32 +9,31 @@ from __future__ import annotations
 
 import pickle
 import traceback
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from inspect import get_annotations, isfunction
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from msgspec import Struct
 from msgspec.structs import fields
 
-from engine.agent import ENGINE_ATTRIBUTES, Agent
+from engine.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
 from engine.base.errors import CommandError, ParameterError, ScenarioError, SwarmscopeError
 from engine.base.streams import Stream
 from engine.commands.selection import suggest
 from engine.declarations import method_named
+from engine.mistakes import check_declared_names, check_handlers, check_methods
 from engine.params import NetworkParams, read_params, specs
 from engine.runtime.failures import SCENARIO_ERRORS, format_error
 from engine.scenario_names import share_unknown_roles
-from engine.shared_names import member_in, original_members, shared_name_warnings
+from engine.shared_names import effective_definition, member_in, original_members, shared_name_warnings
 from engine.tampering import misbehaviour_of
 from engine.tutorials import Question, Step
 
 if TYPE_CHECKING:
     from engine.scenario import Scenario
 
-HANDLERS = frozenset(name for name in vars(Agent) if name.startswith("on_"))
 RESERVED = ENGINE_ATTRIBUTES | (original_members(Agent) - {"mode"})
 """The attribute names that an agent must not use, because the engine sets or calls them.
 
@@ -225,6 +224,7 @@ def check_agent_class(kind: type[Agent], harmless: Collection[str] = ()) -> None
         raise ScenarioError(
             f"{kind.__name__}.durable is {kind.durable!r:.60}; it must be a tuple of names, such as ('number',)"
         )
+    check_handlers(kind)
     _VALID_CLASSES.add(kind)
 
 
@@ -280,6 +280,7 @@ def check_scenario(kind: type[Scenario]) -> None:
     """Raise ScenarioError if a declaration of the scenario class `kind` is invalid."""
     if kind in _VALID_CLASSES:
         return
+    check_declared_names(kind)
     name = getattr(kind, "name", None)
     if not isinstance(name, str) or name_error(name):
         raise ScenarioError(f"{kind.__name__}.name is {name!r}; a scenario needs a name such as 'election'")
@@ -290,8 +291,8 @@ def check_scenario(kind: type[Scenario]) -> None:
             raise ScenarioError(f"{name}: the parameter {field.name!r} has no default; every parameter needs one")
     if not (isinstance(kind.horizon, (int, float)) and 0 < kind.horizon < float("inf")):
         raise ScenarioError(f"{name}: horizon is {kind.horizon!r}; it must be a number of seconds above 0")
-    for what, declarations in _declarations_of(kind).items():
-        _check_names(name, what, declarations)
+    for attribute in ("commands", "titles", "misbehaviours", "metrics", "invariants", "experiments"):
+        _check_declarations(kind, attribute)
     for spec in kind.invariants:
         if spec.kind not in ("safety", "liveness", "sometimes"):
             raise ScenarioError(
@@ -307,30 +308,15 @@ def check_scenario(kind: type[Scenario]) -> None:
             roles = ", ".join([role.name for role in kind.roles])
             raise ScenarioError(f"{name}: {one.name} is for the role {one.role!r}, and its roles are {roles}")
         for broken in one.breaks or ():
-            if broken not in invariants and (hint := suggest(broken, invariants)):  # else see `declaration_warnings`
+            if broken not in invariants and (hint := suggest(broken, invariants)):  # else engine/mistakes.py warns
                 raise ScenarioError(
                     f"{name}: {one.name} is declared to break {broken!r}, which is not an invariant{hint}"
                 )
     if any(one.name == "honest" for one in kind.misbehaviours):
         raise ScenarioError(f"{name}: no misbehaviour can be called 'honest', because that mode ends a misbehaviour")
+    check_methods(kind)
     _check_protocol(kind)
     _VALID_CLASSES.add(kind)
-
-
-def declaration_warnings(kind: type[Scenario], agents: Iterable[type[Agent]] = ()) -> list[str]:
-    """Return a warning for each definition that Swarmscope ignores in the scenario `kind` and the classes it uses.
-
-    `agents` adds the agent classes that `roles` does not name.
-    """
-    classes = [kind, kind.Params, *(role.kind for role in kind.roles), *agents, *map(type, kind.misbehaviours)]
-    warnings = [warning for one in dict.fromkeys(classes) for warning in shared_name_warnings(one)]
-    invariants = [spec.name for spec in kind.invariants]
-    return warnings + [
-        f"{one.name} is declared to break {broken!r}, which is not an invariant; name one of the scenario's invariants"
-        for one in kind.misbehaviours
-        for broken in one.breaks or ()
-        if broken not in invariants and len(kind.side_labels) == 1
-    ]
 
 
 def _check_protocol(kind: type[Scenario]) -> None:
@@ -349,26 +335,21 @@ def _check_protocol(kind: type[Scenario]) -> None:
             raise ScenarioError(f"{kind.name}: switchable names {parameter!r}, which is not a parameter")
 
 
-def _declarations_of(kind: type[Scenario]) -> dict[str, Sequence[Struct]]:
-    return {
-        "command": kind.commands,
-        "title": kind.titles,
-        "misbehaviour": kind.misbehaviours,
-        "metric": kind.metrics,
-        "invariant": kind.invariants,
-        "experiment": kind.experiments,
-    }
-
-
-def _check_names(scenario: str, what: str, declarations: Sequence[Any]) -> None:
+def _check_declarations(kind: type[Scenario], attribute: str) -> None:
+    """Raise ScenarioError unless `attribute` of `kind` lists declarations with unique names."""
+    declarations = effective_definition(kind, attribute)
+    if not isinstance(declarations, Collection):
+        raise ScenarioError(f"{kind.name}: {attribute} is {declarations!r:.60}; it must be a tuple")
+    what = attribute.removesuffix("s")
     seen: set[str] = set()
     for one in declarations:
         name = getattr(one, "name", None)
+        if callable(one) and hasattr(one, "__name__"):
+            raise ScenarioError(f"{kind.name}: {attribute} lists {one.__name__} itself; write {one.__name__}()")
         if not isinstance(name, str) or not name:
-            hint = "write Title(name, help, holds)" if what == "title" else "see docs/writing-scenarios.md"
-            raise ScenarioError(f"{scenario}: {one!r:.60} is not a valid {what}; {hint}")
+            raise ScenarioError(f"{kind.name}: {one!r:.60} is not a valid {what}; see docs/writing-scenarios.md")
         if name in seen:
-            raise ScenarioError(f"{scenario}: there are two {what}s called {name!r}; names must be unique")
+            raise ScenarioError(f"{kind.name}: there are two {what}s called {name!r}; names must be unique")
         seen.add(name)
 
 

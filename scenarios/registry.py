@@ -88,13 +88,15 @@ def load_file(path: Path, source: bytes | None = None) -> type[Scenario]:
 
     If `source` is given, it is executed instead of the file's current contents. Raises ScenarioError.
     """
+    from engine.declarations import is_declared
     from engine.validation import check_experiments, check_presets, check_scenario
 
     check_runnable(path)
     module = _load_module(path, read_file(path) if source is None else source)
     scenario = _select_scenario(module, path)
     for attribute in ("name", "title"):
-        if not isinstance(getattr(scenario, attribute, None), str):
+        value = getattr(scenario, attribute, None)
+        if not isinstance(value, str) and not is_declared(value):  # `check_scenario` reports a metric of that name
             raise ScenarioError(f'{path}: {scenario.__name__} has no {attribute}; add {attribute} = "…"')
     try:
         check_scenario(scenario)
@@ -138,6 +140,8 @@ def read_file(path: Path) -> bytes:
 
 def _load_module(path: Path, source: bytes) -> ModuleType:
     """Execute `source` as a module. It is registered once per path and contents, so that its classes can be pickled."""
+    from engine.declarations import DECORATED
+
     resolved = path.resolve()
     digest = blake2b(bytes(str(resolved), "utf-8", "surrogateescape") + b"\0" + source, digest_size=8).hexdigest()
     name = f"swarmscope_file_{digest}"
@@ -148,6 +152,7 @@ def _load_module(path: Path, source: bytes) -> ModuleType:
         raise ScenarioError(f"{path} is not a Python file; a scenario's file name must end in .py")
     module = module_from_spec(spec)
     vars(module)[SOURCE] = source
+    vars(module)[DECORATED] = []
     sys.modules[name] = module
     try:
         exec(compile(source, str(resolved), "exec", dont_inherit=True), vars(module))
@@ -168,6 +173,8 @@ def _error_location(error: BaseException, resolved: Path) -> str:
 
 
 def _describe_error(error: BaseException) -> str:
+    if isinstance(error, ScenarioError):
+        return str(error)
     kind = type(error).__name__
     text = error.msg if isinstance(error, SyntaxError) else str(error)
     return f"{kind}: {text}" if text else kind

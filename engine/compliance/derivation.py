@@ -7,10 +7,9 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, get_type_hints
 
-from engine.agent import Agent, handler_of
+from engine.agent import HANDLERS, Agent, handler_of
 from engine.compliance.declaration import ProtocolSpec, Sends
 from engine.messages import Message
-from engine.validation import HANDLERS
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from engine.agent import ENGINE_ATTRIBUTES, Agent
+from engine.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
 from engine.base.errors import ScenarioError, StateError
 from engine.base.streams import Stream
 from engine.context import Context
@@ -21,7 +21,6 @@ from engine.runtime.failures import SCENARIO_ERRORS, format_error
 from engine.tampering import misbehaviour_of
 from engine.theory import FAILED
 from engine.validation import (
-    HANDLERS,
     RESERVED,
     check_engine_attributes,
     check_name,

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 from engine.base.duration import SECOND, brief_duration
 from engine.base.errors import ParameterError
 from engine.ignored_params import UNUSED_TOPOLOGY, changed_by_user, ignored_warnings
+from engine.mistakes import declaration_warnings
 from engine.params import NetworkParams, all_file_parameters, find_spec, named_values, read_params
 from engine.topology.from_file import read_graph
 from engine.topology.placement import scenario_params
-from engine.validation import declaration_warnings
 from scenarios.inputs.text import user_path
 
 if TYPE_CHECKING:

@@ -99,7 +99,7 @@ def test_our_future_imports_do_not_leak_into_a_file(write: Write) -> None:
         ("import sys\nsys.exit()\n", "one.py, line 2: SystemExit"),
         ("raise BaseException('nobody expects it')\n", "one.py, line 1: BaseException: nobody expects it"),
         ("x = '\0'\n", "one.py"),
-        ("from swarmscope import CommandSpec\nCommandSpec('crash')\n", "one.py, line 2: ScenarioError: "),
+        ("from swarmscope import CommandSpec\nCommandSpec('crash')\n", "one.py, line 2: the command 'crash'"),
         (ONE.replace('    name = "one"\n', ""), 'One has no name; add name = "…"'),
         (ONE.replace('    title = "One"\n', ""), 'One has no title; add title = "…"'),
     ],
