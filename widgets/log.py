@@ -239,11 +239,14 @@ class LogPane(LineList):
         if room <= self._kind_width and event_glyph(line.kind) == UNKNOWN and line.kind != "note":
             pieces.append((f"{clean(line.kind)} ", tone))
         ink, room = "plain" if tone == "dim" else tone, width - line_cells(pieces)
-        if line.kind == "note" or not line.message_kind:
-            return [*pieces, (clip_words(clean(" ".join([line.summary, *line.fields])), room), ink)]
+        if not line.message_kind:
+            return [*pieces, (clip_words(clean(line.summary), room), ink)]
         label = clean(line.summary)
         label = label if cells(label) <= room else clip(clean(line.short_label) or label, room)
-        return [*pieces, (label + fitting_fields(line.fields, room - cells(label)), ink)]
+        room -= cells(label)
+        if line.kind == "note" and line.fields and room > 1:  # its reason can be a long text, whose start is of use
+            return [*pieces, (f"{label} {clip_words(clean(' '.join(line.fields)), room - 1)}", ink)]
+        return [*pieces, (label + fitting_fields(line.fields, room), ink)]
 
     def on_line_list_activated(self, event: LineList.Activated) -> None:
         """Report the event to open."""

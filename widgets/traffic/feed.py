@@ -80,6 +80,8 @@ def _with_current_fates(flows: tuple[Flow, ...], view: NetworkView) -> tuple[Flo
     current = {message.number: message for message in _all_messages(view)}
 
     def current_version(message: Passage) -> Passage:
+        if message.index:  # it has ended, and its summary is already formatted
+            return message
         if message.number in current:
             return current[message.number]
         if is_in_flight(message) and message.due <= view.now:  # it has left the view's window between two frames
