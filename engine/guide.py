@@ -65,6 +65,8 @@ class Guide(Struct, frozen=True):
     """Default: a crash, a partition and message loss."""
     charts: tuple[ChartGuide, ...] = ()
     """The shared charts of the main view. The help adds any others that are on the screen."""
+    selected_agent: str = ""
+    """The name of the agent that is selected when the screen opens. Default: the first agent."""
 
     def __post_init__(self) -> None:
         _require_texts(self, "summary", "main_view")

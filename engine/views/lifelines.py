@@ -6,9 +6,12 @@ import re
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 
+from msgspec.structs import replace
+
 from engine.simulation import Simulation
-from engine.views.main_view import Lifeline, Lifelines, LifeState, StateSpan
-from engine.views.tone import Tone
+from engine.views.faults import side_labels
+from engine.views.main_view import Lifeline, Lifelines, LifeState, Period, StateSpan
+from engine.views.tone import Health, Tone
 
 _EQUAL_RUN = re.compile(rb"([^\0])\1*", re.DOTALL)  # consecutive samples with the same non-zero state
 
@@ -35,6 +38,23 @@ def lifelines(
         if spans[agent]
     ]
     return Lifelines(title, tuple(legend), tuple(lines), sim.now, window)
+
+
+def with_faults(sim: Simulation, part: Lifelines) -> Lifelines:
+    """Return `part` with a period for each partition, and with each agent's side and Byzantine fault by its name."""
+    partitions = [
+        Period(outage.start, sim.now if outage.end < 0 else outage.end, "partition", "bad")
+        for outage in sim.network.outages
+        if outage.end < 0 or outage.end > sim.now - part.window
+    ]
+    sides = side_labels(sim)
+    lines = [
+        replace(line, side=sides.get(line.id, ""), is_byzantine=sim.health(line.id) == Health.BYZANTINE)
+        if line.name
+        else line
+        for line in part.lines
+    ]
+    return replace(part, lines=tuple(lines), periods=(*part.periods, *partitions))
 
 
 def state_spans(sim: Simulation, agents: Sequence[int], since: int) -> dict[int, tuple[StateSpan, ...]]:

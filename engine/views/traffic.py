@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from itertools import cycle, islice, takewhile
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
@@ -91,6 +91,14 @@ def in_flight(sim: Simulation, limit: int) -> list[Passage]:
     )
     formatters = Formatters(sim)
     return [to_passage(event, 0, formatters[event[TARGET]]) for event in islice(moving, limit)]
+
+
+def message_of(sim: Simulation, passage: Passage) -> Any:
+    """Return the message that `passage` carries, or None if it has left the trace."""
+    if passage.summary is not None:
+        return passage.summary.message
+    event = sim.trace.ring.at(passage.index)
+    return None if event is None else event[MESSAGE]
 
 
 def to_passage(event: Event, index: int = 0, formatter: ValueFormatter | None = None) -> Passage:

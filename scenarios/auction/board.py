@@ -61,6 +61,7 @@ def task_board(sim: Simulation) -> Board:
     closed = sim.meters.value("ended")
     if managers := cluster.acting_managers(sim):  # count from the acting managers' records, which the board shows
         where = f" at {managers[0].name}" if len(managers) == 1 else ""
+        where += " (down)" if where and not sim.lifecycle.is_alive(managers[0].id) else ""
         title = f"Tasks{where}: {sim.current_params.rule}, {_bidding_policy(sim)} bids"
         total = sum([len(item.tasks) + sum(item.discarded.values()) for item in managers])
         closed = total - len(open_)
@@ -117,7 +118,8 @@ def _record_row(sim: Simulation, manager: Manager, record: TaskRecord) -> BoardT
     task = record.task
     state = record.state
     now = manager.ctx.steady
-    lease = manager.leases.held.get(task.id) if state == "awarded" else None
+    is_leased = state == "awarded" and sim.lifecycle.is_alive(manager.id)  # a crash loses the leases
+    lease = manager.leases.held.get(task.id) if is_leased else None
     about = task.description()
     if state in ("waiting", "bidding"):
         about += f", deadline {seconds(max(0, task.deadline - sim.now)):.0f}s"

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 from engine.history.describe import plural
 from engine.simulation import Simulation
+from engine.views.countdowns import status_texts
 from engine.views.panes import Headline
-from scenarios.auction import cluster
+from scenarios.auction import waiting
 from scenarios.auction.manager import Manager
 
 NO_LEADER_RANK = 50
@@ -16,20 +17,29 @@ FAILED_AWARD_RANK = 45
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
     """Yield status lines for markets without a leader and for failed awards."""
-    markets: dict[int, list[Manager]] = {}
-    for manager in cluster.managers(sim):
-        markets.setdefault(manager.market, []).append(manager)
     remedy = "heal" if sim.network.cuts else ""
-    for managers in markets.values():
-        leader = next(
-            (manager for manager in managers if sim.lifecycle.is_alive(manager.id) and manager.is_leader), None
-        )
+    for managers in waiting.managers_by_market(sim):
+        leader = waiting.working_leader(sim, managers)
         if leader is None:
-            open_count = max([len(manager.open) for manager in managers])
-            brief = f"No leading manager: {plural(open_count, 'open task')} waiting"
-            yield Headline((brief, "No leading manager"), "warn", NO_LEADER_RANK, remedy)
+            yield Headline(_no_leader_texts(sim, managers), "warn", NO_LEADER_RANK, remedy)
         else:
             yield from _failed_awards(sim, leader, remedy)
+
+
+def _no_leader_texts(sim: Simulation, managers: list[Manager]) -> tuple[str, ...]:
+    """Say why a market has no working leader, and when a standby tries to take over or why none can."""
+    holder = next((one for one in managers if one.is_leader and sim.lifecycle.is_alive(one.id)), None)
+    if holder is None:
+        brief = "No leading manager"
+    elif sim.lifecycle.is_frozen(holder.id):
+        brief = f"Leader {holder.name} is frozen"
+    else:
+        brief = f"Leader {holder.name} cannot renew its lease"
+    full = f"{brief}: {plural(max([len(manager.open) for manager in managers]), 'open task')} waiting"
+    running = [one for one in managers if sim.lifecycle.is_up(one.id)]
+    if not any(waiting.has_majority(sim, one) for one in running):
+        return f"{full} · no manager can get 2 of the 3 votes", full, brief
+    return status_texts(full, waiting.failover_wait(sim, managers), brief)
 
 
 def _failed_awards(sim: Simulation, manager: Manager, remedy: str) -> Iterator[Headline]:
@@ -37,11 +47,11 @@ def _failed_awards(sim: Simulation, manager: Manager, remedy: str) -> Iterator[H
     lost = [(task, task.failed_award) for task in manager.open if task.failed_award is not None]
     if not lost:
         return
-    waiting = [(task, award) for task, award in lost if task.state != "awarded"]
-    record, award = (waiting or lost)[-1]
+    unawarded = [(task, award) for task, award in lost if task.state != "awarded"]
+    record, award = (unawarded or lost)[-1]
     name = record.task.id
-    brief = f"Re-announcing {name}" if waiting else f"Re-awarded {name} to {sim.name_of(record.winner)}"
+    brief = f"Re-announcing {name}" if unawarded else f"Re-awarded {name} to {sim.name_of(record.winner)}"
     detailed = f"{brief} (was assigned to {sim.name_of(award[0])})"
     more = f"; {plural(len(lost) - 1, 'other task')} affected" if len(lost) > 1 else ""
     texts = dict.fromkeys((detailed + more, detailed, brief))
-    yield Headline(tuple(texts), "warn" if waiting else "accent", FAILED_AWARD_RANK, remedy if waiting else "")
+    yield Headline(tuple(texts), "warn" if unawarded else "accent", FAILED_AWARD_RANK, remedy if unawarded else "")

@@ -12,9 +12,10 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.history.trace import Noted
 from engine.simulation import Simulation
+from engine.views.lifelines import with_faults
 from engine.views.main_view import Lifeline, Lifelines, LifeState, StateSpan
 from engine.views.tone import Tone
-from scenarios.auction import cluster
+from scenarios.auction import cluster, waiting
 from scenarios.auction.manager import Manager
 from scenarios.auction.participant import Worker
 from scenarios.auction.records import TaskRecord
@@ -70,7 +71,11 @@ def task_timeline(sim: Simulation) -> Lifelines:
             lines.append(Lifeline(one.id, "" if number else one.name, tuple(strip), *note, weight))
     others = tuple([(len(present) - len(shown)) * (state == IDLE) for state in range(len(STATES))])
     head = "" if record is None else f"Bids for {record.task.id}"
-    return Lifelines(_timeline_title(sim, record), STATES, tuple(lines), sim.now, WINDOW_US, others=others, head=head)
+    title = _timeline_title(sim, record)
+    part = Lifelines(
+        title, STATES, tuple(lines), sim.now, WINDOW_US, others=others, head=head, waits=waiting.waits(sim)
+    )
+    return with_faults(sim, part)
 
 
 class SpanBuilder:

@@ -145,7 +145,7 @@ class Manager(TaskAllocator):
     def after_takeover(self) -> None:
         """Start leading. Old tasks are not announced until all of the predecessor's leases have expired."""
         now = self.ctx.steady
-        self.old_leases_expiry = now + self._lease + self._window
+        self.old_leases_expiry = now + self.takeover_delay
         for task in self.accept_arrived_tasks():
             self.tasks.setdefault(task.id, TaskRecord(task))
         for record in self.open:
@@ -155,13 +155,18 @@ class Manager(TaskAllocator):
             else:
                 record.state = "waiting"
                 record.next_round_at = self.old_leases_expiry
-        self.ctx.note(notes.TookOver(self.market, self.term, len(self.open), seconds(self._lease + self._window)))
+        self.ctx.note(notes.TookOver(self.market, self.term, len(self.open), seconds(self.takeover_delay)))
         self.awaiting_holdings = dict.fromkeys(self.ctx.peers("contractor"))
         self.ask_contractors()
         self.start_lease_timer()
         for record in sorted(self.open, key=lambda record: record.task.announcement_order()):
             self.announce(record)
         self.take_orders()
+
+    @property
+    def takeover_delay(self) -> int:
+        """The longest time in µs that a lease from its predecessor can last after a takeover."""
+        return self._lease + self._window
 
     @property
     def open(self) -> list[TaskRecord]:

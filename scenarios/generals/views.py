@@ -8,19 +8,31 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from engine.agent import Agent
-from engine.runtime.events import MESSAGE
+from engine.runtime.events import KIND, MESSAGE, Kind
 from engine.simulation import Simulation
+from engine.views.countdowns import soonest, status_texts, timer_countdown
 from engine.views.headline import NEWS, NOW
-from engine.views.main_view import MatrixCell, StageView, Tree, TreeNode, Words, at_least
+from engine.views.main_view import (
+    FALSE_MESSAGE,
+    MatrixCell,
+    SpaceTime,
+    StageView,
+    Tree,
+    TreeNode,
+    Wait,
+    Words,
+    at_least,
+)
 from engine.views.memoize import memoize, state_cache_key
 from engine.views.panes import AgentRow, Headline
+from engine.views.passages import Passage
 from engine.views.rows import row_of
 from engine.views.tone import Tone
-from engine.views.traffic import recent_messages, spacetime
+from engine.views.traffic import message_of, recent_messages, spacetime
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import has_verdict, participating_generals
 from scenarios.generals.messages import Order, OrderMessage, Path
-from scenarios.generals.notes import Verdict
+from scenarios.generals.notes import Orders, Verdict
 
 MAX_NODES = 4_000
 MAX_DEPTH = 20
@@ -43,7 +55,35 @@ def stage(sim: Simulation) -> StageView:
     legend = " · ? = omission fault" if participating_generals(sim, "omission") else ""
     title = f"Message tree of {params.algorithm.upper()}({params.m}), {params.generals} generals{legend}"
     height = SMALL_TREE_ROWS if _is_small_tree(sim) else at_least(SMALL_TREE_ROWS)
-    return StageView(title, (message_tree(sim), spacetime(sim, sim.present()[:MAX_LANES], notes={})), height=height)
+    return StageView(title, (message_tree(sim), sequence_diagram(sim)), height=height)
+
+
+def sequence_diagram(sim: Simulation) -> SpaceTime:
+    """Return the latest messages, with a tag on each lie."""
+    diagram = spacetime(sim, sim.present()[:MAX_LANES], notes={})
+    suspects = [passage for passage in diagram.passages if passage.source in sim.lifecycle.misbehaved]
+    return replace(diagram, tags=tuple([(one.number, FALSE_MESSAGE) for one in suspects if _is_lie(sim, one)]))
+
+
+def _is_lie(sim: Simulation, passage: Passage) -> bool:
+    """Return whether a message has another order than the one that its sender was given."""
+    message = message_of(sim, passage)
+    if not isinstance(message, OrderMessage):
+        return False
+    sender = sim.agents[passage.source]
+    if isinstance(sender, General) and sender.campaign.number == message.campaign:
+        return message.order not in _truthful_orders(sender, message.path)
+    if passage.source == COMMANDER:  # the state of an earlier campaign is gone, so ask the trace
+        given = (note.data for note in reversed(sim.trace.notes) if note.time <= passage.sent)
+        return message.order != next((note.order for note in given if isinstance(note, Orders)), message.order)
+    arrival = sim.trace.ring.at(_arrival_events(sim).get((message.campaign, passage.source, message.path[:-1]), 0))
+    is_delivered = arrival is not None and arrival[KIND] == Kind.DELIVER
+    return bool(message.order != (arrival[MESSAGE].order if arrival and is_delivered else DEFAULT_ORDER))
+
+
+def _truthful_orders(sender: General, path: Path) -> list[Order]:
+    """Return the orders that a loyal `sender` could send on `path` in its current campaign."""
+    return [message.order for message in sender.campaign.received.get(path[:-1], ())] or [DEFAULT_ORDER]
 
 
 def _is_small_tree(sim: Simulation) -> bool:
@@ -158,8 +198,8 @@ def _received_cell(receiver: General, sender: General, path: Path) -> MatrixCell
     if len(messages) > 1:
         return MatrixCell("◆", "both", "bad")
     cell = ORDER_CELLS[messages[0].order]
-    truthful = [message.order for message in sender.campaign.received.get(path[:-1], ())] or [DEFAULT_ORDER]
-    return cell if messages[0].order in truthful else MatrixCell(cell.glyph, f"{cell.meaning}, a lie", "bad")
+    is_true = messages[0].order in _truthful_orders(sender, path)
+    return cell if is_true else MatrixCell(cell.glyph, f"{cell.meaning}, a lie", "bad")
 
 
 def _marked_name(sim: Simulation, general: General) -> str:
@@ -201,7 +241,10 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         number = min(max(1, *[general.campaign.round for general in participating_generals(sim)]), sim.params.m + 1)
         brief = f"round {number} of {sim.params.m + 1}"
         action = f"lieutenants relay the orders of round {number - 1}" if number > 1 else "g0 sends its order"
-        yield Headline((f"{prefix}{brief}: {action}", f"{prefix}{brief}", brief), "accent", NEWS - 1)
+        timers = [timer_countdown(one, "round") for one in participating_generals(sim) if sim.lifecycle.is_up(one.id)]
+        wait = soonest([Wait(("the round ends in",), timer) for timer in timers if timer])
+        texts = status_texts(f"{prefix}{brief}: {action}", wait, f"{prefix}{brief}")
+        yield Headline((*texts, brief), "accent", NEWS - 1)
     elif verdict := next((note.data for note in reversed(sim.trace.notes) if isinstance(note.data, Verdict)), None):
         hint = "" if sim.params.order_interval else "; the command “order attack” starts another campaign"
         texts = (f"{prefix}{verdict.outcome}{hint}", verdict.outcome, verdict.outcome.partition(";")[0])

@@ -1,19 +1,24 @@
-"""The status line of a hybrid run: slashable validators and stalled finality."""
+"""The status line of a hybrid run: slashable validators, stalled finality and a committee's view change."""
 
 from collections.abc import Iterator
 
+from engine.embedding import GuestTimer
 from engine.history.describe import abbreviate_list
 from engine.simulation import Simulation
+from engine.views.countdowns import soonest, status_texts, timer_countdown
 from engine.views.headline import BROKEN
 from engine.views.panes import Headline
 from scenarios.hybrid.cluster import canonical_node, conflicting_checkpoints, proven_offences, slashable_share
+from scenarios.hybrid.committee import CommitteeNode
+from scenarios.pbft.waiting import late_after, view_change_timer_name, view_change_wait
 
 SLASHABLE_RANK = 50
 STALLED_RANK = 55
+VIEW_CHANGE_RANK = 56
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield headlines for slashable validators and for stalled finality."""
+    """Yield headlines for slashable validators, for stalled finality, and for a committee that waits for a timer."""
     offenders = abbreviate_list([sim.names[agent] for agent in proven_offences(sim)], 6)
     if offenders:
         brief = (
@@ -26,3 +31,26 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     if unfinalized > sim.params.min_finality_lag + sim.params.checkpoint_every:
         brief = f"Finality stalled at height {node.final.height}"
         yield Headline((f"{brief}: {unfinalized} blocks are not finalized", brief), "warn", STALLED_RANK)
+    if isinstance(node, CommitteeNode):
+        yield from _view_change_headline(sim, node)
+
+
+def _view_change_headline(sim: Simulation, node: CommitteeNode) -> Iterator[Headline]:
+    """Yield a headline with the first view-change timer of the late seats in the committee that `node` knows."""
+    number, holders = node.committee.number, node.committee.holders
+    causes = {}
+    for member in sim.alive(CommitteeNode):
+        is_running = member.committee.number == number and sim.lifecycle.is_up(member.id)
+        for seat, replica in member.committee.seats.items() if is_running else ():
+            timer = timer_countdown(member, GuestTimer(number, seat, view_change_timer_name(replica)))
+            if timer is None or replica.is_primary:
+                continue
+            primary = holders[replica.primary_of(replica.view)]
+            wait = view_change_wait(member.name, replica, timer)
+            if not sim.lifecycle.is_up(primary) or sim.network.blocks(primary, member.id):
+                causes[wait] = f"its primary {sim.names[primary]} is unreachable"
+            elif timer.duration - timer.remaining > late_after(member.group):
+                causes[wait] = "a request is late"
+    if first := soonest(causes):
+        brief = f"Committee {number} waits"
+        yield Headline(status_texts(f"{brief}: {causes[first]}", first, brief), "warn", VIEW_CHANGE_RANK)

@@ -21,6 +21,7 @@ GUIDE = Guide(
         "■": "accepted",
         "★": "accepted as part of a quorum",
         "○": "accepted another value",
+        "✗": "a false reply: a faulty acceptor broke a promise or hid an accepted value",
         "✓ ♛ !": "in the sequence diagram: a value is decided, a proposer becomes the leader, values collide",
     },
     faults=(

@@ -31,7 +31,7 @@ from engine.recent import Ratio
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.panes import Column
-from scenarios.paxos import notes, recommendations, theory, views
+from scenarios.paxos import headlines, notes, recommendations, theory, views
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.fast import FastProposer
 from scenarios.paxos.faults import MISBEHAVIOURS
@@ -364,7 +364,7 @@ class Paxos(Scenario):
     agent_row = staticmethod(views.agent_row)
     stage = staticmethod(views.stage)
     detail = staticmethod(views.detail)
-    headlines = staticmethod(views.headlines)
+    headlines = staticmethod(headlines.headlines)
 
 
 def _remaining_work(sim: Simulation) -> str:

@@ -1,10 +1,9 @@
-"""The views of Paxos: each ballot's progress with the acceptors, the agent rows and the status line."""
+"""The views of Paxos: each ballot's progress with the acceptors, and the agent rows."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
-from itertools import islice
+from collections.abc import Sequence
 from statistics import mode
 
 from msgspec.structs import replace
@@ -12,23 +11,31 @@ from msgspec.structs import replace
 from engine.agent import Agent
 from engine.runtime.events import NOBODY
 from engine.simulation import Simulation
-from engine.views.main_view import MatrixCell, MessageKind, Poll, Polls, StageView, Words, at_least
-from engine.views.panes import AgentRow, Headline
+from engine.views.main_view import (
+    FALSE_MESSAGE,
+    MatrixCell,
+    MessageKind,
+    Poll,
+    Polls,
+    SpaceTime,
+    StageView,
+    Words,
+    at_least,
+)
+from engine.views.panes import AgentRow
 from engine.views.rows import row_of
 from engine.views.tone import Tone
-from engine.views.traffic import spacetime
+from engine.views.traffic import message_of, spacetime
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.learner import Learner
-from scenarios.paxos.messages import NO_BALLOT, Ballot
+from scenarios.paxos.lies import false_replies
+from scenarios.paxos.messages import NO_BALLOT, Accepted, Ballot, Promise
 from scenarios.paxos.proposer import IDLE, LEADING, PREPARING, PROPOSING, Proposer
 
 MAIN_VIEW_HEIGHT = at_least(12)  # ten ballots
 MAX_SHOWN_BALLOTS = 48  # enough to fill a tall pane
 MAX_LANES = 12  # agents in the sequence diagram
-FAILED_BALLOTS_RANK = 50
-DUEL_FAILED_BALLOTS = 2  # The status line appears when several proposers have failed this often,
-LONE_FAILED_BALLOTS = 5  # or one has failed this often.
 
 MESSAGE_KINDS = (
     MessageKind("prepare", "△", "warn"),
@@ -48,8 +55,9 @@ LEGEND = (
     MatrixCell("■", "accepted", "accent"),
     MatrixCell("★", "chosen", "good"),
     MatrixCell("○", "other value", "warn"),
+    MatrixCell(FALSE_MESSAGE, "false reply", "bad"),
 )
-NO_REPLY, PROMISED, REJECTED, ACCEPTED, CHOSEN, OTHER_VALUE = range(len(LEGEND))
+NO_REPLY, PROMISED, REJECTED, ACCEPTED, CHOSEN, OTHER_VALUE, FALSE_REPLY = range(len(LEGEND))
 _CELL_OF_NOTE = {notes.Promised: PROMISED, notes.Votes: ACCEPTED, notes.Refuses: REJECTED}
 _PHASE_LABELS = {PREPARING: "preparing", PROPOSING: "proposing", LEADING: "leading"}
 
@@ -61,7 +69,21 @@ def stage(sim: Simulation) -> StageView:
     params = sim.params
     fast = f", {params.fast_quorum} if fast" if params.variant == "fast" else ""
     title = f"Ballots (quorums: {params.phase1_quorum} to promise, {params.phase2_quorum} to accept{fast})"
-    return StageView(title, (ballot_table(sim), spacetime(sim, sim.present()[:MAX_LANES])), height=MAIN_VIEW_HEIGHT)
+    return StageView(title, (ballot_table(sim), sequence_diagram(sim)), height=MAIN_VIEW_HEIGHT)
+
+
+def sequence_diagram(sim: Simulation) -> SpaceTime:
+    """Build the diagram of the latest messages, with a tag on each false reply."""
+    diagram = spacetime(sim, sim.present()[:MAX_LANES])
+    false = false_replies(sim)
+    tags = []
+    for passage in diagram.passages if false else ():
+        reply = message_of(sim, passage)
+        if isinstance(reply, (Promise, Accepted)) and false.get((passage.source, reply.slot, *reply.ballot)) is type(
+            reply
+        ):
+            tags.append((passage.number, FALSE_MESSAGE))
+    return replace(diagram, tags=tuple(tags))
 
 
 def ballot_table(sim: Simulation) -> Polls:
@@ -82,8 +104,8 @@ def ballot_table(sim: Simulation) -> Polls:
         elif row.tone in ("plain", "dim") and round < latest_round[slot, owner]:
             row = replace(row, words="abandoned", tone="dim")
         rows.append(row)
-    can_differ = sim.params.variant == "fast" or any(OTHER_VALUE in row.votes for row in rows)
-    legend = LEGEND if can_differ else LEGEND[:OTHER_VALUE]
+    last_cell = max([OTHER_VALUE if sim.params.variant == "fast" else CHOSEN, *[max(row.votes) for row in rows]])
+    legend = LEGEND[: last_cell + 1]
     return Polls("", tuple([acceptor.name for acceptor in acceptors]), tuple(rows), legend)
 
 
@@ -130,7 +152,8 @@ def _ballot_row(
     else:
         outcome = f"{counts[PROMISED]} of {params.phase1_quorum} promises"
     name = "fast" if owner == NOBODY else f"{sim.name_of(owner)} {round}"
-    votes = bytes([cells.get(acceptor.id, NO_REPLY) for acceptor in acceptors])
+    false = false_replies(sim)
+    votes = bytes([FALSE_REPLY if (one.id, *key) in false else cells.get(one.id, NO_REPLY) for one in acceptors])
     return Poll(f"slot {slot}", name, votes, outcome, tone, -1 if owner == NOBODY else owner)
 
 
@@ -178,18 +201,3 @@ def _acceptor_row(sim: Simulation, acceptor: Acceptor) -> AgentRow:
     else:
         state = "idle" if promise == NO_BALLOT else "promised"
     return row_of(sim, acceptor, state, promise.round if promise.round > 0 else "", "", len(acceptor.accepted), "")
-
-
-def headlines(sim: Simulation) -> Iterator[Headline]:
-    """Yield a status line while ballots keep failing, with the cause."""
-    failing = [proposer for proposer in sim.alive(Proposer) if proposer.failed_ballots >= DUEL_FAILED_BALLOTS]
-    if len(failing) < 2 and all(proposer.failed_ballots < LONE_FAILED_BALLOTS for proposer in failing):
-        return
-    slot = min(proposer.first_unchosen for proposer in failing)
-    brief = f"{sum(proposer.failed_ballots for proposer in failing):,} failed ballots for slot {slot}"
-    ids = {proposer.id for proposer in failing}
-    their_notes = (noted.data for noted in reversed(sim.trace.notes) if noted.agent in ids)
-    latest = islice((note for note in their_notes if isinstance(note, (notes.Begins, notes.Preempted))), 2 * len(ids))
-    is_duel = any(isinstance(note, notes.Preempted) for note in latest)
-    cause = "proposers keep preempting each other" if is_duel else "too few acceptors respond"
-    yield Headline((f"{brief}: {cause}", brief), "warn", FAILED_BALLOTS_RANK)

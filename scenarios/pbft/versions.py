@@ -7,15 +7,15 @@ either is honest. A false vote has a digest that belongs to no batch.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from operator import itemgetter
 from string import ascii_uppercase
 from typing import Any
 
 from engine.protocols.replicated import Request, digest_of
-from engine.runtime.events import MESSAGE
 from engine.simulation import Simulation
 from engine.views.main_view import FALSE_MESSAGE, SpaceTime
-from engine.views.passages import Passage
 from engine.views.replicated import execution_at
+from engine.views.traffic import message_of
 from scenarios.pbft import cluster
 from scenarios.pbft.faults import FORGED_RESULT, wrong_digest
 from scenarios.pbft.messages import Commit, Prepare, PrePrepare, Reply, ViewChange
@@ -28,7 +28,7 @@ class Versions:
 
     def __init__(self, sim: Simulation, diagram: SpaceTime) -> None:
         self._replicas = cluster.replicas(sim)
-        self._messages = sorted([(passage.number, _content(sim, passage)) for passage in diagram.passages], key=_number)
+        self._messages = sorted([(one.number, message_of(sim, one)) for one in diagram.passages], key=itemgetter(0))
         self._by_seq: dict[int, list[PrePrepare | Prepare | Commit]] = {}
         for _, message in self._messages:
             if isinstance(message, SEQ_MESSAGES):
@@ -91,17 +91,6 @@ class Versions:
             own = self._replicas[message.replica].own_view_change
             return own is not None and own.view == message.view and own.prepared != message.prepared
         return isinstance(message, Reply) and message.result == FORGED_RESULT
-
-
-def _content(sim: Simulation, passage: Passage) -> Any:
-    if passage.summary is not None:
-        return passage.summary.message
-    event = sim.trace.ring.at(passage.index)
-    return None if event is None else event[MESSAGE]
-
-
-def _number(entry: tuple[int, Any]) -> int:
-    return entry[0]
 
 
 def _letters(count: int) -> Sequence[str]:

@@ -10,6 +10,7 @@ from engine.views.countdowns import soonest, timer_countdown
 from engine.views.main_view import Countdown, Wait
 from scenarios.pbft import cluster
 from scenarios.pbft.client import Client
+from scenarios.pbft.params import PbftParams
 from scenarios.pbft.replica import Replica
 
 LATE_AFTER_DELAYS = 10  # message delays; twice those of a request in the normal case
@@ -22,10 +23,15 @@ def is_stalled(sim: Simulation) -> bool:
     return bool(late_clients(sim)) or len(changing) > sim.params.f
 
 
+def late_after(params: PbftParams) -> float:
+    """Return the µs after which a request counts as late."""
+    return min(LATE_AFTER_DELAYS * params.latency * SECOND, LATE_TIMEOUT_SHARE * params.timeout_us)
+
+
 def late_clients(sim: Simulation) -> list[Client]:
     """Return the running clients whose request is late, or was addressed to a replica that cannot receive it."""
     params = sim.params
-    limit = min(LATE_AFTER_DELAYS * params.latency * SECOND, LATE_TIMEOUT_SHARE * params.timeout_us)
+    limit = late_after(params)
     late = []
     for client in cluster.clients(sim):
         if client.pending is not None and sim.lifecycle.is_up(client.id):
@@ -46,7 +52,18 @@ def outvoted_replicas(sim: Simulation) -> list[Replica]:
 
 def view_change_timer(replica: Replica) -> Countdown | None:
     """Return the time until `replica` requests the next view, or None if no timer runs for that."""
-    return timer_countdown(replica, "new view" if replica.view_pending else "progress")
+    return timer_countdown(replica, view_change_timer_name(replica))
+
+
+def view_change_timer_name(replica: Replica) -> str:
+    """Return the name of the timer that makes `replica` request the next view."""
+    return "new view" if replica.view_pending else "progress"
+
+
+def view_change_wait(name: str, replica: Replica, timer: Countdown) -> Wait:
+    """Describe the view-change `timer` of `replica`, which the agent called `name` runs."""
+    text = f"{name} requests view {replica.view + 1} in"
+    return Wait((f"without a new-view, {text}", text) if replica.view_pending else (text,), timer)
 
 
 def next_timeout(sim: Simulation) -> Wait | None:
@@ -71,8 +88,7 @@ def _up_replicas(sim: Simulation) -> list[Replica]:
 def _view_change_waits(replicas: list[Replica]) -> Iterator[Wait]:
     for replica in replicas:
         if timer := view_change_timer(replica):
-            text = f"{replica.name} requests view {replica.view + 1} in"
-            yield Wait((f"without a new-view, {text}", text) if replica.view_pending else (text,), timer)
+            yield view_change_wait(replica.name, replica, timer)
 
 
 def _resend_waits(replicas: list[Replica]) -> Iterator[Wait]:

@@ -22,12 +22,14 @@ GUIDE = Guide(
         "▁▂▃▄▅▆▇█": "in the chart: queued tasks, on the left axis",
         "━ ┃ ┏ ┓ ┗ ┛": "ready workers, on the right axis",
         "╌ ╎": "desired workers",
-        "┊ ×": "the start and end of a load spike, and its factor",
+        "┊ ×": "the start and end of a partition, or of a load spike with its factor",
         "╱": "a worker is starting",
         "▁ ▅": "it is idle, or busy",
         "▒": "it is draining before it is terminated",
         "?": "it is suspected",
+        "φ": "the failure detector's suspicion of a silent worker",
         "✕": "it is down; dots continue its row",
+        "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
         "!": "a warning, such as tasks that wait at the clients",
     },
     faults=(
@@ -51,4 +53,5 @@ GUIDE = Guide(
         ),
     ),
     charts=(LINE_CHART,),
+    selected_agent="w-1",
 )

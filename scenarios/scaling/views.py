@@ -11,13 +11,25 @@ from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.history.describe import abbreviate_list, plural
 from engine.simulation import Simulation
+from engine.views.countdowns import status_texts
 from engine.views.formatting import format_decimal
-from engine.views.lifelines import lifelines
-from engine.views.main_view import Curve, Lifelines, LifeState, Period, Plot, Pool, PoolWorker, StagePart, StageView
+from engine.views.lifelines import lifelines, with_faults
+from engine.views.main_view import (
+    Countdown,
+    Curve,
+    Lifelines,
+    LifeState,
+    Period,
+    Plot,
+    Pool,
+    PoolWorker,
+    StagePart,
+    StageView,
+)
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Health, Tone
-from scenarios.scaling import cluster, metrics
+from scenarios.scaling import cluster, metrics, waiting
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR
 from scenarios.scaling.notes import format_tenths
@@ -74,10 +86,17 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         brief = "the coordinator is down"
         yield Headline((f"{brief}: no tasks are assigned and no results accepted", brief), "warn", BACKLOG_RANK)
         return
-    ready = len(cluster.records_in_state(sim, "ready"))
-    waiting = cluster.count_waiting(sim)
-    if waiting > BACKLOG_PER_WORKER * max(1, ready):
-        brief = f"{waiting:,} tasks queued; {ready:,}/{cluster.pool_size(sim):,} workers ready"
+    ready = cluster.records_in_state(sim, "ready")
+    queued = cluster.count_waiting(sim)
+    if queued <= BACKLOG_PER_WORKER * max(1, len(ready)):
+        return
+    size = cluster.pool_size(sim)
+    if overdue := sum([record.stalled for record in ready]):
+        brief = f"{overdue:,}/{size:,} workers overdue"
+        full = f"{queued:,} tasks queued; {brief}"
+        yield Headline(status_texts(full, waiting.first_lease_wait(sim), brief), "warn", BACKLOG_RANK)
+    else:
+        brief = f"{queued:,} tasks queued; {len(ready):,}/{size:,} workers ready"
         starting = len(cluster.records_in_state(sim, "starting"))
         yield Headline((f"{brief}, {starting or 'none'} starting", brief), "warn", BACKLOG_RANK)
 
@@ -144,13 +163,23 @@ def timelines(sim: Simulation) -> Lifelines:
     shown = sorted(sorted(weights, key=lambda agent: (-weights[agent], agent))[:MAX_TIMELINES])
     hidden_states = [current[agent] for agent in weights.keys() - set(shown)]
     labels = {agent: _row_label(sim, agent) for agent in shown}
-    return replace(
-        lifelines(sim, _load_title(sim), STATES, shown, TIMELINE_WINDOW_US, labels, weights),
+    part = lifelines(sim, _load_title(sim), STATES, shown, TIMELINE_WINDOW_US, labels, weights)
+    part = replace(
+        part,
+        lines=tuple([replace(line, timer=_row_timer(sim, line.id)) for line in part.lines]),
         curves=_size_curves(sim),
         periods=_spike_periods(sim),
         others=tuple([hidden_states.count(state) for state in range(1, len(STATES) + 1)]),
         notes=tuple([(text, tone) for text, tone in _pool_warnings(sim) if tone != "dim"][:2]),
+        waits=waiting.waits(sim),
     )
+    return with_faults(sim, part)
+
+
+def _row_timer(sim: Simulation, agent: int) -> Countdown | None:
+    entry = cluster.find_record(sim, agent)
+    wait = None if entry is None else waiting.lease_wait(sim, *entry)
+    return None if wait is None else wait.timer
 
 
 def _row_weights(sim: Simulation, current: bytes) -> dict[int, int]:
@@ -202,7 +231,7 @@ def _row_label(sim: Simulation, agent: int) -> tuple[str, Tone]:
         text = f"task {worker.task.task}"
     if record.state == "suspected" or sim.health(agent) == Health.CRASHED:
         suspicion = suspicion_level(sim, manager, record)
-        text = "silent" if suspicion is None else f"silent, suspicion {suspicion:.1f}"
+        text = "silent" if suspicion is None else f"silent, φ {suspicion:.1f}"
     return text, "dim" if tone == "good" else tone
 
 

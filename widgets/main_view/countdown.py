@@ -51,6 +51,11 @@ def put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:
         x += cells(text)
 
 
+def min_wait_width(wait: Wait) -> int:
+    """Return the width of `wait` with its shortest text."""
+    return cells(wait.texts[-1]) + _WAIT_FRAME_WIDTH
+
+
 def waits_line(waits: Sequence[Wait], width: int) -> Line:
     """Return a line of at most `width` cells with the first of `waits`, and the others as far as they fit."""
     line: Line = []
@@ -60,8 +65,8 @@ def waits_line(waits: Sequence[Wait], width: int) -> Line:
         texts = [clean(text) for text in wait.texts]
         if line and cells(texts[-1]) > room:
             break
-        reserved = sum([len(_WAIT_GAP) + cells(one.texts[-1]) + _WAIT_FRAME_WIDTH for one in waits[index + 1 :][:1]])
+        reserved = len(_WAIT_GAP) + min_wait_width(waits[index + 1]) if index + 1 < len(waits) else 0
         fitting = [text for limit in (room - reserved, room) for text in texts if cells(text) <= limit]
         text = fitting[0] if fitting else clip(texts[-1], max(1, room))
-        line += [(f"{gap}{TONE['warn']} {text} ", "warn!"), *timer_line(wait.timer, 0, FULL_WIDTH)]
+        line += [(f"{gap}{TONE[wait.tone]} {text} ", f"{wait.tone}!"), *timer_line(wait.timer, 0, FULL_WIDTH)]
     return line

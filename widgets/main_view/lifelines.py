@@ -10,11 +10,11 @@ from engine.views.main_view import Curve, Lifeline, Lifelines
 from widgets.kit.glyphs import OMITTED, TONE
 from widgets.kit.legend import LegendEntry, put_legend
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, clip_clauses, format_count
+from widgets.kit.text import Line, cells, clean, clip, clip_clauses, format_count, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport
-from widgets.main_view import lifelines_chart
+from widgets.main_view import countdown, lifelines_chart
 from widgets.main_view.lifelines_axis import LinearAxis, draw_axis, label_periods, shade_periods, time_axis
-from widgets.main_view.lifelines_row import draw_labels, draw_overlapping, draw_states
+from widgets.main_view.lifelines_row import badge_width, draw_labels, draw_overlapping, draw_states
 from widgets.main_view.numbering import put_numbers
 from widgets.main_view.renderer import (
     MIN_PART_HEIGHT,
@@ -34,6 +34,9 @@ _MIN_CHART_FRACTION = 0.42  # of the height
 _MAX_CHART_FRACTION = 0.65
 _PREFERRED_CHART_ROWS = 12  # no lifeline is hidden to make the chart higher than this
 _MIN_CHART_ROWS = 3  # with fewer, there is no chart
+_FOOTER_GAP = "   "
+_MIN_TIMER_WIDTH = 4
+_MAX_TIMER_WIDTH = 10
 
 
 def owner_of(part: Lifelines, key: str) -> int | None:
@@ -53,12 +56,12 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     axis = time_axis(part, axis_width, left_margin)
     axis_row = 1 + chart_rows
     draw_axis(sheet, axis, axis_row)
-    shade_periods(sheet, part, axis, chart_rows or room, axis_row)
+    shown, waits, footer = _lines_and_footer(part, width, room - chart_rows, viewport, axis.start)
+    shade_periods(sheet, part, axis, chart_rows or 1 + len(shown), axis_row)
     if chart_rows:
         values = [_sample_curve(curve, axis) for curve in part.curves]
         lifelines_chart.draw(sheet, part.curves, values, left_margin, axis_width, chart_rows)
-    label_periods(sheet, part, axis, chart_rows or room)
-    shown, footer = _visible_lines(part, room - chart_rows, viewport, axis.start)
+    label_periods(sheet, part, axis, chart_rows, axis_row)
     end_row = axis_row + 1 + len(shown)
     for row in range(1, end_row):
         if row != axis_row and sheet.is_free(left_margin + axis.now, row, 1):
@@ -70,8 +73,11 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
         notes_x = width - right_margin + 2
         sheet.put(notes_x, axis_row, clip(clean(part.head), right_margin - 2), "title!")
         for row, line in enumerate(shown, axis_row + 1):
-            sheet.put(notes_x, row, clip_clauses(clean(line.note), right_margin - 2), line.tone)
+            _draw_note(sheet, line, notes_x, row)
     _draw_causes(sheet, viewport, {line.id: row for row, line in enumerate(shown, axis_row + 1) if line.name}, axis)
+    if waits:
+        countdown.put_line(sheet, 0, end_row, waits)
+        end_row += 1
     x = 0
     for text, ink in footer:
         text = clip_clauses(text, width - x)
@@ -80,6 +86,17 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     if end_row < height:
         put_legend(sheet, overflow, height - 1, x, width)
     return Picture(sheet.lines(), items)
+
+
+def _draw_note(sheet: Sheet, line: Lifeline, x: int, y: int) -> None:
+    """Draw the note of `line` from `x` to the right edge, followed by the bar of its timer."""
+    room = sheet.width - x
+    timer_room = 0 if line.timer is None else _MIN_TIMER_WIDTH + 1
+    note = clip_clauses(clean(line.note), room - timer_room)
+    sheet.put(x, y, note, line.tone)
+    if line.timer is not None:
+        width = min(_MAX_TIMER_WIDTH, room - cells(note) - 1)
+        countdown.draw(sheet, line.timer, 0, sheet.width - width, y, width)
 
 
 def _chart_rows(part: Lifelines, room: int) -> int:
@@ -95,7 +112,10 @@ def _margins(part: Lifelines, width: int, *, has_chart: bool) -> tuple[int, int]
     They do not depend on the current notes, because the axis would then move with every change.
     """
     names = [min(_MAX_NAME_WIDTH, cells(clean(line.name))) for line in part.lines]
-    left = max(max(names, default=0) + 1, lifelines_chart.LEFT_MARGIN if has_chart else 0)
+    left = max(
+        max(names, default=0) + max(map(badge_width, part.lines), default=0) + 1,
+        lifelines_chart.LEFT_MARGIN if has_chart else 0,
+    )
     spare = width - left - _MIN_AXIS_WIDTH_BESIDE_NOTES
     minimum = min(_MAX_NOTE_WIDTH, width // 5) + 2
     if part.note_width:
@@ -103,6 +123,22 @@ def _margins(part: Lifelines, width: int, *, has_chart: bool) -> tuple[int, int]
     else:
         right = max(minimum, min(spare, _PREFERRED_NOTE_WIDTH + 2)) if spare >= minimum else 0
     return left, max(right, lifelines_chart.RIGHT_MARGIN if has_chart else 0)
+
+
+def _lines_and_footer(
+    part: Lifelines, width: int, room: int, viewport: Viewport, since: int
+) -> tuple[list[Lifeline], Line, Line]:
+    """Return the visible lines, a line with the waits, and the footer. If rows are short, the waits join the footer."""
+    if not part.waits or room <= 2:
+        shown, footer = _visible_lines(part, room, viewport, since)
+        return shown, [], footer
+    shown, footer = _visible_lines(part, room - 1, viewport, since)
+    if len(shown) < len(part.lines):
+        more, beside = _visible_lines(part, room, viewport, since)
+        spare = width - line_cells(beside) - len(_FOOTER_GAP)
+        if beside and spare >= countdown.min_wait_width(part.waits[0]):
+            return more, [], [*beside, (_FOOTER_GAP, "plain"), *countdown.waits_line(part.waits, spare)]
+    return shown, countdown.waits_line(part.waits, width), footer
 
 
 def _visible_lines(part: Lifelines, room: int, viewport: Viewport, since: int) -> tuple[list[Lifeline], Line]:
@@ -145,7 +181,7 @@ def _visible_lines(part: Lifelines, room: int, viewport: Viewport, since: int) -
         )
     footer: Line = [(f"{OMITTED} {'; '.join(clauses)}", "dim")] if clauses else []
     for text, tone in part.notes:
-        footer += [("   " if footer else "", "plain"), (f"{TONE[tone]} {clean(text)}", tone)]
+        footer += [(_FOOTER_GAP if footer else "", "plain"), (f"{TONE[tone]} {clean(text)}", tone)]
     return list(lines), footer
 
 
@@ -217,7 +253,7 @@ def _room_below(part: Lifelines, room: Room) -> int:
     """Keep a row for each agent before the other parts get their whole share, unless the view has curves."""
     if part.curves:
         return room.share
-    return min(room.share, max(MIN_PART_HEIGHT, room.height - 3 - len(part.lines)))
+    return min(room.share, max(MIN_PART_HEIGHT, room.height - 3 - len(part.lines) - bool(part.waits)))
 
 
 RENDERER = Renderer(

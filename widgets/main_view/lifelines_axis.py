@@ -6,6 +6,7 @@ grows at its right end and so stays readable.
 
 from __future__ import annotations
 
+import re
 from math import ceil
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from widgets.main_view.plot import labels, ticks
 
 _SPANS_S = (1, 2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100, 120, 160, 200, 250, 300, 400, 500)
 _SCROLL_STEPS = 8  # per window
+_TICK = re.compile(r"┴[\d.,e+]+s")
 
 
 class LinearAxis(NamedTuple):
@@ -76,15 +78,25 @@ def shade_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, ax
                 sheet.put(axis.left + x, row, "┊", f"{period.tone}~2")
 
 
-def label_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> None:
-    """Label each period at its start, in the highest of rows 1 to `rows` where the label covers nothing."""
+def label_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, axis_row: int) -> None:
+    """Label each period at its start, in the highest of the chart's `rows` where the label covers nothing.
+
+    Without such a row, the label goes on the axis, in place of the ticks that it touches.
+    """
     for period in part.periods:
-        left = max(0, axis.column(period.start)) + 1
         label = clean(period.words)
-        if axis.column(period.end) < 0 or left + 1 + cells(label) > axis.width:
+        if axis.column(period.end) < 0 or cells(label) > axis.width:
             continue
-        x = axis.left + left
-        for y in range(1, rows + 1):
-            if set(sheet.cells[y][x : x + cells(label)]) <= set(" ┊█"):
-                sheet.put(x, y, label, f"{period.tone}!")
-                break
+        x = axis.left + min(max(0, axis.column(period.start)) + 1, axis.width - cells(label))
+        free = (y for y in range(1, rows + 1) if set(sheet.cells[y][x : x + cells(label)]) <= set(" ┊█"))
+        y = next(free, axis_row)
+        if y == axis_row:
+            _erase_ticks(sheet, y, x, x + cells(label), period.tone)
+        sheet.put(x, y, label, f"{period.tone}!")
+
+
+def _erase_ticks(sheet: Sheet, y: int, left: int, right: int, ink: str) -> None:
+    """Replace the ticks that touch the columns from `left` to `right` with a heavy line."""
+    for tick in _TICK.finditer("".join(sheet.cells[y])):
+        if tick.start() <= right and tick.end() >= left:
+            sheet.put(tick.start(), y, "━" * len(tick[0]), ink)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import groupby
+from itertools import groupby, pairwise
 from math import ceil, floor, log10
+from typing import NamedTuple
 
 from engine.views.main_view import Curve
 from widgets.kit.area import filled_column
@@ -14,8 +15,28 @@ from widgets.kit.text import clean, clip, format_count
 LEFT_MARGIN = 6  # for the left axis
 RIGHT_MARGIN = 20  # for the right axis and the legend
 _RIGHT_AXIS_WIDTH = 5
+_MAX_ROWS_WITH_ALL_TICKS = 6
 _FILL_TONE = "rose"
 _LINE_STYLES = (("━┃┏┓┗┛", "accent!"), ("╌╎╭╮╰╯", "title"), ("┈┊╭╮╰╯", "dim"))  # (glyphs, ink)
+
+
+class _StepScale(NamedTuple):
+    """The right axis: `base` is the value of the lowest of `rows` rows, and each row above adds `per_row`."""
+
+    base: int
+    per_row: int  # a whole number, so that the labels of the axis are exact
+    rows: int
+
+    def row(self, value: float) -> int:
+        """Return the row of the highest tick that `value` reaches, counted from 1 at the top."""
+        return self.rows - floor((value - self.base) / self.per_row)
+
+
+def _step_scale(values: Sequence[float], rows: int) -> _StepScale:
+    """Return the finest scale that covers `values`. It starts above 0 only if that makes the steps larger."""
+    low, high = floor(min(values)), ceil(max(values))
+    per_row = ceil(max(1, high - low) / (rows - 1))
+    return _StepScale(max(0, high - per_row * (rows - 1)), per_row, rows)
 
 
 def draw(
@@ -34,11 +55,11 @@ def draw(
     legend = [("█", _FILL_TONE, curves[0])]
     lines = list(zip(curves[1:], values[1:], _LINE_STYLES, strict=False))
     if lines:
-        # A whole number of units per row, so that the labels of the axis are exact.
-        per_row = ceil(max([1.0, *[max(line) for _, line, _ in lines]]) / (rows - 1))
+        scale = _step_scale([value for _, line, _ in lines for value in line], rows)
         for _, line, (glyphs, ink) in reversed(lines):
-            _draw_steps(sheet, [rows - round(value / per_row) for value in line], left, glyphs, ink)
-        _draw_right_axis(sheet, left + width, rows, per_row)
+            _draw_steps(sheet, [scale.row(value) for value in line], left, glyphs, ink)
+        _label_flat_steps(sheet, lines[0][1], scale, left, lines[0][2][1])
+        _draw_right_axis(sheet, left + width, scale)
         legend += [(glyphs[0], ink, curve) for curve, _, (glyphs, ink) in lines]
     x = left + width + _RIGHT_AXIS_WIDTH + 1
     for y, (sample, ink, curve) in enumerate(legend[:rows], 1):
@@ -66,12 +87,24 @@ def _draw_left_axis(sheet: Sheet, x: int, rows: int, highest: float) -> None:
             sheet.put(0, y, _format_tick(tick_values[y]).rjust(x), _FILL_TONE)
 
 
-def _draw_right_axis(sheet: Sheet, x: int, rows: int, per_row: int) -> None:
+def _draw_right_axis(sheet: Sheet, x: int, scale: _StepScale) -> None:
+    rows = scale.rows
     for y in range(1, rows + 1):
-        has_tick = y == 1 or (y > 2 and (rows - y) % 2 == 0) or y == rows
+        has_tick = y == 1 or (y > 2 and (rows - y) % 2 == 0) or y == rows or rows <= _MAX_ROWS_WITH_ALL_TICKS
         sheet.put(x, y, "├" if has_tick else "│", "faint")
         if has_tick:
-            sheet.put(x + 1, y, _format_tick((rows - y) * per_row), "accent")
+            sheet.put(x + 1, y, _format_tick(scale.base + (rows - y) * scale.per_row), "accent")
+
+
+def _label_flat_steps(sheet: Sheet, values: list[float], scale: _StepScale, left: int, ink: str) -> None:
+    """Write the new value on a line wherever it changes by too little to reach another row."""
+    runs = [(value, len(list(run))) for value, run in groupby(values)]
+    x = left
+    for (before, length), (value, room) in pairwise(runs):
+        x += length
+        label = _format_tick(value)
+        if scale.row(before) == scale.row(value) and len(label) < room:
+            sheet.put(x, scale.row(value), label, ink)
 
 
 def _draw_steps(sheet: Sheet, rows: list[int], left: int, glyphs: str, ink: str) -> None:

@@ -6,6 +6,9 @@ from bisect import bisect_left
 from itertools import groupby
 
 from engine.views.main_view import Lifeline, Lifelines, LifeState, StateSpan
+from engine.views.tone import Health
+from widgets.agent_summary import side_badge
+from widgets.kit.glyphs import HEALTH, HEALTH_TONE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip
 from widgets.kit.viewport import Hotspot, Viewport
@@ -42,11 +45,25 @@ def draw_overlapping(sheet: Sheet, part: Lifelines, line: Lifeline, row: int, ax
         sheet.put(axis.left + left, row, state.glyph * (right - left), state.tone)
 
 
+def badge_width(line: Lifeline) -> int:
+    """Return the cells after an agent's name that show its side of a partition and its Byzantine fault."""
+    badges = len(line.side) + line.is_byzantine
+    return badges + bool(badges)
+
+
+def _draw_badges(sheet: Sheet, line: Lifeline, row: int, right: int) -> None:
+    if line.side:
+        sheet.put(right - len(line.side), row, *side_badge(line.side, len(line.side)))
+    if line.is_byzantine:
+        sheet.put(right - len(line.side) - 1, row, HEALTH[Health.BYZANTINE], HEALTH_TONE[Health.BYZANTINE])
+
+
 def draw_labels(
     sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: LinearAxis, viewport: Viewport
 ) -> list[Hotspot]:
     """Draw the agent's name and its spans that have a name or an outcome. Return the selectable items."""
-    name = clip(clean(line.name), axis.left - 1)
+    name = clip(clean(line.name), axis.left - 1 - badge_width(line))
+    _draw_badges(sheet, line, row, axis.left - 1)
     sheet.put(0, row, name, "chosen!" if line.name and line.name == viewport.selected else f"@{line.id}!")
     items = [Hotspot(row, 0, cells(name), line.name)] if name else []
     labelled = [span for span in line.stretches if span.name or span.outcome]

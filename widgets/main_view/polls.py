@@ -34,7 +34,7 @@ def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
     sheet = Sheet(width, height)
     title = clip(clean(part.title), width)
     sheet.put(0, 0, title, "title!")
-    if not part.polls:
+    if not part.polls or not part.voters:
         sheet.put(0, 1, "no votes yet", "dim")
         return Picture(sheet.lines(), [])
     shown = part.polls[-max(1, height - 2) :]

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from engine.views.filtering import Filtered, row_contains
 from engine.views.main_view.charts import Curve
 from engine.views.main_view.part import Explanation, StagePart
+from engine.views.main_view.timers import Countdown, Wait
 from engine.views.tone import Tone
 
 if TYPE_CHECKING:
@@ -46,6 +47,9 @@ class Lifeline(Struct, frozen=True):
     note: str = ""  # the current status, in a few words
     tone: Tone = "dim"  # the tone of the note
     weight: int = 0  # if not all rows fit, those with the lowest weight are hidden
+    timer: Countdown | None = None  # drawn after the note
+    side: str = ""  # the label of its side of a partition, as in the Agents pane
+    is_byzantine: bool = False
 
 
 class Period(Struct, frozen=True):
@@ -74,6 +78,7 @@ class Lifelines(StagePart, frozen=True):
     head: str = ""  # the heading of the notes column
     notes: tuple[tuple[str, Tone], ...] = ()  # remarks for the bottom line, most important first
     note_width: int = 0  # the width of the notes column in cells, for constant notes that must not be clipped
+    waits: tuple[Wait, ...] = ()  # the timers that progress depends on, most important first
 
     def explain(self, key: str, event: int, finder: CauseFinder) -> Explanation:
         """Return the event that started the first span with the name `key`."""

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from engine.views.tone import Tone
+
 
 class Countdown(Struct, frozen=True):
     """A running timer, in µs of virtual time. It has expired if nothing remains."""
@@ -17,3 +19,4 @@ class Wait(Struct, frozen=True):
 
     texts: tuple[str, ...]  # longest first; each leads up to the remaining time, as in "r1 requests view 1 in"
     timer: Countdown
+    tone: Tone = "warn"

@@ -12,10 +12,11 @@ from engine.views.framing import Framer
 from engine.views.main_view import Polls
 from scenarios.launch import launch
 from scenarios.paxos.acceptor import Acceptor
+from scenarios.paxos.headlines import headlines
 from scenarios.paxos.learner import Learner
 from scenarios.paxos.proposer import LEADING, PREPARING, Proposer
 from scenarios.paxos.scenario import Paxos
-from scenarios.paxos.views import CHOSEN, agent_row, ballot_table, headlines
+from scenarios.paxos.views import CHOSEN, agent_row, ballot_table
 from swarmscope import simulate
 
 SAFETY = [invariant.name for invariant in Paxos.invariants if invariant.kind == "safety"]

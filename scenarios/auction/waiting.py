@@ -1,0 +1,87 @@
+"""Finds the timers that a market waits for: its failover, and the leases of tasks that make no progress."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from engine.history.describe import plural
+from engine.simulation import Simulation
+from engine.views.countdowns import deadline_countdown, soonest, timeout_countdown
+from engine.views.main_view import Wait
+from scenarios.auction import cluster
+from scenarios.auction.failover import WATCH_TIMER
+from scenarios.auction.manager import Manager
+
+LATE_LEASE_SHARE = 0.5  # progress reports renew a lease well before only this much of it is left
+
+
+def managers_by_market(sim: Simulation) -> list[list[Manager]]:
+    """Return the managers of each market."""
+    markets: dict[int, list[Manager]] = {}
+    for manager in cluster.managers(sim):
+        markets.setdefault(manager.market, []).append(manager)
+    return list(markets.values())
+
+
+def working_leader(sim: Simulation, managers: list[Manager]) -> Manager | None:
+    """Return the market's leader, or None if it has none that is running and can renew its leadership lease."""
+    leaders = (one for one in managers if one.is_leader and sim.lifecycle.is_up(one.id))
+    return next((one for one in leaders if one.partner == one.id or has_majority(sim, one)), None)
+
+
+def has_majority(sim: Simulation, manager: Manager) -> bool:
+    """Return whether `manager` can exchange messages with another voter, whose vote makes a majority."""
+    blocks = sim.network.blocks
+    return any(
+        sim.lifecycle.is_up(voter) and not blocks(manager.id, voter) and not blocks(voter, manager.id)
+        for voter in manager.voters
+    )
+
+
+def waits(sim: Simulation) -> tuple[Wait, ...]:
+    """Return the timers that the markets wait for: their failovers, or else the first lease of each kind to end."""
+    found: list[Wait | None] = []
+    for managers in managers_by_market(sim):
+        if leader := working_leader(sim, managers):
+            found += [old_leases_wait(leader), soonest(_late_lease_waits(sim, leader))]
+        else:
+            found.append(failover_wait(sim, managers))
+    return tuple([wait for wait in found if wait is not None])
+
+
+def failover_wait(sim: Simulation, managers: list[Manager]) -> Wait | None:
+    """Return the first election timeout of a standby that can win, or None if there is no such standby."""
+    found = []
+    for standby in managers:
+        if not standby.acting and sim.lifecycle.is_up(standby.id) and has_majority(sim, standby):
+            heard = standby.last_heartbeat.get(standby.market, standby.started)
+            if timer := timeout_countdown(standby, WATCH_TIMER, heard, standby.election_timeout):
+                brief = f"{standby.name} claims leadership in"
+                found.append(Wait((f"without a heartbeat, {brief}", brief), timer))
+    return soonest(found)
+
+
+def old_leases_wait(leader: Manager) -> Wait | None:
+    """Return the time for which a new leader still holds back the tasks that its predecessor may have awarded."""
+    expiry = leader.old_leases_expiry
+    if leader.ctx.steady >= expiry:
+        return None
+    held = sum([record.state == "waiting" and record.next_round_at == expiry for record in leader.open])
+    if not held:
+        return None
+    tasks = plural(held, "task")
+    texts = (f"{leader.name} holds back {tasks} until the old leases expire in", "the old leases expire in")
+    return Wait(texts, deadline_countdown(leader, expiry - leader.takeover_delay, expiry))
+
+
+def _late_lease_waits(sim: Simulation, leader: Manager) -> Iterator[Wait]:
+    """Yield the leases whose holder is unreachable or has stopped reporting."""
+    length = leader.leases.length
+    for task, lease in leader.leases.held.items():
+        is_reachable = sim.lifecycle.is_up(lease.holder) and not sim.network.blocks(lease.holder, leader.id)
+        if not is_reachable or lease.expires - leader.ctx.steady < LATE_LEASE_SHARE * length:
+            brief = f"lease on {task} expires in"
+            holder = sim.name_of(lease.holder)
+            cause = f"{holder} is overdue" if leader.tasks[task].overdue else f"no report from {holder}"
+            texts = (f"{cause}: its {brief}", f"the {brief}")
+            yield Wait(texts, deadline_countdown(leader, min(leader.ctx.steady, lease.expires - length), lease.expires))
