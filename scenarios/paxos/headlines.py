@@ -34,9 +34,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     elif len(failing) > 1 or any(proposer.failed_ballots >= LONE_FAILED_BALLOTS for proposer in failing):
         yield _failed_ballots_headline(sim, failing)
     elif stranded := [one for one in proposers if isinstance(one, MultiProposer) and _has_lost_leader(sim, one)]:
-        cause = f"{stranded[0].name} cannot reach its leader {sim.name_of(stranded[0].leader)}"
-        if wait := _next_timeout(stranded[:1]):
-            yield Headline(status_texts(cause, wait), "warn", LOST_LEADER_RANK)
+        yield from _lost_leader_headline(sim, stranded)
 
 
 def _can_reach(sim: Simulation, proposer: Proposer, other: int) -> bool:
@@ -56,6 +54,16 @@ def _reaches_quorum(sim: Simulation, proposer: Proposer) -> bool:
 
 def _has_lost_leader(sim: Simulation, proposer: MultiProposer) -> bool:
     return proposer.phase == IDLE and proposer.leader != proposer.id and not _can_reach(sim, proposer, proposer.leader)
+
+
+def _lost_leader_headline(sim: Simulation, stranded: Sequence[MultiProposer]) -> Iterator[Headline]:
+    """Yield a headline for the first proposer that has a timer running, because it has forwarded a value."""
+    for proposer in stranded:
+        if wait := _next_timeout([proposer]):
+            leader = sim.name_of(proposer.leader)
+            texts = status_texts(f"{proposer.name} cannot reach its leader {leader}", wait, f"{leader} unreachable")
+            yield Headline(texts, "warn", LOST_LEADER_RANK)
+            return
 
 
 def _next_timeout(proposers: Sequence[Proposer]) -> Wait | None:

@@ -16,6 +16,7 @@ from engine.simulation import Simulation
 from engine.views.formatting import WHOLE_RUN
 from engine.views.log import format_event
 from engine.views.main_view import OpenedCall
+from scenarios.guides import declared_guide
 from widgets.kit.text import format_count, format_seconds
 
 
@@ -44,7 +45,7 @@ class SelectionController:
         self._panes = panes
         self._layout = layout
         self._invariant = ""  # the name of the selected violation
-        self.marked_agent: int | None = None
+        self.marked_agent = run.sim.ids.get(declared_guide(type(run.sim.scenario)).selected_agent)
         """The agent that the panes mark. Use `agent` for the one that a key acts on."""
         self.traced: TraceTarget | None = None
         """The target whose causes the panes currently number. Changing the selection clears it."""
