@@ -177,6 +177,7 @@ if TYPE_CHECKING:
         Tip,
         Tree,
         TreeNode,
+        Wait,
         WaitEdge,
         WaitGraph,
         WaitNode,
@@ -359,6 +360,7 @@ __all__ = [
     "Unpromised",
     "VectorClock",
     "Votes",
+    "Wait",
     "WaitEdge",
     "WaitGraph",
     "WaitNode",
@@ -445,7 +447,7 @@ _PUBLIC = {
     "engine.views.panes": "AgentRow Column Headline KeyEvent Landmark MetricView NarrationLine News",
     "engine.views.passages": "Passage",
     "engine.views.main_view": (
-        "Allocation AllocationRow Allocations WaitEdge WaitGraph WaitNode "
+        "Allocation AllocationRow Allocations Wait WaitEdge WaitGraph WaitNode "
         "BarRow Bars Board BoardBid BoardTask Chain ChainBlock Curve Election Hearing Journey Journeys Ledgers "
         "GraphEdge GraphNode GraphToken StateGraph "
         "CallList CallMessage CallRow "

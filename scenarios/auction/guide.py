@@ -13,7 +13,8 @@ GUIDE = Guide(
     main_view=(
         "The timeline has a row for each manager that has led and for each contractor; concurrent tasks get extra "
         "rows. The bids for the latest task appear on the right. The board lists tasks with their bids, progress "
-        "and remaining lease. Select a task for details."
+        "and remaining lease. Select a task for details. During a failover, or when a contractor stops reporting, a "
+        "countdown below the rows shows the timer that the market waits for."
     ),
     symbols={
         "◇ ↻": "a task is announced, or re-announced",

@@ -14,7 +14,7 @@ GUIDE = Guide(
     main_view=(
         "The title compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
-        "workers.\n\n"
+        "workers. A number on the line of ready workers marks a step that is smaller than a row.\n\n"
         "Below the chart, each worker has a timeline. Per-worker routing and teams add a tile for each worker, and "
         "the predictive policy adds its forecast."
     ),

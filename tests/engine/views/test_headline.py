@@ -59,7 +59,7 @@ def test_a_task_that_its_winner_lost_is_followed_until_it_is_done() -> None:
 
 
 def test_tasks_wait_without_a_leading_manager() -> None:
-    assert said("auction", 5.0, "at 4s crash m-1")[0] == "No leading manager: 3 open tasks waiting"
+    assert said("auction", 5.0, "at 4s crash m-1")[0].startswith("No leading manager: 3 open tasks waiting · ")
 
 
 @pytest.mark.integration

@@ -241,7 +241,7 @@ def test_a_partitioned_proposer_is_not_reported_as_duelling() -> None:
     sim.run(until=20)
     *earlier, last = [poll.words for poll in ballot_table(sim).polls if poll.agent == 0]
     assert (set(earlier), last) == ({"abandoned"}, "1 of 3 promises")
-    assert next(headlines(sim)).texts[0].endswith("too few acceptors respond")
+    assert ": too few acceptors respond · p-1 starts a ballot in " in next(headlines(sim)).texts[0]
     rows = [agent_row(sim, agent) for agent in sim.agents[:4]]
     assert [row.state for row in rows] == ["waiting", "idle", "promised", "accepted"]
 
