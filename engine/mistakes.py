@@ -30,6 +30,7 @@ from engine.declarations import (
 from engine.inheritance import SPEC_TYPES
 from engine.messages import Message
 from engine.overrides import (
+    can_take,
     deferred_kind,
     function_of,
     is_built_in,
@@ -143,7 +144,7 @@ def _declared_method_warnings(kind: type[Scenario]) -> Iterator[str]:
         yield from (f"{label} {spec.text}" for spec in specs_of(method) if isinstance(spec, Mistake))
         specs = _specs_for(kind, name, method)
         for expected in [arguments for spec in specs if (arguments := _arguments(spec))]:
-            if not _can_take(method, len(expected)):
+            if not can_take(method, len(expected)):
                 yield f"{label} has the wrong parameters; write {name}(self, {', '.join(expected)})"
         is_check = [one.name for one in parameters] in (["sim", "noted", "memory"], ["sim", "event", "memory"])
         if is_check and not is_declared(method) and not specs and not _is_used(name, kind):
@@ -200,29 +201,34 @@ def _unknown_invariants(kind: type[Scenario]) -> Iterator[str]:
 def _misspelt_members(kind: type) -> Iterator[tuple[str, str]]:
     """Yield each unused attribute of `kind` that would be a valid override under a similar name, with that name."""
     definitions = _definitions(kind)
-    overridden = definitions.keys() - {*SPEC_TYPES, "description", "question"}  # `Scenario` sets these in each subclass
-    members = {name: one for name, one in base_members(kind).items() if name[0] != "_" and name not in overridden}
+    members = {name: member for name, member in base_members(kind).items() if not name.startswith("_")}
     by_spelling = {name.lower(): name for name in members}
     for name, definition in definitions.items():
-        if name in base_members(kind) or is_declared(definition) or inspect.ismemberdescriptor(definition):
+        if name in members or is_declared(definition) or inspect.ismemberdescriptor(definition):
             continue
         if name.strip("_") in ("init", "int") and "__init__" not in definitions and not _is_used(name, kind):
             yield name, "__init__"
         if name.startswith("_") or (issubclass(kind, Agent) and name in _handler_names(kind)):
             continue
+        owner = next(base for base in kind.__mro__ if name in vars(base))
+        overridden = vars(owner).keys() - {*SPEC_TYPES, "description", "question"}  # `Scenario` sets these itself
         similar = get_close_matches(name.lower(), by_spelling, cutoff=0.85)
-        for meant in [_SYNONYMS.get(name), f"on_{name}", *map(by_spelling.get, similar)]:
-            if meant in members and not members[meant].mismatch(definition, kind) and not _is_used(name, kind):
+        for meant in [_SYNONYMS.get(name, ""), f"on_{name}", *(by_spelling[one] for one in similar)]:
+            is_possible = meant in members and meant not in overridden and not members[meant].mismatch(definition, kind)
+            if is_possible and not _is_used(name, kind):
                 yield name, meant
                 break
 
 
 def _unused_handlers(kind: type[Agent]) -> Iterator[str]:
     """Yield the name of each method `on_…` of `kind` that cannot be a handler, and that the class does not call."""
+    known = HANDLERS | _handler_names(kind)
     for name, method in _definitions(kind).items():
-        is_unknown = name.startswith("on_") and name not in HANDLERS and name not in _handler_names(kind)
+        if not name.startswith("on_") or name in known or function_of(method) is None:
+            continue
         # A method with the parameters of a handler may be for a message class that is not visible here.
-        if is_unknown and function_of(method) and not _can_take(method, 2) and not _is_used(name, kind):
+        is_misspelt = get_close_matches(name, known.intersection(dir(kind)), cutoff=0.85)
+        if (is_misspelt or not can_take(method, 2)) and not _is_used(name, kind):
             yield name
 
 
@@ -265,14 +271,6 @@ def _words(codes: Iterable[CodeType]) -> set[str]:
 
 def _is_shared(kind: type, name: str) -> bool:
     return isinstance(inspect.getattr_static(kind, name), SharedName)
-
-
-def _can_take(method: object, count: int) -> bool:
-    try:
-        inspect.Signature(parameters_of(method)).bind(*range(count))
-    except TypeError:
-        return False
-    return True
 
 
 def _namespace(kind: type) -> dict[str, Any]:

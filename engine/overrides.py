@@ -90,11 +90,9 @@ class Member(Struct, frozen=True):
             definition = staticmethod(definition)  # it is called on the class
         if deferred := deferred_kind(definition, is_series_allowed=self.returns_series):
             return f"it must not {deferred}"
-        found = parameters_of(definition)
-        try:
-            inspect.Signature(found).bind(*names)
-        except TypeError:
+        if not can_take(definition, len(names)):
             return reason
+        found = parameters_of(definition)
         # A method that the class calls itself, with an agent in place of the run for example, is a helper.
         if names and found[0].kind is not found[0].VAR_POSITIONAL and is_used_by_class(self.name, kind):
             return "" if names[0].startswith(found[0].name.strip("_")[:3]) else reason
@@ -160,6 +158,15 @@ def reads_attribute(code: CodeType, name: str) -> bool:
     if name in code.co_names and any(one.argval == name and one.opname in _READS for one in dis.get_instructions(code)):
         return True
     return any(reads_attribute(one, name) for one in code.co_consts if isinstance(one, CodeType))
+
+
+def can_take(method: object, count: int) -> bool:
+    """Return whether `method` can be called with `count` positional arguments."""
+    try:
+        inspect.Signature(parameters_of(method)).bind(*range(count))
+    except TypeError:
+        return False
+    return True
 
 
 def parameters_of(method: Any) -> list[inspect.Parameter]:

@@ -30,6 +30,9 @@ ORIGINAL_MEMBERS = {
     "engine.misbehaviour.Misbehaviour": "help name",
     "engine.notes.Note": "get items keys landmark mark marks mood says sentence tells tone",
     "engine.params.NetworkParams": "degree latency latency_model loss topology",  # `degree` has its own rule
+    "engine.protocols.workload.LoadParams": (
+        "arrival_rate arrivals horizon loop period spike_every spike_factor spike_length swing think trace users"
+    ),
     "engine.scenario.Scenario": (
         "Params agent_row begin columns commands create detail experiments family horizon invariants landmark measure "
         "metric_views metrics misbehaviours name narrate next_name population sample sources stage title"
@@ -90,10 +93,10 @@ class _PossibleOverride(SharedName):
             return own if self._accepts(own) else self._default(instance, kind)
 
         @wraps(own)
-        def call(*args: Any) -> Any:
-            result = own(*args)
+        def call(*args: Any, **kwargs: Any) -> Any:
+            result = own(*args, **kwargs)
             result = list(result) if inspect.isgenerator(result) else result
-            return result if self._accepts(result) else self._default(instance, kind)(*args)
+            return result if self._accepts(result) else self._default(instance, kind)(*args, **kwargs)
 
         return call
 
@@ -165,9 +168,9 @@ def _shared_names(kind: type, aliases: Mapping[str, str], is_own: Callable[[obje
             yield _PossibleOverride(member, own, inherited)
         elif own is not vars(owner)[name] and owner is not kind:  # a base class could not use it, but `kind` may
             setattr(kind, name, own)
-    for name in inspect.get_annotations(kind).keys() - vars(kind).keys():
-        field = members.get(name)
-        if field and _is_later(field) and isinstance(field.default, MemberDescriptorType):
+    for name, field in members.items():
+        is_later_field = isinstance(field.default, MemberDescriptorType) and _is_later(field)
+        if is_later_field and name not in vars(kind) and name in inspect.get_annotations(kind):
             yield _PossibleOverride(field, field.default, field.default)
 
 

@@ -19,6 +19,7 @@ from engine.views.values import (
     MAX_LISTED,
     SCALARS,
     ValueFormatter,
+    has_display_text,
     is_empty,
     is_ordered_set,
     is_shown,
@@ -105,7 +106,7 @@ def value_item(formatter: ValueFormatter, name: str, value: Any, format: str = "
         for field, one in fields
         if depth and is_shown(field, one)
     ]
-    has_text = hasattr(type(value), "display_text")
+    has_text = has_display_text(type(value))
     text = formatter.text(value) if has_text else own_text(value)
     return Item(name, text or kind_of_type(type(value)), tuple(parts), is_summarized=has_text)
 

@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set, Sized
 from enum import Enum
 from functools import lru_cache
+from inspect import getattr_static, isfunction
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Any
 
@@ -18,6 +19,7 @@ from engine.display import Field, Format
 from engine.history.describe import NAMES, kind_of_type
 from engine.messages import Wrapped
 from engine.notes import agent_id_fields
+from engine.overrides import can_take
 from engine.params import NetworkParams
 from engine.protocols.quorums import Votes
 from engine.runtime.failures import SCENARIO_ERRORS
@@ -75,7 +77,7 @@ class ValueFormatter(Struct, frozen=True):
                 if self.is_strict:
                     raise
                 return self._plain_text(value, "")
-        if hasattr(type(value), "display_text"):
+        if has_display_text(type(value)):
             return self.text(value, type(value).display_text)
         return self._plain_text(value, format)
 
@@ -206,6 +208,13 @@ class Formatters(dict[int, ValueFormatter]):
     def __missing__(self, agent: int) -> ValueFormatter:
         self[agent] = formatter = ValueFormatter.for_agent(self._sim, agent)
         return formatter
+
+
+@lru_cache(maxsize=1024)
+def has_display_text(kind: type) -> bool:
+    """Return whether the class `kind` has a method `display_text(formatter)`, and not another member of that name."""
+    method = getattr_static(kind, "display_text", None)
+    return isfunction(method) and can_take(method, 1)
 
 
 @lru_cache(maxsize=256)

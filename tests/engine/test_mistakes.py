@@ -170,6 +170,7 @@ def test_a_slip_in_a_scenario_is_an_error(write, lines, text):
         ("agent", "def start(self): pass", "did you mean on_start?"),
         ("agent", "def on_timeout(self, name): pass", "did you mean on_timer?"),
         ("agent", "def on_boot(self): pass", "Replica.on_boot is never called"),
+        ("agent", "def on_writ(self, sender, write): pass", "Replica.on_writ is never called"),
         ("agent", "def _init_(self, params): pass", "did you mean __init__?"),
         ("agent", "durables = ('value',)", "did you mean durable?"),
         ("misbehaviour", "def outgoin(self, agent, to, message): pass", "did you mean outgoing?"),
@@ -179,6 +180,18 @@ def test_a_slip_in_a_scenario_is_an_error(write, lines, text):
 def test_a_slip_gives_a_warning(write, part, lines, text):
     found = message(write(**{part: lines}))
     assert found.startswith("warning: ") and text in found and "\n" not in found
+
+
+def test_a_misspelt_override_of_a_users_base_class_gives_a_warning():
+    class Base(Scenario):
+        def finished(self, sim):
+            return ""
+
+    class Own(Base):
+        def finshed(self, sim):
+            return "done"
+
+    assert declaration_warnings(Own) == ["Own.finshed has no effect; did you mean finished?"]
 
 
 def hooks():

@@ -13,6 +13,7 @@ from msgspec import defstruct
 from app.commandline.cli import main
 from engine.shared_names import effective_definition, original_members
 from engine.views.framing import Framer
+from engine.views.values import has_display_text
 from swarmscope import (
     Agent,
     Message,
@@ -164,6 +165,20 @@ def test_a_metric_can_have_the_name(base, name, expected):
     kind, _ = build(base, {name: counter("hit", "hits")})
     digest, _, metrics, *_ = outcome(kind)
     assert (digest, metrics) == (expected[0], {name: 0})
+
+
+@pytest.mark.parametrize(
+    "own",
+    [
+        {"namespace": {"display_text": "ball"}},
+        {"namespace": {"display_text": lambda self: "ball"}},
+        {"fields": [("display_text", str, "ball")]},
+    ],
+)
+def test_a_message_can_have_its_own_display_text(own, expected):
+    kind, ball = build(Message, **own)
+    assert outcome(kind) == expected
+    assert not has_display_text(ball)
 
 
 ALL_NAMES = """
