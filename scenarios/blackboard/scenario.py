@@ -59,7 +59,6 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     }
     preview_at = 5.0
     roles = (Role("board", Board, 1), Role("controller", Controller, 1), Role("source-{}", Source, 0))
-    invariants = BlackboardInvariants.invariants
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {
