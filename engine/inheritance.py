@@ -55,10 +55,11 @@ def listed_or_inherited(kind: type, attribute: str, root: type) -> tuple[Any, ..
     return tuple([spec for spec in inherited if _name(spec) not in removed])
 
 
-def own_specs(kind: type, attribute: str) -> list[Any]:
-    """Return the declarations for `attribute` that the methods of the class `kind` itself make."""
-    methods = {name: own_definition(definition) for name, definition in vars(kind).items()}
-    return list(declared_specs(methods, SPEC_TYPES[attribute]))
+def own_specs(kind: type) -> dict[str, list[Any]]:
+    """Return the declarations that the methods of the class `kind` itself make, for each of `SPEC_TYPES`."""
+    definitions = {name: own_definition(definition) for name, definition in vars(kind).items()}
+    methods = {name: method for name, method in definitions.items() if is_declared(method)}
+    return {attribute: list(declared_specs(methods, spec_type)) for attribute, spec_type in SPEC_TYPES.items()}
 
 
 def merge(before: Sequence[Any], later: Sequence[Any]) -> tuple[Any, ...]:
@@ -69,7 +70,7 @@ def merge(before: Sequence[Any], later: Sequence[Any]) -> tuple[Any, ...]:
 
 def declare_overrides(kind: type) -> None:
     """Let each plain method of the class `kind` that overrides a decorated one take over its declaration."""
-    for name, _ in _declared_in_bases(kind):
+    for name in _overridden_declarations(kind):
         if isfunction(method := own_definition(getattr_static(kind, name))):
             declare_override(method)
 
@@ -83,9 +84,11 @@ def wrap_single_items(kind: type) -> None:
 
 
 def _declarations(kind: type, attribute: str, root: type) -> tuple[Any, ...]:
+    if kind is object:
+        return ()
     if issubclass(kind, root):
         return tuple(effective_definition(kind, attribute))
-    return merge(listed_or_inherited(kind, attribute, root), own_specs(kind, attribute))
+    return merge(listed_or_inherited(kind, attribute, root), own_specs(kind)[attribute])
 
 
 def _replaced(kind: type, sibling: type, attribute: str, root: type) -> list[Any]:
@@ -97,18 +100,20 @@ def _replaced(kind: type, sibling: type, attribute: str, root: type) -> list[Any
 
 def _removed_specs(kind: type, attribute: str) -> Iterator[Any]:
     """Return the declarations of the inherited methods that the class `kind` sets to None."""
-    methods = {name: method for name, method in _declared_in_bases(kind) if getattr_static(kind, name) is None}
+    candidates = [name for base in kind.__mro__ for name, value in vars(base).items() if value is None]
+    unset = [name for name in candidates if not name.startswith("__") and getattr_static(kind, name) is None]
+    methods = {
+        name: own_definition(vars(base)[name]) for base in kind.__mro__[1:] for name in unset if name in vars(base)
+    }
     return declared_specs(methods, SPEC_TYPES[attribute])
 
 
-def _declared_in_bases(kind: type) -> list[tuple[str, Any]]:
-    """Return the name and the method of each decorated method that the class `kind` inherits and hides."""
-    nearest: set[str] = set()
-    hidden: list[tuple[str, Any]] = []
+def _overridden_declarations(kind: type) -> Iterator[str]:
+    """Yield the name of each decorated method in the MRO of `kind` that a nearer definition hides."""
+    nearer: set[str] = set()
     for base in kind.__mro__[:-1]:
-        hidden += [(name, own_definition(vars(base)[name])) for name in sorted(nearest.intersection(vars(base)))]
-        nearest.update(vars(base))
-    return [(name, method) for name, method in hidden if is_declared(method)]
+        yield from (name for name in nearer.intersection(vars(base)) if is_declared(own_definition(vars(base)[name])))
+        nearer.update(vars(base))
 
 
 def _are_specs(items: Sequence[Any], attribute: str) -> bool:

@@ -119,7 +119,7 @@ class Scenario(compat.DeprecatedScenario):
         wrap_single_items(cls)
         declare_overrides(cls)
         inherited = {name: listed_or_inherited(cls, name, Scenario) for name in SPEC_TYPES}
-        own = {name: own_specs(cls, name) for name in SPEC_TYPES}
+        own = own_specs(cls)
         with sharing_names(cls, compat.SCENARIO_ALIASES, is_declared):
             compat.link_aliases(cls, compat.SCENARIO_ALIASES)
             _set_declarations(cls, inherited, own)
