@@ -99,6 +99,8 @@ class Simulation(compat.DeprecatedSimulation):
         self.input_warnings: tuple[str, ...] = ()  # about input files and parameter values; `launch` sets them
         self.commands: list[str] = []  # the text of each executed command
         self.user_commands: list[str] = []  # the same without the scenario's `external_commands`
+        # For each recent `at event` command: its position in `commands`, and the events, time and digest before it.
+        self.numbered_commands: list[tuple[int, int, int, str]] = []
         self.note_listeners: list[Callable[[Noted], None]] = []  # outside the run, which they must not change
         self.disturbed: dict[str, int] = {}  # disturbance (engine/theory.py) → the time of its first occurrence
         self.sample_error: BaseException | None = None  # the first exception raised while sampling

@@ -102,11 +102,18 @@ class Branch(Struct):
         self.events, self.now = sim.events, max(self.now, sim.now)
         self.program_states = sim.scenario.program_states(sim)
         if is_all:
+            self._mark_numbered_commands(sim)
             self.executed[self.copied :] = sim.commands[self.copied :]
             self.copied = len(self.executed)
         last = self.marks[-1][1].events if self.marks else self.start.events
         if sim.events - last >= min(MAX_MARK_INTERVAL, max(FIRST_MARK, last)):
             self.add_mark(len(self.executed), DigestMark(sim.events, sim.now, sim.digest))
+
+    def _mark_numbered_commands(self, sim: Simulation) -> None:
+        """Add a digest before each new `at event` command. A release that produces other events needs its time."""
+        for position, events, now, digest in sim.numbered_commands:
+            if position >= len(self.executed) and events > self.start.events:
+                self.add_mark(position, DigestMark(events, now, digest))
 
     def user_inputs(self, first: int) -> list[Input]:
         """Return the inputs from position `first` on, without those that came from real programs."""

@@ -187,6 +187,7 @@ class History:
         sim, branch = self._sim, self.branch
         if sim.events >= branch.events:
             branch.extend_to(sim, is_all=self._given == len(branch.given))
+        sim.numbered_commands.clear()
         if sim.events > branch.scanned:
             key_events = list(self._new_key_events(branch.scanned))
             branch.scanned = sim.events
@@ -233,14 +234,10 @@ class History:
             return
         fork = self.is_behind if fork is None else fork
         position, executed = self.position, len(self._sim.commands)
-        before = DigestMark(position.events, position.now, self._sim.digest)
         self._record_branch_end()
         self._sim.apply(timed)
         if fork:
             self._fork(position, executed)
-        elif position.events and any(text.startswith("at event") for text in self._sim.commands[executed:]):
-            # The digest records the command's time, which a release that produces other events needs to place it.
-            self.branch.add_mark(executed, before)
         self._record_input(Input(position.events, position.now, timed))
 
     def apply_at(self, command: Command, moment: int) -> None:

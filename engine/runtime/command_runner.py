@@ -74,6 +74,7 @@ class CommandRunner:
         is_users = not is_external(command, sim.scenario.external_commands)
         disturbance = disturbance_verb(command) if is_users else ""
         baseline = sim.sampler.baseline() if disturbance and sim.record else None
+        digest_before = sim.digest if text.startswith("at event") else ""
         index = sim.events + 1
         event: Event = (sim.now, 0, NOBODY, NOBODY, int(Kind.COMMAND), command, 0, sim.now)
         overwritten = sim.trace.ring.at(index - CAPACITY)
@@ -90,6 +91,8 @@ class CommandRunner:
                 message = error.message if timed.at is None else f"{timed}: {error.message}"
                 raise CommandError(message, column=error.column, command=text) from None
         self._loop.digest.add_command(sim.now, command_text)
+        if digest_before:
+            sim.numbered_commands.append((len(sim.commands), index - 1, sim.now, digest_before))
         sim.commands.append(text)
         if is_users:
             sim.user_commands.append(text)
@@ -159,3 +162,4 @@ class CommandRunner:
         queue, executor = state
         self.queue.load(queue)
         self.executor.load(executor)
+        self._sim.numbered_commands.clear()
