@@ -16,8 +16,6 @@ if TYPE_CHECKING:
     from app.live.session import Session
     from app.serve.site import Site
 
-EXTRA_MODULES = ("aiohttp", "textual_serve")
-
 
 @click.command()
 @click.argument("scenario", required=False, shell_complete=complete_scenario)
@@ -66,15 +64,16 @@ def serve(
     """Serve Swarmscope to web browsers.
 
     Prints a link that contains a token. Each tab that opens the link gets its own session, which starts with SCENARIO
-    or with the menu. Visitors cannot use the server's files, apart from those named here. Needs swarmscope[serve].
+    or with the menu. Visitors cannot use the server's files, apart from those named here. Needs the extra `serve`.
     """
     require_posix("serve")  # to confine visitors, and to end their process groups
 
     import secrets
 
     from app.serve.site import Site
+    from engine.base.install import require_extra
 
-    _require_extra()
+    require_extra("serve", "serve", "aiohttp", "textual_serve")
     site = Site(host, port, secrets.token_urlsafe(24) if token is None else token, public_url)
     site.check()
 
@@ -91,15 +90,6 @@ def serve(
         _check_session(session)
         offer = offer_session(session, viewing)
     return server.serve(server.Server(site, offer, max_visitors), _announce)
-
-
-def _require_extra() -> None:
-    from importlib.util import find_spec
-
-    if not all(map(find_spec, EXTRA_MODULES)):
-        raise click.ClickException(
-            "serve needs the extra swarmscope[serve]; install it with pip install '.[serve]' in Swarmscope's folder"
-        )
 
 
 def _check_session(session: Session) -> None:

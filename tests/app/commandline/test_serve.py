@@ -43,7 +43,7 @@ def test_bad_options_are_refused_before_the_server_starts(run_cli, started, argu
 
 def test_a_missing_extra_is_named(run_cli, monkeypatch):
     monkeypatch.setitem(sys.modules, "textual_serve", None)
-    assert "swarmscope[serve]" in run_cli("serve", status=2).err
+    assert "serve needs the package textual_serve; install it with: " in run_cli("serve", status=2).err
 
 
 def test_the_operator_sees_the_warnings_about_input_files(run_cli, tmp_path):
