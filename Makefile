@@ -5,17 +5,19 @@ VENV := .venv
 PY := $(VENV)/bin/python
 ARGS ?=
 NAME :=
+PARTS :=
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # Without cached bytecode, collecting the tests takes twice as long.
 unexport PYTHONDONTWRITEBYTECODE
 NOT_LONG := not slow and not fidelity and not terminal
 
-# The first Python 3.11 or newer on PATH. Set PYTHON to use another one.
-PYTHON ?= $(shell for python in python3 python3.13 python3.12 python3.11 python; do \
+# The first of these that is Python 3.11 or newer: python3, python3.11 to python3.20, python.
+# Set PYTHON to use another one.
+PYTHON ?= $(shell for python in python3 $(addprefix python3.,11 12 13 14 15 16 17 18 19 20) python; do \
 	$$python -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo $$python && break; done)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup run test test-integration test-external test-scenario test-all test-slow fidelity test-terminal lint format types contracts check bench docs pictures wheel clean
+.PHONY: help setup run test test-integration test-external test-scenario test-all test-slow fidelity test-terminal lint format types contracts check release-check bench docs pictures wheel clean
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' Makefile | awk -F ':.*## ' '{ printf "make %-17s %s\n", $$1, $$2 }'
@@ -26,7 +28,7 @@ run: $(VENV)/.run ## open Swarmscope; ARGS="play gossip" skips the menu
 	@$(VENV)/bin/swarmscope $(ARGS)
 
 test: $(VENV)/.dev ## run the quick tests
-	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "not integration and $(NOT_LONG)" $(ARGS)
+	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m quick $(ARGS)
 
 test-integration: $(VENV)/.dev ## run the integration tests
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "integration and $(NOT_LONG)" $(ARGS)
@@ -64,6 +66,9 @@ contracts: $(VENV)/.dev ## check the import layers
 	$(VENV)/bin/lint-imports
 
 check: lint types contracts test test-integration ## run the linters and the quick and integration tests
+
+release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons digests windows" selects parts
+	bash .ci/release $(PARTS)
 
 bench: $(VENV)/.dev ## run the benchmarks; ARGS="--json" for scripts
 	@$(PY) -m tests.benchmarks $(ARGS)

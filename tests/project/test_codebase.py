@@ -81,7 +81,7 @@ def required(*extras: str) -> dict[str, str]:
 def pinned() -> dict[str, str]:
     text = (ROOT / "constraints.txt").read_text(encoding="utf-8")
     lines = [line for line in text.splitlines() if line and not line.startswith("#")]
-    return dict(line.lower().replace("_", "-").split("==") for line in lines)
+    return dict(line.partition(";")[0].lower().replace("_", "-").split("==") for line in lines)
 
 
 # --- what is imported -----------------------------------------------------------------------------
@@ -375,7 +375,8 @@ def test_constraints_pin_every_dependency() -> None:
 
 def test_no_package_index_url_is_committed() -> None:
     index = re.compile(r"https?://[^\s)>\"]*(?:pypi|pythonhosted)|--(?:extra-)?index-url|--hash")
-    for name in ("pyproject.toml", "constraints.txt", "Makefile", ".ci/run"):
+    scripts = [f".ci/{path.name}" for path in (ROOT / ".ci").iterdir() if path.is_file()]
+    for name in ("pyproject.toml", "constraints.txt", "Makefile", *scripts):
         assert not index.search((ROOT / name).read_text(encoding="utf-8")), name
 
 
