@@ -18,7 +18,7 @@ from scenarios.registry import names
 from tests.support.examples import COMMIT, RELAY
 from tests.support.fidelity import pytest_terminal_summary  # noqa: F401 - prints the table of what was published
 from tests.support.platforms import split_command
-from tests.support.selection import is_for_scenario, is_in_sample, one_case_per_function
+from tests.support.selection import is_for_scenario
 
 pytest.register_assert_rewrite("tests.app", "tests.scenarios", "tests.support.cli", "tests.support.live_screen")
 
@@ -43,16 +43,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "--fidelity-page", metavar="FILE", help="write the table of what was held against published figures into FILE"
     )
     parser.addoption("--scenario", metavar="NAME", help="run only the tests of this built-in scenario")
-    parser.addoption(
-        "--sample",
-        metavar="N/WORD",
-        help="run about one in N of the tests; another WORD, such as a commit, chooses others",
-    )
-    parser.addoption(
-        "--each-function",
-        action="store_true",
-        help="with --sample, also run one case of each test function, unless it is marked lengthy",
-    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -69,19 +59,12 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 @pytest.hookimpl(trylast=True)  # after -m and -k
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Keep the tests that `--scenario` and `--sample` select, and give slow tests more time."""
+    """Keep the tests that `--scenario` selects, and give slow tests more time."""
     for item in items:
         if item.get_closest_marker("slow") or item.get_closest_marker("fidelity"):
             item.add_marker(pytest.mark.timeout(SLOW_TIMEOUT_S))
-    chosen = list(items)
     if name := config.getoption("--scenario"):
-        chosen = [item for item in chosen if is_for_scenario(item.nodeid, name)]
-    if sample := config.getoption("--sample"):
-        share, _, word = sample.partition("/")
-        brief = [item.nodeid for item in chosen if not item.get_closest_marker("lengthy")]
-        required = one_case_per_function(brief, word) if config.getoption("--each-function") else set()
-        chosen = [item for item in chosen if item.nodeid in required or is_in_sample(item.nodeid, int(share), word)]
-    if len(chosen) < len(items):
+        chosen = [item for item in items if is_for_scenario(item.nodeid, name)]
         config.hook.pytest_deselected(items=list(set(items) - set(chosen)))
         items[:] = chosen
 

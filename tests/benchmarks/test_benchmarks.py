@@ -211,7 +211,6 @@ def test_judging() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 def test_long_log() -> None:
     assert_sound(long_log.measure(entries=400, moments=3))
 

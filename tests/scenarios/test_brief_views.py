@@ -162,7 +162,6 @@ def test_the_drawn_cells_agree_with_the_run(name):
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 @pytest.mark.parametrize("name", CHECKS)
 def test_the_drawn_cells_agree_with_the_run_for_many_seeds(name):
     for seed in range(200):

@@ -197,7 +197,6 @@ def test_a_terminated_worker_keeps_no_results():
 
 @pytest.mark.integration
 @pytest.mark.parametrize("seeds", [10, pytest.param(200, marks=pytest.mark.slow)])
-@pytest.mark.lengthy
 def test_proof_of_work_forks_within_100_seconds_in_nine_of_ten_seeds(seeds):
     runs = (simulate("pow", seed=seed, until=100, preset="demo") for seed in range(seeds))
     assert sum(sim.metrics()["heights_forked"] > 0 for sim in runs) >= 0.9 * seeds

@@ -555,7 +555,6 @@ def test_a_pipe_or_a_device_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 def test_ten_thousand_mutated_files_give_no_traceback(recorded: str) -> None:
     original = text_of(recorded)
     draws = Stream(1, "mutations")

@@ -146,7 +146,6 @@ def test_no_input_raises_or_leaves_the_keys_without_effect(data: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 def test_a_million_random_bytes() -> None:
     random_bytes = random.Random(7)
     parser = TolerantParser()

@@ -254,7 +254,6 @@ def test_a_small_delay_avoids_a_livelock(small_limit: int) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 def test_a_broadcast_of_almost_a_million_messages_is_not_a_livelock() -> None:
     sim = Simulation(Waiting(), digest=False)
     sim.run(events=2)

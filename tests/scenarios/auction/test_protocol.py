@@ -321,7 +321,6 @@ def test_total_loss_causes_few_events() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 def test_a_hundred_times_the_default() -> None:
     sim = play(contractors=800, tasks=2400, gap=0.05)
     assert sim.metrics()["tasks_done"] == 2400

@@ -53,7 +53,6 @@ def rounds(mode: str, n: int, trials: int, expected: Any, sd: Any, **params: Any
 
 @pytest.mark.fidelity
 @pytest.mark.parametrize("mode", ROUNDS)
-@pytest.mark.lengthy
 def test_rounds_to_full_coverage_match_the_published_values(request: pytest.FixtureRequest, mode: str) -> None:
     expected, trials = ROUNDS[mode]
     [samples] = runs(("rounds_to_all",), trials, agents=1000, mode=mode, timing="rounds")
@@ -106,7 +105,6 @@ def of_k(row: tuple[int, str, str, str, int]) -> str:
 
 @pytest.mark.fidelity
 @pytest.mark.parametrize("row", FEEDBACK_COUNTER_PUSH, ids=of_k)
-@pytest.mark.lengthy
 def test_table_1_push_with_feedback_and_counter(request: pytest.FixtureRequest, row: Any) -> None:
     agree(
         request, f"table 1, push, k={row[0]}", demers(row, mode="push", feedback=True, removal="counter"), source=DEMERS
@@ -115,7 +113,6 @@ def test_table_1_push_with_feedback_and_counter(request: pytest.FixtureRequest, 
 
 @pytest.mark.fidelity
 @pytest.mark.parametrize("row", BLIND_COIN_PUSH, ids=of_k)
-@pytest.mark.lengthy
 def test_table_2_push_blind_with_coin(request: pytest.FixtureRequest, row: Any) -> None:
     agree(
         request, f"table 2, push, k={row[0]}", demers(row, mode="push", feedback=False, removal="coin"), source=DEMERS
@@ -124,7 +121,6 @@ def test_table_2_push_blind_with_coin(request: pytest.FixtureRequest, row: Any) 
 
 @pytest.mark.fidelity
 @pytest.mark.parametrize("row", FEEDBACK_COUNTER_PULL, ids=of_k)
-@pytest.mark.lengthy
 def test_table_3_pull_with_feedback_and_counter(request: pytest.FixtureRequest, row: Any) -> None:
     agree(
         request, f"table 3, pull, k={row[0]}", demers(row, mode="pull", feedback=True, removal="counter"), source=DEMERS
@@ -160,7 +156,6 @@ def spread_of(n: int, ways: int) -> float:
 
 
 @pytest.mark.fidelity
-@pytest.mark.lengthy
 def test_continuous_time_to_full_coverage_matches_the_published_value(request: pytest.FixtureRequest) -> None:
     samples, formula = epidemic(1000, 160, "push")
     assert formula == pytest.approx(14.95, abs=0.01)
@@ -204,7 +199,6 @@ def test_continuous_time_with_any_partner_matches_the_formula(request: pytest.Fi
 
 
 @pytest.mark.fidelity
-@pytest.mark.lengthy
 def test_half_the_interval_is_half_the_time(request: pytest.FixtureRequest) -> None:
     samples, formula = epidemic(30, 600, "pull", interval=0.5)
     agree(request, "Poisson times, n=30, every .5s", [mean("time until all know", samples, formula / 2)])

@@ -222,7 +222,6 @@ def test_partner_any_reaches_full_coverage_on_every_topology(topology: str) -> N
 
 @pytest.mark.slow
 @pytest.mark.parametrize("topology", ["mesh", "star", "random-regular"])
-@pytest.mark.lengthy
 def test_ten_thousand_agents_reach_full_coverage(topology: str) -> None:
     sim = play(agents=10_000, topology=topology, until=30)
     assert sim.metrics()["coverage"] == 1.0
@@ -231,7 +230,6 @@ def test_ten_thousand_agents_reach_full_coverage(topology: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="only Linux keeps VmHWM")
-@pytest.mark.lengthy
 def test_ten_thousand_agents_fit_into_little_memory() -> None:
     # Not getrusage: its peak is handed down from the process that started this one, so it may be that of the tests.
     code = (

@@ -106,7 +106,6 @@ def fork_rows(trials: int, miners: int, x: float, blocks: int, stale: float | st
     ("miners", "x", "trials", "blocks", "stale"),
     [(10, 0.1, 6, 5000, ".0822"), (100, 1.0, 4, 1500, ".4945"), (2, 1.0, 6, 5000, 0.25), (8, 0.2, 6, 5000, 0.1458)],
 )
-@pytest.mark.lengthy
 def test_stale_rates_match_the_published_values(
     request: pytest.FixtureRequest, miners: int, x: float, trials: int, blocks: int, stale: float | str
 ) -> None:
@@ -115,7 +114,6 @@ def test_stale_rates_match_the_published_values(
 
 @pytest.mark.fidelity
 @pytest.mark.parametrize("minus_one", [False, True])
-@pytest.mark.lengthy
 def test_after_retargeting_the_stale_rate_follows_the_interval_between_finds(
     request: pytest.FixtureRequest, minus_one: bool
 ) -> None:
@@ -165,7 +163,6 @@ def test_the_stale_rate_is_close_to_the_formula(request: pytest.FixtureRequest, 
         (60.0, 0.5, 12, None),
     ],
 )
-@pytest.mark.lengthy
 def test_fork_rates_match_decker_and_wattenhofer(
     request: pytest.FixtureRequest, median: float, sigma: float, miners: int, published: str | None
 ) -> None:
@@ -210,7 +207,6 @@ def test_the_model_of_decker_and_wattenhofer_gives_their_figure_for_their_delays
     ("every", "trials", "intervals"),
     [(10, 10, "all"), (5, 10, "all"), (50, 6, "all"), (10, 10, "minus-one"), (20, 10, "minus-one")],
 )
-@pytest.mark.lengthy
 def test_retargeting_has_the_predicted_bias(
     request: pytest.FixtureRequest, every: int, trials: int, intervals: str
 ) -> None:
@@ -308,7 +304,6 @@ def test_the_formula_is_the_incomplete_beta_function_and_nakamotos_own_is_near_i
         (3, 0, (0.1,)),
     ],
 )
-@pytest.mark.lengthy
 def test_double_spends_succeed_at_the_predicted_rate(
     request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, z: int, premined: int, shares: tuple[float, ...]
 ) -> None:
@@ -333,7 +328,6 @@ def test_double_spends_succeed_at_the_predicted_rate(
     ("share", "gamma", "published"),
     [(0.3, 0.0, ".2731"), (0.3, 0.5, ".3269"), (0.3, 1.0, ".3806"), (0.4, 0.25, None), (0.15, 0.0, None)],
 )
-@pytest.mark.lengthy
 def test_selfish_revenue_matches_eyal_and_sirer(
     request: pytest.FixtureRequest, share: float, gamma: float, published: str | None
 ) -> None:

@@ -84,7 +84,6 @@ def test_every_message_is_tried() -> None:
 
 @pytest.mark.slow
 @given(data=st.data())
-@pytest.mark.lengthy
 def test_edited_messages_cause_no_failure_or_lasting_harm(data: st.DataObject) -> None:
     params = {
         "miners": 5,

@@ -80,7 +80,6 @@ def test_the_time_until_there_is_a_new_leader(request: pytest.FixtureRequest) ->
     )
 
 
-@pytest.mark.lengthy
 def test_more_randomness_shortens_elections() -> None:
     """The order of the curves in figure 16. Without randomness, elections may fail forever."""
     results = {max_ms: median(elections(f"150ms-{max_ms}ms", 60, model="uniform").times) for max_ms in (151, 155, 200)}

@@ -61,7 +61,6 @@ def column(actual: list[dict[str, Any]], name: str) -> list[float]:
 
 @fidelity
 @pytest.mark.parametrize(("servers", "arrival_rate", "rate", "waits", "wait", "horizon", "trials"), MMC)
-@pytest.mark.lengthy
 def test_waiting_in_mmc(
     request: pytest.FixtureRequest,
     servers: int,
@@ -98,7 +97,6 @@ def test_waiting_in_mmc(
 
 @fidelity
 @pytest.mark.parametrize("service", ["deterministic", "uniform", "pareto"])
-@pytest.mark.lengthy
 def test_waiting_in_mg1(request: pytest.FixtureRequest, service: str) -> None:
     tail = 3.5
     expected = mean_wait(1, 0.7, 1.0, squared_variation(service, tail))
@@ -112,7 +110,6 @@ def test_waiting_in_mg1(request: pytest.FixtureRequest, service: str) -> None:
 
 
 @fidelity
-@pytest.mark.lengthy
 def test_waiting_is_the_same_whatever_the_latency(request: pytest.FixtureRequest) -> None:
     by_latency = [fixed(5, 4.0, 500, 3, latency=latency, latency_model="constant") for latency in (0.0, 0.05, 0.3)]
     for actual in by_latency[1:]:  # a constant delay shifts all that comes, and changes nothing else

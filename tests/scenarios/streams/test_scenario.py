@@ -207,7 +207,6 @@ def test_the_cluster_recovers_from_random_faults_and_accounts_for_every_command(
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 def test_100_000_records_through_100_partitions_and_20_consumers_need_bounded_memory():
     """The logs are full after 50,000 records."""
     sim = launch("streams", {"records": 100_000, "partitions": 100, "consumers": 20, "rate": 10_000}, 1)

@@ -45,7 +45,6 @@ def test_the_capital_of_tennessee_depends_on_the_rule(request: pytest.FixtureReq
     agree(request, "the capital of Tennessee", rows, source="Borda 1781; Condorcet 1785")
 
 
-@pytest.mark.lengthy
 def test_three_voters_have_no_condorcet_winner_once_in_eighteen(request: pytest.FixtureRequest) -> None:
     row = mean("no Condorcet winner", sampled("paradox", 6_000, voters=3, candidates=3), 1 / 18)
     agree(request, "impartial, 3 candidates, 3 voters", [row], source="Guilbaud 1952")

@@ -229,7 +229,6 @@ def test_branches_without_a_divergence_are_reported() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.lengthy
 def test_a_long_search_for_the_divergence_continues_on_request(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("app.live.comparison.SEARCH_BUDGET_S", -1)
     driver = Driver(launch("gossip", {**PARAMS, "agents": 60}, 7, "", record=True), paused=True, clock=Clock())
