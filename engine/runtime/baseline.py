@@ -21,9 +21,9 @@ class Level(NamedTuple):
     deviation: float  # the standard deviation
     lowest: float
     was_rising: bool  # they rose and never fell, as a counter or a chain's height does
-    had_gaps: bool  # some windows had no samples
+    had_gaps: bool  # some samples had no value
 
-    def has_moved(self, value: float | None, *, is_recent: bool, min_change: float = 0.0) -> bool:
+    def has_moved(self, value: float | None, *, is_recent: bool, is_share: bool, min_change: float) -> bool:
         """Return whether `value` differs from this level by more than chance and normal growth explain.
 
         A difference of at most `min_change` never counts.
@@ -31,12 +31,16 @@ class Level(NamedTuple):
         if value is None:
             return is_recent and not self.had_gaps
         change, larger = abs(value - self.value), max(abs(value), abs(self.value))
-        if change <= min_change or (self.was_rising and not is_recent and value > self.value):
+        if change <= min_change:
+            return False
+        if not is_recent and (self.had_gaps or self.was_rising) and value > self.value:
             return False
         if isinstance(value, int) and not self.deviation:
             return True
         if is_recent and value <= self.lowest and change > LARGE_CHANGE * larger:
             return True
+        if is_share:  # a fall from 100% to 90% counts as much as a rise from 0% to 10%
+            larger = min(larger, 1 - min(value, self.value))
         return min(change, abs(value - self.mean)) > max(MIN_CHANGE * larger, MIN_DEVIATIONS * self.deviation)
 
 

@@ -110,14 +110,18 @@ class _RowBuilder:
     def _earlier(self, spec: MetricSpec, value: Any, *, is_recent: bool) -> str:
         """Return the metric's value before the fault if it has clearly moved, and otherwise an empty string."""
         level = self._baseline.levels.get(spec.name) if self._baseline else None
-        if level is None or not (value is None or isinstance(value, (int, float))):
+        if self._baseline is None or level is None or not (value is None or isinstance(value, (int, float))):
             return ""
         if spec.cumulative and not is_recent and isinstance(value, int) and level.value:
             return ""  # a counter that has grown before grows without a fault too
         min_change = MIN_SHARE_CHANGE if spec.is_share else 0.0
-        if is_recent and spec.unit.endswith("/s"):  # a count of n random arrivals varies by √n
-            min_change = MIN_RATE_DEVIATIONS * math.sqrt(max(0.0, level.value) / seconds(self._window))
-        if not level.has_moved(value, is_recent=is_recent, min_change=min_change):
+        if is_recent and spec.unit.endswith("/s"):
+            covered = min(self._window, self._baseline.time)
+            if covered < self._window and not level.value:
+                return ""  # the run was still starting
+            # A count of n random arrivals varies by √n. A rate that falls to zero has moved in any case.
+            min_change = MIN_RATE_DEVIATIONS * math.sqrt(abs(level.value) / seconds(covered)) if value else 0.0
+        if not level.has_moved(value, is_recent=is_recent, is_share=spec.is_share, min_change=min_change):
             return ""
         before = type(value)(level.value) if isinstance(value, int) and level.value % 1 == 0 else level.value
         text = format_metric(before, percent=spec.is_share)

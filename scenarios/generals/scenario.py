@@ -72,7 +72,7 @@ class Generals(Scenario):
     metric_labels: ClassVar[Mapping[str, str]] = {
         "agreed": "agreement",
         "valid": "validity",
-        "rounds": "rounds",
+        "rounds": "rounds done",
         "messages": "messages",
     }
     params: GeneralsParams

@@ -61,6 +61,7 @@ class Interop(InteropInvariants):
     )
     numbered_per_role = True
     default_speed = 0.25
+    rate_window = 5.0
     preview_at = 1.5
     columns = (
         Column("protocols", "speaks", "left", 7, "the protocols by which it is reached"),

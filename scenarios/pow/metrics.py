@@ -48,7 +48,7 @@ class PowMetrics(Scenario):
         "reorgs": "reorgs",
         "mean_block_interval": "interval",
         "propagation_p50": "prop. p50",
-        "tx_pending": "pending",
+        "tx_pending": "unconfirmed",
         "blocks_mined": "blocks mined",
         "max_reorg_depth": "deepest reorg",
         "tx_confirmed": "confirmed",

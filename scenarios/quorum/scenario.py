@@ -71,6 +71,7 @@ class QuorumStore(QuorumInvariants):
     numbered_per_role = True
     horizon = 120.0
     default_speed = 0.5
+    rate_window = 5.0
     preview_at = 6.0
     columns = (Column("activity", "activity", "left", 14, "a client's last result, or the hints that a node keeps"),)
     misbehaviours = MISBEHAVIOURS

@@ -209,7 +209,7 @@ class Manager(Dispatcher):
         size = policies.desired_size(
             len(busy), starting, utilization, self._target, missing=missing, current=self.desired
         )
-        return size, f"utilization {round(100 * utilization)}%"
+        return size, f"reported utilization {round(100 * utilization)}%"
 
     def recommend_from_forecast(self) -> tuple[int, str]:
         """Size the pool for the peak rate expected until a new worker would be ready, plus the backlog."""

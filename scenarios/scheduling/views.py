@@ -119,7 +119,7 @@ def _analysis(sim: Simulation) -> Words:
     needed = float(theory.utilisation(tasks))
     bound = theory.liu_layland_bound(len(tasks))
     lines: list[tuple[str, Tone]] = [
-        (f"utilization {format_percent(needed)}", "plain"),
+        (f"required utilization {format_percent(needed)}", "plain"),
         (f"guaranteed up to: rate-monotonic {format_percent(bound)}, EDF 100%", "dim"),
     ]
     policy = scheduler_of(sim).policy

@@ -87,8 +87,8 @@ class Security(SecurityMetrics, SecurityInvariants):
     metric_labels: ClassVar[Mapping[str, str]] = {
         "attacks": "attacks",
         "read_by_adversary": "read",
-        "forged_accepted": "forged",
-        "replays_accepted": "replayed",
+        "forged_accepted": "forgeries won",
+        "replays_accepted": "replays won",
         "denied": "denied",
         "audit_gaps": "audit gaps",
         "audit_alarms": "audit alarms",

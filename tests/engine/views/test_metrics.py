@@ -1,9 +1,12 @@
 """The rows of the Metrics pane: their order, their labels, and rates over a sliding window."""
 
+import re
+
 import pytest
 
-from engine.declarations import live_metric
-from engine.views.metrics import metric_views
+from engine.declarations import live_metric, metric
+from engine.recent import Ratio
+from engine.views.metrics import metric_views, with_whole_run
 from scenarios.launch import launch
 from scenarios.pow.scenario import ProofOfWork
 from tests.support.scenarios import SINGLE
@@ -22,7 +25,7 @@ def test_every_metric_has_one_row_with_a_short_distinct_label(name):
     sim = launch(name, {}, 1)
     shown = rows(sim)
     hidden = HIDDEN.get(name, set())
-    assert list(shown) == [metric for metric in sim.scenario.metric_labels if metric not in hidden]
+    assert list(shown) == [row for row in sim.scenario.metric_labels if row not in hidden]
     assert shown.keys() >= sim.metrics().keys() - hidden
     labels = [view.label for view in shown.values()]
     assert len(set(labels)) == len(labels)
@@ -104,3 +107,58 @@ def test_an_invalid_rate_window_is_reported():
         rate_window = "10s"
 
     assert "ignores Mine.rate_window: it must be float, not '10s'" in launch(Mine, {}, 1).warnings[0]
+
+
+class Bursts(ProofOfWork):
+    """Adds a share whose totals the test sets."""
+
+    rate_window = 9.0
+
+    @metric(is_share=True, recent=Ratio.of_counters("hits", "hits", "misses"))
+    def hit_rate(self, sim):
+        """share of hits"""
+        return sim.meters.value("hits") / max(1, sim.meters.value("hits") + sim.meters.value("misses"))
+
+
+def test_a_ratio_covers_the_window_and_keeps_the_whole_run_for_json():
+    sim = launch(Bursts, {"mining": "sampled", "interval": 1e6, "transactions": 0}, 1, record=True)
+    sim.meters.count("hits", 9)
+    sim.run(until=5000)  # samples are further apart than the window is long
+    assert (rows(sim)["hit_rate"].value, rows(sim)["hit_rate"].whole_run) == ("–", "100%")
+    sim.meters.count("misses")
+    sim.run(until=5007)
+    assert (rows(sim)["hit_rate"].value, rows(sim)["hit_rate"].whole_run) == ("0%", "90%")
+    assert sim.metrics()["hit_rate"] == 0.9
+    sim.run(until=5011)
+    assert rows(sim)["hit_rate"].value == "–"
+
+
+@pytest.mark.integration
+def test_an_earlier_value_stays_until_three_windows_after_the_repair():
+    sim = launch("pbft", {"requests": 0}, 1, "at 10s crash r0\nat 11s crash c-1\nat 30s restart *", record=True)
+    sim.run(until=29)
+    assert (sim.series.baseline.time, rows(sim)["view"].earlier, rows(sim)["view"].value) == (10_000_000, "0", "1")
+    assert not rows(sim)["height"].earlier  # it was rising before the fault
+    sim.run(until=38)
+    assert rows(sim)["view"].earlier == "0"
+    sim.run(until=40)
+    assert not any(row.earlier for row in rows(sim).values())
+
+
+@pytest.mark.integration
+def test_a_metric_that_a_tutorial_quotes_shows_its_whole_run_value():
+    sim = launch("pbft", {"requests": 0}, 1, "at 18s latency 200ms", record=True)
+    sim.run(until=24)
+    quoted = {row.name: row for row in with_whole_run(sim, sim.scenario.metric_views(sim), ["commit_latency_p50"])}
+    median = quoted["commit_latency_p50"]
+    assert (median.label, median.period) == ("latency p50", "so far")
+    assert median.value == f"{sim.metrics()['commit_latency_p50']:.2f}" != rows(sim)["commit_latency_p50"].value
+    assert quoted["commit_latency_p95"].period == "last 3s"
+
+
+@pytest.mark.parametrize("name", SINGLE)
+def test_every_mean_latency_and_utilization_says_what_time_it_covers(name):
+    shown = rows(launch(name, {}, 1, record=True)).values()
+    averages = [row for row in shown if re.search(r"p\d\d|mean|/|rate|utilization|throughput", row.label)]
+    assert [row.label for row in averages if not row.period] == []
+    assert all(row.window for row in shown if re.match("latency|utilization|throughput", row.label))
