@@ -110,7 +110,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         return _worker_row(sim, agent)
     if not isinstance(agent, Manager):
         return row_of(sim, agent, "", *[""] * 6, tone="accent")
-    queue = f"{agent.waiting} queued" if agent.waiting else "no queue"
+    waiting = cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.waiting  # a lead shows its team's
+    queue = f"{waiting} queued" if waiting else "no queue"
     state = "saturated" if agent.degraded else queue
     done = metrics.count_done(sim) if agent.id == COORDINATOR else 0
     tone: Tone = "warn" if agent.degraded else "accent"
