@@ -72,7 +72,7 @@ if TYPE_CHECKING:
         sees,
         sometimes,
     )
-    from engine.display import AgentDisplay, Field, Formatter, MessageDisplay
+    from engine.display import AgentDisplay, Field, Formatter, MessageDisplay, NoteDisplay
     from engine.guide import FaultToTry, Guide
     from engine.history.trace import Noted, TraceEvent
     from engine.ignored_params import Ignored
@@ -288,6 +288,7 @@ __all__ = [
     "NetworkParams",
     "News",
     "Note",
+    "NoteDisplay",
     "Noted",
     "Numbered",
     "Observations",
@@ -420,7 +421,7 @@ _PUBLIC = {
         "Experiment InvariantSpec MetricSpec Role Title arg command counter durability hears live_metric liveness"
         " metric percentile safety sees sometimes"
     ),
-    "engine.display": "AgentDisplay Field Formatter MessageDisplay",
+    "engine.display": "AgentDisplay Field Formatter MessageDisplay NoteDisplay",
     "engine.messages": "Message",
     "engine.misbehaviour": "Acknowledgement Dictated Misbehaviour world_of",
     "engine.notes": "AgentId Note Quiet Repeated",

@@ -351,7 +351,7 @@ class Scenario(compat.DeprecatedScenario):
         Faults, heals and violations are key events already. This is called once per note, some time after the note was
         recorded, so the result must depend only on the note.
         """
-        if not isinstance(note.data, Note) or not note.data.get_key_event():
+        if not isinstance(note.data, Note) or not (note.data.get_key_event() and note.data.is_shown(sim.params)):
             return None
         glyph, text = note.data.mark(sim.name_of(note.agent), sim.name_of)
         kind = self.key_event_labels.get(note.kind) or note.kind.replace("-", " ")
@@ -360,7 +360,7 @@ class Scenario(compat.DeprecatedScenario):
     def narrate(self, sim: Simulation, event: TraceEvent) -> NarrationLine | str | None:
         """Return the line for `event` in the Events pane, or None. The default uses the note's `event_text`."""
         note = event.message
-        if not (event.note and isinstance(note, Note)):
+        if not (event.note and isinstance(note, Note) and note.is_shown(sim.params)):
             return None
         text = note.sentence(event.agent, sim.name_of)
         return NarrationLine(event.time, text, note.get_tone()) if text else None

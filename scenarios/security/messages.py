@@ -81,6 +81,9 @@ class Result(Struct, frozen=True, array_like=True, tag=True):
     def text(self) -> str:
         return "a result" if self.value is None else f"the value {self.value}"
 
+    def display_text(self, formatter: Formatter) -> str:
+        return f"denied: {self.denial}" if self.denial else self.text
+
 
 Body = Task | Share | Result
 

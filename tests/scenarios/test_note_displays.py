@@ -27,6 +27,7 @@ NOT_TIMES = {"waiting"}
 LARGE_NUMBER = re.compile(r"(?<![\w.,])\d{2,3}(,\d{3})+(?![\w.,])|(?<![\w.,])\d(,\d{3}){2,}(?![\w.,])")
 LARGE_COUNTS = {"amount", "result", "oldDifficulty", "newDifficulty"}
 PYTHON_SYNTAX = re.compile(r"\b(True|False|None)\b|\bb['\"]|\w\(\w+=|<[\w.]+ object|\{'|\('|\['|,\)")
+RECORD = re.compile(r"\([a-z_]+ ")  # one without a format, as in `(nonce 4, value 7)`
 
 
 def raw_declarations(kind):
@@ -49,7 +50,7 @@ def raw_values(note, formatter):
     for text in note_fields(note, formatter):
         label, _, value = text.partition("=")
         is_large = LARGE_NUMBER.search(value) and label not in LARGE_COUNTS
-        if is_large or PYTHON_SYNTAX.search(value) or value.startswith("("):  # a record without a format
+        if is_large or PYTHON_SYNTAX.search(value) or RECORD.match(value):
             raw.append(text)
     for field in shown_fields(note, formatter):
         is_borrowed = field.format and not field.meaning and field.label not in agent_id_fields(type(note))

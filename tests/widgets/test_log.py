@@ -128,3 +128,15 @@ async def test_lost_events_are_marked_by_a_glyph() -> None:
         pane.show(LogView(lines=[make.log_line(4)], total=1))
         await pilot.pause()
         assert "✶ lost" in screen(pane)[0]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("width", "text"), [(73, 'held workers=8 reason="4 tasks in …'), (24, "w-1 scale-down-…")])
+async def test_a_note_keeps_its_label_and_the_start_of_a_long_field(width: int, text: str) -> None:
+    fields = ("workers=8", 'reason="4 tasks in the system, recommended 6"')
+    line = LogLine(1, 0, "note", "w-1", "", "scale-down-held", fields=fields, message_kind="held")
+    pane = LogPane()
+    async with bench(pane, size=(width, 3)) as (_, pilot):
+        pane.show(LogView([line], 1))
+        await pilot.pause()
+        assert screen(pane)[0].rstrip().endswith(text)

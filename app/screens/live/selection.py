@@ -11,6 +11,7 @@ from app.screens.live.panes import LivePanes
 from app.screens.live.selection_line import DETAILS, SelectionSummary
 from app.screens.live.shown_run import ShownRun
 from engine.base.duration import brief_duration
+from engine.history.labels import event_label
 from engine.history.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.views.formatting import WHOLE_RUN
@@ -250,4 +251,4 @@ class SelectionController:
 
 def summarize_event(sim: Simulation, event: TraceEvent) -> str:
     """Return the agent, kind and summary of `event` in one line."""
-    return f"{event.agent} · {event.kind} {format_event(sim, event)}".strip(" ·")
+    return f"{event.agent} · {event_label(event)} {format_event(sim, event)}".strip(" ·")
