@@ -1,10 +1,11 @@
-"""The details of one message: its fields, the receiver's rule, and the effects of its delivery."""
+"""A page of details: a message's fields, its receiver's rule and its effects, or the text about a selected item."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, ClassVar
 
+from engine.views.main_view import Words
 from engine.views.panes import Effects, Item, MessageDetails
 from widgets.kit.line_list import LineList
 from widgets.kit.text import Line, cells, clean, fit, format_count, line_cells, wrap
@@ -15,14 +16,14 @@ _GAP = "  "
 _MAX_VALUE_WIDTH = 24  # of the column; a longer value moves its meaning to the next line
 
 
-class MessageDetailsView(LineList):
-    """A scrolling page about one message."""
+class DetailsPage(LineList):
+    """A scrolling page. `draw_page` returns its lines for a width."""
 
     ROWS_OPEN: ClassVar[bool] = False
 
-    def __init__(self, details: MessageDetails) -> None:
+    def __init__(self, draw_page: Callable[[int], list[Line]]) -> None:
         super().__init__(has_cursor=False)
-        self._details = details
+        self._draw_page = draw_page
         self._lines: list[Line] = []
 
     @property
@@ -32,10 +33,10 @@ class MessageDetailsView(LineList):
 
     def height_for(self, width: int) -> int:
         """Return the rows that the page needs in `width` columns."""
-        return len(page_lines(self._details, width - 1))
+        return len(self._draw_page(width - 1))
 
     def on_resize(self) -> None:
-        self._lines = page_lines(self._details, self.size.width - 1)  # the last column is for the scroll bar
+        self._lines = self._draw_page(self.size.width - 1)  # the last column is for the scroll bar
         self.rows = len(self._lines)
         super().on_resize()
 
@@ -66,6 +67,15 @@ def page_lines(details: MessageDetails, width: int) -> list[Line]:
     for heading, body in sections.items():
         if body:
             lines += [[], [(f" {heading}", "title!")], *body]
+    return lines
+
+
+def item_lines(details: Words, width: int) -> list[Line]:
+    """Return the lines of the page about an item of the main view. A line that fits keeps its spaces."""
+    lines: list[Line] = [[(f" {clean(details.title)}", "title!")]]
+    for text, tone in details.dialog_lines:
+        line: Line = [(f" {clean(text)}", tone)]
+        lines += [line] if line_cells(line) <= width else _wrapped([(" ", "plain")], text, tone, width)
     return lines
 
 

@@ -32,23 +32,27 @@ SEQUENCE_DIAGRAM = ChartGuide(
 )
 BLOCK_TREE = ChartGuide(
     "Block tree",
-    "Each tile is a block, labelled with its miner, and linked to its parent on the left. A fork starts a new row.",
+    "Each tile is a block, labelled with its miner, and linked to its parent on the left. A fork starts a new row, "
+    "and the main chain is the brightest. Each side of a partition has its own band of rows.",
     {
         "#": "a block's height",
         "━ ┳ ┃ ┣ ┗ ┻ ┛ ┏ ┓ ┫ ╋ ╺ ╸ ╻ ╹": "links from blocks to their parents",
         "═": "a link between final blocks",
         "■": "a block of the main chain, when the tree is zoomed out",
         "░": "a stale block, which is not on the main chain",
-        "▒": "a block that its miner keeps private",
+        "▒ ┅": "a block that its miner keeps private, and its link",
         "✕": "an invalid block",
-        "◌ ┅": "an orphan block, and the link to its missing parent",
+        "◌": "an orphan block, whose holders lack its parent",
+        "⋯": "a number of folded blocks in a row, or a link to a parent that is out of view",
+        "┯": "a branch starts here, but is folded for lack of room; the header counts its blocks",
         "◀ ▲": "the nodes whose tip is this block, at the end of a branch or behind it",
         "– ×": "a range of nodes, and a count of those whose names do not fit",
         "♛": "the longer branch of a fork; with finality, the one with the latest justified checkpoint",
         "◇ ◈ ◆": "with finality: a checkpoint, a justified one, a finalized one",
         "║": "with finality: the end of the finalized chain",
-        "↶ →": "a reorg, from the old tip to the new one",
-        "╱": "a partition separates the branches",
+        "↶ →": "a block that a recent reorg reverted; a reorg, from the old tip to the new one",
+        "╱ ·": "a partition between two sides, and one that has healed",
+        "╮ │ ╯": "the rows of one side, with its letter",
     },
 )
 VOTE_MATRIX = ChartGuide(

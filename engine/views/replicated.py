@@ -67,7 +67,8 @@ def chain_view(sim: Simulation, group: ReplicaGroup) -> Chain:
         blocks.append(_chain_block(sim, group, entry, is_canonical=entry.block.id in canonical))
     shown_ids = {block.id for block in blocks}
     tips = [tip for tip in _tips(sim, group.replicas) if tip.block in shown_ids]
-    return Chain("Committed chain", tuple(blocks), tuple(tips), final=group.highest_final_seq)
+    role = group.replicas[0].name.rpartition("-")[0] if group.replicas else ""
+    return Chain("Committed chain", tuple(blocks), tuple(tips), final=group.highest_final_seq, role=role)
 
 
 def _chain_block(sim: Simulation, group: ReplicaGroup, entry: Executed, *, is_canonical: bool) -> ChainBlock:
@@ -77,7 +78,7 @@ def _chain_block(sim: Simulation, group: ReplicaGroup, entry: Executed, *, is_ca
     if not is_canonical:
         note = "agreement violated"
     elif executed_on < len(group.replicas):
-        note = f"{executed_on} of {len(group.replicas)}"
+        note = f"executed by {executed_on} of {len(group.replicas)}"
     else:
         note = ""
     return ChainBlock(

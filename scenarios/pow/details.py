@@ -13,7 +13,7 @@ from engine.views.main_view import (
 )
 from engine.views.tone import Tone
 from scenarios.pow import cluster
-from scenarios.pow.chain import BLOCK_REWARD, ID_SIZE, Block, expected_hashes, short_id
+from scenarios.pow.chain import BLOCK_REWARD, ID_SIZE, Block, decode_target, expected_hashes, short_id
 from scenarios.pow.miner import Miner
 
 SHOWN_TRANSFERS = 8
@@ -62,20 +62,41 @@ def _block_details(sim: Simulation, block_id: bytes, block: Block, height: int, 
     header = block.header
     mined = next((other for other in cluster.found_blocks(sim) if other.id == block_id), None)
     mined_at = f", mined at {mined.time / SECOND:.3f}s" if mined else ""
-    placeholder = " (placeholder: mining is sampled)" if sim.params.mining == "sampled" else ""
     fees = sum(transfer.fee for transfer in block.transfers)
-    lines: list[tuple[str, Tone]] = [
+    summary: list[tuple[str, Tone]] = [
         (f"invalid: {rejection}", "bad") if rejection else _block_status(sim, block_id, height, mined),
         (f"miner  {sim.name_of(block.miner) or 'none'}{mined_at}; timestamp {header.time / SECOND:.3f}s", "plain"),
+    ]
+    contents: list[tuple[str, Tone]] = [
         *_arrival_lines(sim, block_id, mined),
         (f"{plural(len(block.transfers), 'transaction')}, {fees} in fees, reward {BLOCK_REWARD}", "accent"),
         *_transfer_lines(sim, block),
-        (f"target {header.target:08x}, met by one hash in {expected_hashes(header.target):,}", "plain"),
-        (f"nonce  {header.nonce}{placeholder}", "plain"),
-        (f"hash   {block_id.hex()}", "plain"),
-        (f"parent {header.parent.hex()}", "plain"),
     ]
-    return Words(f"block {short_id(block_id)} at height {height}", tuple(lines))
+    proof = list(_proof_lines(sim, block_id, block))
+    blank: tuple[str, Tone] = "", "plain"
+    return Words(
+        f"block {short_id(block_id)} at height {height}",
+        (*summary, *contents, *proof),
+        dialog_lines=(*summary, blank, *proof, blank, *contents),
+    )
+
+
+def _proof_lines(sim: Simulation, block_id: bytes, block: Block) -> Iterator[tuple[str, Tone]]:
+    """Yield the proof of work. The hash is above the target, so that their digits can be compared."""
+    header = block.header
+    target = decode_target(header.target)
+    yield f"parent {header.parent.hex()}", "plain"
+    yield f"nonce  {header.nonce}", "plain"
+    yield f"hash   {block_id.hex()}", "accent"
+    yield f"target {target:0{2 * ID_SIZE}x}", "plain"
+    if not block.height:
+        yield "The genesis block is not mined, so it need not meet the target.", "dim"
+    elif sim.params.mining == "sampled":
+        yield "Mining is sampled: the nonce is a placeholder, and the hash need not meet the target.", "dim"
+    elif int.from_bytes(block_id, "big") <= target:
+        yield f"The hash meets the target, as one in {expected_hashes(header.target):,} does.", "good"
+    else:
+        yield "The hash exceeds the target.", "bad"
 
 
 def _transfer_lines(sim: Simulation, block: Block) -> Iterator[tuple[str, Tone]]:

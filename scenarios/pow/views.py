@@ -36,6 +36,7 @@ from scenarios.pow.chain import short_id
 from scenarios.pow.faults import DoubleSpender, Selfish
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
+from scenarios.pow.sides import with_sides
 
 MAIN_VIEW_HEIGHT = (14, 22)  # three branches and the hash power; also the chart
 MAX_SHOWN_BLOCKS = 1_500
@@ -183,7 +184,7 @@ def _block_tree_key(sim: Simulation) -> tuple[object, ...]:
         )
         for node in cluster.miners(sim)
     ]
-    return len(sim.commands), *sim.network.cuts, *nodes
+    return sim.restores, len(sim.commands), *sim.network.cuts, *nodes
 
 
 @memoize(_block_tree_key)
@@ -208,7 +209,7 @@ def block_tree(sim: Simulation) -> Chain:
         blocks.setdefault(block_id, (height, time, block))
     shown = sorted(blocks.values(), key=lambda entry: entry[:2])
     shown_ids = {block_id.hex() for block_id in blocks}
-    return Chain(
+    chain = Chain(
         title="Block tree",
         blocks=tuple([block for _, _, block in shown]),
         tips=tuple([tip for tip in _tips(sim) if tip.block in shown_ids]),
@@ -216,6 +217,7 @@ def block_tree(sim: Simulation) -> Chain:
         hidden_note="; ".join([_attack_summary(node) for node in cluster.miners(sim) if node.hidden][:2]),
         role=sim.names[0].rpartition("-")[0],
     )
+    return with_sides(sim, chain, [time for _, time, _ in shown])
 
 
 def _block_view(sim: Simulation, canonical: cluster.CanonicalChain, mined: cluster.FoundBlock) -> ChainBlock:
@@ -226,9 +228,17 @@ def _block_view(sim: Simulation, canonical: cluster.CanonicalChain, mined: clust
     elif not canonical.holds(mined.id, mined.height):
         status = "orphan" if _is_orphan(sim, mined) else "stale"
     parent = "" if record is None else record.parent.hex()
-    signs = sim.names[mined.miner], f"{mined.time / SECOND:.1f} s"
-    mark = miner_mark(sim, mined.miner)
-    return ChainBlock(mined.id.hex(), parent, mined.height, short_id(mined.id), status, mined.miner, mark, signs=signs)
+    return ChainBlock(
+        mined.id.hex(),
+        parent,
+        mined.height,
+        short_id(mined.id),
+        status,
+        mined.miner,
+        miner_mark(sim, mined.miner),
+        signs=(sim.names[mined.miner], f"{mined.time / SECOND:.1f} s"),
+        by_attacker=mined.miner in sim.lifecycle.misbehaved,
+    )
 
 
 def _is_orphan(sim: Simulation, mined: cluster.FoundBlock) -> bool:
@@ -263,14 +273,19 @@ def _tips(sim: Simulation) -> Iterator[Tip]:
     agents_by_tip: defaultdict[bytes, list[int]] = defaultdict(list)
     for agent in sim.present():
         agents_by_tip[cluster.miner(sim, agent).tree.tip.id].append(agent)
-    reach = sim.reachability() if sim.network.cuts else None
     for tip_id, agents in agents_by_tip.items():
-        down = [miner_mark(sim, agent) for agent in agents if not sim.lifecycle.is_alive(agent)]
-        note = f"{' '.join(down[:4])}{' …' if len(down) > 4 else ''} down" if down else ""
-        # A tip of crashed nodes only is drawn on the canonical side of a partition.
-        up = [*filter(sim.lifecycle.is_alive, agents)] or [cluster.canonical_chain(sim).miner.id]
-        group = max(map(reach.group_of, up)) if reach else 0
-        yield Tip(tip_id.hex(), tuple(agents), tuple([miner_mark(sim, agent) for agent in agents]), note, group)
+        marks = tuple([miner_mark(sim, agent) for agent in agents])
+        yield Tip(tip_id.hex(), tuple(agents), marks, _down_note(sim, agents))
+
+
+def _down_note(sim: Simulation, agents: list[int]) -> str:
+    """Say which of the `agents` at a tip are down: `miner 3 down`, `2 of 8 down`, or `down` for all of them."""
+    down = [agent for agent in agents if not sim.lifecycle.is_alive(agent)]
+    if len(down) == len(agents):
+        return "down"
+    if len(down) > 1:
+        return f"{len(down)} of {len(agents)} down"
+    return f"{sim.names[down[0]].replace('-', ' ')} down" if down else ""
 
 
 def _recent_reorgs(sim: Simulation) -> list[Reorganisation]:

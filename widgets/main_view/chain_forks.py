@@ -60,6 +60,14 @@ def find_fork(chain: Chain, blocks: Mapping[str, ChainBlock]) -> Fork | None:
     return Fork(height, tuple(contenders))
 
 
+def leading_contender(chain: Chain, fork: Fork) -> Contender | None:
+    """Return the canonical branch if it has a justified checkpoint, or else the longest one. A tie returns None."""
+    if any(block.id in chain.justified for block in fork.contenders[0].blocks):
+        return fork.contenders[0]
+    first, second, *_ = sorted(fork.contenders, key=lambda contender: -len(contender.blocks))
+    return first if len(first.blocks) > len(second.blocks) else None
+
+
 def fork_summary(
     chain: Chain, blocks: Mapping[str, ChainBlock], fork: Fork | None, width: int, height: int
 ) -> list[Line]:
@@ -69,15 +77,15 @@ def fork_summary(
     if fork is None:
         lines = _reorg_lines(chain, blocks, width - len(more), max(0, height))
     else:
-        is_justified = any(block.id in chain.justified for block in fork.contenders[0].blocks)
-        lines = _length_bars(chain, fork, width - len(more), height, is_justified=is_justified) if height > 1 else []
+        lines = _length_bars(chain, fork, width - len(more), height) if height > 1 else []
     if lines and more:
         lines[-1].append((more, "dim"))
     return lines
 
 
-def _length_bars(chain: Chain, fork: Fork, width: int, height: int, *, is_justified: bool) -> list[Line]:
-    """Draw a bar per branch. The longest has the crown, unless the canonical branch `is_justified`."""
+def _length_bars(chain: Chain, fork: Fork, width: int, height: int) -> list[Line]:
+    """Draw a bar per branch. The leading one has the crown."""
+    leader = leading_contender(chain, fork)
     lengths = [len(contender.blocks) for contender in fork.contenders]
     longest = max(lengths)
     names = [name_agents(chain, contender.marks) if contender.marks else "" for contender in fork.contenders]
@@ -87,7 +95,7 @@ def _length_bars(chain: Chain, fork: Fork, width: int, height: int, *, is_justif
         return []
     lines: list[Line] = []
     for index in sorted(range(len(names)), key=lambda index: -lengths[index])[:height]:
-        leads = index == 0 if is_justified else lengths[index] == longest and lengths.count(longest) == 1
+        leads = fork.contenders[index] is leader
         ink = "title!" if leads else "plain"
         bar = _draw_branch_bar(fork.contenders[index].blocks, room / longest)
         lines.append(
@@ -127,7 +135,7 @@ def _reorg_lines(chain: Chain, blocks: Mapping[str, ChainBlock], width: int, hei
         detail = next(
             (text for text in (f"{subject}, {ends[0]} → {ends[1]}: ", f"{subject}: ") if cells(text) <= room), ""
         )
-        lines.append([(time, "dim"), (f"{REORG} ", "warn"), (detail, "dim"), (reverted, "plain")])
+        lines.append([(time, "dim"), (f"{REORG} ", "bad"), (detail, "dim"), (reverted, "plain")])
     return lines
 
 
@@ -138,17 +146,25 @@ def reverted_text(reorg: Reorganisation) -> str:
 
 def reorg_agents(chain: Chain, reorg: Reorganisation) -> str:
     """Name the agents that switched branches in a reorg."""
+    return name_agents(chain, marks_of(chain, reorg.agents))
+
+
+def marks_of(chain: Chain, agents: tuple[int, ...]) -> tuple[str, ...]:
+    """Return the marks of `agents`, with "?" for one that has no tip."""
     mark_of = {agent: mark for tip in chain.tips for agent, mark in zip(tip.agents, tip.marks, strict=False)}
-    return name_agents(chain, tuple([mark_of.get(agent, "?") for agent in reorg.agents]))
+    return tuple([mark_of.get(agent, "?") for agent in agents])
 
 
 def name_agents(chain: Chain, marks: tuple[str, ...]) -> str:
-    """Name agents by their marks, after their role where the marks are numbers: `miner 3`, `miners 1–4,7`."""
-    if not all(map(str.isdecimal, marks)):
+    """Name agents by their marks, after their role where the marks are numbers: `miners 1–4,7`, `miner 3 + v1`."""
+    numbers = tuple([mark for mark in marks if mark.isdecimal()])
+    others = tuple([mark for mark in marks if not mark.isdecimal()])
+    if not numbers:
         return format_marks(marks)
-    role = (chain.role or "agent") + "s" * (len(marks) > 1)
-    text = format_marks(marks)
-    return f"{len(marks)} {role}" if text.startswith("×") else f"{role} {text}"
+    role = (chain.role or "agent") + "s" * (len(numbers) > 1)
+    text = format_marks(numbers)
+    named = f"{len(numbers)} {role}" if text.startswith("×") else f"{role} {text}"
+    return f"{named} + {format_marks(others)}" if others else named
 
 
 def block_ink(block: ChainBlock) -> str:

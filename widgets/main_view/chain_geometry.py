@@ -1,4 +1,4 @@
-"""Convert the columns and lanes of a block tree to cells: choose the tile size, the visible columns and the rows."""
+"""Place the blocks of a block tree in cells: choose the tile size, the visible columns, and the rows of each band."""
 
 from __future__ import annotations
 
@@ -7,188 +7,196 @@ from typing import NamedTuple
 
 from engine.views.main_view import Chain, ChainBlock
 from widgets.kit.viewport import MAX_ZOOM, MIN_ZOOM, Viewport
-from widgets.main_view.chain_forks import find_fork
-from widgets.main_view.chain_layout import SELECTION_CONTEXT, arrange
+from widgets.main_view.chain_columns import SELECTION_CONTEXT, ColumnPlanner, Folding
+from widgets.main_view.chain_lanes import Lane, LanePlanner
+from widgets.main_view.chain_order import OrderedTree
 
 LEFT_MARGIN = 2
 RIGHT_MARGIN = 22  # for the names of the agents at a tip
-SUMMARY_ROWS = 2  # reserved for the fork summary
 _MIN_HEIGHT_FOR_HEADER = 6
 _MIN_HEIGHT_FOR_LARGE_TILES = 8
-_FOLD_WIDTH = 7
 _MIN_COLUMNS = 4
-_RECENT_BRANCH_DEPTH = 6  # a branch that ends within this many heights of the newest block is recent
+_AMPLE_BAND_ROWS = 6  # bands of this height leave rows to the fork summary
+_MAX_BAND_ROWS = 10
 
 
 class TileSize(NamedTuple):
-    """The width of a block's tile, and the distance from one tile to the next, in cells."""
+    """The width of a block's tile, the distance from one tile to the next, and its full height, in cells."""
 
     width: int
     pitch: int
+    height: int
 
 
-TILE_SIZES = (TileSize(4, 6), TileSize(4, 5), TileSize(3, 4), TileSize(1, 2))
+TILE_SIZES = (TileSize(4, 6, 2), TileSize(4, 5, 2), TileSize(3, 4, 1), TileSize(1, 2, 1))
 """From the largest to the smallest."""
-LARGE_TILE = TileSize(11, 14)
-"""The three-line tile of a short chain, which also shows the miner and the time."""
+LARGE_TILE = TileSize(11, 14, 3)
+"""The tile of a short chain, which also shows the miner and the time."""
 _LARGEST_SIZE_BY_ZOOM = {MAX_ZOOM: 0, 1: 2, MIN_ZOOM: 3}
 
 
+class Place(NamedTuple):
+    """The upper left cell of a block's tile, and the number of its rows."""
+
+    x: int
+    y: int
+    height: int
+
+
 class ChainGeometry:
-    """The positions of a block tree's visible columns and lanes in `width` by `height` cells."""
+    """The positions of a block tree's visible columns, bands and tiles in `width` by `height` cells."""
 
     def __init__(self, chain: Chain, width: int, height: int, viewport: Viewport) -> None:
         self.chain = chain
+        self.tree = tree = OrderedTree(chain)
         room = max(1, width - LEFT_MARGIN - min(RIGHT_MARGIN, width // 3))
-        self.tile = _choose_tile_size(chain, room, height, viewport)
-        self.layout = arrange(chain, max(1, room // self.tile.pitch), viewport.selected)
-        columns = self.layout.columns
+        self.tile, folding = _choose_columns(tree, room, height, viewport)
+        self.columns = folding.columns
         self.first_column = self._first_visible_column(room, viewport)
         self.column_x = self._place_columns(room)
-        self.height_x = {
-            columns[index].first: x for index, x in self.column_x.items() if not columns[index].folded_count
+        column_of = {
+            self.columns[index].first: index - self.first_column
+            for index in self.column_x
+            if not self.columns[index].folded_count
         }
-        self.fork = find_fork(chain, self.layout.blocks)
-        contenders = self.fork.contenders if self.fork else ()
-        self.followed = {block.id for contender in contenders for block in contender.blocks}
-        """The ids of the blocks since the fork that are on some agent's chain."""
-        self.visible = [
-            (branch, blocks)
-            for branch in self.layout.branches
-            if (blocks := [block for block in branch.blocks if block.height in self.height_x])
-        ]
-        """Each branch that has blocks in the visible columns, with those blocks."""
-        self.lane_of = {block.id: branch.lane for branch, blocks in self.visible for block in blocks}
+        self.height_x = {value: self.column_x[self.first_column + index] for value, index in column_of.items()}
         self.header_rows = int(height >= _MIN_HEIGHT_FOR_HEADER)
-        self.lane_y: dict[int, int] = {}  # the first row of each lane that fits
-        self.lane_pitch = 1  # rows from one lane to the next
-        self.tile_height = 1
-        self.bottom = self._place_lanes(self.header_rows, height)  # the row below the last lane
-
-    def column_width(self, column: int) -> int:
-        """Return the distance from the column with this index to the next one, in cells."""
-        return max(self.tile.pitch, _FOLD_WIDTH) if self.layout.columns[column].folded_count else self.tile.pitch
+        self.top = self.header_rows + int(height > 1)  # the heights are in the row above
+        self.bands = _divide_rows(tree, self.top, height)
+        """The rows of each side of a partition, or all rows. They do not depend on what the bands hold."""
+        self.places: dict[str, Place] = {}
+        """The tile of each drawn block, by id."""
+        candidates = self._blocks_in_columns(folding.stale_from)
+        planner = LanePlanner(tree, column_of, candidates)
+        self.ancestor = planner.ancestor
+        for band, rows in enumerate(self.bands):
+            blocks = [block for block in candidates if tree.band[block.id] == band]
+            self._place_lanes(planner.lanes(blocks, len(rows), viewport.selected), rows)
+        ends = [place.y + place.height + 1 for place in self.places.values()]  # with a row for lagging agents
+        self.bottom = max([rows.stop for rows in self.bands] if tree.sides else [self.top, *ends])
+        """The row below the tree."""
+        self.folded = self._folded_blocks()
+        """The blocks within the visible heights whose branches are left out for lack of room."""
 
     def _first_visible_column(self, room: int, viewport: Viewport) -> int:
         """Return the first column to show in `room` cells, so that the selected block is visible."""
-        column_count = len(self.layout.columns)
-        selected = self.layout.blocks.get(viewport.selected)
-        end = max(1, column_count - max(0, viewport.back))
-        required = end if selected is None else self.layout.column_of[selected.height]
-        end = max(end, min(column_count, required + 1))
+        columns = self.columns
+        selected = self.tree.blocks.get(viewport.selected)
+        end = max(1, len(columns) - max(0, viewport.back))
+        required = end if selected is None else [column.first for column in columns].index(selected.height)
+        if selected is not None:
+            end = max(end, required + 1)
         used = 0
         first = end
-        while first > 0 and used + self.column_width(first - 1) <= room:
+        while first > 0 and used + columns[first - 1].width(self.tile.pitch) <= room:
             first -= 1
-            used += self.column_width(first)
+            used += columns[first].width(self.tile.pitch)
         first = min(first, end - 1)
-        return max(0, required - SELECTION_CONTEXT) if required < first else first
+        context = min(SELECTION_CONTEXT, max(0, room // self.tile.pitch - 1))
+        return max(0, required - context) if required < first else first
 
     def _place_columns(self, room: int) -> dict[int, int]:
         """Return the x coordinate of each column that fits into `room` cells, by column index."""
         column_x: dict[int, int] = {}
         x = LEFT_MARGIN
-        for column in range(self.first_column, len(self.layout.columns)):
-            if x + self.column_width(column) > LEFT_MARGIN + room and column_x:
+        for index in range(self.first_column, len(self.columns)):
+            width = self.columns[index].width(self.tile.pitch)
+            if x + width > LEFT_MARGIN + room and column_x:
                 break
-            column_x[column] = x
-            x += self.column_width(column)
+            column_x[index] = x
+            x += width
         return column_x
 
-    def _place_lanes(self, top: int, bottom: int) -> int:
-        """Assign rows from `top` to `bottom` to the lanes that fit, and return the row below the last lane.
+    def _blocks_in_columns(self, stale_from: int) -> list[ChainBlock]:
+        """Return the blocks at the visible heights, except old stale ones whose link would start in a fold."""
+        tree = self.tree
+        blocks: dict[str, ChainBlock] = {}
+        for block in self.chain.blocks:
+            if block.height in self.height_x and (
+                block.id in tree.active or tree.top_height[block.id] >= stale_from or block.parent in blocks
+            ):
+                blocks[block.id] = block
+        return list(blocks.values())
 
-        If possible, a lane is reserved on each side of the canonical chain, so that it does not move when it forks.
-        """
-        lanes = sorted({0, *self.lane_of.values()})
-        room = bottom - top
-        tile_height = 1
-        if self.tile is LARGE_TILE:
-            tile_height = 3
-        elif self.tile.width >= TILE_SIZES[0].width:
-            tile_height = 2
-        plan = self._plan_lanes(lanes, tile_height, room)
-        if plan is None:
-            side_lanes = sorted([lane for lane in lanes if lane], key=self._lane_priority, reverse=True)
-            lanes = sorted([0, *side_lanes[: max(0, room - 2)]])
-            plan = lanes.index(0), len(lanes) - lanes.index(0) - 1, 1
-        above, below, pitch = plan
-        self.lane_pitch = pitch
-        self.tile_height = tile_height if pitch > tile_height else 1
-        first = top + int(room > 1 and not (above and pitch > 1))  # leave a row for the height labels
-        self.lane_y = {lane: first + (above + index - lanes.index(0)) * pitch for index, lane in enumerate(lanes)}
-        return min(bottom, first + (above + below) * pitch + min(pitch, self.tile_height + 1))
+    def _place_lanes(self, lanes: list[Lane], rows: range) -> None:
+        """Place `lanes` in `rows`. To fit, they lose their gaps, then the hashes of stale lanes, then all hashes."""
+        are_active = [any(block.id in self.tree.active for block in lane) for lane in lanes]
+        full = self.tile.height
+        plans = [(full, full, 1), *[(size, stale, 0) for size in range(full, 0, -1) for stale in (size, 1)]]
+        for active_height, stale_height, gap in plans:
+            heights = [active_height if is_active else stale_height for is_active in are_active]
+            if sum(heights) + gap * (len(lanes) - 1) <= len(rows):
+                break
+        y = rows.start
+        for lane, height in zip(lanes, heights, strict=True):
+            self.places.update({block.id: Place(self.height_x[block.height], y, height) for block in lane})
+            y += height + gap
 
-    def _plan_lanes(self, lanes: list[int], tile_height: int, room: int) -> tuple[int, int, int] | None:
-        """Return the most spacious (lanes above, lanes below, pitch) that fits into `room` rows, or None."""
-        above = lanes.index(0)
-        below = len(lanes) - above - 1
-        can_fork = self.chain.final < 0 or bool(self.chain.checkpoint_every)
-        spare = int(can_fork)
-        sides = ((max(above, spare), max(below, spare)), (above, max(below, spare)), (above, below))
-        plans = [
-            (*side, tile_height + gap, summary_rows)
-            for summary_rows in (SUMMARY_ROWS if can_fork else 0, 0)
-            for side in sides
-            for gap in (2, 1)
-        ]
-        plans += [(above, below, pitch, 0) for pitch in range(tile_height, 0, -1)]
-        for above, below, pitch, summary_rows in plans:
-            label_rows = int(not (above and pitch > 1))  # otherwise the height labels go between two lanes
-            if label_rows + (above + below) * pitch + min(pitch, tile_height) + summary_rows <= room:
-                return above, below, pitch
-        return None
-
-    def _lane_priority(self, lane: int) -> tuple[bool, bool, int]:
-        """Rank a lane for when not all fit: withheld branches first, then followed ones, then recent ones."""
-        blocks = [block for branch, visible in self.visible if branch.lane == lane for block in visible]
-        return (
-            any(block.status == "hidden" for block in blocks),
-            any(block.id in self.followed for block in blocks),
-            blocks[-1].height,
-        )
+    def _folded_blocks(self) -> list[ChainBlock]:
+        """Return the blocks from the first to the last visible tile that are neither drawn nor on a drawn link."""
+        low, high = self.columns[self.first_column].first, max(self.height_x, default=-1)
+        on_links = set(self.places)
+        folded = []
+        for block in reversed(self.chain.blocks):
+            if block.id in self.places or (block.id in on_links and block.height not in self.height_x):
+                on_links.add(block.parent)
+            elif low <= block.height <= high:
+                folded.append(block)
+        return folded
 
 
-def _choose_tile_size(chain: Chain, room: int, height: int, viewport: Viewport) -> TileSize:
-    """Return the tile size for the zoom level, or a smaller one if too few columns would fit into `room` cells.
+def _divide_rows(tree: OrderedTree, top: int, bottom: int) -> list[range]:
+    """Divide the rows from `top` to `bottom` equally among the sides, with a row between two sides if there is room.
 
-    Tiles shrink by up to one zoom level to show where a recent branch starts. A short chain gets large tiles.
+    If there are more sides than rows, those with the highest blocks get one each.
     """
-    heights = {block.height for block in chain.blocks}
-    fits_large = len(heights) * LARGE_TILE.pitch <= room and height >= _MIN_HEIGHT_FOR_LARGE_TILES
-    if viewport.zoom == MAX_ZOOM and fits_large:
-        lanes = max(Counter([block.height for block in chain.blocks]).values())
-        if all(block.signs[1] for block in chain.blocks) and lanes * 4 < height:
-            return LARGE_TILE
+    count, room = len(tree.sides), bottom - top
+    if not count:
+        return [range(top, bottom)]
+    gap = int(room >= 2 * count - 1)
+    room -= gap * (count - 1)
+    if room - count - 1 >= count * _AMPLE_BAND_ROWS:
+        room = min(room - count - 1, count * _MAX_BAND_ROWS)
+    size, extra = divmod(room, count)
+    favoured = list(range(count))
+    if not size:
+        highest = {tree.band[block.id]: block.height for block in tree.chain.blocks}
+        favoured.sort(key=lambda band: -highest.get(band, -1))
+    bands = []
+    for band in range(count):
+        bands.append(range(top, top + size + (band in favoured[:extra])))
+        top = bands[-1].stop + gap
+    return bands
+
+
+def _choose_columns(tree: OrderedTree, room: int, height: int, viewport: Viewport) -> tuple[TileSize, Folding]:
+    """Return the tile size for the zoom level, and columns that reach back to the oldest open or recent fork.
+
+    Tiles shrink if that fork does not fit otherwise. The last final checkpoint is included if the hashes still fit.
+    """
+    chain = tree.chain
     sizes = TILE_SIZES[_LARGEST_SIZE_BY_ZOOM[viewport.zoom] :]
-    if not viewport.back and not viewport.selected:
-        if chain.checkpoint_every and any(
-            block.status != "canonical" and block.height > chain.final for block in chain.blocks
-        ):  # shrink as far as necessary to show the finality line
-            columns = max(heights) - chain.final + 1
-            sizes = tuple([size for size in sizes if room >= columns * size.pitch]) or sizes
-        columns = _columns_since_recent_fork(chain)
-        for size in sizes[: 3 if sizes[0] == TILE_SIZES[0] else 1]:
-            if columns and room >= columns * size.pitch:
-                return size
-    return next((size for size in sizes if room >= _MIN_COLUMNS * size.pitch), TILE_SIZES[-1])
+    sizes = tuple([size for size in sizes if room >= _MIN_COLUMNS * size.pitch]) or TILE_SIZES[-1:]
+    if viewport.zoom == MAX_ZOOM and _fits_large_tiles(chain, room, height):
+        sizes = (LARGE_TILE,)
+    is_browsing = bool(viewport.back or viewport.selected)
+    if is_browsing:
+        sizes = sizes[:1]
+    forks = [block.height - 1 for block in chain.blocks if block.status != "canonical" and block.id in tree.active][:1]
+    attempts = [(size, fork) for size in sizes for fork in forks]
+    if chain.checkpoint_every:
+        attempts[:0] = [(size, min([chain.final, *forks])) for size in sizes if size.width == sizes[0].width]
+    planner = ColumnPlanner(tree, room, viewport.selected)
+    for size, start in attempts:
+        if folding := planner.back_to(start, size.pitch, keeps_stale=is_browsing):
+            return size, folding
+    return sizes[0], planner.scrolling(sizes[0].pitch)
 
 
-def _columns_since_recent_fork(chain: Chain) -> int:
-    """Count the columns from the fork point of the oldest recent branch to the newest height, or return 0.
-
-    The branch that the latest reorg left counts as recent for twice as long.
-    """
-    newest = chain.blocks[-1].height
-    root_of: dict[str, ChainBlock] = {}  # the first block of each block's branch
-    end_height: dict[str, int] = {}  # by the id of a branch's first block
-    for block in [block for block in chain.blocks if block.status not in ("canonical", "orphan")]:
-        root = root_of[block.id] = root_of.get(block.parent, block)
-        end_height[root.id] = max(block.height, end_height.get(root.id, 0))
-    just_left = {reorg.left for reorg in chain.reorganisations[-1:]}
-    starts = [
-        root.height
-        for block_id, root in root_of.items()
-        if end_height[root.id] > newest - _RECENT_BRANCH_DEPTH * (2 if block_id in just_left else 1)
-    ]
-    return newest - min(starts) + 2 if starts else 0
+def _fits_large_tiles(chain: Chain, room: int, height: int) -> bool:
+    """Return whether the whole tree fits in large tiles, and every block has the text for one."""
+    columns = chain.blocks[-1].height - chain.blocks[0].height + 1
+    if columns * LARGE_TILE.pitch > room or height < _MIN_HEIGHT_FOR_LARGE_TILES:
+        return False
+    lanes = max(Counter([block.height for block in chain.blocks]).values())
+    return all(block.signs[1] for block in chain.blocks) and lanes * (LARGE_TILE.height + 1) < height

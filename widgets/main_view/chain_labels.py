@@ -1,39 +1,52 @@
-"""Annotate a drawn block tree with tips, reorgs, checkpoints, partitions and heights. Labels use only blank cells."""
+"""Annotate a drawn block tree with heights, sides, tips, reorgs and finality. Labels use only blank cells."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.views.main_view import Tip
+from engine.views.main_view import ChainBlock, Tip
+from widgets.agent_summary import side_badge
+from widgets.kit.glyphs import CROWN
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean
-from widgets.main_view.chain_forks import MAX_MARKS_WIDTH, REORG, format_marks, name_agents, reorg_agents, reverted_text
-from widgets.main_view.chain_geometry import LARGE_TILE, TILE_SIZES, ChainGeometry
-from widgets.main_view.chain_legend import CHECKPOINT, FINALIZED, JUSTIFIED, LAGGING_TIP, TIP
+from widgets.main_view.chain_forks import (
+    MAX_MARKS_WIDTH,
+    format_marks,
+    leading_contender,
+    marks_of,
+    name_agents,
+    reorg_agents,
+    reverted_text,
+)
+from widgets.main_view.chain_geometry import LARGE_TILE, LEFT_MARGIN, TILE_SIZES, ChainGeometry
+from widgets.main_view.chain_legend import CHECKPOINT, FINALIZED, JUSTIFIED, LAGGING_TIP, TIP, checkpoint_mark
 
-_PARTITION_LABEL = " partition"
 _FINALITY_LINE = "║"
 _SHORT_MARKS_WIDTH = 7  # of a list of agents in little room
-_REORG_LABEL_BLOCKS = 3  # a reorg is labelled until this many further blocks are mined
+_CHECKPOINT_INKS = {FINALIZED: "good!", JUSTIFIED: "accent!", CHECKPOINT: "dim"}
 
 
-def draw_labels(sheet: Sheet, geometry: ChainGeometry) -> None:
-    """Draw all labels, the most important first."""
+def draw_labels(sheet: Sheet, geometry: ChainGeometry, broken_links: Sequence[tuple[ChainBlock, int]]) -> None:
+    """Draw all labels, the most important first. `broken_links` has the result of `draw_links`."""
+    _label_heights(sheet, geometry)
+    for band in range(len(geometry.tree.sides)):
+        _draw_side(sheet, geometry, band)
+    for block, x in broken_links:
+        label = f"on {clean(geometry.tree.parent[block.id].label)}"
+        if sheet.is_free(x - len(label) - 1, geometry.places[block.id].y, len(label) + 1):
+            sheet.put(x - len(label), geometry.places[block.id].y, label, "dim")
     for tip in geometry.chain.tips:
         _label_tip(sheet, geometry, tip)
     _label_abandoned_branches(sheet, geometry)
     if geometry.chain.checkpoint_every:
-        _label_checkpoints(sheet, geometry)
         _draw_finality_line(sheet, geometry)
-    _draw_partition(sheet, geometry)
-    _label_heights(sheet, geometry)
 
 
 def _put_first_fitting(sheet: Sheet, x: int, y: int, texts: Sequence[str], ink: str) -> int:
     """Write the first of `texts` that fits into the blank cells from (x, y) on. Return its width, or 0."""
     row = sheet.cells[y] if 0 <= y < sheet.height else []
     end = x
-    while end < len(row) and row[end] == " ":
+    while end < len(row) and row[end] == " " and sheet.inks[y][end] == "plain":
         end += 1
     room = end - x - (end < len(row))
     text = next((text for text in texts if cells(text) <= room), "")
@@ -41,13 +54,76 @@ def _put_first_fitting(sheet: Sheet, x: int, y: int, texts: Sequence[str], ink: 
     return cells(text)
 
 
+def _label_heights(sheet: Sheet, geometry: ChainGeometry) -> None:
+    """Label every height or, with small tiles, every fifth, the last one, checkpoints, and each one after a fold."""
+    columns, chain = geometry.columns, geometry.chain
+    every = 1 if geometry.tile.width >= TILE_SIZES[0].width else 5
+    is_large = geometry.tile is LARGE_TILE
+    labels = []
+    for index, x in reversed(geometry.column_x.items()):
+        height = columns[index].first
+        if columns[index].folded_count:
+            continue
+        if chain.checkpoint_every and height % chain.checkpoint_every == 0:
+            blocks = [block for block in chain.blocks if block.height == height]
+            glyph = (checkpoint_mark(chain, blocks[0]) if len(blocks) == 1 else "") or CHECKPOINT
+            labels.append((x, f"{glyph} height {height}" if is_large else f"{glyph}{height}", _CHECKPOINT_INKS[glyph]))
+        elif height % every == 0 or index == len(columns) - 1 or (index > 0 and columns[index - 1].folded_count):
+            labels.append((x + is_large, f"height {height}" if is_large else f"#{height}", "dim"))
+    for x, text, ink in labels:
+        if sheet.is_free(x, geometry.top - 1, len(text) + 1):
+            sheet.put(x, geometry.top - 1, text, ink)
+
+
+def _draw_side(sheet: Sheet, geometry: ChainGeometry, band: int) -> None:
+    """Bracket the rows of a side at the right edge, and separate them from those of the side above."""
+    tree, rows = geometry.tree, geometry.bands[band]
+    side = tree.sides[band]
+    if not rows:
+        return
+    right = sheet.width - 1
+    for y in rows:
+        glyph = "╮" if y == rows[0] else "╯" if y == rows[-1] else "│"
+        if len(rows) > 1 and sheet.is_free(right, y, 1):
+            sheet.put(right, y, glyph, "faint" if geometry.chain.is_healed else "dim")
+    label = clean(side.label)
+    if label and sheet.is_free(right - len(label), rows[0], len(label)):
+        sheet.put(right - len(label), rows[0], *side_badge(label, len(label)))
+    start = _x_after_shared_blocks(geometry, band)
+    if band and geometry.bands[band - 1].stop < rows.start:
+        _draw_separator(sheet, start, rows.start - 1, is_healed=geometry.chain.is_healed)
+    if not geometry.chain.is_healed and band not in tree.band.values():
+        names = name_agents(geometry.chain, marks_of(geometry.chain, side.agents))
+        _put_first_fitting(sheet, start, rows.start, [f"{names}: no new block", "no new block"], "dim")
+
+
+def _x_after_shared_blocks(geometry: ChainGeometry, band: int) -> int:
+    """Return the x coordinate after the last visible block that `band` has in common with a band above it."""
+    tree = geometry.tree
+    shared = [place.x for key, place in geometry.places.items() if tree.band[key] < band <= tree.last_band[key]]
+    return max(shared) + geometry.tile.pitch if shared else LEFT_MARGIN
+
+
+def _draw_separator(sheet: Sheet, start: int, y: int, *, is_healed: bool) -> None:
+    """Hatch the row between two sides or, after a heal, dot it."""
+    glyph, ink, label = ("·", "faint", (" healed", "good")) if is_healed else ("╱", "bad~2", (" partition", "bad!"))
+    end = sheet.width - len(label[0])
+    if end > start and sheet.is_free(end, y, len(label[0])):
+        sheet.put(end, y, *label)
+    else:
+        end = sheet.width
+    for x in range(start, end, 2):
+        if sheet.is_free(x, y, 1):
+            sheet.put(x, y, glyph, ink)
+
+
 def _label_tip(sheet: Sheet, geometry: ChainGeometry, tip: Tip) -> None:
     """Name the agents at `tip`: after the end of their branch or, if they lag behind it, below their block."""
-    lane = geometry.lane_of.get(tip.block)
-    if lane not in geometry.lane_y:
+    tree = geometry.tree
+    if tip.block not in geometry.places:
         return
-    block = geometry.layout.blocks[tip.block]
-    x, y = geometry.height_x[block.height], geometry.lane_y[lane]
+    block = tree.blocks[tip.block]
+    x, y, height = geometry.places[tip.block]
     short_names = format_marks(tip.marks, _SHORT_MARKS_WIDTH)
     names = [
         name_agents(geometry.chain, tip.marks),
@@ -55,117 +131,70 @@ def _label_tip(sheet: Sheet, geometry: ChainGeometry, tip: Tip) -> None:
         short_names,
         format_marks(tip.marks, 0),
     ]
-    if all(branch.blocks[-1] is not block for branch, _ in geometry.visible):
-        if geometry.lane_pitch > geometry.tile_height or lane == max(geometry.lane_y):
-            y += geometry.tile_height
-            used = _put_first_fitting(sheet, x, y, [*[f"{LAGGING_TIP} {name}" for name in names], LAGGING_TIP], "plain")
-            left = x - 1 - cells(short_names)
-            if used == 1 and sheet.is_free(left - 1, y, x - left + 1):
-                sheet.put(left, y, short_names, "plain")
+    after = x + geometry.tile.width + 1
+    if sheet.cells[y][after - 1 : after] != [" "]:  # a branch starts here
+        after += 1
+    if not sheet.is_free(after - 1, y, 2) or sheet.inks[y][after - 1] != "plain":
+        with_note = [f"{name} ({clean(tip.note)})" for name in names[:2] if tip.note]
+        _label_lagging_tip(sheet, x, y + height, [*with_note, *names], short_names)
         return
-    x += geometry.tile.width + 1
-    if sheet.cells[y][x - 1 : x] != [" "]:  # a branch starts here
-        x += 1
-    used = _put_first_fitting(sheet, x, y, [*[f"{TIP} {name}" for name in names], TIP], "title!")
-    contenders = geometry.fork.contenders if geometry.fork else ()
-    lengths = [len(contender.blocks) for contender in contenders if block in contender.blocks[-1:]]
-    notes = [f"+{length} since the fork" for length in lengths]
-    notes += [clean(note) for note in (tip.note, block.note) if note]
-    variants = [", ".join(notes[:count]) for count in range(len(notes), 0, -1)]
+    used = _put_first_fitting(sheet, after, y, [*[f"{TIP} {name}" for name in names], TIP], "title!")
+    contenders = [one for one in (tree.fork.contenders if tree.fork else ()) if block in one.blocks[-1:]]
+    if used and tree.fork and leading_contender(geometry.chain, tree.fork) in contenders:
+        used += _put_first_fitting(sheet, after + used, y, [f" {CROWN}"], "warn!")
+    lengths = [len(contender.blocks) for contender in contenders]
+    notes = [clean(note) for note in (tip.note, block.note) if note]
+    variants = [", ".join([*[f"+{length} since the fork" for length in lengths], *notes])]
+    variants += [", ".join([*[f"+{length}" for length in lengths], *notes[:1]])] if notes else []
     variants += [f"+{length} block{'s' * (length > 1)}" for length in lengths]
-    if geometry.tile_height > 1:
-        _put_first_fitting(sheet, x + 2, y + 1, variants, "dim")
+    if height > 1:
+        _put_first_fitting(sheet, after + 2, y + 1, variants, "dim")
     elif used:
-        _put_first_fitting(sheet, x + used + 2, y, variants, "dim")
+        _put_first_fitting(sheet, after + used + 2, y, variants, "dim")
+
+
+def _label_lagging_tip(sheet: Sheet, x: int, y: int, names: Sequence[str], short_names: str) -> None:
+    """Name the agents whose tip is the block above (x, y)."""
+    used = _put_first_fitting(sheet, x, y, [*[f"{LAGGING_TIP} {name}" for name in names], LAGGING_TIP], "plain")
+    left = x - 1 - cells(short_names)
+    if used == 1 and sheet.is_free(left - 1, y, x - left + 1):
+        sheet.put(left, y, short_names, "plain")
 
 
 def _label_abandoned_branches(sheet: Sheet, geometry: ChainGeometry) -> None:
     """Label the end of each branch that no agent follows with its recent reorg, or else with its note."""
-    reorg_by_old_tip = {reorg.left: reorg for reorg in geometry.chain.reorganisations}
-    for branch, _ in geometry.visible:
-        block = branch.blocks[-1]
-        if geometry.lane_of.get(block.id) not in geometry.lane_y or block.id in geometry.followed:
+    tree = geometry.tree
+    reorg_by_old_tip = {reorg.left: reorg for reorg in geometry.chain.reorganisations if reorg.is_recent}
+    for key, place in geometry.places.items():
+        block = tree.blocks[key]
+        if tree.children[key] or key in tree.followed or block.status == "canonical":
             continue
-        x, y = geometry.height_x[block.height] + geometry.tile.width + 1, geometry.lane_y[branch.lane]
-        reorg = reorg_by_old_tip.get(block.id)
-        if reorg is not None and reorg.age < _REORG_LABEL_BLOCKS:
+        x = place.x + geometry.tile.width + 1
+        if reorg := reorg_by_old_tip.get(key):
             agents = reorg_agents(geometry.chain, reorg)
             reverted = reverted_text(reorg)
-            texts = [f"reorg on {agents}: {reverted}", f"{agents}: {reverted}", reverted]
-            _put_first_fitting(sheet, x, y, [*[f"{REORG} {text}" for text in texts], REORG], "warn!")
-        elif branch.lane and block.note:
-            _put_first_fitting(sheet, x, y, [clean(block.note)], "dim")
-
-
-def _label_checkpoints(sheet: Sheet, geometry: ChainGeometry) -> None:
-    """Write the status glyph and the height above each checkpoint."""
-    chain = geometry.chain
-    for block_id, lane in geometry.lane_of.items():
-        block = geometry.layout.blocks[block_id]
-        if lane not in geometry.lane_y or block.height % chain.checkpoint_every:
-            continue
-        if block_id in chain.finalised or (lane == 0 and block.height <= chain.final):
-            glyph, ink = FINALIZED, "good!" if lane == 0 else "bad!"
-        elif block_id in chain.justified:
-            glyph, ink = JUSTIFIED, "accent!"
-        elif lane == 0:
-            glyph, ink = CHECKPOINT, "dim"
-        else:
-            continue
-        texts = [text for text in (f"{glyph}{block.height}", glyph) if len(text) <= geometry.tile.width]
-        _put_first_fitting(sheet, geometry.height_x[block.height], geometry.lane_y[lane] - 1, texts, ink)
+            texts = [f"reorg on {agents}: {reverted}", f"{agents}: {reverted}", reverted, f"{reorg.depth} reverted"]
+            _put_first_fitting(sheet, x, place.y, texts, "bad!")
+        elif block.note:
+            _put_first_fitting(sheet, x, place.y, [clean(block.note)], "dim")
 
 
 def _draw_finality_line(sheet: Sheet, geometry: ChainGeometry) -> None:
-    """Draw a vertical line after the last final block. It passes behind side branches and labels."""
+    """Draw a vertical line after the last final block. It passes behind links and labels."""
     final = geometry.chain.final
     if final not in geometry.height_x:
         return
     x = geometry.height_x[final] + min(geometry.tile.pitch - 1, geometry.tile.width + 1)
-    top = geometry.header_rows
-    for y in range(top, geometry.bottom):
-        if sheet.is_free(x, y, 1) or (y == geometry.lane_y[0] and sheet.cells[y][x : x + 1] == ["━"]):
+    bottom = min(geometry.bottom, sheet.height)
+    for y in range(geometry.top - 1, bottom):
+        if sheet.is_free(x, y, 1) and sheet.inks[y][x] == "plain":
             sheet.put(x, y, _FINALITY_LINE, "good!")
-    label = "final "
-    if top < geometry.lane_y[0] - 1 and sheet.is_free(x - len(label), top, len(label)):
-        sheet.put(x - len(label), top, label, "good!")
-        _put_first_fitting(sheet, x + 1, top, [" not final"], "dim")  # alone, this would seem to describe a block
-
-
-def _draw_partition(sheet: Sheet, geometry: ChainGeometry) -> None:
-    """Hatch a row between the canonical chain and each tip on another side of a partition."""
-    layout, tips = geometry.layout, geometry.chain.tips
-    canonical = layout.branches[0].blocks
-    canonical_group = next((tip.group for tip in tips if canonical and tip.block == canonical[-1].id), 0)
-    gap = geometry.lane_pitch - geometry.tile_height
-    for tip in tips:
-        lane = geometry.lane_of.get(tip.block)
-        if tip.group == canonical_group or lane not in geometry.lane_y or not gap:
-            continue
-        height = geometry.fork.height if lane and geometry.fork else layout.blocks[tip.block].height
-        y = geometry.lane_y[lane] + (-gap if lane > 0 else geometry.tile_height)
-        start = next((x for column, x in geometry.column_x.items() if layout.columns[column].first > height), None)
-        if start is None:
-            continue
-        for x in range(start, sheet.width, 2):
-            if sheet.is_free(x - 1, y, 2) and sheet.is_free(x, y, min(2, sheet.width - x)):
-                sheet.put(x, y, "╱", "bad~2")
-        x = sheet.width - len(_PARTITION_LABEL)
-        if x > start and 0 <= y < sheet.height and set(sheet.cells[y][x:]) <= set("╱ "):
-            sheet.put(x, y, _PARTITION_LABEL, "bad!")
-
-
-def _label_heights(sheet: Sheet, geometry: ChainGeometry) -> None:
-    """Label every height or, with small tiles, every fifth, the last one, and each one after a fold."""
-    columns = geometry.layout.columns
-    y = (min(geometry.lane_y.values()) if geometry.lane_pitch == 1 else geometry.lane_y[0]) - 1
-    every = 1 if geometry.tile.width >= TILE_SIZES[0].width else 5
-    is_large = geometry.tile is LARGE_TILE
-    for index, x in reversed(geometry.column_x.items()):
-        height = columns[index].first
-        is_regular = height % every == 0 and not geometry.chain.checkpoint_every
-        is_after_fold = index > 0 and columns[index - 1].folded_count
-        if not columns[index].folded_count and (is_regular or is_after_fold or index == len(columns) - 1):
-            text = f"height {height}" if is_large else f"#{height}"
-            if sheet.is_free(x, y, len(text) + 1):
-                sheet.put(x + is_large, y, text, "dim")
+    label, y = "final ", bottom - 1
+    is_below_links = all(place.y < y for place in geometry.places.values())
+    if (
+        is_below_links
+        and sheet.is_free(x - len(label), y, len(label))
+        and sheet.cells[y][x : x + 1] == [_FINALITY_LINE]
+    ):
+        sheet.put(x - len(label), y, label, "good!")
+        _put_first_fitting(sheet, x + 1, y, [" not final"], "dim")  # alone, this would seem to describe a block

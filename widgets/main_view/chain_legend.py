@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import BlockStatus
-from widgets.kit.glyphs import OMITTED
-from widgets.kit.text import Line, clean, clip_clauses, line_cells
+from engine.views.main_view import BlockStatus, Chain, ChainBlock
+from widgets.kit.text import Line, clean, clip_clauses, format_count, line_cells
+from widgets.main_view.chain_forks import REORG
 from widgets.main_view.chain_geometry import LEFT_MARGIN, ChainGeometry
 
 STATUS_GLYPHS: dict[BlockStatus, str] = {"canonical": "■", "stale": "░", "hidden": "▒", "invalid": "✕", "orphan": "◌"}
@@ -20,15 +20,24 @@ LAGGING_TIP = "▲"
 CHECKPOINT = "◇"
 JUSTIFIED = "◈"
 FINALIZED = "◆"
+FOLDED_BRANCH = "┯"
+
+
+def checkpoint_mark(chain: Chain, block: ChainBlock) -> str:
+    """Return the glyph of a finalized or justified checkpoint, or an empty string for any other block."""
+    if not chain.checkpoint_every or block.height % chain.checkpoint_every:
+        return ""
+    if block.id in chain.finalised or (block.status == "canonical" and block.height <= chain.final):
+        return FINALIZED
+    return JUSTIFIED if block.id in chain.justified else ""
 
 
 def header_line(geometry: ChainGeometry, width: int, columns_back: int) -> Line:
     """Return the title and notices at the left, and as much of the legend as fits at the right."""
     chain = geometry.chain
     notices: Line = [(f"{clean(chain.title)}  ", "title!")] if chain.title else []
-    hidden_lanes = len({branch.lane for branch, _ in geometry.visible} - set(geometry.lane_y))
-    if hidden_lanes:
-        notices.append((f"{OMITTED} {hidden_lanes} more lane{'s' if hidden_lanes > 1 else ''} hidden  ", "warn"))
+    if geometry.folded:
+        notices.append((f"{FOLDED_BRANCH} {_folded_text(geometry)}  ", "warn"))
     if columns_back:
         notices.append((f"scrolled back {columns_back} column{'s' if columns_back > 1 else ''}  ", "accent"))
     if chain.hidden_note:
@@ -43,9 +52,18 @@ def header_line(geometry: ChainGeometry, width: int, columns_back: int) -> Line:
     return [(" " * margin, "plain"), *notices, (padding, "plain"), *[piece for entry in entries for piece in entry]]
 
 
+def _folded_text(geometry: ChainGeometry) -> str:
+    """Count the blocks of the folded branches, as in `5 stale blocks folded`."""
+    tree, folded = geometry.tree, geometry.folded
+    kind = "stale block" if all(block.status == "stale" and not tree.is_live(block) for block in folded) else "block"
+    return f"{format_count(len(folded))} {kind}{'s' * (len(folded) > 1)} folded"
+
+
 def _legend_entries(geometry: ChainGeometry) -> list[Line]:
     chain = geometry.chain
-    present = {block.status for block in chain.blocks if block.status != "stale" or block.id not in geometry.followed}
+    tree = geometry.tree
+    drawn = [tree.blocks[key] for key in geometry.places if key not in tree.reverted]
+    present = {block.status for block in drawn if not tree.is_live(block)}
     is_tiny = geometry.tile.width == 1
     entries: list[Line] = []
     if is_tiny:
@@ -58,6 +76,8 @@ def _legend_entries(geometry: ChainGeometry) -> list[Line]:
             glyph = STATUS_GLYPHS[status]
             sample = glyph if is_tiny else f"{glyph}1{glyph}"
             entries.append([(f"   {sample} {name}", "dim")])
+    if tree.reverted:
+        entries.append([(f"   {REORG}", "bad!"), (" reverted", "dim")])
     if chain.checkpoint_every:
         entries.append([(f"   {CHECKPOINT} checkpoint", "dim")])
         entries.append([(f"   {JUSTIFIED}", "accent"), (" justified", "dim")])

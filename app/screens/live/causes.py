@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 from app.screens.live.host import ScreenHost
 from app.screens.live.inspector import InspectScreen
@@ -18,8 +19,10 @@ from engine.history.trace import TraceEvent
 from engine.runtime.failures import SCENARIO_ERRORS
 from engine.validation import describe_scenario_error
 from engine.views.causes import events_of
+from engine.views.main_view import Words
 from engine.views.panes import Headline, MessageDetails
-from widgets.kit.text import format_count
+from widgets.kit.text import Line, format_count
+from widgets.message_details import item_lines, page_lines
 
 
 class CauseController:
@@ -74,7 +77,7 @@ class CauseController:
             framer.forget_causes()
 
     def inspect_selection(self) -> None:
-        """Inspect the selected agent or message, or go to the selected violation. List the causes of other items."""
+        """Show the details of the selection, or go to the selected violation. List the causes of other items."""
         run, item, traced = self._run, self._selection.item, self._selection.traced
         target = traced or (self._trace_target() if item is not None else None)
         if item is not None and item.kind == "violation" and traced is None and run.sim.events != item.event:
@@ -84,14 +87,16 @@ class CauseController:
         elif traced is not None:
             self._list_traced_causes(traced)
         elif item is not None and (details := self._message_details(item)):
-            self._show_message(details, lambda: self._list_causes(target))
+            self._show_page(partial(page_lines, details), lambda: self._list_causes(target))
+        elif item is not None and (words := self._item_details(item)):
+            self._show_page(partial(item_lines, words), lambda: self._list_causes(target))
         else:
             self._list_causes(target)
 
     def inspect_event(self, index: int) -> None:
         """Show the details of the message of the event `index`. For any other event, list its causes."""
         if details := details_of_event(self._run.history, index):
-            self._show_message(details, lambda: self.explain(index))
+            self._show_page(partial(page_lines, details), lambda: self.explain(index))
         else:
             self.explain(index)
 
@@ -103,8 +108,18 @@ class CauseController:
         is_in_messages = item.kind == "event" and item.event == self._panes.messages.selected_event
         return details_of_event(self._run.history, item.event) if is_in_messages else None
 
-    def _show_message(self, details: MessageDetails, list_causes: Callable[[], None]) -> None:
-        self._host.app.push_screen(MessageScreen(details), lambda wants_causes: list_causes() if wants_causes else None)
+    def _item_details(self, item: SelectedItem) -> Words | None:
+        """Return the scenario's details of an item of the main view, if they have lines for a dialog."""
+        sim = self._run.sim
+        try:
+            details = sim.scenario.detail(sim, item.key) if item.kind == "main view" else None
+        except SCENARIO_ERRORS:  # the main view reports the error
+            return None
+        return details if details and details.dialog_lines else None
+
+    def _show_page(self, draw_page: Callable[[int], list[Line]], list_causes: Callable[[], None]) -> None:
+        dialog = MessageScreen(draw_page)
+        self._host.app.push_screen(dialog, lambda wants_causes: list_causes() if wants_causes else None)
 
     def _list_causes(self, target: TraceTarget) -> None:
         """List the causes of `target` without numbering them in the panes."""

@@ -1,7 +1,8 @@
-"""The dialog that explains one message."""
+"""The dialog that explains one message, or an item of the main view."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import ClassVar
 
 from msgspec.structs import replace
@@ -16,7 +17,8 @@ from engine.runtime.events import NUMBER, TARGET
 from engine.views.effects import effects_of
 from engine.views.message_details import is_message, message_details
 from engine.views.panes import MessageDetails
-from widgets.message_details import MessageDetailsView
+from widgets.kit.text import Line
+from widgets.message_details import DetailsPage
 
 BORDER_CELLS = 2
 BOX_WIDTH_PERCENT = 94  # as in screens.tcss
@@ -50,7 +52,7 @@ def details_of_message(history: History, number: int) -> MessageDetails | None:
 
 
 class MessageScreen(ModalScreen[bool]):
-    """Shows a message's fields, the receiver's rule and what it changed. The result is whether to list its causes."""
+    """Shows the lines that `draw_page` returns for a width. The result is whether to list the subject's causes."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("escape,q", "close", "Close", id="message.close"),
@@ -58,9 +60,9 @@ class MessageScreen(ModalScreen[bool]):
         Binding("y", "copy", "Copy", id="message.copy"),
     ]
 
-    def __init__(self, details: MessageDetails) -> None:
+    def __init__(self, draw_page: Callable[[int], list[Line]]) -> None:
         super().__init__()
-        self._page = MessageDetailsView(details)
+        self._page = DetailsPage(draw_page)
 
     def compose(self) -> ComposeResult:
         with Vertical(id="message-box"):

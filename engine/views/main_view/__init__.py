@@ -5,7 +5,7 @@ virtual time. The type and field names are public.
 """
 
 from engine.views.main_view.blackboard import Blackboard, BlackboardEntry, EntryStatus
-from engine.views.main_view.blocks import BlockStatus, Chain, ChainBlock, Reorganisation, Tip
+from engine.views.main_view.blocks import BlockStatus, Chain, ChainBlock, ChainSide, Reorganisation, Tip
 from engine.views.main_view.calls import CallList, CallMessage, CallRow, CallStatus, OpenedCall
 from engine.views.main_view.charts import BarRow, Bars, BarSegment, Curve, Matrix, MatrixCell, Plot, StackedBar, Words
 from engine.views.main_view.convergence import Convergence, ConvergenceMerge, ConvergenceRow
@@ -71,6 +71,7 @@ __all__ = [
     "CallStatus",
     "Chain",
     "ChainBlock",
+    "ChainSide",
     "Convergence",
     "ConvergenceMerge",
     "ConvergenceRow",

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from engine.views.causes import CauseFinder
 
 _MAX_TRACED_BLOCKS = 4  # in a causal trace, including the selected one
+_MAX_REORG_AGE = 12  # blocks after which even a deep reorg is old
 
 BlockStatus = Literal["canonical", "stale", "hidden", "invalid", "orphan"]
 """The status of a block: on the canonical chain; valid but off that chain; withheld by its miner; rejected by honest
@@ -34,6 +35,15 @@ class ChainBlock(Struct, frozen=True):
     mark: str = ""  # that agent's name in one to three characters
     note: str = ""  # a short remark, such as "left by 6 and 7 at 176.3s"
     signs: tuple[str, str] = ("", "")  # the miner and the time, for the large tiles of a short chain
+    side: int = -1  # the index in `Chain.sides` of the side whose branch it is on; −1 if it precedes the partition
+    by_attacker: bool = False  # in an open fork, its branch is drawn below the honest ones
+
+
+class ChainSide(Struct, frozen=True):
+    """A side of a partition, which has its own band of rows in the block tree."""
+
+    agents: tuple[int, ...]
+    label: str = ""  # its letter in the other panes
 
 
 class Tip(Struct, frozen=True):
@@ -56,6 +66,11 @@ class Reorganisation(Struct, frozen=True):
     agents: tuple[int, ...]
     age: int = 0  # the number of blocks mined since
 
+    @property
+    def is_recent(self) -> bool:
+        """Whether the tree still marks the reverted blocks. It marks those of a deeper reorg for longer."""
+        return self.age <= min(2 * self.depth, _MAX_REORG_AGE)
+
 
 class Chain(StagePart, frozen=True):
     """A block tree with the tips of the agents.
@@ -75,6 +90,8 @@ class Chain(StagePart, frozen=True):
     finalised: frozenset[str] = frozenset()  # the ids of checkpoints that any agent has finalized, on any branch
     now: int = 0  # deprecated, and not drawn
     role: str = ""  # the word before marks that are numbers, such as "miner"
+    sides: tuple[ChainSide, ...] = ()  # from the top; if empty, the groups of the tips are the sides
+    is_healed: bool = False  # the partition into `sides` has ended, but its fork is still of interest
 
     is_comparable: ClassVar[bool] = True
     guide: ClassVar[ChartGuide] = chart_guides.BLOCK_TREE

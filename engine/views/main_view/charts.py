@@ -89,6 +89,7 @@ class Words(StagePart, frozen=True):
 
     title: str
     lines: tuple[tuple[str, Tone], ...]
+    dialog_lines: tuple[tuple[str, Tone], ...] = ()  # in the details of an item: what `enter` shows in a dialog
 
     is_text: ClassVar[bool] = True
     yields_to_details: ClassVar[bool] = True

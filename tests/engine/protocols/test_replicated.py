@@ -87,8 +87,8 @@ def test_the_chain_shows_each_tip_and_the_final_height() -> None:
     shown = chain_view(sim, replicas)
     assert [(block.height, block.status, block.note) for block in shown.blocks] == [
         (0, "canonical", "genesis"),
-        (1, "canonical", "3 of 4"),
-        (2, "canonical", "2 of 4"),
+        (1, "canonical", "executed by 3 of 4"),
+        (2, "canonical", "executed by 2 of 4"),
     ]
     assert [tip.agents for tip in shown.tips] == [(0, 1), (2,), (3,)]
     assert shown.final == replicas.highest_final_seq == 1

@@ -91,9 +91,17 @@ def test_a_partition_shows_two_tips_and_a_crashed_agent_stays_where_it_was() -> 
     assert consistent(chain)
     groups = sorted(tip.agents for tip in chain.tips)
     assert (0, 2, 3, 4) in groups and (5, 6, 7) in groups
-    assert [tip.note for tip in chain.tips if 1 in tip.agents] == ["2 down"]
-    group = {tip.agents: tip.group for tip in chain.tips}
-    assert group[0, 2, 3, 4] != group[5, 6, 7]
+    assert [tip.note for tip in chain.tips if 1 in tip.agents] == ["down"]
+    assert [(side.label, side.agents) for side in chain.sides] == [("A", (0, 2, 3, 4)), ("B", (5, 6, 7))]
+
+
+def test_a_tip_names_a_crashed_miner_and_counts_several() -> None:
+    sim = play(0)
+    notes = []
+    for name in ("miner-3", "miner-5"):
+        sim.apply(f"crash {name}")
+        notes += [tip.note for tip in stage(sim)[0].tips]
+    assert notes == ["miner 3 down", "2 of 8 down"]
 
 
 @pytest.mark.integration

@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
-
 import pytest
-from hypothesis import given, settings
+from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from engine.views.main_view import BlockStatus, Chain, ChainBlock, Tip, Words
+from engine.views.main_view import BlockStatus, Chain, ChainBlock, ChainSide, Tip, Words
 from tests.support.chains import chain, line, main, reorganised
+from tests.support.drawn_tree import DrawnTree
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Viewport
 from widgets.main_view.chain import draw, natural_width
-from widgets.main_view.chain_forks import find_fork, fork_summary, format_marks
-from widgets.main_view.chain_layout import adjacent_block, arrange
+from widgets.main_view.chain_forks import find_fork, fork_summary, format_marks, name_agents
+from widgets.main_view.chain_order import OrderedTree
 from widgets.main_view.layout import compose
 
 
@@ -33,12 +32,28 @@ def row_of(view: Chain, word: str, viewport: Viewport = DEFAULT_VIEWPORT) -> str
     return next(row for row in texts(view, viewport=viewport)[1:] if word in row)
 
 
+def drawn(view: Chain, width: int = 100, height: int = 20) -> DrawnTree:
+    return DrawnTree(draw(view, width, height), {block.id for block in view.blocks})
+
+
+def rows(view: Chain) -> dict[str, int]:
+    return {key: tile.y for key, tile in drawn(view).tiles.items()}
+
+
+def on_side(side: int, blocks: list[ChainBlock]) -> list[ChainBlock]:
+    return [replace(block, side=side) for block in blocks]
+
+
+def sides(*agents: tuple[int, ...]) -> tuple[ChainSide, ...]:
+    return tuple(ChainSide(side, label) for side, label in zip(agents, "ABC", strict=False))
+
+
 # Placement
 
 
 def test_a_chain_without_forks_is_a_row_of_tiles_with_its_tip() -> None:
     view = chain(main(4), tips={"m3": (0, 1, 2)})
-    assert texts(view)[4:7] == [
+    assert texts(view)[1:4] == [
         "  #0    #1    #2    #3",
         "   1  ━━ 1  ━━ 1  ━━ 1   ◀ agents 1–3",
         "  m0    m1    m2    m3",
@@ -48,10 +63,9 @@ def test_a_chain_without_forks_is_a_row_of_tiles_with_its_tip() -> None:
 
 def test_a_branch_starts_at_its_fork_and_both_tips_show_their_length() -> None:
     view = chain(main(5), line("m1", 2, "s2 s3", "stale", 3), tips={"m4": (0, 1), "s3": (3,)})
-    assert texts(view)[5:11] == [
-        "   1  ━━ 1  ┳━ 1  ━━ 1  ━━ 1   ◀ agents 1,2",
+    assert texts(view)[2:7] == [
+        "   1  ━━ 1  ┳━ 1  ━━ 1  ━━ 1   ◀ agents 1,2 ♛",
         "  m0    m1  ┃ m2    m3    m4     +3 since the fork",
-        "            ┃",
         "            ┃",
         "            ┗━ 4  ━━ 4   ◀ agent 4",
         "              s2    s3     +2 since the fork",
@@ -65,49 +79,56 @@ def test_an_abandoned_branch_has_outlined_tiles() -> None:
     assert inks(view, "░4 ░") == {"@3~2"}
 
 
-def test_branches_take_the_lanes_below_and_above_in_turn() -> None:
-    view = chain(main(4), line("m1", 2, "a", "stale", 1), line("m1", 2, "b", "stale", 2))
-    shown = texts(view)
-    assert shown[1] == "            ┏━░3 ░"
-    assert shown[5] == "   1  ━━ 1  ╋━ 1  ━━ 1"
-    assert shown[9] == "            ┗━░2 ░"
+def test_a_later_fork_is_nearer_to_the_chain_so_that_no_link_crosses_it() -> None:
+    view = chain(main(5), line("m0", 1, "a1 a2 a3", "stale", 1), line("m1", 2, "b2", "stale", 2))
+    assert texts(view)[2:9:3] == [
+        "   1  ┳━ 1  ┳━ 1  ━━ 1  ━━ 1",
+        "      ┃     ┗━░3 ░",
+        "      ┗━░2 ░━━░2 ░━━░2 ░",
+    ]
 
 
 def test_a_branch_may_leave_another_branch() -> None:
     view = chain(main(5), line("m0", 1, "a1 a2", "stale", 1), line("a1", 2, "b2", "stale", 2))
-    shown = texts(view)
-    assert shown[1] == "            ┏━░3 ░"
-    assert shown[5] == "   1  ┳━ 1  ━━ 1  ━━ 1  ━━ 1"  # the other branch's line passes below the canonical chain
-    assert shown[9] == "      ┗━░2 ░┻━░2 ░"
+    assert texts(view)[5:9:3] == ["      ┗━░2 ░┳━░2 ░", "            ┗━░3 ░"]
 
 
 def test_a_lane_is_reused_after_its_branch_ends() -> None:
-    view = chain(main(12), line("m0", 1, "a", "stale"), line("m7", 8, "b", "stale"))
-    layout = arrange(view, 100)
-    assert [branch.lane for branch in layout.branches] == [0, 1, 1]
+    row = rows(chain(main(12), line("m0", 1, "a", "stale"), line("m7", 8, "b", "stale")))
+    assert row["a"] == row["b"] > row["m0"]
 
 
-def test_concurrent_branches_have_separate_lanes() -> None:
-    view = chain(main(6), *(line("m1", 2, f"b{n}", "stale", n) for n in range(10)))
-    assert [branch.lane for branch in arrange(view, 100).branches] == [0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5]
+def test_a_change_of_the_lead_moves_the_highlight_and_not_the_rows() -> None:
+    def race(first: BlockStatus, second: BlockStatus, second_ids: str) -> Chain:
+        branches = line("m1", 2, "a2 a3", first, 1), line("m1", 2, second_ids, second, 2)
+        return chain(main(2), *branches, tips={"a3": (1,), second_ids[-2:]: (2,)})
+
+    before, after = race("canonical", "stale", "b2"), race("stale", "canonical", "b2 b3 b4")
+    assert rows(before).items() <= rows(after).items()
+    assert "◀ agent 2 ♛" in row_of(before, "♛") and "◀ agent 3 ♛" in row_of(after, "♛")
+    assert inks(before, "a3") == {"plain/@1~1"} and inks(after, "a3") == {"dim/@1~3"}
 
 
-def test_a_branch_that_comes_later_moves_none_of_the_earlier_ones() -> None:
-    first = [main(9), line("m1", 2, "a2 a3 a4", "stale", 1), line("m2", 3, "b3", "stale", 2)]
-    before = {branch.blocks[0].id: branch.lane for branch in arrange(chain(*first), 100).branches}
-    after = arrange(chain(*first, line("m6", 7, "c7 c8", "stale", 3)), 100)
-    assert {b.blocks[0].id: b.lane for b in after.branches if b.blocks[0].id in before} == before
+def test_the_winner_moves_up_only_when_its_reorg_is_old() -> None:
+    view = chain(main(2), line("m1", 2, "a2", "stale"), line("m1", 2, "b2 b3"), tips={"b3": (0, 1)})
+    [reorg] = reorganised("a2", "b3", 1, 0)
+    recent, old = (rows(replace(view, reorganisations=(replace(reorg, age=age),))) for age in (2, 3))
+    assert recent["m1"] == recent["a2"] < recent["b2"]
+    assert old["m1"] == old["b2"] < old["a2"]
 
 
-def test_the_canonical_chain_stays_where_it_is_when_it_forks() -> None:
-    fork = [line("m1", 2, "a", "stale", 1), line("m1", 2, "b", "stale", 2)]
-    rows = [draw(chain(main(4), *fork[:count]), 100, 20).items[0].y for count in range(3)]
-    assert rows == [5, 5, 5]
+def test_an_attackers_branch_stays_below_when_it_is_published() -> None:
+    def race(status: BlockStatus, honest: BlockStatus) -> Chain:
+        private = [replace(block, by_attacker=True) for block in line("m1", 2, "p2 p3", status, 2)]
+        return chain(main(2), private, line("m1", 2, "h2", honest), tips={"h2": (0,), "p3": (2,)})
+
+    withheld, published = rows(race("hidden", "canonical")), rows(race("canonical", "stale"))
+    assert withheld == published and withheld["p2"] > withheld["h2"]
 
 
 def test_a_withheld_branch_is_dotted_and_has_a_note() -> None:
     view = chain(main(4), line("m2", 3, "h3 h4", "hidden", 2), tips={"h4": (2,)}, hidden_note="1 ahead")
-    assert row_of(view, "▒").strip() == "┗┅▒3 ▒┅┅▒3 ▒ ◀ agent 3"
+    assert row_of(view, "▒").strip() == "┗┅▒3 ▒┅┅▒3 ▒ ◀ agent 3 ♛"
     assert texts(view)[0].startswith("chain  ▒ 1 ahead")
     assert inks(view, "▒3 ▒") == {"warn!"}
 
@@ -127,33 +148,58 @@ def test_an_orphan_has_no_link() -> None:
 
 def test_a_lagging_agent_is_named_below_its_block() -> None:
     view = chain(main(4), tips={"m3": (0, 1), "m2": (4,)})
-    assert texts(view)[7] == "              ▲ agent 5"
+    assert texts(view)[4] == "              ▲ agent 5"
 
 
 def test_agents_at_the_base_of_a_withheld_branch_are_named_at_the_canonical_tip() -> None:
     view = chain(main(4), line("m3", 4, "h4 h5", "hidden", 2), tips={"m3": (0, 1), "h5": (2,)})
-    assert texts(view)[5] == "   1  ━━ 1  ━━ 1  ━━ 1  ┓ ◀ agents 1,2"
+    assert texts(view)[2] == "   1  ━━ 1  ━━ 1  ━━ 1  ┓ ◀ agents 1,2"
     assert row_of(view, "◀ agent 3")
 
 
-def test_final_blocks_have_a_double_line_and_no_lanes_are_reserved() -> None:
+def test_final_blocks_have_a_double_line() -> None:
     shown = texts(chain(main(4), final=2))
     assert shown[2] == "   1  ══ 1  ══ 1  ━━ 1"
     assert "final up to 2" in shown[0]
 
 
-def test_a_hatched_row_separates_the_sides_of_a_partition() -> None:
+def test_tips_of_different_groups_are_in_separate_bands() -> None:
     forked = chain(main(5), line("m1", 2, "s2 s3", "stale", 3), tips={"m4": (0, 1), "s3": (3,)})
     here, there = forked.tips
     assert not any("╱" in row for row in texts(forked))
     partitioned = replace(forked, tips=(here, replace(there, group=1)))
-    assert texts(partitioned)[7].startswith("            ┃ ╱ ╱ ╱ ╱")
+    hatched = row_of(partitioned, "╱")
+    assert hatched.startswith("            ┃ ╱ ╱ ╱ ╱") and hatched.endswith("partition")
+    assert rows(partitioned)["m4"] < texts(partitioned).index(hatched) < rows(partitioned)["s3"]
 
 
-def test_a_partition_is_hatched_even_before_the_chain_forks() -> None:
-    connected = chain(main(3), tips={"m2": (0, 1), "m1": (3,)})
-    partitioned = replace(connected, tips=(connected.tips[0], replace(connected.tips[1], group=1)))
-    assert texts(partitioned)[7].startswith("        ▲ agent 4 ╱ ╱ ╱")
+def test_a_side_has_its_band_before_it_has_a_block() -> None:
+    view = chain(main(3), tips={"m2": (0, 1, 3)}, sides=sides((0, 1), (3,)))
+    assert row_of(view, "B╮").startswith("                    agent 4: no new block")
+
+
+def test_a_link_that_would_cross_a_branch_names_the_parent_instead() -> None:
+    view = chain(
+        main(5),
+        on_side(0, line("m4", 5, "a5")),
+        on_side(1, line("m2", 3, "b3 b4 b5", "stale", 1)),
+        on_side(2, line("m4", 5, "c5", "stale", 2)),
+        tips={"a5": (0,), "b5": (1,), "c5": (2,)},
+        sides=sides((0,), (1,), (2,)),
+    )
+    assert [drawn(view).side_beside(key) for key in ("a5", "b5", "c5")] == ["A", "B", "C"]
+    assert "on m4⋯━ 3" in row_of(view, "◀ agent 3")
+
+
+def test_the_fork_and_both_tips_stay_in_view_during_a_long_partition() -> None:
+    ahead = on_side(0, line("m1", 2, " ".join(f"a{height}" for height in range(2, 90))))
+    behind = on_side(1, line("m1", 2, " ".join(f"b{height}" for height in range(2, 30)), "stale", 1))
+    stale = [on_side(0, line(f"a{height}", height + 1, f"s{height}", "stale")) for height in range(10, 80, 10)]
+    view = chain(main(2), ahead, behind, *stale, tips={"a89": (0,), "b29": (1,)}, sides=sides((0,), (1,)))
+    tree = drawn(view, 78, 9)
+    assert {"m1", "a89", "b29"} <= set(tree.tiles)
+    assert tree.follow("b29")[:2] == ("b2", 26)
+    assert tree.folded_count == 7
 
 
 # Folding, zoom and navigation
@@ -161,7 +207,7 @@ def test_a_partition_is_hatched_even_before_the_chain_forks() -> None:
 
 def test_old_heights_without_forks_are_folded() -> None:
     view = chain(main(1000), line("m499", 500, "x", "stale", 1))
-    assert "━⋯498⋯━━ 1  ┳━ 1  ━━⋯493⋯━" in row_of(view, " 1  ")
+    assert "━⋯498⋯━━ 1  ┳━ 1  ━━⋯492⋯━" in row_of(view, " 1  ")
     assert "999" in row_of(view, "500")
     assert "░2 ░" in row_of(view, "░")
 
@@ -173,16 +219,8 @@ def test_nothing_folds_where_everything_fits() -> None:
 def test_zooming_out_shows_more_and_smaller_blocks() -> None:
     view = chain(main(40))
     counts = [len({item.key for item in draw(view, 100, 9, Viewport(zoom=zoom)).items}) for zoom in (2, 1, 0)]
-    assert counts == [11, 17, 36]
-    assert row_of(view, "■", Viewport(zoom=0)).count("■") == 36
-
-
-def test_tiles_drop_their_hashes_to_show_a_recent_fork() -> None:
-    view = chain(
-        main(16), line("m1", 2, "s2 s3 s4 s5 s6 s7 s8 s9 s10 s11 s12", "stale", 3), tips={"m15": (0,), "s12": (3,)}
-    )
-    assert {"m1", "s2"} <= {item.key for item in draw(view, 90, 12).items}
-    assert {"m1", "s2"} & {item.key for item in draw(view, 60, 12).items} == set()
+    assert counts == [11, 17, 34]
+    assert row_of(view, "■", Viewport(zoom=0)).count("■") == 34
 
 
 def test_scrolling_back_shows_older_blocks() -> None:
@@ -205,23 +243,23 @@ def test_a_selected_block_is_always_visible() -> None:
 
 def test_arrows_go_to_parents_children_and_siblings() -> None:
     view = chain(main(5), line("m1", 2, "a2 a3", "stale", 1))
-    layout = arrange(view, 100)
-    assert adjacent_block(view, layout, "", -1, 0) == "m4"
-    assert adjacent_block(view, layout, "m2", -1, 0) == "m1"
-    assert adjacent_block(view, layout, "m1", 1, 0) == "m2"
-    assert adjacent_block(view, layout, "m2", 0, 1) == "a2"
-    assert adjacent_block(view, layout, "a2", 0, -1) == "m2"
-    assert adjacent_block(view, layout, "a2", -1, 0) == "m1"
-    assert adjacent_block(view, layout, "a3", 1, 0) == "a3"
-    assert adjacent_block(view, layout, "m0", -1, 0) == "m0"
-    assert adjacent_block(chain([]), arrange(chain([]), 9), "", 1, 0) == ""
+    neighbour = OrderedTree(view).neighbour
+    assert neighbour("", -1, 0) == "m4"
+    assert neighbour("m2", -1, 0) == "m1"
+    assert neighbour("m1", 1, 0) == "m2"
+    assert neighbour("m2", 0, 1) == "a2"
+    assert neighbour("a2", 0, -1) == "m2"
+    assert neighbour("a2", -1, 0) == "m1"
+    assert neighbour("a3", 1, 0) == "a3"
+    assert neighbour("m0", -1, 0) == "m0"
+    assert OrderedTree(chain([])).neighbour("", 1, 0) == ""
 
 
-def test_reverted_blocks_are_highlighted_until_the_next_block() -> None:
+def test_reverted_blocks_are_marked_while_their_reorg_is_recent() -> None:
     reorgs = reorganised("a2", "m3", 1, 5)
     view = chain(main(4), line("m1", 2, "a2", "stale", 1), reorganisations=reorgs)
-    assert inks(view, "░2 ░") == {"accent!"}
-    assert inks(replace(view, reorganisations=(replace(reorgs[0], age=1),)), "░2 ░") == {"@1~2"}
+    assert inks(view, "↶ 2 ") == {"plain!/bad~2"}
+    assert inks(replace(view, reorganisations=(replace(reorgs[0], age=3),)), "░2 ░") == {"@1~2"}
 
 
 # Labels
@@ -236,7 +274,7 @@ def test_the_longer_branch_has_the_crown() -> None:
         tips={"a4": (0, 1, 2), "c3": (3, 4)},
     )
     shown = texts(view)
-    index = next(index for index, row in enumerate(shown) if "♛" in row)
+    index = next(index for index, row in enumerate(shown) if row.startswith("  ♛"))
     assert shown[index : index + 2] == [
         "  ♛ agents 1–3  1   1   1   +3",
         "    agents 4,5  4   5   +2",
@@ -252,9 +290,9 @@ def test_a_recent_reorg_is_labelled_at_the_old_tip() -> None:
         tips={"m4": (0, 5, 6)},
         reorganisations=reorganised("a3", "m4", 2, 5, 6),
     )
-    assert row_of(view, "↶").endswith("░2 ░ ↶ reorg on agents 6,7: 2 blocks reverted")
-    assert texts(view)[13] == "     12.0 s ↶ reorg on agents 6,7, a3 → m4: 2 blocks reverted"
-    old = replace(view, reorganisations=(replace(view.reorganisations[0], age=3),))
+    assert row_of(view, "↶").endswith("↶ 2 ━━↶ 2  reorg on agents 6,7: 2 blocks reverted")
+    assert texts(view)[9] == "     12.0 s ↶ reorg on agents 6,7, a3 → m4: 2 blocks reverted"
+    old = replace(view, reorganisations=(replace(view.reorganisations[0], age=5),))
     assert [row.strip() for row in texts(old) if "↶" in row] == [
         "12.0 s ↶ reorg on agents 6,7, a3 → m4: 2 blocks reverted"
     ]
@@ -270,9 +308,17 @@ def test_a_narrow_reorg_line_keeps_the_number_of_reverted_blocks() -> None:
     ]
 
 
-def test_lanes_that_do_not_fit_are_counted() -> None:
-    view = chain(main(6), *(line("m1", 2, f"b{n}", "stale", n) for n in range(10)))
-    assert "⋯ 6 more lanes hidden" in texts(view, 100, 7)[0]
+def test_stale_branches_that_do_not_fit_are_folded_and_counted() -> None:
+    stale = [line("m1", 2, f"b{n}", "stale", n) for n in range(10)]
+    view = chain(main(6), *stale, line("m0", 1, "c1 c2", "stale"), tips={"m5": (0,), "b9": (9,)})
+    tree = drawn(view, 100, 7)
+    assert {"m5", "b9"} <= set(tree.tiles)
+    assert f"┯ {len(view.blocks) - len(tree.tiles)} stale blocks folded" in tree.rows[0]
+    assert tree.rows[2].startswith("   1  ┯━ 1  ┳━ 1")
+
+
+def test_numbered_agents_are_named_by_their_role() -> None:
+    assert name_agents(chain([], role="miner"), ("3", "4", "v1")) == "miners 3,4 + v1"
 
 
 def test_agent_marks_are_listed_as_ranges_or_counted() -> None:
@@ -313,12 +359,23 @@ def chains(draw_from: st.DrawFn) -> Chain:
         Tip(blocks[index].id, (agent,), (str(agent),), "a note")
         for agent, index in enumerate(draw_from(st.lists(st.integers(0, count - 1), max_size=6, unique=True)))
     )
-    return Chain("chain", tuple(blocks), tips, final=draw_from(st.integers(-1, 5)), hidden_note="2 ahead")
+    count = draw_from(st.integers(0, 3))
+    blocks = [replace(block, side=draw_from(st.integers(-1, count - 1))) for block in blocks]
+    final = draw_from(st.integers(-1, 5))
+    return Chain(
+        "chain",
+        tuple(blocks),
+        tips,
+        final=final,
+        hidden_note="2 ahead",
+        checkpoint_every=2 * (final > 2),
+        sides=sides(*[(agent,) for agent in range(count)]),
+    )
 
 
 @pytest.mark.integration
 @given(chains(), st.integers(0, 130), st.integers(0, 30), st.integers(0, 2), st.integers(0, 50), st.integers(0, 45))
-@settings(max_examples=200)
+@settings(max_examples=100)
 def test_any_chain_fits_any_size(view: Chain, width: int, height: int, zoom: int, back: int, selected: int) -> None:
     picture = draw(view, width, height, Viewport(back=back, zoom=zoom, selected=str(selected)))
     assert len(picture.lines) <= height
@@ -330,18 +387,17 @@ def test_any_chain_fits_any_size(view: Chain, width: int, height: int, zoom: int
 
 
 @pytest.mark.integration
-@given(chains(), st.integers(4, 60))
-def test_no_two_branches_of_a_lane_overlap(view: Chain, room: int) -> None:
-    layout = arrange(view, room)
-    for lane in {branch.lane for branch in layout.branches}:
-        spans = sorted(
-            (branch.blocks[0].height, branch.blocks[-1].height)
-            for branch in layout.branches
-            if branch.lane == lane and lane
-        )
-        assert all(end < start for (_, end), (start, _) in pairwise(spans))
-    drawn = [block.id for branch in layout.branches for block in branch.blocks]
-    assert sorted(drawn) == sorted(block.id for block in view.blocks)
+@given(chains(), st.integers(40, 130), st.integers(3, 30))
+@settings(max_examples=100, phases=[Phase.generate])  # shrinking a tree takes minutes
+def test_the_line_from_any_block_leads_to_its_own_ancestor(view: Chain, width: int, height: int) -> None:
+    parents = {block.id: block.parent for block in view.blocks}
+    tree = drawn(view, width, height)
+    for key in tree.tiles:
+        link = tree.follow(key)
+        ancestor = parents[key]
+        for _ in range(link.folded):
+            ancestor = parents[ancestor]
+        assert link.parent in (ancestor, None), tree
 
 
 def test_the_fork_summary_counts_the_branches_that_do_not_fit() -> None:

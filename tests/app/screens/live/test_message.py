@@ -9,6 +9,8 @@ import pytest
 from app.screens.live.message import MessageScreen, details_of_event, details_of_message
 from app.screens.live.why import WhyScreen
 from engine.runtime.events import IN_FLIGHT, KIND, NUMBER
+from scenarios.pow.chain import decode_target
+from scenarios.pow.cluster import canonical_chain
 from tests.support.app import forward, playing, press, settle, shown
 from widgets.kit.text import line_cells
 from widgets.message_details import page_lines
@@ -56,3 +58,17 @@ async def test_enter_opens_the_selected_message_in_the_sequence_and_in_the_filte
         await press(pilot, "up", "enter")
         assert isinstance(pilot.app.screen, MessageScreen)
         assert re.search(r"voteGranted +yes", shown(pilot.app))
+
+
+@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
+async def test_enter_on_a_block_shows_its_nonce_and_its_whole_hash_above_the_target(size):
+    async with playing({"bits": 8.0, "transactions": 2.0}, scenario="pow", size=size) as (screen, pilot):
+        sim = forward(screen, 1500)
+        await press(pilot, "3", "left", "enter")
+        tip = canonical_chain(sim).tip
+        lines = shown(pilot.app).splitlines()
+        row = next(index for index, line in enumerate(lines) if f"hash   {tip.id.hex()}" in line)
+        assert tip.height and f"nonce  {tip.body.header.nonce} " in lines[row - 1]
+        assert lines[row + 1].index(f"{decode_target(tip.body.header.target):064x}") == lines[row].index(tip.id.hex())
+        await press(pilot, "w")
+        assert isinstance(pilot.app.screen, WhyScreen)
