@@ -114,6 +114,7 @@ if TYPE_CHECKING:
         CallRow,
         Chain,
         ChainBlock,
+        ChainSide,
         Convergence,
         ConvergenceMerge,
         ConvergenceRow,
@@ -221,6 +222,7 @@ __all__ = [
     "CallRow",
     "Chain",
     "ChainBlock",
+    "ChainSide",
     "Change",
     "Claims",
     "Column",
@@ -449,8 +451,8 @@ _PUBLIC = {
     "engine.views.passages": "Passage",
     "engine.views.main_view": (
         "Allocation AllocationRow Allocations Wait WaitEdge WaitGraph WaitNode "
-        "BarRow Bars Board BoardBid BoardTask Chain ChainBlock Curve Election Hearing Journey Journeys Ledgers "
-        "GraphEdge GraphNode GraphToken StateGraph "
+        "BarRow Bars Board BoardBid BoardTask Chain ChainBlock ChainSide Curve Election Hearing Journey Journeys "
+        "Ledgers GraphEdge GraphNode GraphToken StateGraph "
         "CallList CallMessage CallRow "
         "FactGraph GraphFact "
         "Convergence ConvergenceMerge ConvergenceRow "

@@ -82,7 +82,7 @@ def _committee_log(sim: Simulation, node: CommitteeNode) -> Polls:
             paid = sum(request.transfer.amount > 0 for request in batch)
             summary = plural(paid, "transaction") if paid else "stop request"
             if not batch:
-                summary = f"{plural(unpaid, 'transaction')} waiting"
+                summary = f"{unpaid} tx waiting"
             marks = _voter_marks(sim, committee.holders, signers)
             polls.append(
                 Poll("", f"batch {seq}", marks, summary, "good" if committee.holds_third_of_seats(signers) else "warn")

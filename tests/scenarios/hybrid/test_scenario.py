@@ -238,14 +238,15 @@ def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justifie
     final = sim.metrics()["finalised_height"]
     lines = ["".join(text for text, _ in line) for line in compose(views.stage(sim).parts[:1], 118, 12).lines]
     left, right = next(line for line in lines if f"◆{final}" in line).split("║")
-    assert left.split()[-1] == f"◆{final}" and right.split()[0] == f"◈{final + 3}"
+    assert left.split()[-1] == f"◆{final}"
+    assert right.split()[:3] == [f"#{final + 1}", f"#{final + 2}", f"◈{final + 3}"]
     assert any("final ║ not final" in line for line in lines)
 
 
 def test_the_next_batch_shows_the_number_of_pending_payments() -> None:
     sim = played("at 0s byzantine miner-1,miner-2 silent\nat 1s pay miner-3 miner-4 5", 3, mode="committee")
     lines = compose(views.stage(sim).parts, 78, 18).lines
-    assert any("1 transaction waiting" in "".join(text for text, _ in line) for line in lines)
+    assert any("1 tx waiting" in "".join(text for text, _ in line) for line in lines)
 
 
 @pytest.mark.integration
