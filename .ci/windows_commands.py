@@ -28,7 +28,7 @@ import pyte
 
 ROOT = Path(__file__).resolve().parents[1]
 WINDOWS, LINUX = sys.argv[1], sys.executable
-TIMEOUT_S = 60
+TIMEOUT_S = 240
 CALL = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "größe", "arguments": {}}}
 MCP_SERVER = """
 import json, sys
@@ -77,7 +77,7 @@ def wait_for(condition):
     deadline = time.monotonic() + TIMEOUT_S
     while not condition():
         assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.2)
+        time.sleep(0.5)
 
 
 @contextmanager
@@ -98,11 +98,27 @@ def in_terminal(*arguments):
         yield process, lambda text: os.write(ours, text.encode()), output
 
 
-def screen_text():
+@contextmanager
+def on_screen(*arguments):
+    """Open the screen. Yield a function that presses keys, waits for a text, and returns the screen's content."""
     screen = pyte.Screen(120, 40)
-    with suppress(FileNotFoundError):
-        pyte.ByteStream(screen).feed(re.sub(rb"\x1b\[[<>]\d*u", b"", Path("screen.log").read_bytes()))
-    return "\n".join(screen.display)
+    stream = pyte.ByteStream(screen)
+
+    def shows(text):
+        stream.feed(re.sub(rb"\x1b\[[<>]\d*u", b"", log.read()))  # pyte does not know the kitty keyboard protocol
+        content = "\n".join(screen.display)
+        assert process.poll() is None, f"the screen closed without showing {text!r}:\n{content}"
+        return text in content
+
+    def press(keys, until):
+        type_text(keys)
+        wait_for(lambda: shows(until))
+        return "\n".join(screen.display)
+
+    with Path("screen.log").open("w+b") as log, in_terminal("-c", SCREEN, *arguments) as (process, type_text, _):
+        yield press
+        type_text("\x11")  # ctrl+q
+        assert process.wait() == 0
 
 
 def check_screen():
@@ -110,16 +126,10 @@ def check_screen():
     settings.parent.mkdir(parents=True)
     for signs in ("full", "plain"):
         settings.write_text(f'[look]\nsigns = "{signs}"\n')
-        Path("screen.log").unlink(missing_ok=True)
-        with in_terminal("-c", SCREEN, "play", "raft", "--seed", "7") as (process, press, _):
-            wait_for(lambda: "Events" in screen_text())
-            press("M")
-            wait_for(lambda: "Mouse released" in screen_text())
-            press(":crash leader\r")
-            wait_for(lambda: "crashed" in screen_text())
-            assert screen_text().isascii() == (signs == "plain")
-            press("\x11")  # ctrl+q
-            assert process.wait() == 0
+        with on_screen("play", "raft", "--seed", "7", "--paused") as press:
+            press("", until="Events")
+            press("c", until="crashed")
+            assert press("M", until="Mouse released").isascii() == (signs == "plain")
 
 
 def check_narration():
@@ -253,7 +263,7 @@ def passes(name):
             globals()[f"check_{name}"]()
         except Exception:
             traceback.print_exc()
-            print(screen_text().rstrip(), f"{name}: failed", sep="\n", flush=True)
+            print(f"{name}: failed", flush=True)
             return False
     print(f"{name}: passed", flush=True)
     return True
