@@ -2,6 +2,7 @@
 
 import csv
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -68,7 +69,7 @@ async def test_settings_apply_without_a_warning(name):
 
 def test_signs_and_trusted_folders():
     settings = read_settings(RELEASE / "settings" / "plain.toml")
-    assert (settings.signs, settings.trusted) == ("plain", (str(Path.home() / "scenarios"),))
+    assert (settings.signs, *map(Path, settings.trusted)) == ("plain", Path.home() / "scenarios")
 
 
 async def test_the_key_of_a_removed_action_leaves_the_comparison_and_still_edits_text():
@@ -118,9 +119,13 @@ def old_state(monkeypatch):
 def install_state(release, monkeypatch):
     """Install the state directory of `release`, and return the decoded files by name. A warning fails the test."""
     shutil.copytree(release / "state", state_directory())
+
+    def locate(match):
+        return json.dumps(str(state_directory().resolve() / match[1]))
+
     files = {}
     for path in state_directory().glob("*.json"):
-        text = path.read_text(encoding="utf-8").replace("@STATE@", str(state_directory().resolve()))
+        text = re.sub(r'"@STATE@/([^"]*)"', locate, path.read_text(encoding="utf-8"))
         path.write_text(text, encoding="utf-8")
         files[path.name] = json.loads(text)
     monkeypatch.setattr(state, "listeners", [lambda text, title: pytest.fail(text)])
@@ -136,7 +141,7 @@ def assert_holds(old_state):
     assert "generals four" in completed_tutorials()
     place = load_bookmark("raft", "leader")
     assert (place.step, place.moment, place.seed) == (1, 239622, 7)
-    assert place.file == f"{autosave_folder().resolve()}/raft-7.swarm#1"
+    assert place.file == str(autosave_folder().resolve() / "raft-7.swarm#1")
     assert place.seen == {0: old_state["bookmarks.json"]["raft leader"]["seen"]["0"]}
     assert SavedLayouts().get("gossip", "medium") == SavedLayout("hero")
 
