@@ -57,7 +57,7 @@ def is_other_device(stream: TextIO) -> bool:
 def is_readable(descriptor: int) -> bool:
     """Return whether reading the pipe or file `descriptor` returns at once, with data or at its end."""
     try:
-        return _winapi.PeekNamedPipe(msvcrt.get_osfhandle(descriptor))[0] > 0
+        return bool(_winapi.PeekNamedPipe(msvcrt.get_osfhandle(descriptor))[0])
     except OSError:  # a pipe without a writer, or a file
         return True
 

@@ -41,6 +41,8 @@ def handle_termination_signals(handler: Callable[[int], object]) -> None:
             loop.add_signal_handler(number, handler, int(number))
         except NotImplementedError:  # Windows
             signal.signal(number, pass_to_loop)
+            # A wakeup that cannot be sent would print a traceback, although an earlier one wakes the loop.
+            signal.set_wakeup_fd(signal.set_wakeup_fd(-1), warn_on_full_buffer=False)
 
 
 @contextmanager

@@ -62,6 +62,7 @@ def test_the_line_limit_is_inclusive():
         check_line_count("a\nb\nc", 2, NOTE, "a.txt")
 
 
+@pytest.mark.posix
 def test_a_pipe_can_be_read_twice_if_the_file_type_allows_pipes():
     reading, writing = os.pipe()
     os.write(writing, b"text")
