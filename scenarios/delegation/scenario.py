@@ -166,7 +166,7 @@ class HierarchySide(Hierarchy):
         return {}  # the formulas assume tasks of equal size
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.hierarchy_stage(sim, super().stage(sim))
+        return views.hierarchy_stage(sim, len(self.file_tasks) or self.params.count, super().stage(sim))
 
 
 class Delegation(SideBySide):

@@ -45,7 +45,7 @@ def central_stage(sim: Simulation, batch_size: int, chart: StageView) -> StageVi
     return _stage(rows, len(workers), chart)
 
 
-def hierarchy_stage(sim: Simulation, chart: StageView) -> StageView:
+def hierarchy_stage(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
     """Return the tasks of the root and of each team's workers. `chart` is shown when the pane is zoomed."""
     root = root_of(sim)
     members = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Delegator)]
@@ -59,7 +59,7 @@ def hierarchy_stage(sim: Simulation, chart: StageView) -> StageView:
         badge = " ♛" if worker.is_acting_lead else ""
         teams.setdefault(worker.home, []).append(_worker_cell(sim, worker.id, held, assigned.get(worker.id, 0), badge))
     waiting = sum([task.status == "pending" for task in root.tasks.values()]) + (len(root.job.ready) if root.job else 0)
-    total = len(root.job.tasks if root.job else root.values)
+    total = len(root.job.tasks) if root.job else batch_size
     rows = [_progress_row(root.jobs.started, len(root.values), total), _top_row(sim, ROOT, waiting)]
     for lead, cells in teams.items():
         rows += _team_rows(_agent_cell(sim, lead), cells, sim.params.span)

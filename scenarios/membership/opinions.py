@@ -1,4 +1,4 @@
-"""What the views of the running members say about one member, as counts and as text."""
+"""Counts and describes the opinions of the running members about one member."""
 
 from __future__ import annotations
 

@@ -32,4 +32,5 @@ class Table(StagePart, frozen=True):
 
     def filter_rows(self, text: str) -> Filtered[Self]:
         """Keep the rows that have `text` in one of their keys."""
-        return filter_table(self, [" ".join([cell.key for cell in row]) for row in self.rows], ("rows",), text)
+        keys = tuple([" ".join([cell.key for cell in row]) for row in self.rows])
+        return filter_table(self, keys, ("rows",), text)
