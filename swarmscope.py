@@ -172,9 +172,9 @@ if TYPE_CHECKING:
         StateSpan,
         Stay,
         StripReplica,
-        Table,
         TableCell,
         TapeTrade,
+        TextTable,
         Tip,
         Tree,
         TreeNode,
@@ -348,10 +348,10 @@ __all__ = [
     "SwarmParams",
     "SwarmscopeError",
     "SweepRows",
-    "Table",
     "TableCell",
     "TapeTrade",
     "TaskError",
+    "TextTable",
     "Theory",
     "TimeoutDetector",
     "Tip",
@@ -462,7 +462,7 @@ _PUBLIC = {
         "HashRing KeyCopy RingKey RingNode "
         "Partitions PartitionStrip StripReplica "
         "Blackboard BlackboardEntry BookOrder OrderBook TapeTrade "
-        "BarSegment Countdown StackedBar Table TableCell Tree TreeNode Words"
+        "BarSegment Countdown StackedBar TableCell TextTable Tree TreeNode Words"
     ),
     "engine.views.tone": "Health Tone",
     "engine.views.traffic": "spacetime",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.simulation import Simulation
-from engine.views.main_view import StageView, Table, TableCell
+from engine.views.main_view import StageView, TableCell, TextTable
 from engine.views.tone import Tone
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.layout import ROOT
@@ -69,7 +69,7 @@ def hierarchy_stage(sim: Simulation, batch_size: int, chart: StageView) -> Stage
 def _stage(rows: Sequence[Row], workers: int, chart: StageView) -> StageView:
     widths = (NAME_WIDTH, *[WORKER_WIDTH] * (MAX_WORKERS_PER_ROW - 1))
     others = max(0, workers - MAX_WORKERS + MAX_WORKERS_PER_ROW - 1) // MAX_WORKERS_PER_ROW
-    table = Table("", tuple(rows), min_widths=widths, others=others, fills_pane=True)
+    table = TextTable("", tuple(rows), min_widths=widths, others=others, fills_pane=True)
     return StageView(TITLE, (table,), zoomed_parts=chart.parts, zoomed_title=chart.title)
 
 

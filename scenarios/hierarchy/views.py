@@ -10,12 +10,13 @@ from engine.base.duration import SECOND
 from engine.history.describe import plural
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.simulation import Simulation
-from engine.views.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode, StageView
+from engine.views.countdowns import status_texts
+from engine.views.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode, StageView, Wait
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Tone
 from engine.views.traffic import in_flight, spacetime
-from scenarios.common.countdowns import format_time_left, is_silent, time_left
+from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.jobs import value_of
 from scenarios.hierarchy.layout import ROOT, Layout
@@ -64,13 +65,12 @@ def _reassignment(sim: Simulation) -> Iterator[Headline]:
     members = sim.agents if sim.disturbed else ()
     timeouts = [timeout for member in members if isinstance(member, Member) and (timeout := _timeout(sim, member))]
     if timeouts:
-        wait, silent, remedy = min(timeouts)
-        brief = f"{remedy} in {format_time_left(wait)}"
-        yield Headline((f"{silent} is silent: {brief}", brief), "warn", SILENT_RANK)
+        silent, wait = min(timeouts, key=lambda timeout: timeout[1].timer.remaining)
+        yield Headline(status_texts(f"{silent} is silent", wait), "warn", SILENT_RANK)
 
 
-def _timeout(sim: Simulation, member: Member) -> tuple[int, str, str] | None:
-    """Return the µs until `member` or its lead gives up on the other, the silent one's name, and what happens then."""
+def _timeout(sim: Simulation, member: Member) -> tuple[str, Wait] | None:
+    """Return the name of `member` or of its lead if that one is silent, with the other's timeout."""
     lead = sim.agents[member.lead]
     assert isinstance(lead, Delegator)
     share = lead.team.get(member.id)
@@ -88,8 +88,9 @@ def _timeout(sim: Simulation, member: Member) -> tuple[int, str, str] | None:
         remedy = f"{lead.name} reassigns {plural(len(share.tasks), 'task')}"
     else:
         return None
-    wait = time_left(sim, observer, "tick", repeats=sim.params.max_missed - missed, period=sim.params.heartbeat_us)
-    return None if wait is None else (wait, silent, remedy)
+    limit, period = sim.params.max_missed, sim.params.heartbeat_us
+    timer = silence_countdown(sim, observer, "tick", missed=missed, limit=limit, period=period)
+    return None if timer is None else (silent, Wait((f"{remedy} in",), timer))
 
 
 def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]:

@@ -6,9 +6,9 @@ from collections.abc import Hashable
 
 from engine.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import Table, TableCell
+from engine.views.countdowns import format_remaining, timer_countdown
+from engine.views.main_view import TableCell, TextTable
 from engine.views.tone import Tone
-from scenarios.common.countdowns import format_time_left, time_left
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client, Delegation
@@ -24,7 +24,7 @@ MIN_WIDTHS = (0, len("found by A2A"), len(" pay-invoice"), 0, len(" legacy "))
 Status = tuple[str, str, Tone]  # two lines and their tone
 
 
-def routes(sim: Simulation) -> Table:
+def routes(sim: Simulation) -> TextTable:
     """Return two rows for each A2A server: its route with its oldest task, and remarks on both."""
     client = client_of(sim)
     remote = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, RemoteAgent)]
@@ -51,7 +51,7 @@ def routes(sim: Simulation) -> Table:
         skills = _text(f" {','.join(server.skills)}")
         rows.append((TableCell(), _discovery(client, server), skills, TableCell(), TableCell(), _text(remark)))
     others = ROWS_PER_ROUTE * max(0, len(remote) - MAX_ROUTES)
-    return Table("", tuple(rows), ("", "task", " agent", "call", " server", "work"), MIN_WIDTHS, others)
+    return TextTable("", tuple(rows), ("", "task", " agent", "call", " server", "work"), MIN_WIDTHS, others)
 
 
 def _text(text: str, tone: Tone = "dim") -> TableCell:
@@ -81,26 +81,27 @@ def _discovery(client: Client, server: A2aServer) -> TableCell:
 def _status(sim: Simulation, client: Client, server: A2aServer, order: Delegation | None) -> Status:
     """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
     if server.store.active and not sim.lifecycle.is_down(server.id):
-        return _task_status(sim, server)
+        return _task_status(server)
     if order is not None:
-        remark = _attempt(sim, client, ("retry", order.message.message_id), order.attempts)
+        remark = _attempt(client, ("retry", order.message.message_id), order.attempts)
         awaited = "result" if order.task_id else "reply"
         return f"order {order.order.number:,}: no {awaited} yet", remark, "warn" if order.attempts > 1 else "plain"
     return ("down", "", "bad") if sim.lifecycle.is_down(server.id) else ("idle", "", "dim")
 
 
-def _task_status(sim: Simulation, server: A2aServer) -> Status:
+def _task_status(server: A2aServer) -> Status:
     task = next(iter(server.store.active.values()))
     if isinstance(server, RemoteAgent) and server.tool_server is None:
-        return f"order {task.order.number:,}: connecting", _attempt(sim, server, "connect", 0), "warn"
+        return f"order {task.order.number:,}: connecting", _attempt(server, "connect", 0), "warn"
     work = "ACP run" if isinstance(server, Adapter) else TOOLS[task.order.skill]
     more = f" +{len(server.store.active) - 1:,}" if len(server.store.active) > 1 else ""
-    remark = _attempt(sim, server, ("retry", task.id), task.attempts)
+    remark = _attempt(server, ("retry", task.id), task.attempts)
     return f"order {task.order.number:,}: {work}{more}", remark, "warn" if task.attempts > 1 else "plain"
 
 
-def _attempt(sim: Simulation, caller: Agent, timer: Hashable, attempts: int) -> str:
+def _attempt(caller: Agent, timer_name: Hashable, attempts: int) -> str:
     """Give the number of the attempt, unless `attempts` is 0, and the time until the next one."""
-    wait = time_left(sim, caller, timer)
-    facts = [f"attempt {attempts:,}" if attempts else "", "" if wait is None else f"timeout {format_time_left(wait)}"]
-    return ", ".join(filter(None, facts))
+    facts = [f"attempt {attempts:,}"] if attempts else []
+    if (timer := timer_countdown(caller, timer_name)) and timer.remaining:
+        facts.append(f"{format_remaining(timer.remaining)} left")
+    return ", ".join(facts)

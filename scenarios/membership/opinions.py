@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.history.describe import plural
 from engine.simulation import Simulation
+from engine.views.countdowns import format_remaining, timer_countdown
 from engine.views.main_view import MatrixCell
-from scenarios.common.countdowns import format_time_left, time_left
 from scenarios.membership.cluster import Census
 from scenarios.membership.view import View
 
@@ -45,15 +45,16 @@ class Opinions:
         states = [state for state in (SUSPECT, DEAD) if counts[state]] or [DRAINING if counts[DRAINING] else ALIVE]
         verdicts = " and ".join([f"{LEGEND[state].meaning} in {counts[state]:,}" for state in states])
         wait = self._first_timeout() if states == [SUSPECT] and counts[SUSPECT] <= MAX_TIMERS else None
-        return f"{verdicts} of {views}" + ("" if wait is None else f", timeout in {format_time_left(wait)}")
+        return f"{verdicts} of {views}" + (f", timeout in {format_remaining(wait)}" if wait else "")
 
     def _first_timeout(self) -> int | None:
         """Return the µs until the first suspicion expires, or None if every suspecting member is frozen."""
         member = self._member
-        waits = [
-            time_left(self._sim, holder, ("suspicion_expired", member))
+        timers = [
+            timer_countdown(holder, ("suspicion_expired", member))
             for holders in self._group.holders
             if opinion(holders[0].view, member) == SUSPECT
             for holder in holders
+            if self._sim.lifecycle.is_up(holder.id)
         ]
-        return min([wait for wait in waits if wait is not None], default=None)
+        return min([timer.remaining for timer in timers if timer], default=None)

@@ -10,7 +10,7 @@ from engine.agent import Agent
 from engine.declarations import one_of
 from engine.history.describe import plural
 from engine.simulation import Simulation
-from engine.views.main_view import Matrix, MatrixCell, StageView, Table, TableCell, Words
+from engine.views.main_view import Matrix, MatrixCell, StageView, TableCell, TextTable, Words
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Health, Tone
@@ -49,7 +49,7 @@ def stage(sim: Simulation) -> StageView:
     )
 
 
-def _beliefs(sim: Simulation, group: Census) -> Table:
+def _beliefs(sim: Simulation, group: Census) -> TextTable:
     """Return a row for each member: the truth, and the opinions of the running members as a bar and in words."""
     members = [member.id for member in group.members[: MAX_FULL_MATRIX + 1]]
     if len(members) > MAX_FULL_MATRIX:
@@ -68,7 +68,7 @@ def _beliefs(sim: Simulation, group: Census) -> Table:
             )
         )
     headings = "member", "truth", "views of the running members"
-    return Table("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
+    return TextTable("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
 
 
 def _bar(counts: Sequence[int]) -> tuple[tuple[str, Tone], ...]:

@@ -9,12 +9,13 @@ from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration
 from engine.history.describe import plural
 from engine.simulation import Simulation
+from engine.views.countdowns import status_texts
 from engine.views.formatting import format_decimal, format_percent
-from engine.views.main_view import BarRow, Bars, StagePart, StageView, Words
+from engine.views.main_view import BarRow, Bars, StagePart, StageView, Wait, Words
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Tone
-from scenarios.common.countdowns import format_time_left, is_silent, time_left
+from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.scheduling import metrics, theory
 from scenarios.scheduling.fleet import Fleet
 from scenarios.scheduling.gantt import gantt_chart, worker_status
@@ -49,11 +50,12 @@ def _reassignment(sim: Simulation) -> Iterator[Headline]:
     busy = [worker for worker in scheduler.workers.values() if worker.task and worker.state != "dead"]
     silent = [worker for worker in busy if is_silent(sim, worker.id, SCHEDULER)]
     if worker := max(silent, key=lambda worker: worker.missed, default=None):
-        repeats = params.max_missed - worker.missed
-        wait = time_left(sim, scheduler, "check workers", repeats=repeats, period=params.heartbeat_us)
-        if wait is not None:
-            brief = f"{worker.task} is reassigned in {format_time_left(wait)}"
-            yield Headline((f"{sim.names[worker.id]} is silent: {brief}", brief), "warn", SILENT_RANK)
+        limit, period = params.max_missed, params.heartbeat_us
+        if timer := silence_countdown(
+            sim, scheduler, "check workers", missed=worker.missed, limit=limit, period=period
+        ):
+            wait = Wait((f"{worker.task} is reassigned in",), timer)
+            yield Headline(status_texts(f"{sim.names[worker.id]} is silent", wait), "warn", SILENT_RANK)
 
 
 def agent_row(sim: Simulation, agent: Agent, fleet: Fleet) -> AgentRow:

@@ -6,8 +6,10 @@ from collections.abc import Iterator
 
 from engine.history.describe import plural, some
 from engine.simulation import Simulation
+from engine.views.countdowns import status_texts
+from engine.views.main_view import Wait
 from engine.views.panes import Headline
-from scenarios.common.countdowns import format_time_left, time_left
+from scenarios.common.silence import silence_countdown
 from scenarios.streams import cluster
 from scenarios.streams.messages import NO_LEADER
 from scenarios.streams.node import TICK, Node
@@ -44,9 +46,10 @@ def _broker_headlines(sim: Simulation) -> Iterator[Headline]:
     for leader in sorted({state.leader for state in states.values()} - {NO_LEADER}):
         ticks = controller.silent_ticks.get(leader, 0)
         if problem := _silence(sim, leader, ticks):
-            brief, wait = f"leader {sim.names[leader]} {problem}", _session_left(sim, controller, ticks)
-            remedy = f"the controller fences it in {wait}" if wait else "the controller cannot replace it"
-            yield Headline((f"{brief}: {remedy}", brief), "warn", UNAVAILABLE_RANK)
+            wait = _session_timeout(
+                sim, controller, ticks, "the controller fences it in", f"{sim.names[leader]} is fenced in"
+            )
+            yield Headline(status_texts(f"leader {sim.names[leader]} {problem}", wait), "warn", UNAVAILABLE_RANK)
 
 
 def _group_headlines(sim: Simulation) -> Iterator[Headline]:
@@ -58,11 +61,11 @@ def _group_headlines(sim: Simulation) -> Iterator[Headline]:
         full = f"{brief}; waiting for {some(awaited)}" if awaited else brief
         yield Headline((full, brief), "warn", REBALANCE_RANK)
     for consumer, member in group.members.items():
-        problem = _silence(sim, consumer, member.silent_ticks)
-        if problem and (wait := _session_left(sim, coordinator, member.silent_ticks)):
-            name = sim.names[consumer]
-            full = f"{name} {problem}: the coordinator evicts it in {wait}"
-            yield Headline((full, f"{name} is evicted in {wait}"), "warn", REBALANCE_RANK)
+        name, ticks = sim.names[consumer], member.silent_ticks
+        problem = _silence(sim, consumer, ticks)
+        texts = "the coordinator evicts it in", f"{name} is evicted in"
+        if problem and (wait := _session_timeout(sim, coordinator, ticks, *texts)):
+            yield Headline(status_texts(f"{name} {problem}", wait), "warn", REBALANCE_RANK)
     inputs = cluster.config_of(sim).input_partitions
     lag = f"lag {plural(sum([cluster.lag_of(sim, partition) for partition in inputs]), 'record')}"
     sizes = f"{plural(len(inputs), 'partition')}, {plural(len(group.members), 'consumer')} in the group"
@@ -76,8 +79,8 @@ def _silence(sim: Simulation, agent: int, silent_ticks: int) -> str:
     return "has missed heartbeats" if silent_ticks >= LATE_TICKS else ""
 
 
-def _session_left(sim: Simulation, observer: Node, silent_ticks: int) -> str:
-    """Format the time until `observer` ends a session after `silent_ticks`, or return "" if it is not running."""
+def _session_timeout(sim: Simulation, observer: Node, silent_ticks: int, *texts: str) -> Wait | None:
+    """Return the wait until `observer` ends a session after `silent_ticks`, or None if it is not running."""
     config = cluster.config_of(sim)
-    wait = time_left(sim, observer, TICK, repeats=config.session_ticks - silent_ticks, period=config.tick)
-    return "" if wait is None else format_time_left(wait)
+    timer = silence_countdown(sim, observer, TICK, missed=silent_ticks, limit=config.session_ticks, period=config.tick)
+    return None if timer is None else Wait(texts, timer)

@@ -8,12 +8,12 @@ from typing import Any
 from engine.agent import Agent
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise
+from engine.views.countdowns import format_remaining, timer_countdown
 from engine.views.main_view import StageView, Words
 from engine.views.memoize import memoize
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.traffic import spacetime
-from scenarios.common.countdowns import format_time_left, time_left
 from scenarios.voting import tally_views
 from scenarios.voting.choice.profiles import format_ranking
 from scenarios.voting.choice.tally import PollVotes
@@ -57,8 +57,8 @@ def stage(sim: Simulation) -> StageView:
     }
     statuses |= dict.fromkeys(poll.box, tally_views.LOST_DELEGATION)
     title = f"Poll {poll.proposal.poll}: {_poll_status(sim)}"
-    if (wait := time_left(sim, chair_of(sim), "next poll")) is not None:
-        title += f"; next in {format_time_left(wait)}"
+    if (pause := timer_countdown(chair_of(sim), "next poll")) and pause.remaining:
+        title += f"; next in {format_remaining(pause.remaining)}"
     election = tally_views.election_view(title, tally, poll.quorum, statuses, is_final=bool(poll.winner))
     rankings = (tally_views.ranking_bars(tally),) if election.support else ()
     return StageView(
@@ -75,7 +75,7 @@ def _poll_status(sim: Simulation) -> str:
         return f"“{chair.poll.winner}” declared{' after a tie' if current_tally(sim).result.is_tied else ''}"
     if chair.poll.counted:
         return "no decision"
-    return f"{format_time_left(chair.time_left)} left" if chair.time_left >= 0 else "overdue"
+    return f"{format_remaining(chair.time_left)} left" if chair.time_left > 0 else "overdue"
 
 
 def detail(sim: Simulation, key: str) -> Words | None:

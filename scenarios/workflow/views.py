@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.agent import Agent
-from engine.base.duration import NEVER
 from engine.history.describe import plural, some
 from engine.simulation import Simulation
-from engine.views.main_view import StageView, at_least
+from engine.views.countdowns import soonest, status_texts, timer_countdown
+from engine.views.main_view import Countdown, StageView, Wait, at_least
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
 from engine.views.tone import Tone
-from scenarios.common.countdowns import format_time_left, is_silent, time_left
+from scenarios.common.silence import is_silent
 from scenarios.workflow import details
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.graph import state_graph
@@ -65,12 +65,17 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 def _lease_headline(sim: Simulation, worker: int) -> Iterator[Headline]:
     """Yield the time until the orchestrator takes back the task of the silent `worker`."""
     orchestrator = orchestrator_of(sim)
-    task = orchestrator.leases[worker].task
-    if (next_check := time_left(sim, orchestrator, "check workers")) is not None:
-        task_timeout = time_left(sim, orchestrator, ("miss heartbeat", task.token))
-        wait = min(orchestrator.time_until_dead(worker, next_check), NEVER if task_timeout is None else task_timeout)
-        brief = f"{task.state} times out in {format_time_left(wait)}"
-        yield Headline((f"{sim.names[worker]} is silent: {brief}", brief), "warn", OUTAGE_RANK)
+    lease = orchestrator.leases[worker]
+    check = timer_countdown(orchestrator, "check workers")
+    if check is None or not sim.lifecycle.is_up(ORCHESTRATOR):
+        return
+    remaining = orchestrator.time_until_dead(worker, check.remaining)
+    timers = (
+        Countdown(remaining, remaining + orchestrator.ctx.steady - lease.heard_at),
+        timer_countdown(orchestrator, ("miss heartbeat", lease.task.token)),
+    )
+    wait = soonest([Wait((f"{lease.task.state} times out in",), timer) for timer in timers if timer])
+    yield Headline(status_texts(f"{sim.names[worker]} is silent", wait), "warn", OUTAGE_RANK)
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

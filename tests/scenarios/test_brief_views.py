@@ -106,6 +106,7 @@ def check_membership(sim, lines):
 
 def check_interop(sim, lines):
     client = sim.agents[sim.ids["client"]]
+    assert not any("attempt" in line and "…" in line for line in lines)
     pattern = r" .client +(.)+A2A.+?([▶╱]) +(✕?)([\w-]+) +([─━])+(MCP|ACP)[─━]+([▶╱]) +✕?(\w+) +(.*)"
     rows = [match for line in lines if (match := re.match(pattern, line))]
     assert [(row[4], row[6], row[8]) for row in rows] == [

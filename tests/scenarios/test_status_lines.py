@@ -19,7 +19,7 @@ from tests.support.demos import demo
         ("streams", "crash b-1", 0.5, "the controller fences it in", "fenced"),
         ("membership", "crash m3", 6, "m3 is down: suspect in . of 7 views, timeout in", "declared-dead"),
         ("scheduling", "crash w-2", 0.5, "is reassigned in", "worker-dead"),
-        ("workflow", "crash w-*", 0.5, "is silent: .* times out in", "worker-lost"),
+        ("workflow", "crash w-*", 0.5, "is silent · .* times out in", "worker-lost"),
         ("hierarchy", "crash w-2", 0.5, "lead-1 reassigns .* in", "member-lost"),
         ("hierarchy", "crash lead-1", 0.5, "looks for another lead in", "lead-changed"),
     ],
@@ -29,7 +29,8 @@ def test_a_countdown_in_the_status_line_ends_when_the_timeout_expires(name, comm
     sim.run(until=4)
     sim.apply(command)
     sim.run(until=4 + delay)
-    due = sim.seconds + float(re.search(rf"{words} ([\d.]+)s", Framer(sim).headline().texts[0])[1])
+    number, unit = re.search(rf"{words} [━╸─ ]*([\d.]+) (m?s)", Framer(sim).headline().texts[0]).groups()
+    due = sim.seconds + float(number) / (1000 if unit == "ms" else 1)
     sim.run(until=due)
     times = [one.time / SECOND for one in sim.trace.notes if one.kind == note and one.time > 4 * SECOND]
     assert times and times[0] == pytest.approx(due, abs=0.1)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import FactGraph, GraphFact, Table, TableCell, Words
+from engine.views.main_view import FactGraph, GraphFact, TableCell, TextTable, Words
 from engine.views.tone import Tone
 from widgets.kit.glyphs import NO, OMITTED
 from widgets.kit.text import Line, clean, clip, clip_line, line_cells
@@ -24,13 +24,13 @@ def draw(part: FactGraph, width: int, height: int, viewport: Viewport) -> Pictur
     room = height - len(top)
     overruled = [fact for fact in part.facts if fact.status == "overruled"][: min(_MAX_OVERRULED, room // 3)]
     rows = [_inference_row(part, fact, max(_MIN_FACT_WIDTH, width // 2)) for fact in part.facts if fact.is_inferred]
-    inferences = Table(
+    inferences = TextTable(
         "",
         tuple(rows) or ((TableCell((("  none yet", "dim"),)),),),
         ("  inference", "agents", "inferred from"),
         (_MIN_FACT_WIDTH,),
     )
-    losers = Table("", tuple([_overruled_row(part, fact) for fact in overruled]), min_widths=(_MIN_FACT_WIDTH,))
+    losers = TextTable("", tuple([_overruled_row(part, fact) for fact in overruled]), min_widths=(_MIN_FACT_WIDTH,))
     picture = Picture([clip_line(line, width) for line in top], [])
     picture = join_vertically(picture, table.draw(inferences, width, room - len(overruled), viewport))
     return join_vertically(picture, table.draw(losers, width, len(overruled), viewport))._replace(parts=1)

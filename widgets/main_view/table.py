@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import accumulate
 
-from engine.views.main_view import Table, TableCell
+from engine.views.main_view import TableCell, TextTable
 from engine.views.tone import Health
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE, OMITTED
 from widgets.kit.text import Line, cells, clean, clip_line, format_count, line_cells
@@ -17,17 +17,17 @@ _WIDE = 100  # from this width on, the columns are further apart
 _GAP, _WIDE_GAP = 1, 3
 
 
-def natural_height(part: Table) -> int:
+def natural_height(part: TextTable) -> int:
     """Return the height at which every row has a line."""
     return bool(part.title) + bool(part.headings) + len(part.rows) + bool(part.others)
 
 
-def owner_of(part: Table, key: str) -> int | None:
+def owner_of(part: TextTable, key: str) -> int | None:
     """Return the id of the agent in the cell `key`, or None."""
     return next((cell.agent for row in part.rows for cell in row if key and cell.key == key), None)
 
 
-def draw(part: Table, width: int, height: int, viewport: Viewport) -> Picture:
+def draw(part: TextTable, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the rows that fit, and count the others."""
     lines: list[Line] = [[(clean(part.title), "title!")]] if part.title else []
     headings = [tuple([TableCell(((heading, "dim"),)) for heading in part.headings])] if part.headings else []
@@ -52,7 +52,7 @@ def draw(part: Table, width: int, height: int, viewport: Viewport) -> Picture:
     return Picture([clip_line(line, width) for line in lines[:height]], items)
 
 
-def _visible_rows(part: Table, room: int, selected: str) -> Sequence[tuple[TableCell, ...]]:
+def _visible_rows(part: TextTable, room: int, selected: str) -> Sequence[tuple[TableCell, ...]]:
     """Return the rows for `room` lines, one of which may have to count the others."""
     if len(part.rows) + bool(part.others) <= room:
         return part.rows
@@ -81,7 +81,7 @@ def _column_starts(rows: Sequence[Sequence[Line]], min_widths: Sequence[int], ga
 
 
 RENDERER = Renderer(
-    Table,
+    TextTable,
     draw,
     Width(MIN_WIDTH),
     height=Height(preferred=natural_height),

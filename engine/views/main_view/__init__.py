@@ -42,7 +42,7 @@ from engine.views.main_view.resources import (
     WaitGraph,
     WaitNode,
 )
-from engine.views.main_view.table import Table, TableCell
+from engine.views.main_view.table import TableCell, TextTable
 from engine.views.main_view.tasks import BidStatus, Board, BoardBid, BoardTask, Pool, PoolWorker
 from engine.views.main_view.timers import Countdown, Wait
 from engine.views.main_view.tree import Tree, TreeNode, walk
@@ -137,9 +137,9 @@ __all__ = [
     "StateSpan",
     "Stay",
     "StripReplica",
-    "Table",
     "TableCell",
     "TapeTrade",
+    "TextTable",
     "TimeLane",
     "TimeMark",
     "Tip",

@@ -20,7 +20,7 @@ class TableCell(Struct, frozen=True):
     health: Health = Health.UP
 
 
-class Table(StagePart, frozen=True):
+class TextTable(StagePart, frozen=True):
     """Rows of cells in left-aligned columns. The last cell of a row extends to the right edge."""
 
     title: str  # may be empty

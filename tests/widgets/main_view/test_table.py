@@ -1,6 +1,6 @@
 """Tables of short texts."""
 
-from engine.views.main_view import Table, TableCell
+from engine.views.main_view import TableCell, TextTable
 from engine.views.tone import Health
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
@@ -13,12 +13,12 @@ def text(words):
 
 
 def agents(count):
-    return Table("", tuple((TableCell(key=f"a{index}", agent=index), text("漢字 up")) for index in range(count)))
+    return TextTable("", tuple((TableCell(key=f"a{index}", agent=index), text("漢字 up")) for index in range(count)))
 
 
 def test_columns_line_up_and_the_last_cell_of_a_row_does_not_widen_its_column():
     rows = ((TableCell(key="a1", agent=1, health=Health.CRASHED), text("down")), (text("a remark of some length"),))
-    table = Table("Group", rows, ("name", "state"))
+    table = TextTable("Group", rows, ("name", "state"))
     picture = draw(table, 40, 9, Viewport())
     assert text_lines(picture) == ["Group", "name state", "✕a1  down", "a remark of some length"]
     assert [(item.y, item.x, item.width, item.key) for item in picture.items] == [(2, 1, 2, "a1")]

@@ -1,0 +1,29 @@
+"""Finds silent agents and counts down their heartbeat timeouts, for status lines that explain a wait."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+
+from engine.agent import Agent
+from engine.simulation import Simulation
+from engine.views.countdowns import timer_countdown
+from engine.views.main_view import Countdown
+
+
+def is_silent(sim: Simulation, agent: int, observer: int) -> bool:
+    """Return whether `observer` can get no message from `agent`, because of a crash, a freeze or a partition."""
+    return not sim.lifecycle.is_up(agent) or sim.network.blocks(agent, observer)
+
+
+def silence_countdown(
+    sim: Simulation, observer: Agent, timer: Hashable, *, missed: int, limit: int, period: int
+) -> Countdown | None:
+    """Return the countdown until `observer` has counted more than `limit` silent intervals, or None if it has stopped.
+
+    Its `timer` fires every `period` µs, and it has counted `missed` intervals so far.
+    """
+    tick = timer_countdown(observer, timer) if sim.lifecycle.is_up(observer.id) else None
+    if tick is None:
+        return None
+    interval = period * observer.ctx.slowness // 1000
+    return Countdown(tick.remaining + max(0, limit - missed) * interval, (limit + 1) * interval)
