@@ -259,7 +259,8 @@ def counter(of: type[Note] | str, help: str, *, unit: str = "", theory: str = ""
     spec = MetricSpec("", help, unit, theory, counts="" if isinstance(of, str) else name, cumulative=True)
     method = _attach_spec(lambda _: spec)(lambda self, sim: sim.meters.value(name))
     if _is_subclass(of, Message):
-        _warn(f"is always 0, because {name} is a message and not a note; count it in a @sees method")(method)
+        mistake = Mistake(f"is always 0, because {name} is a message and not a note; count it in a @sees method")
+        _attach_spec(lambda _: mistake)(method)
     return method
 
 
@@ -317,7 +318,9 @@ def sometimes(*notes: NoteKind) -> Callable[[M], M]:
 
     Without `notes`, it is called after every event.
     """
-    return _without_parentheses(notes, "@sometimes(SomeNote)") or _invariant_decorator("sometimes", notes)
+    if _bare_method(notes):
+        return _never_called(notes[0], "@sometimes(SomeNote)")
+    return _invariant_decorator("sometimes", notes)
 
 
 def _invariant_decorator(
@@ -346,8 +349,8 @@ def hears(*notes: NoteKind) -> Callable[[M], M]:
 
     The engine's own notes are given by name, such as "crash".
     """
-    if bare := _without_parentheses(notes, "@hears(SomeNote)"):
-        return bare
+    if _bare_method(notes):
+        return _never_called(notes[0], "@hears(SomeNote)")
     on = _join_note_kinds(notes)
     decorator = _attach_spec(lambda method: ObserverSpec(method.__name__, on))
     if not notes or any(_is_subclass(one, Message) for one in notes):
@@ -361,8 +364,8 @@ def sees(*messages: type) -> Callable[[M], M]:
     It sees each message before any misbehaviour or network fault, and does not see the copies that the engine makes to
     retry, flood or publish it.
     """
-    if bare := _without_parentheses(messages, "@sees(SomeMessage)"):
-        return bare
+    if _bare_method(messages):
+        return _never_called(messages[0], "@sees(SomeMessage)")
     decorator = _attach_spec(lambda method: ObserverSpec(method.__name__, sent=messages))
     if not messages or any(not isinstance(one, type) or issubclass(one, Note) for one in cast("Any", messages)):
         return _warn("misses calls, because @sees must name message classes; to observe a note, use @hears", decorator)
@@ -402,7 +405,9 @@ def command(example: str, **args: ArgSpec) -> Callable[[M], M]:
         ]
         return CommandSpec(_name_of_method(method), tuple(specs), help_of(method), example)
 
-    return _without_parentheses([example], '@command("an example of the command")') or _attach_spec(spec)
+    if _bare_method([example]):
+        return _never_called(example, '@command("an example of the command")')
+    return _attach_spec(spec)
 
 
 def _attach_spec(spec: Callable[[Callable[..., Any]], Struct]) -> Callable[[M], M]:
@@ -447,13 +452,13 @@ def _bare_method(arguments: Sequence[Any]) -> Any:
     return arguments[0] if len(arguments) == 1 and function_of(arguments[0]) else None
 
 
-def _without_parentheses(arguments: Sequence[Any], usage: str) -> Any:
-    """Return the method, with a warning, if a decorator that needs arguments lacks its parentheses; otherwise None."""
-    method = _bare_method(arguments)
-    return method and _warn(f"is never called, because its decorator needs arguments; write {usage}")(method)
+def _never_called(method: Any, usage: str) -> Callable[[M], M]:
+    """Attach a warning to `method`, whose decorator lacks its arguments, and return it in place of the decorator."""
+    mistake = Mistake(f"is never called, because its decorator needs arguments; write {usage}")
+    return cast("Callable[[M], M]", _attach_spec(lambda _: mistake)(method))
 
 
-def _warn(text: str, decorator: Callable[[M], M] = lambda method: method) -> Callable[[M], M]:
+def _warn(text: str, decorator: Callable[[M], M]) -> Callable[[M], M]:
     """Return a decorator that applies `decorator`, and attaches a `Mistake` with `text`."""
     return lambda method: _attach_spec(lambda _: Mistake(text))(decorator(method))
 
@@ -486,8 +491,7 @@ def declared_specs(methods: Mapping[str, Any], kind: type[S]) -> Iterator[S]:
 
 def specs_of(method: object) -> Sequence[Struct]:
     """Return what the decorators of `method` declare. It may be a static or a class method."""
-    specs: Sequence[Struct] = getattr(method, _DECLARED, None) or getattr(function_of(method), _DECLARED, ())
-    return specs
+    return getattr(method, _DECLARED, ()) or getattr(function_of(method), _DECLARED, ())
 
 
 def is_declared(method: object) -> TypeGuard[Callable[..., Any]]:

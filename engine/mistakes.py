@@ -8,11 +8,11 @@ from __future__ import annotations
 import builtins
 import inspect
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from difflib import get_close_matches
 from functools import lru_cache
 from types import CodeType
-from typing import Any
+from typing import TYPE_CHECKING, Any, cast
 
 from engine.agent import HANDLERS, Agent, dispatch_timer, handler_of, waiting_handler_error
 from engine.base.errors import ScenarioError
@@ -39,8 +39,10 @@ from engine.overrides import (
     reads_attribute,
     user_functions,
 )
-from engine.scenario import Scenario
 from engine.shared_names import SharedName, base_members, own_definition, shared_name_warnings
+
+if TYPE_CHECKING:
+    from engine.scenario import Scenario
 
 _RUN_HOOKS = ("begin", "create", "measure", "next_name", "population")
 """The original methods of `Scenario` that decide a run's result. The others only affect the screen."""
@@ -113,7 +115,7 @@ def declaration_warnings(kind: type[Scenario], agents: Iterable[type[Agent]] = (
     used = [kind, kind.Params, *(role.kind for role in kind.roles), *agents, *map(type, kind.misbehaviours)]
     classes = [one for one in dict.fromkeys(used) if not is_built_in(one.__module__)]
     shared = [warning for one in classes for warning in shared_name_warnings(one)]
-    return [*shared, *_unused_definitions(kind, tuple(classes))] if classes else []
+    return [*shared, *_unused_definitions(cast("Hashable", kind), tuple(classes))] if classes else []
 
 
 @lru_cache(maxsize=64)
@@ -122,7 +124,7 @@ def _unused_definitions(kind: type[Scenario], classes: tuple[type, ...]) -> tupl
     warnings += _declared_method_warnings(kind)
     warnings += _lost_decorators(kind)
     warnings += _unknown_invariants(kind)
-    in_file = [one for one in _file_classes(kind) if base_members(one) and not issubclass(one, Scenario)]
+    in_file = [one for one in _file_classes(kind) if base_members(one) and not _is_scenario(one)]
     for one in dict.fromkeys((*classes, *in_file)):
         misspelt = dict(_misspelt_members(one))
         warnings += [f"{one.__name__}.{name} has no effect; did you mean {meant}?" for name, meant in misspelt.items()]
@@ -156,7 +158,8 @@ def _specs_for(kind: type[Scenario], name: str, method: object) -> list[Any]:
     specs: list[Any] = [spec for spec in kind.invariants if spec.method == name]
     specs += [spec for spec in kind.observers if spec.name == name]
     if is_declared(method):
-        specs += [spec for spec in (*kind.metrics, *kind.live_metrics) if spec.name == name]
+        specs += [spec for spec in kind.metrics if spec.name == name]
+        specs += [spec for spec in kind.live_metrics if spec.name == name]
         specs += [spec for spec in kind.commands if spec.name.replace("-", "_") == name.removesuffix("_")]
     return specs
 
@@ -177,7 +180,7 @@ def _arguments(spec: InvariantSpec | ObserverSpec | MetricSpec | LiveMetricSpec 
 
 def _lost_decorators(kind: type[Scenario]) -> Iterator[str]:
     """Yield a warning for each decorated function in the file of `kind` that is not a method of any scenario."""
-    scenarios = [kind, *(one for one in _file_classes(kind) if issubclass(one, Scenario))]
+    scenarios = [kind, *(one for one in _file_classes(kind) if _is_scenario(one))]
     methods = [
         own_definition(one) for scenario in scenarios for base in scenario.__mro__ for one in vars(base).values()
     ]
@@ -269,6 +272,10 @@ def _words(codes: Iterable[CodeType]) -> set[str]:
     return {item.replace("_", " ") for item in items if isinstance(item, str)}
 
 
+def _is_scenario(kind: type) -> bool:
+    return "invariants" in base_members(kind)  # importing Scenario here would make an import cycle
+
+
 def _is_shared(kind: type, name: str) -> bool:
     return isinstance(inspect.getattr_static(kind, name), SharedName)
 
@@ -284,7 +291,7 @@ def _file_classes(kind: type) -> list[type]:
     return [one for one in classes if one.__module__ == kind.__module__]
 
 
-def _subclasses(base: type) -> Iterator[type]:
+def _subclasses(base: type[Any]) -> Iterator[type]:
     for one in base.__subclasses__():
         yield one
         yield from _subclasses(one)

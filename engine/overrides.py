@@ -36,7 +36,7 @@ _ACCEPTED: dict[str, type | tuple[type, ...]] = {
 """The types that work where an annotation has each of these names."""
 
 
-class Member(Struct, frozen=True):
+class BaseMember(Struct, frozen=True):
     """An attribute, property or method of the base class `owner`. `annotation` is the type of its value or result."""
 
     owner: type
@@ -99,7 +99,7 @@ class Member(Struct, frozen=True):
         return ""
 
 
-def members_of(owner: type) -> Iterator[Member]:
+def members_of(owner: type) -> Iterator[BaseMember]:
     """Yield the members that the class `owner` itself defines, except special ones such as `__init__`."""
     annotations = inspect.get_annotations(owner)
     for name, default in vars(owner).items():
@@ -108,7 +108,7 @@ def members_of(owner: type) -> Iterator[Member]:
             annotation = function.__annotations__.get("return") if function else annotations.get(name)
             if annotation and annotation.startswith("ClassVar["):
                 annotation = annotation.removeprefix("ClassVar[").removesuffix("]")
-            yield Member(owner, name, annotation or "Any")
+            yield BaseMember(owner, name, annotation or "Any")
 
 
 def function_of(definition: object) -> Callable[..., Any] | None:

@@ -127,9 +127,11 @@ class Scenario(compat.DeprecatedScenario):
         share_meaningless_declarations(cls)
         compat.warn_of_renamed_methods(cls)
 
-    def __setattr__(self, name: str, value: Any) -> None:
-        share_instance_attribute(self, Scenario, name, value)
-        super().__setattr__(name, value)
+    if not TYPE_CHECKING:  # a type checker that saw this method would accept an assignment to any name
+
+        def __setattr__(self, name: str, value: Any) -> None:
+            share_instance_attribute(self, Scenario, name, value)
+            super().__setattr__(name, value)
 
     @staticmethod
     def has_enough_agents(params: Any) -> bool:

@@ -17,7 +17,7 @@ from functools import lru_cache, wraps
 from types import MemberDescriptorType
 from typing import Any
 
-from engine.overrides import Member, is_built_in, is_computed, is_used_by_class, members_of
+from engine.overrides import BaseMember, is_built_in, is_computed, is_used_by_class, members_of
 
 ORIGINAL_MEMBERS = {
     "engine.agent.Agent": (
@@ -81,7 +81,7 @@ class SharedName:
 class _PossibleOverride(SharedName):
     """A property, a field or a method that is an override whenever its value or result has the member's type."""
 
-    def __init__(self, member: Member, own: Any, inherited: Any) -> None:
+    def __init__(self, member: BaseMember, own: Any, inherited: Any) -> None:
         super().__init__(member.name, own, inherited)
         self.member = member
 
@@ -174,14 +174,14 @@ def _shared_names(kind: type, aliases: Mapping[str, str], is_own: Callable[[obje
             yield _PossibleOverride(field, field.default, field.default)
 
 
-def _is_ambiguous(member: Member, definition: object, kind: type) -> bool:
+def _is_ambiguous(member: BaseMember, definition: object, kind: type) -> bool:
     """Return whether only the value or the result of `definition` can tell if it overrides `member`."""
     if member.is_method:
         return member.annotation != "None" and is_used_by_class(member.name, kind)
     return is_computed(definition)
 
 
-def _inherited(kind: type, member: Member, aliases: Mapping[str, str], is_own: Callable[[object], bool]) -> Any:
+def _inherited(kind: type, member: BaseMember, aliases: Mapping[str, str], is_own: Callable[[object], bool]) -> Any:
     """Return the nearest definition of `member` in the MRO of `kind`, under any of its names, that is an override."""
     names = [member.name, *(old for old, new in aliases.items() if new == member.name)]
     for base in kind.__mro__:
@@ -195,13 +195,13 @@ def _inherited(kind: type, member: Member, aliases: Mapping[str, str], is_own: C
     return member.default
 
 
-def base_members(kind: type) -> dict[str, Member]:
+def base_members(kind: type) -> dict[str, BaseMember]:
     """Return the members that the class `kind` inherits from the base classes in `ORIGINAL_MEMBERS`, by name."""
     return {name: member for base in reversed(kind.__mro__) for name, member in _members(base).items()}
 
 
 @lru_cache(maxsize=256)
-def _members(base: type) -> dict[str, Member]:
+def _members(base: type) -> dict[str, BaseMember]:
     """Return the members of `base` by name, if it is one of the base classes in `ORIGINAL_MEMBERS`."""
     return {member.name: member for member in members_of(base)} if _key(base) in ORIGINAL_MEMBERS else {}
 
@@ -215,7 +215,7 @@ def original_members(base: type) -> frozenset[str]:
     return frozenset(ORIGINAL_MEMBERS[_key(base)].split())
 
 
-def _is_later(member: Member) -> bool:
+def _is_later(member: BaseMember) -> bool:
     return member.name not in original_members(member.owner)
 
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set, Sized
 from enum import Enum
 from functools import lru_cache
-from inspect import getattr_static, isfunction
+from inspect import isfunction
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Any
 
@@ -210,11 +210,15 @@ class Formatters(dict[int, ValueFormatter]):
         return formatter
 
 
-@lru_cache(maxsize=1024)
 def has_display_text(kind: type) -> bool:
     """Return whether the class `kind` has a method `display_text(formatter)`, and not another member of that name."""
-    method = getattr_static(kind, "display_text", None)
-    return isfunction(method) and can_take(method, 1)
+    method = getattr(kind, "display_text", None)
+    return isfunction(method) and _takes_formatter(method)
+
+
+@lru_cache(maxsize=256)
+def _takes_formatter(method: object) -> bool:
+    return can_take(method, 1)
 
 
 @lru_cache(maxsize=256)

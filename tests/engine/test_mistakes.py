@@ -36,15 +36,15 @@ class Replica(Agent):
         self.ctx.note(Stored(write.value))
     {agent}
 
-class Liar(Misbehaviour):
-    "lies"
+class Silent(Misbehaviour):
+    "sends nothing"
     {misbehaviour}
 
 class Copy(Scenario):
     "Copies a value."
     name, title = "copy", "Copy"
     roles = (Role("source", Source, 1), Role("r{{}}", Replica, 2))
-    misbehaviours = (Liar(),)
+    misbehaviours = (Silent(),)
     {scenario}
 """
 
@@ -130,8 +130,8 @@ def test_a_metric_or_a_list_works(write, lines, metrics):
         ("@command('go 1', n=int) / def go(self, sim, n): pass", "must declare n as in arg("),
         ("invariants = (linearizable,)", "invariants lists linearizable itself; write linearizable()"),
         ("invariants = linearizable", "invariants lists linearizable itself"),
-        ("misbehaviours = (Liar,)", "misbehaviours lists Liar itself; write Liar()"),
-        ("misbehaviours = Liar", "it must be a tuple"),
+        ("misbehaviours = (Silent,)", "misbehaviours lists Silent itself; write Silent()"),
+        ("misbehaviours = Silent", "it must be a tuple"),
         ("roles = (Source, Replica)", "ignores Copy.roles: it must be tuple[Role, ...]"),
         ("title = counter(Stored, 'writes')", "Copy.title cannot be declared, because Scenario uses this name"),
         ("name = counter(Stored, 'writes')", "Scenario uses this name"),

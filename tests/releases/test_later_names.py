@@ -87,7 +87,7 @@ def build(base=None, namespace=None, fields=()):
 
 
 def outcome(kind):
-    """What a run with faults, a checkpoint and a frame of every pane gives."""
+    """Run `kind` with faults and a checkpoint, draw every pane, and return the results."""
     sim = simulate(kind, seed=1, script=SCRIPT, until=0.1)
     sim.restore(sim.checkpoint())
     sim.finish()

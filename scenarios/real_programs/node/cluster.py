@@ -51,7 +51,7 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging):
         workload = workload_of(self.params)
         self.invariants = (workload_invariant(workload), *type(self).invariants)  # type: ignore[misc]
         if not isinstance(workload, GrowOnlySet):
-            self.metrics = tuple([spec for spec in self.metrics if not spec.name.startswith("stable_")])  # type: ignore[misc]
+            self.metrics = tuple([spec for spec in self.metrics if not spec.name.startswith("stable_")])
 
     def population(self) -> Sequence[tuple[str, str]]:
         roles = {"node": self.params.node_names, "client": self.params.client_names, "service": SERVICES}
