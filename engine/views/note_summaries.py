@@ -30,7 +30,7 @@ def shown_fields(note: Note, formatter: ValueFormatter) -> list[Field]:
     display = note_display_of(type(note))
     declared = {field.path or field.label: field for field in display.fields}
     fields = [
-        declared.pop(name, None) or Field(name, "", format=formatter.format_in(note, name))
+        declared.pop(name) if name in declared else Field(name, "", format=formatter.format_in(note, name))
         for name in note.__struct_fields__
         if name not in display.hidden
     ]
