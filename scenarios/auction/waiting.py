@@ -11,6 +11,7 @@ from engine.views.main_view import Wait
 from scenarios.auction import cluster
 from scenarios.auction.failover import WATCH_TIMER
 from scenarios.auction.manager import Manager
+from scenarios.common.silence import can_exchange, is_silent
 
 LATE_LEASE_SHARE = 0.5  # progress reports renew a lease well before only this much of it is left
 
@@ -31,11 +32,7 @@ def working_leader(sim: Simulation, managers: list[Manager]) -> Manager | None:
 
 def has_majority(sim: Simulation, manager: Manager) -> bool:
     """Return whether `manager` can exchange messages with another voter, whose vote makes a majority."""
-    blocks = sim.network.blocks
-    return any(
-        sim.lifecycle.is_up(voter) and not blocks(manager.id, voter) and not blocks(voter, manager.id)
-        for voter in manager.voters
-    )
+    return any(can_exchange(sim, manager.id, voter) for voter in manager.voters)
 
 
 def waits(sim: Simulation) -> tuple[Wait, ...]:
@@ -78,8 +75,8 @@ def _late_lease_waits(sim: Simulation, leader: Manager) -> Iterator[Wait]:
     """Yield the leases whose holder is unreachable or has stopped reporting."""
     length = leader.leases.length
     for task, lease in leader.leases.held.items():
-        is_reachable = sim.lifecycle.is_up(lease.holder) and not sim.network.blocks(lease.holder, leader.id)
-        if not is_reachable or lease.expires - leader.ctx.steady < LATE_LEASE_SHARE * length:
+        is_late = lease.expires - leader.ctx.steady < LATE_LEASE_SHARE * length
+        if is_late or is_silent(sim, lease.holder, leader.id):
             brief = f"lease on {task} expires in"
             holder = sim.name_of(lease.holder)
             cause = f"{holder} is overdue" if leader.tasks[task].overdue else f"no report from {holder}"

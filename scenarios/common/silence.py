@@ -27,3 +27,8 @@ def silence_countdown(
         return None
     interval = period * observer.ctx.slowness // 1000
     return Countdown(tick.remaining + max(0, limit - missed) * interval, (limit + 1) * interval)
+
+
+def can_exchange(sim: Simulation, agent: int, other: int) -> bool:
+    """Return whether both agents are running, and no partition blocks either direction between them."""
+    return not is_silent(sim, agent, other) and not is_silent(sim, other, agent)

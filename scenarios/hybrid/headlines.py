@@ -8,6 +8,7 @@ from engine.simulation import Simulation
 from engine.views.countdowns import soonest, status_texts, timer_countdown
 from engine.views.headline import BROKEN
 from engine.views.panes import Headline
+from scenarios.common.silence import is_silent
 from scenarios.hybrid.cluster import canonical_node, conflicting_checkpoints, proven_offences, slashable_share
 from scenarios.hybrid.committee import CommitteeNode
 from scenarios.pbft.waiting import late_after, view_change_timer_name, view_change_wait
@@ -47,7 +48,7 @@ def _view_change_headline(sim: Simulation, node: CommitteeNode) -> Iterator[Head
                 continue
             primary = holders[replica.primary_of(replica.view)]
             wait = view_change_wait(member.name, replica, timer)
-            if not sim.lifecycle.is_up(primary) or sim.network.blocks(primary, member.id):
+            if is_silent(sim, primary, member.id):
                 causes[wait] = f"its primary {sim.names[primary]} is unreachable"
             elif timer.duration - timer.remaining > late_after(member.group):
                 causes[wait] = "a request is late"

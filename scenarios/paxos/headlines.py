@@ -10,6 +10,7 @@ from engine.simulation import Simulation
 from engine.views.countdowns import soonest, status_texts, timer_countdown
 from engine.views.main_view import Wait
 from engine.views.panes import Headline
+from scenarios.common.silence import can_exchange
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.multi import MultiProposer
@@ -37,13 +38,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield from _lost_leader_headline(sim, stranded)
 
 
-def _can_reach(sim: Simulation, proposer: Proposer, other: int) -> bool:
-    blocks = sim.network.blocks
-    return sim.lifecycle.is_up(other) and not blocks(proposer.id, other) and not blocks(other, proposer.id)
-
-
 def _reached_acceptors(sim: Simulation, proposer: Proposer) -> int:
-    return sum([_can_reach(sim, proposer, acceptor.id) for acceptor in sim.alive(Acceptor)])
+    return sum([can_exchange(sim, proposer.id, acceptor.id) for acceptor in sim.alive(Acceptor)])
 
 
 def _reaches_quorum(sim: Simulation, proposer: Proposer) -> bool:
@@ -53,7 +49,7 @@ def _reaches_quorum(sim: Simulation, proposer: Proposer) -> bool:
 
 
 def _has_lost_leader(sim: Simulation, proposer: MultiProposer) -> bool:
-    return proposer.phase == IDLE and proposer.leader != proposer.id and not _can_reach(sim, proposer, proposer.leader)
+    return proposer.phase == IDLE and not can_exchange(sim, proposer.id, proposer.leader)
 
 
 def _lost_leader_headline(sim: Simulation, stranded: Sequence[MultiProposer]) -> Iterator[Headline]:

@@ -8,6 +8,7 @@ from engine.base.duration import SECOND
 from engine.simulation import Simulation
 from engine.views.countdowns import soonest, timer_countdown
 from engine.views.main_view import Countdown, Wait
+from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster
 from scenarios.pbft.client import Client
 from scenarios.pbft.params import PbftParams
@@ -36,8 +37,7 @@ def late_clients(sim: Simulation) -> list[Client]:
     for client in cluster.clients(sim):
         if client.pending is not None and sim.lifecycle.is_up(client.id):
             primary = client.view % params.replicas
-            is_cut_off = not sim.lifecycle.is_up(primary) or sim.network.blocks(client.id, primary)
-            if is_cut_off or sim.now - client.sent_at > limit:
+            if not can_exchange(sim, client.id, primary) or sim.now - client.sent_at > limit:
                 late.append(client)
     return late
 

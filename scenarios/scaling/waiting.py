@@ -8,6 +8,7 @@ from engine.base.duration import ceil_div
 from engine.simulation import Simulation
 from engine.views.countdowns import deadline_countdown, soonest, timer_countdown
 from engine.views.main_view import Countdown, Wait
+from scenarios.common.silence import is_silent
 from scenarios.scaling import cluster
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.records import WorkerRecord
@@ -35,8 +36,8 @@ def lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait 
         return None
     found = []
     lease = manager.leases.held.get(record.id)
-    is_silent = not sim.lifecycle.is_up(record.id) or sim.network.blocks(record.id, manager.id)
-    if lease is not None and record.state != "leaving" and (is_silent or record.state == "suspected"):
+    is_unheard = record.state == "suspected" or is_silent(sim, record.id, manager.id)
+    if lease is not None and record.state != "leaving" and is_unheard:
         timer = deadline_countdown(manager, lease.expires - manager.leases.length, lease.expires)
         brief = f"{record.name}'s lease expires in"
         found.append(Wait((f"no heartbeat: {brief}", brief), _until_noticed(manager, CHECK_TIMER, timer)))

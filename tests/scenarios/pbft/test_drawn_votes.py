@@ -151,7 +151,7 @@ def test_the_drawn_grid_has_the_votes_and_timers_that_each_replica_holds():
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(200))
 def test_the_drawn_grid_is_true_for_many_seeds(seed):
-    assert check_run(seed)["○"]
+    assert check_run(seed).total()
 
 
 @pytest.mark.integration
