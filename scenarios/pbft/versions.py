@@ -13,7 +13,8 @@ from typing import Any
 
 from engine.protocols.replicated import Request, digest_of
 from engine.simulation import Simulation
-from engine.views.main_view import FALSE_MESSAGE, SpaceTime
+from engine.views.main_view import FALSE_MESSAGE
+from engine.views.passages import Passage
 from engine.views.replicated import execution_at
 from engine.views.traffic import message_of
 from scenarios.pbft import cluster
@@ -24,11 +25,11 @@ SEQ_MESSAGES = (PrePrepare, Prepare, Commit)
 
 
 class Versions:
-    """The versions in one state of a run. `diagram` adds the proposals that no replica has logged yet."""
+    """The versions in one state of a run. The recent `passages` add proposals that no replica has logged yet."""
 
-    def __init__(self, sim: Simulation, diagram: SpaceTime) -> None:
+    def __init__(self, sim: Simulation, passages: Sequence[Passage]) -> None:
         self._replicas = cluster.replicas(sim)
-        self._messages = sorted([(one.number, message_of(sim, one)) for one in diagram.passages], key=itemgetter(0))
+        self._messages = sorted([(one.number, message_of(sim, one)) for one in passages], key=itemgetter(0))
         self._by_seq: dict[int, list[PrePrepare | Prepare | Commit]] = {}
         for _, message in self._messages:
             if isinstance(message, SEQ_MESSAGES):

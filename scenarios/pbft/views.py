@@ -135,7 +135,8 @@ def sequence_diagram(sim: Simulation) -> SpaceTime:
 @memoize()
 def versions(sim: Simulation) -> Versions:
     """Return the versions of each sequence number, whose letters all parts of the main view share."""
-    return Versions(sim, _untagged_diagram(sim))
+    can_conflict = sim.disturbed or cluster.current_view(sim)  # one correct primary proposes one version
+    return Versions(sim, _untagged_diagram(sim).passages if can_conflict else ())
 
 
 @memoize()

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import NamedTuple
 
+from msgspec.structs import replace
 from rich.cells import set_cell_size
 
 from engine.views.main_view import PhaseCell, PhaseGrid, PhaseRow
@@ -116,8 +117,9 @@ def draw(grid: PhaseGrid, width: int, height: int, viewport: Viewport = DEFAULT_
     plan = _plan_grid(grid, width, height)
     header = plan.header
     lines = _banner_lines(grid, width) if header.banner else []
-    lines += [_title(grid, plan.detail, 0 if header.legend else width)] if header.title else []
-    lines += [append_fitting([], _legend(grid, plan.detail), width)] if header.legend else []
+    visible = _visible_part(grid, plan)
+    lines += [_title(visible, plan.detail, 0 if header.legend else width)] if header.title else []
+    lines += [append_fitting([], _legend(visible, plan.detail), width)] if header.legend else []
     lines += [_request_headings(grid, plan)] if header.requests else []
     lines += [_phase_headings(grid, plan)] if header.phases else []
     is_spaced = not plan.hidden and height >= _MAX_HEADER_ROWS + 2 * len(plan.rows) - 1
@@ -128,6 +130,13 @@ def draw(grid: PhaseGrid, width: int, height: int, viewport: Viewport = DEFAULT_
     if plan.hidden:
         lines += _hidden_summary(grid, plan, width)
     return Picture([clip_line(line, width) for line in lines[:height]], _hotspots(grid, plan, width, bottom))
+
+
+def _visible_part(grid: PhaseGrid, plan: _Plan) -> PhaseGrid:
+    """Return the grid without the cells that are not drawn, which the legend need not explain."""
+    requests = slice(plan.first_request, plan.first_request + plan.request_count)
+    rows = [grid.rows[index] for index in plan.rows]
+    return replace(grid, rows=tuple([replace(row, cells=row.cells[requests]) for row in rows]))
 
 
 def _separators_only(line: Line) -> Line:
