@@ -6,11 +6,10 @@ from collections.abc import Hashable, Iterable
 from math import ceil
 
 from engine.agent import Agent
-from engine.base.duration import MILLISECOND, SECOND
 from engine.runtime.events import SENT, TIME
+from engine.views.countdown_text import ELAPSED, format_remaining, remaining_bar
 from engine.views.main_view import Countdown, Wait
 
-REMAINING, HALF_CELL, ELAPSED = "━", "╸", "─"
 _STATUS_BAR_WIDTH = 8
 _PARTS_PER_MILLION = 1_000_000
 
@@ -57,23 +56,6 @@ def _clock_rate(agent: Agent) -> float:
 def soonest(waits: Iterable[Wait]) -> Wait | None:
     """Return the wait that ends first, or None if there is none."""
     return min(waits, key=lambda wait: wait.timer.remaining, default=None)
-
-
-def remaining_bar(remaining: int, full: int, width: int) -> str:
-    """Return the bar for `remaining` µs, on a scale at which `full` µs take `width` cells."""
-    whole_cells, half_cells = divmod(ceil(2 * width * max(0, remaining) / max(1, full, remaining)), 2)
-    return REMAINING * whole_cells + HALF_CELL * half_cells
-
-
-def format_remaining(remaining: int) -> str:
-    """Format µs, rounded up, so that a timer that is still running never shows 0."""
-    if remaining <= 0:
-        return "expired"
-    if remaining < SECOND:
-        return f"{ceil(remaining / MILLISECOND)} ms"
-    return (
-        f"{ceil(10 * remaining / SECOND) / 10:.1f} s" if remaining < 100 * SECOND else f"{ceil(remaining / SECOND)} s"
-    )
 
 
 def status_texts(cause: str, wait: Wait | None, brief: str = "") -> tuple[str, ...]:

@@ -6,7 +6,8 @@ from collections.abc import Hashable
 
 from engine.agent import Agent
 from engine.simulation import Simulation
-from engine.views.countdowns import format_remaining, timer_countdown
+from engine.views.countdown_text import format_remaining
+from engine.views.countdowns import timer_countdown
 from engine.views.main_view import TableCell, TextTable
 from engine.views.tone import Tone
 from scenarios.interop.a2a_server import A2aServer

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from engine.history.describe import plural
 from engine.simulation import Simulation
-from engine.views.countdowns import format_remaining, timer_countdown
+from engine.views.countdown_text import format_remaining
+from engine.views.countdowns import timer_countdown
 from engine.views.main_view import MatrixCell
 from scenarios.membership.cluster import Census
 from scenarios.membership.view import View

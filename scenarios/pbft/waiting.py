@@ -43,7 +43,7 @@ def late_clients(sim: Simulation) -> list[Client]:
 
 
 def outvoted_replicas(sim: Simulation) -> list[Replica]:
-    """Return the replicas that ask for a new view in vain, because a quorum continues in the current one."""
+    """Return the replicas that have requested a new view while a quorum continues in the current one."""
     up = _up_replicas(sim)
     changing = [replica for replica in up if replica.view_pending]
     is_ahead = all(replica.view > cluster.current_view(sim) for replica in changing)

@@ -8,7 +8,8 @@ from typing import Any
 from engine.agent import Agent
 from engine.simulation import Simulation
 from engine.theory import Theory, broken_premise
-from engine.views.countdowns import format_remaining, timer_countdown
+from engine.views.countdown_text import format_remaining
+from engine.views.countdowns import timer_countdown
 from engine.views.main_view import StageView, Words
 from engine.views.memoize import memoize
 from engine.views.panes import AgentRow, Headline

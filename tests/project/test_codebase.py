@@ -120,6 +120,7 @@ def test_widgets_import_only_views_from_the_engine() -> None:
         "engine.base.plural",
         "engine.base.printable",
         "engine.base.sizes",
+        "engine.views.countdown_text",
         "engine.views.formatting",
         "engine.views.short_forms",
     }  # times, texts and figures are written

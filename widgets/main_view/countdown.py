@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import ceil
 
-from engine.views.countdowns import ELAPSED, HALF_CELL, REMAINING, format_remaining, remaining_bar
+from engine.views.countdown_text import ELAPSED, HALF_CELL, REMAINING, format_remaining, remaining_bar
 from engine.views.main_view import Countdown, Wait
 from widgets.kit.glyphs import TONE
 from widgets.kit.sheet import Sheet

@@ -81,7 +81,7 @@ def shade_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, ax
 def label_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, axis_row: int) -> None:
     """Label each period at its start, in the highest of the chart's `rows` where the label covers nothing.
 
-    Without such a row, the label goes on the axis, in place of the ticks that it touches.
+    Without such a row, the label is drawn on the axis, in place of the ticks that it touches.
     """
     for period in part.periods:
         label = clean(period.words)
