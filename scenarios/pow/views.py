@@ -174,6 +174,8 @@ def _block_tree_key(sim: Simulation) -> tuple[object, ...]:
         (
             node.tree.tip.id,
             len(node.mined_blocks),
+            len(node.tree.records),
+            len(node.orphans),
             len(node.hidden),
             next(reversed(node.invalid_blocks), b""),
             next(reversed(node.mutated_blocks), b""),

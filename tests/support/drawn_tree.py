@@ -34,7 +34,7 @@ class DrawnTree:
                 self.tile_rows[item.key] = self.tile_rows.get(item.key, 0) + 1
         self._ending_at = {(tile.x + tile.width, tile.y): key for key, tile in self.tiles.items()}
 
-    def __str__(self) -> str:
+    def __repr__(self) -> str:
         return "\n".join(["", *self.rows])
 
     def cell(self, x: int, y: int) -> str:

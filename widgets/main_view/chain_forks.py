@@ -156,7 +156,7 @@ def marks_of(chain: Chain, agents: tuple[int, ...]) -> tuple[str, ...]:
 
 
 def name_agents(chain: Chain, marks: tuple[str, ...]) -> str:
-    """Name agents by their marks, after their role where the marks are numbers: `miners 1–4,7`, `miner 3 + v1`."""
+    """Name agents by their marks, after their role where the marks are numbers: `miners 1–4,7`, `miner 3 and v1`."""
     numbers = tuple([mark for mark in marks if mark.isdecimal()])
     others = tuple([mark for mark in marks if not mark.isdecimal()])
     if not numbers:
@@ -164,7 +164,7 @@ def name_agents(chain: Chain, marks: tuple[str, ...]) -> str:
     role = (chain.role or "agent") + "s" * (len(numbers) > 1)
     text = format_marks(numbers)
     named = f"{len(numbers)} {role}" if text.startswith("×") else f"{role} {text}"
-    return f"{named} + {format_marks(others)}" if others else named
+    return f"{named} and {format_marks(others)}" if others else named
 
 
 def block_ink(block: ChainBlock) -> str:

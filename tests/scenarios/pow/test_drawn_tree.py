@@ -55,11 +55,16 @@ def random_fault(sim, rng):
 
 
 def real_blocks(sim):
-    """Return the parent, the height and the miner of every block that a node holds, by id."""
+    """Return the parent, the height and the miner of every valid or rejected block, by id.
+
+    An overdrawing block that lost a race is neither, because nodes check balances only when they apply a block.
+    """
+    valid = {block.id for block in cluster.found_blocks(sim)}
     blocks = {}
     for node in cluster.miners(sim):
         for block_id, record in node.tree.records.items():
-            blocks[block_id.hex()] = record.parent.hex(), record.height, record.body.miner
+            if block_id in valid or not record.height:
+                blocks[block_id.hex()] = record.parent.hex(), record.height, record.body.miner
         for block_id, (block, _) in (*node.invalid_blocks.items(), *node.mutated_blocks.items()):
             if parent := node.tree.records.get(block.header.parent):
                 blocks.setdefault(block_id.hex(), (parent.id.hex(), parent.height + 1, block.miner))

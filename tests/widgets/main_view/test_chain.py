@@ -318,7 +318,7 @@ def test_stale_branches_that_do_not_fit_are_folded_and_counted() -> None:
 
 
 def test_numbered_agents_are_named_by_their_role() -> None:
-    assert name_agents(chain([], role="miner"), ("3", "4", "v1")) == "miners 3,4 + v1"
+    assert name_agents(chain([], role="miner"), ("3", "4", "v1")) == "miners 3,4 and v1"
 
 
 def test_agent_marks_are_listed_as_ranges_or_counted() -> None:
