@@ -36,7 +36,7 @@ GUIDE = Guide(
             title="Crash busy contractors",
             command="crash state:working",
             effect="Their leases expire, and the manager announces the tasks again.",
-            causes="lease-lost and awarded-again",
+            causes="lease-lost",
         ),
         FaultToTry(
             title="Crash the manager",

@@ -43,7 +43,7 @@ GUIDE = Guide(
                 title="Heal",
                 command="heal",
                 effect="Proof of work reverts one branch. PBFT and finality resume.",
-                causes="PoW: max_reorg_depth > 3; PBFT: executed; Hybrid: finalised",
+                causes="PoW: reorg; PBFT: executed; Hybrid: finalised",
             ),
         ),
         FaultToTry(

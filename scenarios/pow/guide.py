@@ -24,7 +24,7 @@ GUIDE = Guide(
             title="Partition the network",
             command="partition",
             effect="Both sides keep mining, each on its own branch.",
-            causes="fork 8 times",
+            causes="fork and mined 20 times and not adopted 100 times",
             then=FaultToTry(
                 title="Heal",
                 command="heal",
@@ -36,7 +36,7 @@ GUIDE = Guide(
             title="Slow the network",
             command="latency 10s",
             effect="Forks become frequent. Miners find blocks before they hear of each other's.",
-            causes="fork 8 times",
+            causes="fork 15 times",
         ),
         FaultToTry(
             title="Give miner-8 a majority",

@@ -42,8 +42,9 @@ GUIDE = Guide(
         FaultToTry(
             title="Slow a worker down",
             command="byzantine 1 of state:busy slow",
-            effect="The coordinator ejects it. Its heartbeats continue, so only the task durations reveal the failure.",
-            causes="ejected",
+            effect="The coordinator ejects it, unless a scale-down removes it first. "
+            "Its heartbeats continue, so only the task durations reveal the failure.",
+            causes="ejected or (byzantine and not any worker byzantine)",
         ),
         FaultToTry(
             title="Overload the pool",

@@ -92,7 +92,7 @@ def test_each_action_id_in_a_guide_exists(name):
     assert [text for text in prose if "{" in text] == []
 
 
-@pytest.mark.parametrize("name", BUILT_IN)
+@pytest.mark.parametrize("name", names())
 def test_each_title_and_the_first_sentence_of_each_effect_fit_in_80_columns(name):
     steps = [step for fault in declared_guide(find(name)).faults for step in fault.steps()]
     sentences = [step.effect.replace("`", "").split(". ")[0].removesuffix(".") for step in steps]

@@ -18,6 +18,7 @@ from engine.views.framing import Framer
 from engine.views.main_view import StagePart
 from scenarios.guides import guide_of
 from scenarios.presets import DEMO
+from scenarios.registry import REAL_TIME_SCENARIOS
 
 SYMBOL_CELLS = 7
 
@@ -101,7 +102,7 @@ def _drawn_charts(runs: Sequence[Simulation]) -> list[ChartGuide]:
 
 
 def _fault_blocks(guide: Guide, topic: Topic) -> Iterator[Block]:
-    if guide.faults:
+    if topic.kind.name not in REAL_TIME_SCENARIOS:
         yield Paragraph(
             "On the live screen, {next-fault} runs these faults in turn, and repairs each before the next. The last "
             "line says what to watch. You can also inject them yourself:"

@@ -16,6 +16,7 @@ from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
 from engine.base.errors import CommandError
 from scenarios.guides import guide_of
+from scenarios.registry import REAL_TIME_SCENARIOS
 from widgets.kit.glyphs import NO, YES
 from widgets.kit.text import cells
 
@@ -29,14 +30,17 @@ VERDICT_LABELS = {
 
 
 class SuggestionController:
-    """Connects a `Walkthrough` to the live screen. There is no offer during a tutorial or in a read-only run."""
+    """Connects a `Walkthrough` to the live screen.
+
+    There is no offer during a tutorial, in a read-only run, or with real programs.
+    """
 
     def __init__(self, host: ScreenHost, run: ShownRun, panes: LivePanes, selection: SelectionController) -> None:
         self._host = host
         self._driver = run.driver
         self._panes = panes
         self._selection = selection
-        faults = guide_of(type(run.scenario)).faults
+        faults = () if run.scenario.name in REAL_TIME_SCENARIOS else guide_of(type(run.scenario)).faults
         self.walkthrough = Walkthrough(run.driver, faults)
         self._is_caption_dismissed = False
         titles = [SKIP_AHEAD, *[step.title for fault in faults for step in fault.steps()]]
