@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from engine.commands import vocabulary as c
 from engine.commands.values import quote
 from engine.runtime.control import HONEST
+from engine.runtime.lifecycle import DOWN
 from engine.simulation import Simulation
 from engine.views.faults import NORMAL_SLOWNESS
 
@@ -56,13 +57,18 @@ def link_command(name: str, value: Any) -> str:
     return str(LINK_COMMANDS[name]((value or None) if name == "bandwidth" else value))
 
 
-def agent_names(runs: Sequence[Simulation], test: Callable[[Simulation, int], object]) -> list[str]:
+def _agent_names(runs: Sequence[Simulation], test: Callable[[Simulation, int], object]) -> list[str]:
     """Return the names of the agents that pass `test` on any side."""
     return list(dict.fromkeys(sim.names[agent] for sim in runs for agent in sim.present() if test(sim, agent)))
 
 
-def is_down(sim: Simulation, agent: int) -> bool:
-    """Return whether `agent` has crashed or failed."""
+def down_agents(runs: Sequence[Simulation]) -> list[str]:
+    """Return the names of the agents that have crashed or failed on any side."""
+    affected = [sim for sim in runs if not set(sim.lifecycle.health).isdisjoint(DOWN)]  # this runs for each frame
+    return _agent_names(affected, _is_down)
+
+
+def _is_down(sim: Simulation, agent: int) -> bool:
     return sim.lifecycle.is_down(agent)
 
 
@@ -81,13 +87,13 @@ def _agent_repairs(given: Sequence[c.Command], runs: Sequence[Simulation]) -> It
         kinds.add(c.Crash)
     rules: tuple[tuple[type, Callable[[Simulation, int], object], str, str], ...] = (
         (c.Byzantine, lambda sim, agent: sim.agents[agent].mode in modes, "Make {} honest", "byzantine {} honest"),
-        (c.Crash, is_down, "Restart {}", "restart {}"),
+        (c.Crash, _is_down, "Restart {}", "restart {}"),
         (c.Freeze, lambda sim, agent: sim.lifecycle.is_frozen(agent), "Thaw {}", "thaw {}"),
         (c.Slow, lambda sim, agent: sim.agents[agent].ctx.slowness != NORMAL_SLOWNESS, "Speed up {}", "slow {} 1x"),
         (c.Skew, lambda sim, agent: sim.agents[agent].ctx.ahead, "Set the clock of {}", "skew {} +0s"),
         (c.Skew, lambda sim, agent: sim.agents[agent].ctx.drift, "Stop the drift of {}", "skew {} +0%"),
     )
     for kind, is_faulty, title, command in rules:
-        if kind in kinds and (names := agent_names(runs, is_faulty)):
+        if kind in kinds and (names := _agent_names(runs, is_faulty)):
             who = names[0] if len(names) == 1 else f"{len(names):,} agents"
             yield Repair(title.format(who), (command.format(",".join(map(quote, names))),))

@@ -98,8 +98,8 @@ def test_metric_names_are_stable(name: str) -> None:
     assert list(measured) == declared
 
 
-LONG = ("faults", "safety", "sizes", "topologies")
-OWN_CHECKS = [one for one in CHECKS if one.name not in ("tours", "guide")]  # see test_tutorials.py and test_guides.py
+LONG = ("faults", "guide", "safety", "sizes", "topologies")
+OWN_CHECKS = [one for one in CHECKS if one.name != "tours"]  # see test_tutorials.py
 
 
 @pytest.mark.integration

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from app.guides.repairs import agent_names, is_down, link_resets
+from app.guides.repairs import down_agents, link_resets
 from app.keys import MUTATING
 from app.live.runs import Runs
 
@@ -18,7 +18,7 @@ def unavailable_actions(
     sims = [history.sim for history in runs.histories]
     is_unavailable = {
         "crash": is_agent_down,
-        "restart": not is_agent_down and len(agent_names(sims, is_down)) != 1,
+        "restart": not is_agent_down and len(down_agents(sims)) != 1,
         "heal": not any(sim.network.cuts for sim in sims) and not link_resets(sims),
         "misbehave": is_agent_down or not any(sim.scenario.misbehaviours for sim in sims),
         "own": not any(sim.scenario.user_command_specs() for sim in sims),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from app.guides.repairs import agent_names, is_down, link_resets
+from app.guides.repairs import down_agents, link_resets
 from app.screens.dialog import CommandDialog
 from app.screens.live.commands import CommandController
 from app.screens.live.dialogs.byzantine import ByzantineDialog
@@ -60,7 +60,7 @@ class FaultController:
         """Restart the only agent that is down, or else the selected one."""
         if self._host.refuse_if_read_only():
             return
-        name, down = self._selection.agent_name, agent_names(self._run.sims, is_down)
+        name, down = self._selection.agent_name, down_agents(self._run.sims)
         if len(down) == 1 and name not in down:
             self._commands.run_and_draw(f"restart {quote(down[0])}")
         elif self._filters.refuse_if_agent_hidden():

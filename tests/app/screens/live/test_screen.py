@@ -918,7 +918,7 @@ async def test_an_unknown_agent_is_reported_in_the_dialog() -> None:
 @pytest.mark.integration
 async def test_a_missing_argument_is_named() -> None:
     async with playing() as (screen, pilot):
-        await press(pilot, "i", "enter")
+        await press(pilot, "i", "backspace", "enter")  # the text is selected
         assert "rumour requires text" in shown(screen.app)
 
 
