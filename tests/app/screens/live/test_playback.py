@@ -332,9 +332,9 @@ async def test_a_step_shows_the_event_its_changes_and_its_effects() -> None:
     async with playing({}, scenario="pbft", size=NARROW) as (screen, pilot):
         screen.driver.go_to(259)
         await press(pilot, "full_stop")
-        assert status_line_text(screen) == "REQUEST from c-1 to r0: accepts 9; sends PRE-PREPARE to r3, r1, r2"
+        assert status_line_text(screen) == "REQUEST from c-1 to r0: pre-prepared 9; sends PRE-PREPARE to r3, r1, r2"
         await press(pilot, "full_stop", "full_stop", "comma", "comma")
-        assert status_line_text(screen) == "REQUEST from c-1 to r0: accepts 9; sends PRE-PREPARE to r3, r1, r2"
+        assert status_line_text(screen) == "REQUEST from c-1 to r0: pre-prepared 9; sends PRE-PREPARE to r3, r1, r2"
         await press(pilot, "home", "full_stop", "comma")
         assert status_line_text(screen) == "Start of the run: no events yet"
 
@@ -349,7 +349,7 @@ async def test_a_step_without_effects_says_so() -> None:
 
 @pytest.mark.integration
 async def test_key_noted_next_counts_what_it_skips() -> None:
-    async with playing({}, size=NARROW) as (screen, pilot):
+    async with playing({}) as (screen, pilot):
         screen.driver.go_to(184)
         await press(pilot, "o")
         step = "PullReply from a-04 to a-09: received f1; sends nothing"
