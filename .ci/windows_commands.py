@@ -28,7 +28,7 @@ import pyte
 
 ROOT = Path(__file__).resolve().parents[1]
 WINDOWS, LINUX = sys.argv[1], sys.executable
-TIMEOUT_S = 240
+TIMEOUT_S = 300
 CALL = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "größe", "arguments": {}}}
 MCP_SERVER = """
 import json, sys

@@ -74,8 +74,8 @@ def describe_socket_error(error: OSError) -> str:
     """Return the system's text for `error`, without the address that asyncio adds to it."""
     if not error.errno or error.errno < 0:  # a failed name lookup
         return str(error.strerror or error)
-    if sys.platform == "win32":
-        import ctypes
-
-        return ctypes.FormatError(error.errno).rstrip(". ")
+    if error.errno == errno.EADDRINUSE:
+        return "Address already in use"
+    if IS_WINDOWS:  # whose C library has no texts for the errors of sockets
+        return str(error.strerror).rpartition("): ")[2]
     return os.strerror(error.errno)

@@ -13,7 +13,6 @@ from typing import TextIO
 
 assert sys.platform == "win32"
 
-import _winapi  # noqa: E402
 import msvcrt  # noqa: E402
 
 CREATE_SUSPENDED = 0x4
@@ -52,14 +51,6 @@ def is_other_device(stream: TextIO) -> bool:
     handle = wintypes.HANDLE(msvcrt.get_osfhandle(descriptor))
     is_console = _kernel32.GetConsoleMode(handle, ctypes.byref(wintypes.DWORD()))
     return stat.S_ISCHR(os.fstat(descriptor).st_mode) and not is_console
-
-
-def is_readable(descriptor: int) -> bool:
-    """Return whether reading the pipe or file `descriptor` returns at once, with data or at its end."""
-    try:
-        return bool(_winapi.PeekNamedPipe(msvcrt.get_osfhandle(descriptor))[0])
-    except OSError:  # a pipe without a writer, or a file
-        return True
 
 
 class Job:

@@ -7,13 +7,15 @@ import select
 import sys
 import time
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from functools import partial
 from queue import Empty, SimpleQueue
 from threading import Thread
 
-from app.platforms import IS_WINDOWS, is_terminal
+from app.platforms import IS_WINDOWS
 
 READ_BYTES = 65_536
+HANDOVER_S = 0.25  # for a thread to pass on input that is already there
 END_OF_INPUT_KEYS = "Ctrl+Z and Enter" if IS_WINDOWS else "Ctrl+D"
 
 Read = Callable[[float], bytes | None]
@@ -31,8 +33,7 @@ class LineReader:
         except (OSError, ValueError):
             self._read = None
         else:
-            is_console = IS_WINDOWS and is_terminal(sys.stdin)
-            self._read = _Console(descriptor).read if is_console else partial(_read_when_ready, descriptor)
+            self._read = _ThreadedInput(descriptor).read if IS_WINDOWS else partial(_read_when_ready, descriptor)
 
     @property
     def has_ended(self) -> bool:
@@ -54,35 +55,28 @@ class LineReader:
 
 
 def _read_when_ready(descriptor: int, timeout: float) -> bytes | None:
-    if sys.platform == "win32":  # where `select` takes only sockets
-        from app.windows import is_readable
-
-        if not is_readable(descriptor):
-            time.sleep(timeout)
-        is_ready = is_readable(descriptor)
-    else:
-        is_ready = bool(select.select([descriptor], [], [], timeout)[0])
-    return os.read(descriptor, READ_BYTES) if is_ready else None
+    return os.read(descriptor, READ_BYTES) if select.select([descriptor], [], [], timeout)[0] else None
 
 
-class _Console:
-    """Reads a Windows console in a thread, because a console cannot tell whether the user has finished a line."""
+class _ThreadedInput:
+    """Reads in a thread, because `select` takes only sockets on Windows."""
 
     def __init__(self, descriptor: int) -> None:
         self._chunks: SimpleQueue[bytes] = SimpleQueue()
-        Thread(target=self._read_to_end, args=(descriptor,), daemon=True).start()
+        self._has_waited = False
+        Thread(target=self._read_to_end, args=(os.dup(descriptor),), daemon=True).start()
 
     def read(self, timeout: float) -> bytes | None:
+        """Return the next chunk. Commands that were piped in arrive before the run starts, as they do with `select`."""
         try:
-            return self._chunks.get(timeout=timeout)
+            return self._chunks.get(timeout=timeout if self._has_waited else max(timeout, HANDOVER_S))
         except Empty:
+            self._has_waited = True
             return None
 
     def _read_to_end(self, descriptor: int) -> None:
-        try:
-            # Unlike `os.read`, this gives UTF-8. A buffer would be locked when the program exits.
-            with open(descriptor, "rb", buffering=0, closefd=False) as console:
-                while chunk := console.read(READ_BYTES):
-                    self._chunks.put(chunk)
-        finally:
-            self._chunks.put(b"")
+        # Unlike `os.read`, this gives UTF-8 for a console. A buffer would be locked when the program exits.
+        with suppress(OSError), open(descriptor, "rb", buffering=0) as stream:
+            while chunk := stream.read(READ_BYTES):
+                self._chunks.put(chunk)
+        self._chunks.put(b"")

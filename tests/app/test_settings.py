@@ -338,7 +338,7 @@ def test_a_theme_that_cannot_be_edited_is_left_alone(write: Write) -> None:
 def test_a_bad_line_does_not_revoke_trust() -> None:
     path, warned = install(f"[keys]\ncrash = X\n[trust]\nfolders = ['{A}']"), []
     assert trusted_folders(warned.append) == (A,)
-    assert [warning.partition(":")[0] for warning in warned] == [f"{path}, line 2"]
+    assert [warning.partition(": ")[0] for warning in warned] == [f"{path}, line 2"]
 
 
 def test_folders_are_trusted_by_name(write: Write) -> None:

@@ -173,7 +173,7 @@ def test_versioned_state_files_keep_their_values_through_an_update(monkeypatch):
     assert {"crdt add-wins", "pow fork"} == set(completed_tutorials())
     place = load_bookmark("quorum", "overlap")
     assert (place.step, place.seed, place.seen) == (1, 7, {0: "n1 and n2 are still a quorum."})
-    assert place.file == f"{autosave_folder().resolve()}/quorum-7.swarm#1"
+    assert place.file == str(autosave_folder().resolve() / "quorum-7.swarm#1")
     assert SavedLayouts().get("market", "medium") == SavedLayout("hero")
 
 

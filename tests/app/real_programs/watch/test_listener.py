@@ -38,6 +38,6 @@ async def test_origin_and_host_are_checked(listener, headers, status):
 
 async def test_a_port_in_use_is_reported(listener):
     second = Listener(None, listener.port)
-    with pytest.raises(SwarmscopeError, match=r"(already in use|Only one usage.*); choose another --port"):
+    with pytest.raises(SwarmscopeError, match="already in use; choose another --port"):
         await second.open()
     await second.close()
