@@ -17,7 +17,7 @@ class Link(NamedTuple):
     """Where the line from a block leads. `parent` is None if the line ends in an ellipsis, or there is no line."""
 
     parent: str | None
-    folded: int | None = 0  # the blocks that the line passes on its way; None if it has no room for the number
+    folded: int | None = 0  # the blocks that the line passes; None if it has no room for the number
     x: int = 0  # the column at which it ends
 
 

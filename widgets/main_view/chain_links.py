@@ -17,7 +17,7 @@ from widgets.main_view.chain_legend import FOLDED_BRANCH
 _EAST, _SOUTH, _WEST, _NORTH = 1, 2, 4, 8
 _JUNCTIONS = " ╺╻┏╸━┓┳╹┗┃┣┛┻┫╋"  # indexed by the sum of the directions
 STRAIGHT_LINKS = ("━", "═", "┅", " ")
-"""What follows a tile at which no branch starts."""
+"""The glyphs after a tile at which no branch starts."""
 
 
 class _Junction(NamedTuple):
