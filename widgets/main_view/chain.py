@@ -15,7 +15,7 @@ from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, fit, fit_line
 from widgets.kit.viewport import CAUSE_INK, DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
 from widgets.main_view.chain_forks import REORG, block_ink, fork_summary
-from widgets.main_view.chain_geometry import LARGE_TILE, LEFT_MARGIN, RIGHT_MARGIN, TILE_SIZES, ChainGeometry, Place
+from widgets.main_view.chain_geometry import LARGE_TILE, LEFT_MARGIN, RIGHT_MARGIN, TILE_SIZES, ChainGeometry, TilePlace
 from widgets.main_view.chain_labels import draw_labels
 from widgets.main_view.chain_legend import LAGGING_TIP, STATUS_GLYPHS, checkpoint_mark, header_line
 from widgets.main_view.chain_links import STRAIGHT_LINKS, draw_links
@@ -84,7 +84,7 @@ class _Painter:
             lines[y] = fit_line([(" " * LEFT_MARGIN, "plain"), *line], sheet.width)
         return Picture(lines, self.items, geometry.first_column > 0)
 
-    def _draw_tile(self, block: ChainBlock, place: Place) -> None:
+    def _draw_tile(self, block: ChainBlock, place: TilePlace) -> None:
         sheet, geometry = self.sheet, self.geometry
         x, y, height = place
         width = geometry.tile.width

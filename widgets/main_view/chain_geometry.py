@@ -35,7 +35,7 @@ LARGE_TILE = TileSize(11, 14, 3)
 _LARGEST_SIZE_BY_ZOOM = {MAX_ZOOM: 0, 1: 2, MIN_ZOOM: 3}
 
 
-class Place(NamedTuple):
+class TilePlace(NamedTuple):
     """The upper left cell of a block's tile, and the number of its rows."""
 
     x: int
@@ -64,7 +64,7 @@ class ChainGeometry:
         self.top = self.header_rows + int(height > 1)  # the heights are in the row above
         self.bands = _divide_rows(tree, self.top, height)
         """The rows of each side of a partition, or all rows. They do not depend on what the bands hold."""
-        self.places: dict[str, Place] = {}
+        self.places: dict[str, TilePlace] = {}
         """The tile of each drawn block, by id."""
         candidates = self._blocks_in_columns(folding.stale_from)
         planner = LanePlanner(tree, column_of, candidates)
@@ -129,7 +129,7 @@ class ChainGeometry:
                 break
         y = rows.start
         for lane, height in zip(lanes, heights, strict=True):
-            self.places.update({block.id: Place(self.height_x[block.height], y, height) for block in lane})
+            self.places.update({block.id: TilePlace(self.height_x[block.height], y, height) for block in lane})
             y += height + gap
 
     def _folded_blocks(self) -> list[ChainBlock]:
