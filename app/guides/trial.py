@@ -24,7 +24,7 @@ Verdict = Literal["waiting", "seen", "missed", "untested"]
 """`untested` means that the step has no condition, or one that was true before the command and stayed true."""
 
 
-class Trial:
+class EffectTrial:
     """Gives the `command` of `step` to copies of `runs`, and tests the step's conditions there at fixed intervals.
 
     The result therefore depends neither on the frame rate nor on how the user moves through the run.

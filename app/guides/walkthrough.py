@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from app.guides.effects import POLLS_PER_S, SELECTOR_POLLS, complete_command, lacks_target, virtual_duration
 from app.guides.repairs import Repair, repair_of
-from app.guides.trial import Trial, Verdict
+from app.guides.trial import EffectTrial, Verdict
 from app.live.driver import Driver
 from app.rewinding.branches import Input
 from engine.base.duration import NEVER
@@ -25,7 +25,7 @@ class _Turn(NamedTuple):
     now: int  # µs
     started: int  # the number of faults that have been started or skipped
     step: FaultToTry | None = None
-    trial: Trial | None = None
+    trial: EffectTrial | None = None
     is_repair: bool = False
 
 
@@ -134,7 +134,7 @@ class Walkthrough:
             if not self._wait_for_target(step):
                 return
             command = complete_command(step.command, self._driver.sim, selected)
-            trial = Trial(self._runs, step, command)
+            trial = EffectTrial(self._runs, step, command)
             self._apply(command)
         except CommandError as error:
             self._record(started)
@@ -162,6 +162,6 @@ class Walkthrough:
             self._driver.apply(scheduled)
 
     def _record(
-        self, started: int, step: FaultToTry | None = None, trial: Trial | None = None, *, is_repair: bool = False
+        self, started: int, step: FaultToTry | None = None, trial: EffectTrial | None = None, *, is_repair: bool = False
     ) -> None:
         self._turns.append(_Turn(self._inputs(), self._driver.sim.now, started, step, trial, is_repair))
