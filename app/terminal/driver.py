@@ -1,4 +1,4 @@
-"""What the terminal drivers of all systems add to Textual's: plain glyphs, and a mouse that can be released."""
+"""The parts that the terminal drivers of all systems share: plain glyphs, and a mouse that can be released."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What differs on Windows. `.ci/windows` also tries whole commands there."""
+"""Tests of the differences on Windows. `.ci/windows` also tries whole commands there."""
 
 import io
 import os

@@ -1,4 +1,4 @@
-"""What tests need to pass on Windows too. A test that cannot run there is marked `posix`."""
+"""Helpers that let tests pass on Windows too. A test that cannot run there is marked `posix`."""
 
 import shlex
 from pathlib import Path
