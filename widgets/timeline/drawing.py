@@ -102,7 +102,7 @@ class TimelineRenderer:
         self, view: TimelineView, bars: list[BranchBar], room: int, hidden_count: int, focused: bool
     ) -> Line:
         """Return the text beside the first bar: the time, the legend or key hints, and the branch count."""
-        clock = clip(_format_clock(view), room - 1)
+        clock = clip(_format_clock(view, room - 1), room - 1)
         room -= cells(clock) + 5
         if focused:
             middle = _key_hints(room)
@@ -148,8 +148,10 @@ def _text_width(width: int) -> int:
     """Return the cells reserved for text beside the bars. Only `width` matters, so that bars keep their length."""
     if width < 24:
         return 0
-    if width < 40:
+    if width < 28:
         return 9
+    if width < 40:
+        return 13
     if width < 54:
         return 18
     return 25 if width < 60 else max(30, width * 9 // 20)
@@ -248,11 +250,12 @@ def _branch_number(row: BranchRow, digits: int, current: int) -> Line:
     return [(f" {row.number:>{digits}} ", "dim")]
 
 
-def _format_clock(view: TimelineView) -> str:
-    """Return the current time, followed by the branch's end if that is later."""
+def _format_clock(view: TimelineView, room: int) -> str:
+    """Return the current time, followed by the branch's end if that is later and fits in `room` cells."""
     end = next((branch.end for branch in view.branches if branch.number == view.current), view.now)
     current, total = (f"{format_seconds(time, 1)}s" for time in (view.now, max(end, view.now)))
-    return current if current == total else f"{current} of {total}"
+    both = f"{current} of {total}"
+    return current if current == total or len(both) > room else both
 
 
 def _format_branch_count(view: TimelineView, hidden_count: int, room: int) -> Line:

@@ -98,6 +98,11 @@ class Timeline(CachedDrawing, can_focus=True):
         self._picture = None
         super().clear_cache()
 
+    @property
+    def has_odds(self) -> bool:
+        """Whether the odds of a condition are drawn below the bars."""
+        return self._view.odds is not None
+
     def lay_out(self, width: int, height: int) -> list[Line]:
         self._picture = None
         return self._current_picture().lines

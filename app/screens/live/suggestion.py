@@ -93,7 +93,8 @@ class SuggestionController:
     def draw(self) -> None:
         """Show the offer and the caption."""
         panes = self._panes
-        panes.offer.display = self.is_enabled and not panes.selection_line.is_wide
+        is_row_full = panes.selection_line.is_wide or panes.timeline.has_odds
+        panes.offer.display = self.is_enabled and not is_row_full
         if panes.offer.display:
             panes.offer.show(self.walkthrough.offer, self._title_width)
         panes.footer.show_caption(self._caption())

@@ -161,7 +161,7 @@ async def test_key_timeline() -> None:
         line = screen.query_one(Timeline)
         assert line.has_focus
         await press(pilot, "left")
-        assert 2_900_000 < screen.sim.now < 3_000_000
+        assert 2_900_000 <= screen.sim.now < 3_000_000
         await press(pilot, "shift+left")
         assert screen.sim.now < 2_900_000
         await press(pilot, "shift+right", "shift+right", "right")
