@@ -127,7 +127,7 @@ class BaseApp(PatchedApp):
         """Return Swarmscope's variant of the terminal driver that Textual would use, if there is one."""
         default = super().get_driver_class()
         if sys.platform == "win32":
-            from app.terminal.windows_driver import TolerantDriver
+            from app.terminal.windows_driver import TolerantWindowsDriver as TolerantDriver
         else:
             from app.terminal.posix_driver import TolerantDriver
         return TolerantDriver if default in TolerantDriver.__bases__ else default

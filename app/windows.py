@@ -53,7 +53,7 @@ def is_other_device(stream: TextIO) -> bool:
     return stat.S_ISCHR(os.fstat(descriptor).st_mode) and not is_console
 
 
-class Job:
+class JobObject:
     """A program with pipes for its standard input and output. Creating it starts the program, and raises OSError.
 
     Windows ends the program and all its descendants when the job is closed, or when this process ends in any way.

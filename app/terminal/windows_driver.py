@@ -17,7 +17,7 @@ assert sys.platform == "win32"
 win32.XTermParser = TolerantParser
 
 
-class TolerantDriver(SharedDriver, WindowsDriver):
+class TolerantWindowsDriver(SharedDriver, WindowsDriver):
     """Textual's Windows driver, with a tolerant parser."""
 
     def start_application_mode(self) -> None:

@@ -19,7 +19,7 @@ from app.commandline.watch.proxy_options import proxy_params, reply_timeout_opti
 from app.platforms import quote_word
 
 if TYPE_CHECKING:
-    from app.real_programs.watch.attach.sockets import Listener
+    from app.real_programs.watch.attach.sockets import RelaySocket
 
 SCENARIO = "watch-mcp"
 
@@ -82,7 +82,7 @@ def _carries_messages(file: str) -> bool:
 
 
 @contextmanager
-def _listening(socket_path: str | None, redacted_server: Sequence[str]) -> Iterator[Listener | None]:
+def _listening(socket_path: str | None, redacted_server: Sequence[str]) -> Iterator[RelaySocket | None]:
     """Yield the socket for `watch attach`, or None if the default one is not available, and then remove it."""
     from app.real_programs.watch.attach.sockets import AttachError, default_socket, listen
 

@@ -255,7 +255,7 @@ def test_views_do_not_change_the_run() -> None:
         other.scenario.stage(other)
         other.metrics()
     assert one.digest == other.digest
-    states = [re.sub("0x[0-9a-f]+", "", str([agent.state() for agent in sim.agents])) for sim in (one, other)]
+    states = [re.sub("0x[0-9a-fA-F]+", "", str([agent.state() for agent in sim.agents])) for sim in (one, other)]
     assert states[0] == states[1]
 
 

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from app.real_programs.realtime.run import RealTimeRun
 from app.real_programs.watch.attach.protocol import Answer, AttachRequest, Hello, Update, encode
-from app.real_programs.watch.attach.sockets import Listener
+from app.real_programs.watch.attach.sockets import RelaySocket
 from app.version import __version__
 from engine.base.duration import parse_duration
 from engine.base.errors import CommandError
@@ -29,7 +29,7 @@ FAREWELL_TIMEOUT_S = 1.0  # for screens to take the last updates
 class Publisher:
     """Serves `run` on the socket `listener`, if there is one. A slow screen falls behind, and never delays traffic."""
 
-    def __init__(self, run: RealTimeRun, params: Mapping[str, Any], listener: Listener | None) -> None:
+    def __init__(self, run: RealTimeRun, params: Mapping[str, Any], listener: RelaySocket | None) -> None:
         self._run = run
         self._params = dict(params)
         self._listener = listener

@@ -35,7 +35,7 @@ class AttachError(SwarmscopeError):
     """A socket that cannot be created or reached."""
 
 
-class Listener(NamedTuple):
+class RelaySocket(NamedTuple):
     """A relay's socket. Each connection must start with `token`."""
 
     socket: socket.socket
@@ -56,7 +56,7 @@ def default_socket(redacted_command: Sequence[str]) -> Path:
     return _private_folder() / f"{name}-{os.getpid()}.sock"
 
 
-def listen(path: Path) -> Listener:
+def listen(path: Path) -> RelaySocket:
     """Return a socket at `path` that only the user can open. An abandoned one is replaced. Raise AttachError."""
     _remove_if_abandoned(path)
     if os.path.lexists(path):
@@ -99,14 +99,14 @@ def find_relay(name: str) -> Path:
 if sys.platform == "win32":
     _FAMILY = socket.AF_INET
 
-    def _listen(path: Path) -> Listener:
+    def _listen(path: Path) -> RelaySocket:
         with ExitStack() as on_error:
             listener = on_error.enter_context(socket.create_server((LOOPBACK, 0)))
             file = on_error.enter_context(path.open("xb", buffering=0))
             token = secrets.token_hex(32).encode()
             file.write(b"swarmscope relay %d %s\n" % (listener.getsockname()[1], token))
             on_error.pop_all()
-        return Listener(listener, token, file)
+        return RelaySocket(listener, token, file)
 
     def _connect(connection: socket.socket, path: Path) -> None:
         port, token = _read_address(path)
@@ -138,7 +138,7 @@ if sys.platform == "win32":
 else:
     _FAMILY = socket.AF_UNIX
 
-    def _listen(path: Path) -> Listener:
+    def _listen(path: Path) -> RelaySocket:
         listener = socket.socket(_FAMILY)
         previous_mask = os.umask(0o177)
         try:
@@ -149,7 +149,7 @@ else:
             raise
         finally:
             os.umask(previous_mask)
-        return Listener(listener)
+        return RelaySocket(listener)
 
     def _connect(connection: socket.socket, path: Path) -> None:
         if path.stat().st_uid != os.getuid():

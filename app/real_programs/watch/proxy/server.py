@@ -15,7 +15,7 @@ from app.real_programs.watch.proxy.framing import LINE_END, Splitter
 from app.real_programs.watch.proxy.pipes import PipeReader
 
 if sys.platform == "win32":
-    from app.windows import Job
+    from app.windows import JobObject
 
     class Server:
         """Runs `command` in a job. Creating it raises ProgramError."""
@@ -23,7 +23,7 @@ if sys.platform == "win32":
         def __init__(self, command: Sequence[str]) -> None:
             program = shutil.which(command[0]) or command[0]  # Windows itself would not find `npx.cmd` for `npx`
             try:
-                self._job = Job([program, *command[1:]])
+                self._job = JobObject([program, *command[1:]])
             except OSError as error:
                 hint = "if it is a script, put its interpreter first, such as python"
                 raise ProgramError(f"cannot start {command[0]}: {error.strerror}; {hint}") from None

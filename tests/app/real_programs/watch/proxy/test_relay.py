@@ -160,7 +160,7 @@ def test_the_time_limit_of_attach_counts_from_now_and_leaves_the_relay_running(s
 async def test_a_connection_without_the_token_cannot_send_commands():
     commands = []
     run = SimpleNamespace(apply=commands.append, sim=SimpleNamespace(scenario=SimpleNamespace(commands=())))
-    listener = sockets.Listener(socket.create_server(("127.0.0.1", 0)), b"right")
+    listener = sockets.RelaySocket(socket.create_server(("127.0.0.1", 0)), b"right")
     publisher = Publisher(run, {}, listener)
     await publisher.open()
     for token, count in ((b"wrong", 0), (b"right", 1)):
