@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from engine.declarations import MetricSpec
+    from engine.runtime.meters import Distribution
     from engine.simulation import Simulation
 
 
@@ -21,7 +22,18 @@ class Percentile:
         self.names = names
 
     def __call__(self, sim: Simulation) -> float | None:
-        return sim.meters.recent_distribution(self.names, sim.now).percentile(self.share)
+        return self.distribution(sim).percentile(self.share)
+
+    def distribution(self, sim: Simulation) -> Distribution:
+        """Return the values in the window. The percentiles of one distribution share the result until it changes."""
+        meters = sim.meters
+        counts = [meters.distributions[name].count for name in self.names if name in meters.distributions]
+        key = sim.restores, meters.window_start(sim.now), counts
+        cached = sim.view_cache.get(self.names)
+        if cached is None or cached[0] != key:
+            cached = sim.view_cache[self.names] = key, meters.recent_distribution(self.names, sim.now)
+        distribution: Distribution = cached[1]
+        return distribution
 
 
 class Ratio:

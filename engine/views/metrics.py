@@ -251,7 +251,7 @@ def histogram(sim: Simulation, name: str) -> Histogram | None:
         return None
     distribution: Distribution | None
     if isinstance(spec.recent, Percentile) and sim.record:
-        distribution, value = sim.meters.recent_distribution(spec.recent.names, sim.now), spec.recent(sim)
+        distribution, value = spec.recent.distribution(sim), spec.recent(sim)
     else:
         distribution, value = sim.meters.distributions.get(spec.of), sim.scenario.measure(sim).get(name)
     if distribution is None or value is None:

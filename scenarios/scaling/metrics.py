@@ -12,6 +12,7 @@ from engine.simulation import Simulation
 from scenarios.scaling import cluster, notes
 
 WARMUP = "early "
+LOST = kind_of_type(notes.DeadLetter)  # the counter of the metric `lost`
 
 
 def record_done(sim: Simulation, task: notes.Done, time: int, *, is_warmup: bool) -> None:
@@ -53,12 +54,13 @@ def mean_per_task(sim: Simulation, *names: str, unit: int = 1) -> float | None:
 
 def recent_mean(*names: str, unit: int = 1) -> Ratio:
     """Return `mean_per_task` for the tasks that finished in the recent window, including those of the warm-up."""
-    return Ratio(lambda sim: (sum(counter_total(sim, name) for name in names), count_done(sim) * unit))
+    counters = [prefix + name for name in names for prefix in ("", WARMUP)]
+    return Ratio(lambda sim: (sum(map(sim.meters.value, counters)), count_done(sim) * unit))
 
 
 def response_totals(sim: Simulation) -> tuple[float, int]:
     """Return the total response time in seconds, and the number of tasks that have ended."""
-    return seconds(sim.meters.value("response")), count_done(sim) + sim.meters.value(kind_of_type(notes.DeadLetter))
+    return seconds(sim.meters.value("response")), count_done(sim) + sim.meters.value(LOST)
 
 
 def service_and_cost(sim: Simulation) -> tuple[float, float]:
