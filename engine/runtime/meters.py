@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Mapping
+from itertools import accumulate
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import SECOND
@@ -60,13 +61,11 @@ class Distribution:
         """Return the percentile `share` (0 to 1) by nearest rank, or None if there are no values."""
         if not self.count:
             return None
-        rank = share * self.count
-        below = 0
-        for bucket in sorted(self.buckets):
-            below += self.buckets[bucket]
-            if below >= rank:
-                return min(max(_bucket_midpoint(bucket), self.lowest), self.highest)
-        return self.highest
+        buckets = sorted(self.buckets)
+        index = bisect_left(list(accumulate(map(self.buckets.__getitem__, buckets))), share * self.count)
+        if index == len(buckets):
+            return self.highest
+        return min(max(_bucket_midpoint(buckets[index]), self.lowest), self.highest)
 
     @property
     def mean(self) -> float | None:

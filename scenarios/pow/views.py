@@ -327,7 +327,7 @@ def stale_or_revenue_chart(sim: Simulation) -> Plot:
     params: PowParams = sim.params
     times = tuple([time / SECOND for time in sim.series.times])
     attackers = cluster.attackers(sim)
-    name, title = ("attacker_revenue", "Attacker revenue") if attackers else ("stale_rate", "Stale rate")
+    name, title = ("attacker_revenue", "Attacker revenue") if attackers else ("stale_rate", "Stale rate so far")
     values = sim.series[name]
     curves = [Curve("measured", times, values)] if values else []
     expected = tuple(sim.series.expected.get(name, ()))

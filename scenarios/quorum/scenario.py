@@ -107,7 +107,7 @@ class QuorumStore(QuorumInvariants):
         "reads": "reads",
         "stale_reads": "stale reads",
         "unavailable": "unavailable",
-        "siblings": "siblings",
+        "siblings": "conflicts",
         "repaired": "repaired",
         "resurrected": "resurrected",
         "latency_p95": "latency p95",

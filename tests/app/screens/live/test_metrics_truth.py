@@ -22,7 +22,7 @@ RATES = {"messaging": "delivered", "paxos": "decided", "raft": "answered", "stre
 
 
 class Replay:
-    """The same run without sampling and windows. It keeps every note, and every value that the meters receive."""
+    """Repeats a run without sampling and windows. It keeps every note, and every value that the meters receive."""
 
     def __init__(self, run):
         self.sim = sim = Simulation(type(run.scenario)(run.params), run.seed)
@@ -147,7 +147,7 @@ def check_recent_values(run, frames):
     return count
 
 
-NUMBER = r"(?<![\w.,#/–-])(?<!of )(?<!from )(\d[\d,]*(?:\.\d+)?%?)(?![\w/–]|[.,]\d)"
+NUMBER = r"(?<![\w.,#/–-])(?<!of )(?<!from )(?<!between )(?<!more: )(\d[\d,]*(?:\.\d+)?%?)(?![\w/–]|[.,]\d)"
 SYNONYMS = {
     "scaling": {"queue": rf"{NUMBER} (?:tasks? )?queued"},
     "messaging": {"duplicates": rf"{NUMBER} duplicated"},
@@ -158,8 +158,8 @@ SYNONYMS = {
     "auction": {"open tasks": rf"{NUMBER} open"},
 }
 """Other words with which the panes of a scenario show a metric."""
-PER_AGENT = ("view", "term")
-"""Words that also stand beside an agent's name, for that agent's own value."""
+PER_ITEM = ("view", "term", "height")
+"""Words that also label one agent's own value, or a column of the block tree."""
 
 
 def numbers_elsewhere(name, frame):
@@ -167,7 +167,7 @@ def numbers_elsewhere(name, frame):
     for label, row in frame.rows.items():
         words = re.escape(label)
         patterns = [rf"{NUMBER} {words}\b(?! [a-z\d])", rf"(?<![a-z] )\b{words}:? {NUMBER}(?! [a-z])"]
-        patterns = [] if label in PER_AGENT else patterns
+        patterns = [] if label in PER_ITEM else patterns
         patterns += [SYNONYMS[name][label]] if label in SYNONYMS.get(name, ()) else []
         for line in (*frame.status_line, *frame.main_view, *frame.agents):
             for pattern in patterns:
