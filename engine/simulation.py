@@ -42,7 +42,7 @@ from engine.runtime.lifecycle import Lifecycle
 from engine.runtime.messaging import Messaging
 from engine.runtime.meters import Meters, Series
 from engine.runtime.network import Network
-from engine.runtime.sampling import Sampler
+from engine.runtime.sampling import MetricSampler
 from engine.runtime.switches import Switches
 from engine.runtime.upgrades import Upgrades
 from engine.scenario import Scenario
@@ -116,7 +116,7 @@ class Simulation(compat.DeprecatedSimulation):
         self.attachments = Attachments()  # outside the run, which must not depend on them
         self.series = Series()
         self.meters = Meters(scenario.rate_window, self.calendar if record else None)
-        self.sampler = Sampler(self)
+        self.sampler = MetricSampler(self)
         self.topology: Topology = build_topology(scenario, len(population), seed, twins, network_graph)
         self.network_graph = self.topology.network_graph if isinstance(self.topology, FileTopology) else None
         median = round(self.params.latency * SECOND)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
-class Sampler:
+class MetricSampler:
     """Tells the event loop when to pause for a sample, and stores it in `sim.series` or `sim.meters`."""
 
     def __init__(self, sim: Simulation) -> None:
