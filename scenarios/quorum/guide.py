@@ -46,7 +46,7 @@ GUIDE = Guide(
         ),
         FaultToTry(
             title="Drop acknowledged writes",
-            command="byzantine n1,n3,n4 drop-writes",
+            command="byzantine n1,n2,n3,n4 drop-writes",
             effect="A quorum loses an acknowledged write, and a get returns a stale value.",
             causes="stale-read and linearizable broken",
         ),

@@ -464,7 +464,7 @@ async def test_e_runs_an_experiment_with_its_script_and_the_typed_seed() -> None
 @pytest.mark.integration
 async def test_in_the_course_a_number_selects_a_chapter_and_space_runs_its_scenario() -> None:
     async with choosing() as (menu, pilot):
-        await press(pilot, "tab", "4")
+        await press(pilot, "tab", "5")
         assert menu.app.screen is menu and menu.entries.selected.label == "Failures and scaling"
         await press(pilot, "space")
         screen = live(menu.app)
