@@ -14,7 +14,6 @@ from importlib.machinery import ModuleSpec
 from typing import TYPE_CHECKING, Any, cast
 
 from engine.base.errors import CommandError
-from engine.shared_names import effective_definition
 
 if TYPE_CHECKING:
     from importlib.abc import Loader
@@ -285,6 +284,8 @@ def _nearest_definition(kind: type, old: str, new: str) -> Mapping[str, Any]:
 
 def overrides(kind: type, old: str) -> bool:
     """Return whether the scenario class `kind` implements a method under its deprecated name `old`."""
+    from engine.shared_names import effective_definition  # `--help` imports this module, and must stay quick
+
     if effective_definition(kind, old) is vars(DeprecatedScenario)[old]:
         return False
     return old in _nearest_definition(kind, old, _RENAMED_METHODS[old])

@@ -58,7 +58,7 @@ async def test_it_resumes_at_the_step_where_it_was_left(left: Path) -> None:
 
 async def test_the_menu_says_where_it_resumes(left: Path) -> None:
     async with choosing(scenario="gossip") as (menu, pilot):
-        await press(pilot, "tab", "down")
+        await press(pilot, "tab", "down", "down")
         assert "enter Resume at step 3 of 5" in shown(menu.app)
         await press(pilot, "enter")
         assert live(menu.app).session.bookmark.step == 2
