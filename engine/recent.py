@@ -6,7 +6,7 @@ The window is `Scenario.rate_window` long and slides in ten steps. Only a run wi
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from engine.declarations import MetricSpec
@@ -61,7 +61,7 @@ class Ratio:
         return cls(totals)
 
 
-Recent = Ratio | Callable[["Simulation"], float | None]
+Recent = Ratio | Callable[[Any], float | None]  # not `Simulation`, which `inspect.signature` could not resolve
 """A `Ratio`, a `Percentile`, or any function of the run that covers the time since `sim.meters.window_start`."""
 
 
