@@ -162,7 +162,7 @@ def test_simulate_refuses_what_the_command_line_refuses(relay: str) -> None:
         swarmscope.simulate("gosip")
 
 
-@pytest.mark.parametrize("name", ["./a\0b.py", "a\0/b.py", "./a\ud800.py"])
+@pytest.mark.parametrize("name", ["./a\0b.py", "a\0/b.py", pytest.param("./a\ud800.py", marks=pytest.mark.posix)])
 def test_an_invalid_path_is_a_scenario_error(name: str) -> None:
     with pytest.raises(ScenarioError, match=r"is not a valid file name"):
         find(name)

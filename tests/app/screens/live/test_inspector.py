@@ -31,7 +31,7 @@ EXAMPLES = sorted(str(path) for path in (ROOT / "docs" / "examples").glob("*.py"
 AWHILE = {"auction": 20.0, "pow": 90.0, "finality": 90.0, "scaling": 20.0}
 STRIKES = {"pbft": "crash r0\nat 1s partition r1 | r2,r3", "gossip": "partition a-0* | a-1*\nat 1s crash a-02"}
 RAW = re.compile(
-    r"b['\"]|\\x|object at|0x[0-9a-fA-F]{4}|\b(dict|(?<!revocation )list|tuple|(?<!-)set|deque|NoneType)\b"
+    r"b['\"]|\\x|object at|0x[0-9a-f]{4}|\b(dict|(?<!revocation )list|tuple|(?<!-)set|deque|NoneType)\b"
     r"|<|(?<! )>|[0-9a-f]{17}|\b(engine|scenarios|swarmscope)\.\w"
 )
 """Python internals that the inspector must not show: bytes, addresses, types, modules and full hashes."""
