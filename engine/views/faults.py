@@ -5,15 +5,18 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from string import ascii_uppercase
+from typing import TYPE_CHECKING
 
 from engine.commands import vocabulary as c
 from engine.history.describe import plural
 from engine.history.key_events import GLYPHS
 from engine.runtime.control import HONEST
-from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.panes import PARTITION, ActiveFault
 from engine.views.tone import Health
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MAX_LISTED_SIDES = 4
 NORMAL_SLOWNESS = 1000
