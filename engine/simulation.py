@@ -124,7 +124,7 @@ class Simulation(compat.DeprecatedSimulation):
         if self.network_graph is not None and self.network_graph.has_latencies:
             latency = FileLatency(self.params.latency_model, median)
             self.disturbed["per-link latency"] = 0  # the formulas assume that all links are alike
-        self.network = Network(self, latency, self.params.loss)
+        self.network: Network = Network(self, latency, self.params.loss)
         self.messaging = Messaging(self)
         self.lifecycle = Lifecycle(self)
         self.upgrades = Upgrades(self)
