@@ -194,7 +194,7 @@ def fit_columns(needed: Widths, width: int) -> Widths:
         rest -= wanted + overhead
         return wanted
 
-    rival = reserve_column(min(needed.rival, width // 4), COMPARISON_SIGN_WIDTH)
+    rival = reserve_column(min(needed.rival, width // 4, max(COLUMN_STEP, width // 6)), COMPARISON_SIGN_WIDTH)
     if rival:  # in a comparison, the label is more useful than a sparkline
         text += reserve_column(min(needed.text - text, rest), 0)
     spark = reserve_column(MIN_SPARKLINE_WIDTH, 1)

@@ -88,7 +88,7 @@ class Versions:
 
     def _is_false(self, message: Any) -> bool:
         """Return whether `message` is a reply with a forged result, or a view-change that its author altered."""
-        if isinstance(message, ViewChange) and message.replica < len(self._replicas):
+        if isinstance(message, ViewChange) and 0 <= message.replica < len(self._replicas):
             own = self._replicas[message.replica].own_view_change
             return own is not None and own.view == message.view and own.prepared != message.prepared
         return isinstance(message, Reply) and message.result == FORGED_RESULT

@@ -200,15 +200,14 @@ class FrameRenderer:
         views: tuple[StageView, ...] = (view,)
         if len(panes) > 1:
             views = self._run.framer.stages([pane.selected for pane in panes], whole=self._layout.shows_all_parts)
-        if not self._has_shown_main_view:
-            self._has_shown_main_view = True
-            focus_key, zoom_key = (displayed_key(self._host.app, BY_ID[name]) for name in ("stage", "zoom"))
-            for pane in panes:
-                pane.zoom_keys = focus_key, zoom_key
-            if panes[0].takes_focus:
-                self._host.app.call_later(self._layout.go_to_pane, MAIN_VIEW)
+        is_first, self._has_shown_main_view = not self._has_shown_main_view, True
         for pane, side_view in zip(panes, views, strict=True):
+            if is_first:
+                focus_key, zoom_key = (displayed_key(self._host.app, BY_ID[name]) for name in ("stage", "zoom"))
+                pane.zoom_keys = focus_key, zoom_key
             pane.show(side_view, is_playing=not self._run.driver.paused)
+        if is_first and panes[0].takes_focus:  # which depends on what it shows
+            self._host.app.call_later(self._layout.go_to_pane, MAIN_VIEW)
 
     @contextmanager
     def _show_errors_in(self, widget: Drawing, part: str = "") -> Iterator[None]:

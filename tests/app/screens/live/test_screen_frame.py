@@ -182,39 +182,36 @@ async def test_restarting_a_running_agent_says_why_not():
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 @pytest.mark.parametrize(
-    ("keys", "status", "in_agents", "in_metrics", "undo"),
+    ("keys", "status", "in_agents", "undo"),
     [
-        ("c", "✕ 1 crashed", "✕ r0", "✕ 1 crashed", "r"),
-        ("p1\r", "PARTITIONED 3|3", "r3    B", "PARTITIONED 3|3", "h"),
-        ("p2o\r", "PARTITIONED 1>5 one-way", "r0    A", "1>5", "h"),
-        ("b\r", "☠ 1 Byzantine", "☠ r0", "☠ 1 Byzantine", ":byzantine r0 honest\r"),
-        ("l200ms\r", "≈ latency 200ms", "r0    ≈", "≈ latency 200ms", ":latency default\r"),
-        (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1    ≈", "≈ loss", ":loss 0%\r"),
-        (":duplicate 5%\r", "≈ duplicate 5%", "r0    ≈", "≈ duplicate 5%", ":duplicate 0%\r"),
-        (":reorder 5%\r", "≈ reorder 5%", "r0    ≈", "≈ reorder 5%", ":reorder 0%\r"),
-        (":bandwidth 64kB/s\r", "≈ bandwidth 64kB/s", "r0    ≈", "≈ bandwidth 64kB/s", ":bandwidth off\r"),
-        (":freeze r1\r", "◐ 1 frozen", "◐ r1", "◐ 1 frozen", ":thaw r1\r"),
-        (":slow r1 3x\r", "◐ 1 slow", "◐ r1", "◐ 1 slow", ":slow r1 1x\r"),
-        (":skew r1 +2s\r", "◷ 1 skewed", "r1    ◷", "◷ 1 skewed", ":skew r1 +0s\r"),
+        ("c", "✕ 1 crashed", "✕ r0", "r"),
+        ("p1\r", "PARTITIONED 3|3", "r3    B", "h"),
+        ("p2o\r", "PARTITIONED 1>5 one-way", "r0    A", "h"),
+        ("b\r", "☠ 1 Byzantine", "☠ r0", ":byzantine r0 honest\r"),
+        ("l200ms\r", "≈ latency 200ms", "r0    ≈", ":latency default\r"),
+        (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1    ≈", ":loss 0%\r"),
+        (":duplicate 5%\r", "≈ duplicate 5%", "r0    ≈", ":duplicate 0%\r"),
+        (":reorder 5%\r", "≈ reorder 5%", "r0    ≈", ":reorder 0%\r"),
+        (":bandwidth 64kB/s\r", "≈ bandwidth 64kB/s", "r0    ≈", ":bandwidth off\r"),
+        (":freeze r1\r", "◐ 1 frozen", "◐ r1", ":thaw r1\r"),
+        (":slow r1 3x\r", "◐ 1 slow", "◐ r1", ":slow r1 1x\r"),
+        (":skew r1 +2s\r", "◷ 1 skewed", "r1    ◷", ":skew r1 +0s\r"),
     ],
 )
-async def test_a_fault_shows_in_the_status_line_and_two_panes_while_paused(
-    size, keys, status, in_agents, in_metrics, undo
-):
+async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_paused(size, keys, status, in_agents, undo):
     async def visible(typed):
         await press(pilot, *["enter" if key == "\r" else key for key in typed])
         return (
             status_line(screen).startswith(f" {status}"),
             in_agents in pane_text(screen, AGENTS),
-            in_metrics in pane_text(screen, METRICS),
         )
 
     async with playing({}, scenario="pbft", size=size) as (screen, pilot):
         await advance(screen, pilot, 1)
-        assert await visible("") == (False, False, False)
-        assert await visible(keys) == (True, True, True), shown(pilot.app)
+        assert await visible("") == (False, False)
+        assert await visible(keys) == (True, True), shown(pilot.app)
         assert screen.driver.paused
-        assert await visible(undo) == (False, False, False), shown(pilot.app)
+        assert await visible(undo) == (False, False), shown(pilot.app)
 
 
 @pytest.mark.parametrize("scenario", [*SCENARIOS])
@@ -224,7 +221,6 @@ async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
         await press(pilot, "c", "p", "enter")
         assert status_line(screen).startswith(" PARTITIONED ") and "✕ 1 crashed" in status_line(screen)
         assert "▸✕" in pane_text(screen, AGENTS) and " A " in pane_text(screen, AGENTS)
-        assert "✕ 1" in pane_lines(screen, METRICS)[-1]
         await press(pilot, "r", "h")
         assert "PARTITIONED" not in shown(pilot.app) and "1 crashed" not in shown(pilot.app)
         assert not pilot.app.errors
