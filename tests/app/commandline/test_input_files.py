@@ -234,14 +234,14 @@ def test_a_parameter_that_is_set_twice_gives_a_warning(run_cli):
         "check {} -p horizon=1",
         "hunt {} --budget 1 --jobs 1",
         f"sweep {{}} {ONE_RUN}",
-        "play {} --narrate --speed max",
+        "play {} -p horizon=1 --narrate --speed max",
         "replay a.swarm --verify",
         "export a.swarm --to csv -o -",
     ],
 )
 def test_every_command_prints_the_warnings_once(run_cli, command):
     Path("wide.csv").write_text("time,tokens\n0,17\n")
-    run_cli(f"run {SCALING}wide.csv --record a.swarm")
+    run_cli(f"run {SCALING}wide.csv --until 1 --record a.swarm")
     assert run_cli(command.format(f"{SCALING}wide.csv")).err.count("ignored column 'tokens'") == 1
 
 
