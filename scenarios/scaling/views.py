@@ -40,6 +40,7 @@ from scenarios.scaling.worker_status import suspicion_level, worker_status
 TASKS_PER_FULL_TILE = 4
 TIMELINE_WINDOW_US = 60 * SECOND
 MAX_TIMELINES = 60
+FAULTY_WEIGHT = 4  # above the claim to a row of any healthy worker
 SPIKE_FACTOR = 1.5  # a load of at least this multiple of the usual one is marked
 BACKLOG_PER_WORKER = 3  # a longer queue is reported in the status line
 BACKLOG_RANK = 45  # ranks order the candidates for the status line
@@ -184,7 +185,10 @@ def _row_timer(sim: Simulation, agent: int) -> Countdown | None:
 
 
 def _row_weights(sim: Simulation, current: bytes) -> dict[int, int]:
-    """Return each recent worker's claim to a row: troubled workers first, then new ones. `current` is `states`."""
+    """Return each recent worker's claim to a row. `current` is `states`.
+
+    Faulty workers come first, then draining and suspected ones, then new ones.
+    """
     lifecycle = sim.lifecycle
     since = max(0, sim.now - TIMELINE_WINDOW_US)
     weights = {
@@ -193,13 +197,19 @@ def _row_weights(sim: Simulation, current: bytes) -> dict[int, int]:
     }
     for agent, time in lifecycle.departures.items():
         if time > since and isinstance(sim.agents[agent], Worker):
-            weights[agent] = 0
+            weights[agent] = FAULTY_WEIGHT if _has_ended_faulty(sim, agent) else 0
     for worker in cluster.workers(sim):
-        if lifecycle.is_alive(worker.id):
+        if sim.health(worker.id) == Health.UP:
             weights.setdefault(worker.id, 0)
         else:
-            weights[worker.id] = 2
+            weights[worker.id] = FAULTY_WEIGHT + lifecycle.is_alive(worker.id)
     return weights
+
+
+def _has_ended_faulty(sim: Simulation, agent: int) -> bool:
+    """Return whether a worker was Byzantine or slow when it left the pool."""
+    worker = sim.agents[agent]
+    return worker.mode != "honest" or worker.ctx.slowness > 1000
 
 
 def _load_title(sim: Simulation) -> str:

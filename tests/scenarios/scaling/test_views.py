@@ -477,3 +477,17 @@ def test_the_work_field_is_shown_as_a_duration() -> None:
     sim = run(2.0)
     submit = next(event[MESSAGE] for event in sim.trace.ring if isinstance(event[MESSAGE], Submit))
     assert "=187ms" in Summary.of(sim, submit.but(work=186_786), 0).text
+
+
+@pytest.mark.parametrize("fault", ["byzantine w-3 slow", "slow w-3 x3", "freeze w-3", "crash w-3"])
+def test_a_faulty_worker_has_a_stronger_claim_to_a_row_than_new_workers(fault: str) -> None:
+    sim = run(9, f"at 8s {fault}", seed=4)
+    weights = {line.name: line.weight for line in views.timelines(sim).lines}
+    assert sim.lifecycle.joined, "the pool has new workers"
+    assert weights.pop("w-3") > max(weights.values())
+
+
+def test_the_metric_that_includes_start_up_is_not_labelled_like_the_reported_utilization() -> None:
+    sim = run(1)
+    labels = {row.name: row.label for row in sim.scenario.metric_views(sim)}
+    assert labels["utilisation"] == "work/paid time"
