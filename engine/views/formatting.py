@@ -15,15 +15,17 @@ WHOLE_RUN = "so far"
 def format_metric(value: Any, *, percent: bool = False) -> str:
     """Format a metric's `value` with three or four digits, or as `–` if it has none.
 
-    For a value per agent, show the largest and its agent.
+    For a value per agent, show the largest and its agent, or `–` if all are zero.
     """
     if value is None:
         return NO_VALUE
     if isinstance(value, bool):
         return "yes" if value else "no"
     if isinstance(value, Mapping):
-        largest = max(value, key=lambda name: (value[name], name), default="")
-        return f"{largest} {format_metric(value[largest], percent=percent)}" if value else NO_VALUE
+        if not any(value.values()):
+            return NO_VALUE
+        largest = max(value, key=lambda name: (value[name], name))
+        return f"{largest} {format_metric(value[largest], percent=percent)}"
     if percent:
         return format_percent(value)
     if isinstance(value, int):

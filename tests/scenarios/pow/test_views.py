@@ -378,3 +378,10 @@ def test_frequent_forks_stop_being_key_events() -> None:
     assert len(forks) > 22
     marked = [kind for kind, _, _ in key_events(sim)].count("fork")
     assert marked == 20 + (len(forks) >= 50) + (len(forks) >= 100)
+
+
+def test_no_miner_leads_the_main_chain_before_the_first_block() -> None:
+    sim = play(0.001)
+    row = next(row for row in sim.scenario.metric_views(sim) if row.name == "revenue_share")
+    assert sim.metrics()["height"] == 0
+    assert (row.label, row.value) == ("main chain share", "–")
