@@ -27,6 +27,7 @@ class MetricsPane(Pane):
 
     PANE_TITLE: ClassVar[str] = "Metrics"
     CORNER_MIN_WIDTH: ClassVar[int] = 12
+    CORNER_HIDES_VIEW_NAME: ClassVar[bool] = True
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("v", "next_view", "View", show=False, id="metrics.face", tooltip="Switch between table and charts"),
     ]
@@ -159,7 +160,8 @@ class MetricsPane(Pane):
             self.set_corner(f"{shown} of {total}", f"{shown}/{total}")
         else:
             periods = {metric.period for metric in self._metrics if metric.window}
-            self.corner = periods.pop() if len(periods) == 1 else ""  # the help names the windows of several sides
+            period = periods.pop() if len(periods) == 1 else ""  # the help names the windows of several sides
+            self.set_corner(period, period.removeprefix("last "))
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:
         """Report the metric that was selected in the table."""

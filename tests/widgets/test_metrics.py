@@ -354,3 +354,12 @@ async def test_a_row_shows_its_earlier_value_and_says_if_it_covers_the_whole_run
         await pilot.pause()
         assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table)[:3]] == rows
         assert pane.corner == "last 3s"
+
+
+@pytest.mark.parametrize(("width", "title"), [(25, "4 Metrics … 200s"), (60, "4 Metrics table · charts last 200s")])
+async def test_a_narrow_title_bar_shows_a_short_form_of_the_window(width, title):
+    pane = MetricsPane()
+    async with bench(pane, size=(width, 5)) as (_, pilot):
+        pane.show((replace(RISING, window=200_000_000),))
+        await pilot.pause()
+        assert " ".join(re.sub("[─━]", "", pane.render_line(0).text).split()) == title

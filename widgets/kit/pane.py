@@ -42,6 +42,8 @@ class Pane(Drawing):
     PANE_TITLE: ClassVar[str] = ""
     CORNER_MIN_WIDTH: ClassVar[int] = 0
     """The columns reserved for the corner text. If fewer are left, the title bar names only the active view."""
+    CORNER_HIDES_VIEW_NAME: ClassVar[bool] = False
+    """Whether the title bar leaves out the active view's name too, if the corner text fits only without it."""
     zoomed: reactive[bool] = reactive(False, toggle_class="-zoomed", repaint=False)
     has_left_rule: reactive[bool] = reactive(False, toggle_class="-ruled")
     """Whether a vertical line in its first column separates the pane from the one to its left."""
@@ -214,6 +216,11 @@ class Pane(Drawing):
         """Append the view names that fit to `line`, and record their columns for mouse clicks."""
         room = width - line_cells(line) - sum(cells(view) + 3 for view in self.views)
         names = (self._active_view, MORE_VIEWS) if room < self.CORNER_MIN_WIDTH else self.views
+        if self.CORNER_HIDES_VIEW_NAME and MORE_VIEWS in names:
+            corner_room = width - line_cells(line) - cells(MORE_VIEWS) - 7
+            beside_name = corner_room - cells(self._active_view) - 3
+            if self._corner_piece(corner_room)[0] and not self._corner_piece(beside_name)[0]:
+                names = (MORE_VIEWS,)
         next_view = self.views[(self.views.index(self._active_view) + 1) % len(self.views)]
         for index, name in enumerate(names):
             start = line_cells(line) + (3 if index else 1)
