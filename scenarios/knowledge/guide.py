@@ -23,7 +23,7 @@ GUIDE = Guide(
         "─▶": "a stated fact, from its subject to its object",
         "┄▶": "an inference",
         "★": "a new inference",
-        "✗": "a fact that has lost a contradiction, or a task without a provider",
+        "✗": "a fact that has lost a contradiction, or a task that has no provider or depends on what has failed",
         "✓": "a task with its providers",
         "≠": "in the sequence diagram: a statement is overruled",
     },

@@ -20,7 +20,7 @@ from engine.views.tone import Health, Tone
 from engine.views.traffic import spacetime
 from scenarios.knowledge.beliefs import trust_in
 from scenarios.knowledge.cluster import census, groups, knowledge_key, matches, query_results, stopped_agents
-from scenarios.knowledge.facts import Fact, Statement, fact_text
+from scenarios.knowledge.facts import DEPENDS_ON, Fact, Statement, fact_text
 from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.queries import impact
 from scenarios.knowledge.reasoner import Proof
@@ -123,12 +123,19 @@ def _latest_query(sim: Simulation) -> Words | None:
 
 
 def _tasks(sim: Simulation) -> Words | None:
-    """Return each task with its providers, if there are tasks."""
-    lines: list[tuple[str, Tone]] = [
-        (f"✓ {task}: {abbreviate_list(able)}", "good") if able else (f"✗ {task}: no provider", "bad")
-        for task, able in list(matches(sim).items())[:MAX_SUMMARY_LINES]
-    ]
+    """Return each task with its providers, or with the reason why it cannot be done, if there are tasks."""
+    lines = [_task_line(sim, task, able) for task, able in list(matches(sim).items())[:MAX_SUMMARY_LINES]]
     return Words("Tasks", tuple(lines)) if lines else None
+
+
+def _task_line(sim: Simulation, task: str, able: list[str]) -> tuple[str, Tone]:
+    if not able:
+        return f"✗ {task}: no provider", "bad"
+    if task in _casualties(sim):
+        failed = {*stopped_agents(sim), *_casualties(sim)} - {task}
+        if blockers := sorted(failed.intersection(groups(sim)[0].peer.graph.objects(task, DEPENDS_ON))):
+            return f"✗ {task}: blocked by {abbreviate_list(blockers)}", "bad"
+    return f"✓ {task}: {abbreviate_list(able)}", "good"
 
 
 def detail(sim: Simulation, key: str) -> Words | None:

@@ -97,3 +97,9 @@ async def test_w_shows_a_proof_although_one_agent_stated_every_premise():
 def test_the_proof_of_a_fact_from_the_dataset_names_its_source():
     text = drawn(run_graph(dataset="workshop"), "fact bike at bay-1")
     assert "Proof of bike at bay-1\n1 bike at bay-1 by a2, confidence 1" in text
+
+
+def test_a_task_that_depends_on_a_failed_task_is_blocked():
+    assert "✓ frame: a2" in drawn(run_graph(dataset="workshop"))
+    text = drawn(run_graph("at 5s crash a3", dataset="workshop"))
+    assert "✗ frame: blocked by tubes" in text and "✗ tubes: no provider" in text
