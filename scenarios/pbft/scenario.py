@@ -84,7 +84,12 @@ class Pbft(PbftMetrics, PbftInvariants):
         "unfair": "censorship",
         "two-faced": "client equivocation",
     }
-    renamed_states: ClassVar[Mapping[str, str]] = {"no member": "non-member", "waits": "wait", "wants view": "to view"}
+    renamed_states: ClassVar[Mapping[str, str]] = {
+        "no member": "non-member",
+        "wait": "waited",
+        "waits": "waited",
+        "wants view": "to view",
+    }
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
 

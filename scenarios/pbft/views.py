@@ -85,7 +85,7 @@ def _client_row(sim: Simulation, client: Client) -> AgentRow:
     tone: Tone = "dim"
     if client.pending:
         waited = sim.now - client.sent_at
-        state = f"wait {brief_duration(waited)}"
+        state = f"waited {brief_duration(waited)}"
         tone = "warn" if waited > client.params.max_latency_us else "accent"
     result = client.last_result.partition(":")[0]
     return row_of(sim, client, state, "", client.completed, "", "", len(client.backlog) or "", "", result, tone=tone)

@@ -548,3 +548,11 @@ def test_a_view_change_to_a_crashed_primary_has_no_votes() -> None:
     assert (
         next(sim.scenario.headlines(sim)).texts[0].startswith("View change to 1: ○○○○○ the next primary r1 is down · ")
     )
+
+
+@pytest.mark.parametrize("word", ["waited", "wait", "waits"])
+def test_a_client_shows_how_long_it_has_waited_and_former_selectors_match(word: str) -> None:
+    sim = play(0.6, script=f"crash r0\nat 0.5s freeze state:{word}")
+    client = sim.agent(sim.ids["c-1"])
+    assert re.fullmatch(r"waited \d+ms", sim.scenario.agent_row(sim, client).state)
+    assert sim.health(client.id) == "frozen"
