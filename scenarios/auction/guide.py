@@ -14,7 +14,8 @@ GUIDE = Guide(
         "The timeline has a row for each manager that has led and for each contractor; concurrent tasks get extra "
         "rows. The bids for the latest task appear on the right. The board lists tasks with their bids, progress "
         "and remaining lease. Select a task for details. During a failover, or when a contractor stops reporting, a "
-        "countdown below the rows shows the timer that the market waits for."
+        "countdown below the rows shows the timer that the market waits for.\n\n"
+        "A contractor is `barred` after repeated failed awards: the manager ignores its bids for ten lease periods."
     ),
     symbols={
         "◇ ↻": "a task is announced, or re-announced",
