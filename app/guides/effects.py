@@ -6,6 +6,7 @@ at the scenario's default speed.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
@@ -29,6 +30,7 @@ STEP_S = 30
 POLLS_PER_S = 5
 SELECTOR_POLLS = 10 * POLLS_PER_S
 """How often a step looks for an agent with the title or the state that its command selects."""
+_ONE_IN_STATE = re.compile(r"\b1 of (state:[a-z]+)(?= |$)")
 
 
 class _Outcome(NamedTuple):
@@ -70,7 +72,10 @@ def complete_command(command: str, sim: Simulation, selected: str = "") -> str:
     """Return `command` with the agents that its key applies to by default, if it names none.
 
     `selected` is the name of the selected agent. The default is the first agent.
+    `1 of state:STATE` is replaced by the name of its `target_of`.
     """
+    if target := target_of(command, sim):
+        return _ONE_IN_STATE.sub(lambda _: quote(target), command, count=1)
     if command in ("crash", "restart"):
         down = [sim.names[one] for one in sim.present() if command == "restart" and sim.lifecycle.is_down(one)]
         return f"{command} {quote(down[0] if down else selected or sim.names[sim.present()[0]])}"
@@ -79,6 +84,13 @@ def complete_command(command: str, sim: Simulation, selected: str = "") -> str:
     side = sim.scenario.default_partition(sim).side
     groups = [[quote(sim.names[one]) for one in sim.present() if (one in side) == is_in] for is_in in (True, False)]
     return f"partition {' | '.join(map(','.join, groups))}"
+
+
+def target_of(command: str, sim: Simulation) -> str:
+    """Return the name of the first agent that `1 of state:STATE` in `command` can select, or an empty string."""
+    match = _ONE_IN_STATE.search(command)
+    agents = agents_selected_by(sim, match[1]) if match else []
+    return sim.names[agents[0]] if agents else ""
 
 
 def watch_conditions(kind: type[Scenario], runs: Sequence[Simulation], conditions: str) -> dict[str, StepWatcher]:
@@ -140,13 +152,14 @@ def lacks_target(kind: type[Scenario], runs: Sequence[Simulation], command: str)
 
 def apply_command(kind: type[Scenario], runs: Sequence[Simulation], command: str) -> None:
     """Give the command of a step to the sides that support it. Like a user, wait for an agent that it selects."""
-    for _ in range(SELECTOR_POLLS):
-        if not lacks_target(kind, runs, command):
-            break
-        advance(kind, runs, 1 / POLLS_PER_S)
-    for scheduled in read_script(complete_command(command, runs[0]), kind):
-        for sim in runs_for_command(scheduled.command, runs):
-            sim.apply(scheduled)
+    for line in command.splitlines():
+        for _ in range(SELECTOR_POLLS):
+            if not lacks_target(kind, runs, line):
+                break
+            advance(kind, runs, 1 / POLLS_PER_S)
+        for scheduled in read_script(complete_command(line, runs[0]), kind):
+            for sim in runs_for_command(scheduled.command, runs):
+                sim.apply(scheduled)
 
 
 def _split(conditions: str) -> list[str]:

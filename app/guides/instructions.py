@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import groupby
 
 from engine.scenario import Scenario
 
@@ -12,7 +13,15 @@ _LINK_FIELDS = {"latency": "latency", "loss": "loss", "duplicate": "duplication"
 
 
 def instruction(command: str, kind: type[Scenario]) -> str:
-    """Return a sentence in a guide's markup that tells the user how to give `command` in a run of `kind`."""
+    """Return a sentence in a guide's markup for each line of `command`, which says how to give it in `kind`."""
+    sentences = []
+    for line, repeats in groupby(command.splitlines()):
+        sentence, count = _line_instruction(line, kind), len(list(repeats))
+        sentences.append(sentence if count == 1 else f"{sentence.removesuffix('.')}, {count} times.")
+    return " ".join(sentences)
+
+
+def _line_instruction(command: str, kind: type[Scenario]) -> str:
     if one_of := re.fullmatch(r"(\w+) 1 of (state:[a-z]+)( [\w-]+)?", command):
         return instruction("{} {}{}".format(*one_of.groups("")), kind).replace("each agent", "an agent", 1)
     match command.split():

@@ -18,8 +18,12 @@ class MarkupSpan(NamedTuple):
     kind: Literal["prose", "code", "key"]
 
 
-def spans(text: str, key_of: Callable[[Action], str]) -> Iterator[MarkupSpan]:
-    """Split `text` at its markup. `key_of` returns an action's key. Braces around anything else stay as they are."""
+def spans(text: str, key_of: Callable[[Action], str], target: str = "") -> Iterator[MarkupSpan]:
+    """Split `text` at its markup. `key_of` returns an action's key, and `target` is the name for `{target}`.
+
+    Braces around anything else stay as they are.
+    """
+    text = text.replace("{target}", target or "the agent")
     position = 0
     for match in _MARKUP.finditer(text):
         code, action_id = match.groups()

@@ -20,8 +20,9 @@ QUIET_S = STEP_S // 2
 """The seconds on the screen for which a condition must be false before it counts as stopped."""
 TIMEOUT_S = 2 * STEP_S
 
-Verdict = Literal["waiting", "seen", "missed", "untested"]
-"""`untested` means that the step has no condition, or one that was true before the command and stayed true."""
+Verdict = Literal["waiting", "seen", "missed", "finished", "untested"]
+"""`finished` means that the effect was not seen, and that the run had no work left from the command onwards.
+`untested` means that the step has no condition, or one that was true before the command and stayed true."""
 
 
 class EffectTrial:
@@ -40,10 +41,18 @@ class EffectTrial:
         self._causes = watch_conditions(kind, self._copies, step.causes)
         self._stops = watch_conditions(kind, self._copies, step.stops)
         self._always_true = {text for text, watcher in self._causes.items() if watcher.check()}
+        was_over = self._is_over()
         for scheduled in read_script(command, kind) if self._copies else ():
             for sim in runs_for_command(scheduled.command, self._copies):
                 with suppress(CommandError):  # one side may refuse it, as in the runs themselves
                     sim.apply(scheduled)
+        self._has_finished = was_over and self._is_over()
+
+    def _is_over(self) -> bool:
+        try:
+            return all(sim.over for sim in self._copies)
+        except SCENARIO_ERRORS:
+            return False
 
     def verdict_at(self, now: int) -> Verdict:
         """Return what is known at the virtual time `now` (µs)."""
@@ -78,7 +87,9 @@ class EffectTrial:
                 watcher.reset(watcher.sim.events, watcher.sim.events)
         has_stopped = not self._stops or self.now - self._quiet_since >= virtual_duration(self._kind, QUIET_S)
         if has_stopped and not self._causes:
-            return "seen"
+            return "finished" if self._stops and self._has_finished else "seen"  # an idle run stops without a fault
         if self.now - self._start < virtual_duration(self._kind, TIMEOUT_S):
             return "waiting"
+        if self._has_finished:
+            return "finished"
         return "untested" if has_stopped and self._causes.keys() == self._always_true else "missed"

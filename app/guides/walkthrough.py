@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import partial
 from typing import NamedTuple
 
-from app.guides.effects import POLLS_PER_S, SELECTOR_POLLS, complete_command, lacks_target, virtual_duration
+from app.guides.effects import POLLS_PER_S, SELECTOR_POLLS, complete_command, lacks_target, target_of, virtual_duration
 from app.guides.repairs import Repair, repair_of
 from app.guides.trial import EffectTrial, Verdict
 from app.live.driver import Driver
 from app.rewinding.branches import Input
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
+from engine.commands.vocabulary import ScenarioCommand
 from engine.guide import FaultToTry
 from scenarios.launch import read_script
 
@@ -27,6 +30,7 @@ class _Turn(NamedTuple):
     step: FaultToTry | None = None
     trial: EffectTrial | None = None
     is_repair: bool = False
+    target: str = ""
 
 
 class Walkthrough:
@@ -53,6 +57,12 @@ class Walkthrough:
         if turn is None or turn.step is None or turn.trial is None:
             return None
         return turn.step, turn.trial.verdict_at(self._driver.sim.now)
+
+    @property
+    def target(self) -> str:
+        """The name of the agent that was chosen for the latest step, if its command left the choice open."""
+        turn = self._current_turn()
+        return turn.target if turn else ""
 
     @property
     def is_waiting(self) -> bool:
@@ -111,15 +121,14 @@ class Walkthrough:
         turn = self._current_turn()
         return turn is None or turn.trial is None or turn.trial.follow(self._driver.sim.now, has_time)
 
-    def advance(self, selected: str = "", has_time: Callable[[], bool] = lambda: True) -> None:
-        """Do what `offer` says. `selected` is the name of the selected agent, and `has_time` limits a skip.
+    def advance(self, selected: str = "") -> None:
+        """Do what `offer` says. `selected` is the name of the selected agent.
 
         Raises CommandError if the run refuses a step, as it may with other parameters. That fault is then skipped.
         """
         turn, action = self._current_turn(), self._next_action()
         if turn and turn.trial and self.is_waiting:
-            turn.trial.follow(NEVER, has_time)
-            self._go_to_time(max(turn.trial.now, self._driver.sim.now))
+            self._driver.skip_ahead(partial(self._find_verdict, turn.trial))
         elif isinstance(action, Repair):
             try:
                 self._apply("\n".join(action.commands))
@@ -128,40 +137,56 @@ class Walkthrough:
         elif action is not None:
             self._run_step(action, selected)
 
+    def _find_verdict(self, trial: EffectTrial, seconds: float) -> int | None:
+        """Return the virtual time (µs) of the verdict of `trial`, or None if it takes more than `seconds` to find."""
+        clock = self._driver.clock
+        end = clock() + seconds
+        return max(trial.now, self._driver.sim.now) if trial.follow(NEVER, lambda: clock() < end) else None
+
     def _run_step(self, step: FaultToTry, selected: str) -> None:
         started = self._started() + (self._next_step_of_fault() is None)
+        lines, target, trial = step.command.splitlines() or [""], "", None
         try:
-            if not self._wait_for_target(step):
-                return
-            command = complete_command(step.command, self._driver.sim, selected)
-            trial = EffectTrial(self._runs, step, command)
-            self._apply(command)
+            for number, line in enumerate(lines, 1):
+                if not self._wait_for_target(line):
+                    return
+                target = target or target_of(line, self._driver.sim)
+                command = complete_command(line, self._driver.sim, selected)
+                if number == len(lines):
+                    trial = EffectTrial(self._runs, step, command)
+                if len(lines) > 1 and self._adds_work(command):
+                    with suppress(CommandError):  # the fault may have its effect without the extra work
+                        self._apply(command)
+                else:
+                    self._apply(command)
         except CommandError as error:
             self._record(started)
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
-        self._record(started, step, trial)
+        self._record(started, step, trial, target=target)
 
-    def _wait_for_target(self, step: FaultToTry) -> bool:
-        """Run until an agent has the title or state that `step` selects. Return False if a command is replayed."""
-        inputs = self._inputs()
+    def _adds_work(self, command: str) -> bool:
+        return all(isinstance(one.command, ScenarioCommand) for one in read_script(command, self._kind))
+
+    def _wait_for_target(self, command: str) -> bool:
+        """Run until an agent has the title or state that `command` selects. Return False if a command is replayed."""
+        inputs, interval = self._inputs(), virtual_duration(self._kind, 1 / POLLS_PER_S)
         for _ in range(SELECTOR_POLLS):
-            if self._inputs() != inputs or not lacks_target(self._kind, self._sims, step.command):
+            if self._inputs() != inputs or not lacks_target(self._kind, self._sims, command):
                 break
-            self._go_to_time(self._driver.sim.now + virtual_duration(self._kind, 1 / POLLS_PER_S))
+            self._driver.skip_ahead(lambda _: self._driver.sim.now + interval)
         return self._inputs() == inputs
-
-    def _go_to_time(self, now: int) -> None:
-        """Seek to the virtual time `now` (µs). A run that was playing continues from there."""
-        was_paused = self._driver.paused
-        self._driver.go_to_time(now)
-        if not self._driver.is_seeking:
-            self._driver.paused = was_paused
 
     def _apply(self, script: str) -> None:
         for scheduled in read_script(script, self._kind):
             self._driver.apply(scheduled)
 
     def _record(
-        self, started: int, step: FaultToTry | None = None, trial: EffectTrial | None = None, *, is_repair: bool = False
+        self,
+        started: int,
+        step: FaultToTry | None = None,
+        trial: EffectTrial | None = None,
+        *,
+        is_repair: bool = False,
+        target: str = "",
     ) -> None:
-        self._turns.append(_Turn(self._inputs(), self._driver.sim.now, started, step, trial, is_repair))
+        self._turns.append(_Turn(self._inputs(), self._driver.sim.now, started, step, trial, is_repair, target))

@@ -49,6 +49,14 @@ class _Seek(NamedTuple):
 
     event: int
     moment: int
+    resumes: bool = False  # whether the run plays on from the target
+
+
+class _Skip(NamedTuple):
+    """A seek whose target is still being computed. See `Driver.skip_ahead`."""
+
+    find_moment: Callable[[float], int | None]
+    resumes: bool
 
 
 class _Search(NamedTuple):
@@ -95,7 +103,7 @@ class Driver:
         self.on_fault: Callable[[BaseException], None] | None = None
         """Called, after pausing, when the run cannot continue because scenario code raised."""
         self._last_notified = clock()
-        self._seek: _Seek | _Search | None = None
+        self._seek: _Seek | _Skip | _Search | None = None
         self._rate_mark = (clock(), sim.events)
         self._slices_to_skip = 0
         self._typing_until = clock()
@@ -325,6 +333,18 @@ class Driver:
         """Pause and seek to the end of the virtual time `now` (µs), in the past or the future."""
         self._start_seek(None, NEVER, now)
 
+    def skip_ahead(self, find_moment: Callable[[float], int | None]) -> None:
+        """Seek to the virtual time (µs) that `find_moment` returns. A run that was playing continues from there.
+
+        `find_moment` gets a budget in seconds, and is called again if it returns None.
+        """
+        resumes = not self._paused or (isinstance(self._seek, _Seek | _Skip) and self._seek.resumes)
+        self.paused = True
+        self._seek = _Skip(find_moment, resumes)
+        self._continue_seek(SEEK_BUDGET_S)
+        if self._seek is not None:
+            self._wakeup.set()
+
     def go_to_moment(self, index: int, now: int) -> None:
         """Pause and seek to the event `index` or the time `now` (µs), whichever comes first."""
         self._start_seek(None, index, now)
@@ -390,11 +410,11 @@ class Driver:
         self.runs.branch_off(kept)
         self._report_change()
 
-    def _start_seek(self, branch: Branch | None, index: int, now: int) -> None:
+    def _start_seek(self, branch: Branch | None, index: int, now: int, *, resumes: bool = False) -> None:
         self.paused = True
         self._report_change()
         self.history.seek_start(branch, index=index, now=now)
-        self._seek = _Seek(index, now)
+        self._seek = _Seek(index, now, resumes)
         self._continue_seek(SEEK_BUDGET_S)
         if self._seek is not None:
             self._wakeup.set()
@@ -409,8 +429,14 @@ class Driver:
                 self._seek = None
                 seek.on_done(seek.lookahead)
             return
+        if isinstance(seek, _Skip):
+            if (moment := seek.find_moment(budget)) is not None:
+                self._start_seek(None, NEVER, moment, resumes=seek.resumes)
+            return
         if self.history.seek_step(index=seek.event, now=seek.moment, budget_s=budget):
             self._seek = None
+            if seek.resumes:
+                self.paused = False
         self.reset_pacing()
 
     def reset_pacing(self) -> None:

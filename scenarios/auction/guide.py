@@ -35,7 +35,7 @@ GUIDE = Guide(
     faults=(
         FaultToTry(
             title="Crash busy contractors",
-            command="crash state:working",
+            command="announce leader\ncrash state:working",
             effect="Their leases expire, and the manager announces the tasks again.",
             causes="lease-lost",
         ),
@@ -46,9 +46,9 @@ GUIDE = Guide(
             causes="s-1 took-over",
         ),
         FaultToTry(
-            title="Add a cheat",
-            command="byzantine c-01 defaulter",
-            effect="c-01 underbids and never delivers, so its leases expire.",
+            title="Add two cheats",
+            command="byzantine c-01,c-02 defaulter" + 4 * "\nannounce leader",
+            effect="c-01 and c-02 underbid and never deliver, so their leases expire.",
             causes="lease-lost",
         ),
     ),

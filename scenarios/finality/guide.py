@@ -54,7 +54,7 @@ GUIDE = Guide(
         ),
         FaultToTry(
             title="Crash more than f nodes",
-            command="crash node-3,node-4",
+            command="crash node-[3-5]",
             effect="PBFT stalls, and mining continues.",
             causes="PoW: node-4 crashed and mined 5 times",
             stops="PBFT: executed",

@@ -28,7 +28,7 @@ GUIDE = Guide(
     faults=(
         FaultToTry(
             title="Partition the network",
-            command="partition",
+            command="partition\nrumour a-01 hello",
             effect="New updates stay on the side where they start.",
             stops="coverage = 100%",
             then=FaultToTry(
@@ -40,8 +40,8 @@ GUIDE = Guide(
         ),
         FaultToTry(
             title="Lose most messages",
-            command="loss 80%",
-            effect="No update reaches every agent before the next one appears. Each still spreads, but slowly.",
+            command="loss 80%\nrumour a-01 again",
+            effect="New updates still spread, but several times more slowly.",
             stops="coverage = 100%",
         ),
         FaultToTry(

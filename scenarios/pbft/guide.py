@@ -23,13 +23,13 @@ GUIDE = Guide(
     faults=(
         FaultToTry(
             title="Crash the primary",
-            command="crash primary",
+            command="crash primary\npay c-1 c-2 5",
             effect="The backups time out and change the view.",
             causes="new-view",
         ),
         FaultToTry(
             title="Partition the replicas",
-            command="partition",
+            command="partition\npay c-1 c-2 5",
             effect="Neither side has a quorum, so nothing commits.",
             stops="executed",
             then=FaultToTry(
@@ -41,7 +41,7 @@ GUIDE = Guide(
         ),
         FaultToTry(
             title="Let the primary lie",
-            command="byzantine primary equivocator",
+            command="byzantine primary equivocator\npay c-1 c-2 5",
             effect="The primary sends conflicting pre-prepares. Correct replicas still agree.",
             causes="equivocates",
         ),

@@ -24,19 +24,19 @@ GUIDE = Guide(
             title="Partition the network",
             command="partition",
             effect="Both sides keep mining, each on its own branch.",
-            causes="fork and mined 22 times and not adopted 105 times",
+            causes="partition and fork 3 times",
             then=FaultToTry(
                 title="Heal",
                 command="heal",
                 effect="The side with less work reverts its blocks.",
-                causes="max_reorg_depth > {start.max_reorg_depth} and max_reorg_depth > 2",
+                causes="heal and reorg",
             ),
         ),
         FaultToTry(
             title="Slow the network",
             command="latency 10s",
             effect="Forks become frequent. Miners find blocks before they hear of each other's.",
-            causes="fork 15 times",
+            causes="link and fork 7 times",
         ),
         FaultToTry(
             title="Give miner-8 a majority",

@@ -36,13 +36,14 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash a worker",
             command="crash 1 of state:busy",
-            effect="The worker is suspected, declared dead, and replaced.",
+            effect="The coordinator suspects {target} and declares it dead. A new worker replaces it.",
             causes="suspected and dead and ready",
         ),
         FaultToTry(
-            title="Slow a worker down",
+            title="Make a worker Byzantine",
             command="byzantine 1 of state:busy slow",
-            effect="The coordinator ejects it, unless a scale-down removes it first. "
+            effect="The pool loses {target}, which runs its tasks slowly. "
+            "The coordinator ejects it, unless a scale-down removes it first. "
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
         ),

@@ -17,6 +17,7 @@ from engine.views.faults import active_faults
 from engine.views.framing import Framer
 from engine.views.main_view import Lifelines
 from scenarios.guides import declared_guide, demo_runs
+from scenarios.presets import with_preset
 from scenarios.registry import BUILT_IN, find, names
 from tests.support.app import Clock
 from widgets.kit.viewport import Viewport
@@ -100,10 +101,10 @@ def test_each_title_and_the_first_sentence_of_each_effect_fit_in_80_columns(name
     assert [sentence for sentence in sentences if len(f" ✓ Seen: {sentence}. ") > 80] == []
 
 
-def check_faults_in_order(name, seed):
+def check_faults_in_order(name, seed, preset="demo"):
     """Take every offer, after random pauses. A third of the seeds each start at once, early and late."""
     kind, rng = find(name), random.Random(seed)
-    driver = start_session(Session(name, kind.presets["demo"], seed, paused=True), Clock())
+    driver = start_session(Session(name, with_preset(kind, preset, {}), seed, paused=True), Clock())
     sims = [history.sim for history in driver.runs.histories]
     walkthrough = Walkthrough(driver, declared_guide(kind).faults)
 
@@ -135,6 +136,12 @@ def check_faults_in_order(name, seed):
 @pytest.mark.parametrize("name", names())
 def test_the_faults_work_in_order_in_one_run(name):
     check_faults_in_order(name, seed=names().index(name))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("name", "seed"), [("gossip", 2), ("auction", 2), ("pow", 3), ("pbft", 1), ("scaling", 4)])
+def test_the_faults_of_a_featured_scenario_work_with_the_default_parameters(name, seed):
+    check_faults_in_order(name, seed, preset=None)
 
 
 @pytest.mark.slow

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Callable
 
 from app.guides.markup import spans
+from app.guides.trial import Verdict
 from app.guides.walkthrough import SKIP_AHEAD, Walkthrough
 from app.keys import BY_ID
-from app.live.driver import SEEK_BUDGET_S, SLICE
+from app.live.driver import SLICE
 from app.screens.key_hints import displayed_key
 from app.screens.live.footer import Caption
 from app.screens.live.host import ScreenHost
@@ -16,6 +18,7 @@ from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
 from engine.base.errors import CommandError
 from scenarios.guides import guide_of
+from scenarios.presets import DEMO, presets_of
 from scenarios.registry import REAL_TIME_SCENARIOS
 from widgets.kit.glyphs import NO, YES
 from widgets.kit.text import cells
@@ -25,6 +28,7 @@ VERDICT_LABELS = {
     "untested": ("Watch:", "warn!"),
     "seen": (f"{YES} Seen:", "good!"),
     "missed": (f"{NO} Not seen:", "bad!"),
+    "finished": (f"{NO} Not seen:", "bad!"),
 }
 """The words before a step's effect, and their ink."""
 
@@ -42,6 +46,8 @@ class SuggestionController:
         self._selection = selection
         faults = () if run.scenario.name in REAL_TIME_SCENARIOS else guide_of(type(run.scenario)).faults
         self.walkthrough = Walkthrough(run.driver, faults)
+        self._is_demo = dict(run.session.params) == dict(presets_of(type(run.scenario))[DEMO])
+        self._name = shlex.quote(run.session.scenario)
         self._is_caption_dismissed = False
         titles = [SKIP_AHEAD, *[step.title for fault in faults for step in fault.steps()]]
         self._title_width = max(map(cells, titles))
@@ -65,9 +71,10 @@ class SuggestionController:
             self._host.app.clear_notifications()
             self._is_caption_dismissed = False
             try:
-                self.walkthrough.advance(self._selection.agent_name, self._time_limit(SEEK_BUDGET_S))
+                self.walkthrough.advance(self._selection.agent_name)
             except CommandError as error:
-                self._host.refuse(error.message)
+                advice = f"\nThis fault is written for the demo (swarmscope play {self._name})."
+                self._host.refuse(error.message + ("" if self._is_demo else advice))
             self._host.draw(everything=True)
 
     def dismiss_caption(self) -> bool:
@@ -104,8 +111,21 @@ class SuggestionController:
         if effect is None or self._is_caption_dismissed:
             return None
         step, verdict = effect
-        text = "".join([span.text for span in spans(step.effect, lambda action: self._key(action.id))])
-        return Caption(*VERDICT_LABELS[verdict], " ".join(text.split()))
+        pieces = spans(step.effect, lambda action: self._key(action.id), self.walkthrough.target)
+        text = " ".join("".join([span.text for span in pieces]).split())
+        if advice := self._advice(verdict):
+            text = f"{advice} Expected: {text}"
+        return Caption(*VERDICT_LABELS[verdict], text)
+
+    def _advice(self, verdict: Verdict) -> str:
+        """Return what the user can do about an effect that was not seen, or an empty string."""
+        if verdict == "finished" and self._is_demo:
+            return f"The run had finished; press {self._key('over')} to reset it."
+        if verdict == "finished":
+            return f"The run had finished; try the demo (swarmscope play {self._name})."
+        if verdict == "missed" and not self._is_demo:
+            return f"This fault is written for the demo (swarmscope play {self._name})."
+        return ""
 
     def _key(self, action_id: str) -> str:
         return displayed_key(self._host.app, BY_ID[action_id])

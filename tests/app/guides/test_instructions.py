@@ -23,6 +23,7 @@ from tests.support.app import playing, press, write
         ("partition s2 | *", "Select s2, and press {partition}, `2` and `enter`."),
         ("duplicate 20%", "Press {links} and set duplication to `20%`."),
         ("crash server", "Press {command} and type `crash server`."),
+        ("heal\njoin 1\njoin 1", "Press {heal}. Press {command} and type `join 1`, 2 times."),
         ("crash 30%", "Press {command} and type `crash 30%`."),
         ("partition s1,s2 | *", "Press {command} and type `partition s1,s2 | *`."),
     ],

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
 
+from app.guides.walkthrough import Walkthrough
+from app.live.driver import SEEK_BUDGET_S
+from app.live.launch import start_session
+from app.live.session import Session
 from app.settings import read_settings
 from engine.base.duration import SECOND
+from scenarios.guides import guide_of
 from scenarios.registry import find
 from swarmscope import FaultToTry, Guide
 from tests.support.app import NARROW, WIDE, playing, press, settle, shown, toasts
@@ -103,7 +110,8 @@ async def test_a_refused_fault_is_skipped_and_a_missing_effect_is_reported(monke
         await press(pilot, "N")
         assert toasts(screen.app)[0].startswith("Skipped “Crash a stranger”") and offer(screen) == "N Freeze an agent"
         await press(pilot, "N", "N")
-        assert footer(screen).startswith("✗ Not seen: a-02 crashes. Press w.") and offer(screen) == "N Thaw a-01"
+        assert footer(screen).startswith("✗ Not seen: This fault is written for the demo (swarmscope play gossip).")
+        assert "Expected: a-02 crashes. Press w." in footer(screen) and offer(screen) == "N Thaw a-01"
 
 
 async def test_a_condition_that_was_already_true_is_not_called_seen(monkeypatch):
@@ -128,3 +136,31 @@ async def test_a_tutorial_has_no_offer():
         assert offer(screen) == "" and "A tutorial is running" in toasts(screen.app)[0]
         await press(pilot, "E")
         assert offer(screen) == "N Partition the network"
+
+
+async def test_the_footer_names_the_agent_that_a_fault_selects():
+    async with playing(scenario="scaling") as (screen, pilot):
+        await press(pilot, "N")
+        sim = screen.sim
+        [crashed] = [sim.names[one] for one in sim.present() if sim.lifecycle.is_down(one)]
+        assert footer(screen).startswith(f"Watch: The coordinator suspects {crashed} ")
+
+
+async def test_a_run_that_has_finished_says_so_and_names_the_demo():
+    async with playing(scenario="generals", size=NARROW) as (screen, pilot):
+        await go_to_time(screen, pilot, 5 * SECOND)
+        await press(pilot, "N", "N", "N", "N")
+        assert footer(screen) == "✗ Not seen: The run had finished; try the demo (swarmscope play generals)."
+
+
+@pytest.mark.parametrize("paused", [False, True])
+def test_one_skip_reaches_the_effect_on_a_slow_machine_and_keeps_the_run_playing(paused):
+    ticks = itertools.count()
+    driver = start_session(Session("pbft", PBFT["params"], 1, paused=paused), lambda: next(ticks) / 10)
+    walkthrough = Walkthrough(driver, guide_of(find("pbft")).faults)
+    walkthrough.advance()
+    walkthrough.advance()
+    assert driver.is_seeking
+    while driver.is_seeking:
+        driver._run_slice(SEEK_BUDGET_S)
+    assert (walkthrough.effect[1], walkthrough.offer, driver.paused) == ("seen", "Restart r0", paused)
