@@ -55,7 +55,7 @@ class PowMetrics(Scenario):
         "propagation_p90": "prop. p90",
         "heights_forked": "forked",
         "difficulty": "difficulty",
-        "revenue_share": "main chain share",
+        "revenue_share": "of main chain",
         "attacker_revenue": "attacker",
         "double_spends_tried": "double spends",
         "double_spends_won": "frauds",

@@ -120,7 +120,7 @@ class Scaling(ScalingInvariants):
         "completion_rate": "throughput",
         "latency_p95": "latency p95",
         "retried": "retried",
-        "utilisation": "work/paid time",
+        "utilisation": "useful time",
         "done": "done",
         "lost": "lost",
         "shed": "shed",

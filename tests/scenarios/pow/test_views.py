@@ -384,4 +384,4 @@ def test_no_miner_leads_the_main_chain_before_the_first_block() -> None:
     sim = play(0.001)
     row = next(row for row in sim.scenario.metric_views(sim) if row.name == "revenue_share")
     assert sim.metrics()["height"] == 0
-    assert (row.label, row.value) == ("main chain share", "–")
+    assert (row.label, row.value) == ("of main chain", "–")

@@ -490,4 +490,4 @@ def test_a_faulty_worker_has_a_stronger_claim_to_a_row_than_new_workers(fault: s
 def test_the_metric_that_includes_start_up_is_not_labelled_like_the_reported_utilization() -> None:
     sim = run(1)
     labels = {row.name: row.label for row in sim.scenario.metric_views(sim)}
-    assert labels["utilisation"] == "work/paid time"
+    assert labels["utilisation"] == "useful time"
