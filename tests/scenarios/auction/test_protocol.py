@@ -297,6 +297,7 @@ def test_a_policy_can_be_changed_while_it_runs() -> None:
 
 @pytest.mark.parametrize("topology", list(TOPOLOGIES))
 @pytest.mark.parametrize("mode", ["contract-net", "single-item", "neighbours"])
+@pytest.mark.filterwarnings("ignore:topology=.* has no effect")
 def test_it_works_on_any_topology(mode: str, topology: str) -> None:
     sim = play(2, mode=mode, topology=topology, tasks=10, contractors=7)
     assert sim.metrics()["tasks_done"] == 10

@@ -80,6 +80,7 @@ def test_the_views_show_who_holds_the_certificate() -> None:
     ("before", "error"),
     [("crash a-01", "is down"), ("delete a-01 f1", "already holds the death certificate"), ("", "has no update 'f2'")],
 )
+@pytest.mark.filterwarnings("ignore:death_certificates=yes has no effect")
 def test_an_impossible_deletion_is_refused(before: str, error: str) -> None:
     with pytest.raises(CommandError, match=error):
         run(before, 0.001, death_certificates=True).apply("delete a-01 f1" if before else "delete a-01 f2")
@@ -87,6 +88,7 @@ def test_an_impossible_deletion_is_refused(before: str, error: str) -> None:
 
 @pytest.mark.integration
 @pytest.mark.parametrize("seed", range(24))
+@pytest.mark.filterwarnings("ignore:.* it applies only when you run delete")
 def test_counters_and_views_stay_right_under_random_commands(seed: int) -> None:
     rng = Stream(seed, "test")
     params = {

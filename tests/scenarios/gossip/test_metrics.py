@@ -255,6 +255,7 @@ def test_a_run_ends_when_the_last_agent_is_informed() -> None:
 @pytest.mark.parametrize("timing", ["rounds", "periodic", "poisson"])
 @pytest.mark.parametrize("mode", ["push", "pull", "push-pull"])
 @pytest.mark.parametrize("protocol", ["anti-entropy", "rumour"])
+@pytest.mark.filterwarnings("ignore:k=2 has no effect")
 def test_nothing_happens_after_the_event_on_which_a_run_is_over(protocol: str, mode: str, timing: str) -> None:
     params = {"agents": 12, "protocol": protocol, "mode": mode, "timing": timing, "k": 2}
     for seed in range(3):

@@ -189,6 +189,7 @@ def test_half_the_interval_takes_half_the_time() -> None:
 
 @pytest.mark.parametrize("protocol", ["anti-entropy", "rumour"])
 @pytest.mark.parametrize("mode", MODES)
+@pytest.mark.filterwarnings("ignore:k=100 has no effect")
 def test_an_exchange_with_itself_sends_no_message(mode: str, protocol: str) -> None:
     params: dict[str, Any] = {"agents": 2, "mode": mode, "protocol": protocol, "timing": "rounds", "k": 100}
     others = play(until=19.9, **params)

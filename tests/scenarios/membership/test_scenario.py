@@ -223,7 +223,7 @@ def test_a_period_that_is_too_short_gives_a_warning():
 
 def test_the_matrix_shows_each_view_beside_the_truth():
     sim = run_group("at 1s crash m2\nat 1s slow m3 3x", 7, agents=3)
-    matrix = sim.scenario.stage(sim).parts[0]
+    matrix = sim.scenario.stage(sim).zoomed_parts[0]
     assert matrix.column_notes == ("up", "down", "slow")
     assert matrix.cells[:2] == (bytes([views.ALIVE, views.SUSPECT, views.DRAINING]), bytes([views.NO_RECORD] * 3))
 
@@ -231,13 +231,13 @@ def test_the_matrix_shows_each_view_beside_the_truth():
 @pytest.mark.parametrize("size", [(78, 12), (118, 18)])
 def test_the_whole_default_matrix_fits(size):
     sim = run_group(until=2)
-    lines = ["".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).parts, *size).lines]
+    lines = ["".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).zoomed_parts, *size).lines]
     rows = [line.replace("│", " ").split() for line in lines]
     assert [row[0] for row in rows if row[1:9] == ["·"] * 8] == sim.names[:8]
 
 
 def test_the_matrix_fills_the_main_view_at_120_by_40():
     sim = run_group(until=2)
-    lines = ["".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).parts, 120, 19).lines]
+    lines = ["".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).zoomed_parts, 120, 19).lines]
     assert lines[-1].split()[0] == "m8"
     assert lines[-1].rindex("·") > 75

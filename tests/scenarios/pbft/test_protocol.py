@@ -274,6 +274,7 @@ def test_a_joining_client_takes_part_and_a_joining_replica_does_not() -> None:
 
 
 @pytest.mark.parametrize("topology", list(TOPOLOGIES))
+@pytest.mark.filterwarnings("ignore:topology=.* has no effect")
 def test_it_works_whatever_the_topology(topology: str) -> None:
     sim = play(requests=6, topology=topology)
     assert sim.metrics()["committed"] == 6

@@ -70,6 +70,7 @@ def stop_mining(sim: Simulation, wait: float = 120) -> Simulation:
 @pytest.mark.parametrize("mining", ["real", "sampled"])
 @pytest.mark.parametrize("relay", ["inventory", "direct"])
 @pytest.mark.parametrize("topology", sorted(TOPOLOGIES))
+@pytest.mark.filterwarnings("ignore:topology=.* has no effect")
 def test_all_nodes_converge_on_every_topology(topology: str, relay: str, mining: str) -> None:
     sim = stop_mining(play(300, topology=topology, relay=relay, mining=mining, miners=9))
     assert canonical_chain(sim).tip.height > 10

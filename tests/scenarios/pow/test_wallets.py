@@ -204,6 +204,7 @@ def heals(seed: int) -> None:
 
 @pytest.mark.integration
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.filterwarnings("ignore:topology=.* has no effect")
 def test_an_honest_network_heals(seed: int) -> None:
     heals(seed)
 
