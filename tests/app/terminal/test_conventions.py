@@ -154,5 +154,5 @@ def test_version_and_paths(terminal: Open, settings: Callable[[str], dict[str, s
     mine = settings("")
     version, paths = (terminal(asked, size=(200, 60), **mine) for asked in ("--version", "paths"))
     assert version.status() == paths.status() == 0
-    assert re.fullmatch(r"swarmscope, version \d+\.\d+\.\d+", version.text.strip())
+    assert re.fullmatch(r"swarmscope, version \d+\.\d+\.\d+(\.dev\d+)?", version.text.strip())
     assert f"{mine['XDG_CONFIG_HOME']}/swarmscope/settings.toml" in paths.text

@@ -47,11 +47,11 @@ def test_the_selection_and_marked_text_are_copied(terminal: Open) -> None:
     here.wait_until(lambda: copied(here)[-1] == "a-05", "the name in the clipboard")
     assert "▸● a-05" not in here.settle()  # a drag is no click
     here.press("p")
-    here.wait_for("Partition the network")
-    drag(here, "Partition the network")
-    here.wait_until(lambda: copied(here)[-1] == "Partition the network", "the heading in the clipboard")
+    here.wait_for("Ticked agents are separated")
+    drag(here, "Ticked agents are separated")
+    here.wait_until(lambda: copied(here)[-1] == "Ticked agents are separated", "the instruction in the clipboard")
     here.press("\x1b")
-    here.wait_for("● a-05", gone="Partition the network")
+    here.wait_for("● a-05", gone="Ticked agents are separated")
     here.press("q")
     assert here.status() == 0
     here.assert_restored()

@@ -89,7 +89,7 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     here.press("n")
     here.wait_for("New branch at 59s", "at 60s heal")
     here.press("enter")
-    here.wait_for("branch 2 of 2", gone="New branch")
+    here.wait_for("▸2 ", gone="New branch")
     go_to("90s")
     here.press("d")
     here.wait_for("branch 1: Block tree", "branch 2: Block tree", "Diverged at 60s", "command heal")
@@ -119,9 +119,9 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     assert "recorded digests in 2 branches" in verified.stdout
     assert " crash miner-1" in file.read_text(encoding="utf-8")
     again = terminal("replay", str(file), "--paused")
-    again.wait_for("PAUSED", "0.0s of 90.0s", "branch 1 of 2")
+    again.wait_for("PAUSED", "0.0s of 90.0s", "▸1 ")
     again.press("x")
-    again.wait_for("branch 2 of 2")
+    again.wait_for("▸2 ")
     again.press("q")
     assert again.status() == 0
     again.assert_restored()
