@@ -211,5 +211,6 @@ def test_an_honest_network_heals(seed: int) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4, 40))
+@pytest.mark.filterwarnings("ignore:topology=.* has no effect")
 def test_an_honest_network_heals_on_many_seeds(seed: int) -> None:
     heals(seed)
