@@ -4,6 +4,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.posix
+
 
 @pytest.fixture(autouse=True)
 def started(monkeypatch):
