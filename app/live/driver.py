@@ -302,7 +302,9 @@ class Driver:
         Keep going if a tutorial waits for a later event.
         """
         over = self._is_over
-        if (over and not self._was_over and not self.sim.stops.is_awaited) or not done:
+        has_just_ended = over and not self._was_over  # `done` is then 0 if the previous chunk had the last event
+        must_pause = not self.sim.stops.is_awaited if has_just_ended else not done
+        if must_pause:
             self.paused = self.ended = True
         self._was_over = over
 

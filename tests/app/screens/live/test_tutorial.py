@@ -152,13 +152,15 @@ async def test_a_step_s_metric_is_visible_at_any_size() -> None:
         assert pilot.app.screen.panes.metrics.table.render_line(0).text.startswith("▸difficulty")
 
 
-def test_at_max_speed_a_run_continues_past_its_end_to_a_step_s_goal() -> None:
+@pytest.mark.parametrize("chunk", [53, 100], ids=["the run ends with a chunk", "within a chunk"])
+def test_at_max_speed_a_run_continues_past_its_end_to_a_step_s_goal(chunk: int) -> None:
     driver = Driver(launch("gossip", {"agents": 8}, 7))
+    driver._chunk = chunk
     runner = TutorialRunner(driver.runs, Experiment("late", "Late", "", steps=(Step("wait", "", "time > 20s"),)))
     driver.set_speed(None)
     driver.paused = False
     while not driver.paused:
-        driver._run_slice(0.01)
+        driver._run_slice(60)
     assert driver.sim.over and driver.sim.now > 20_000_000 and runner.is_step_complete
 
 
