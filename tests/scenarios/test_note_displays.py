@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import re
 from collections import Counter
 from itertools import takewhile
@@ -34,7 +35,7 @@ def raw_declarations(kind):
     """Return the fields of the note class `kind` that have an internal name, or that hold a time without a format."""
     display = note_display_of(kind)
     declared = {field.path: field for field in display.fields}
-    types = {name: hint for base in kind.__mro__ for name, hint in vars(base).get("__annotations__", {}).items()}
+    types = {name: hint for base in kind.__mro__ for name, hint in inspect.get_annotations(base).items()}
     raw = []
     for name in set(kind.__struct_fields__) - display.hidden:
         field = declared.get(name) or Field(name, "")

@@ -191,7 +191,7 @@ def test_recursive_types_and_namespaces_are_resolved(reader_type, expected):
         (enum("AB", default="C"), 'has the default "C"'),
         ({"type": "fixed", "name": "F", "size": -1}, "a size is 0 or more"),
         ("[" * 102 + "]" * 102, "nested too deeply: the limit is 100"),
-        ("[" * 50_000, "nested too deeply"),
+        ("[" * 30_000 + "]" * 30_000, "nested too deeply"),
         (" " * 100_001, "too long: the limit is 100,000"),
         ("1" * 5_000, "too many digits"),
     ],
