@@ -6,11 +6,12 @@ that come from its guide, `<!-- summary -->` and `<!-- guide -->`, each closed b
 
 from __future__ import annotations
 
+import copy
 import inspect
 import json
 import textwrap
-from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -21,7 +22,7 @@ from app.commandline.commands import cli
 from app.guides.instructions import instruction
 from app.guides.markup import spans
 from engine.base.duration import format_duration
-from engine.params import ParamSpec, specs
+from engine.params import NetworkParams, ParamSpec, specs
 from engine.views import chart_guides
 from scenarios.guides import guide_of
 from scenarios.registry import find, names
@@ -29,6 +30,25 @@ from scenarios.registry import find, names
 DOCS = Path(__file__).resolve().parent
 MARKER = "<!-- reference -->"
 BLOCK_END = "<!-- end -->"
+
+Row = tuple[str, ...]
+
+DECLARATION_COLUMNS = {
+    "Parameters": ("Name", "Default", "Values", "Meaning"),
+    "Commands": ("Example", "Effect"),
+    "Byzantine modes": ("Mode", "Role", "Behaviour"),
+    "Metrics": ("Name", "Label", "Unit", "Meaning"),
+    "Invariants": ("Name", "Kind", "Requirement"),
+}
+"""The columns of each table of a scenario's declarations, by its heading."""
+
+SCREEN_ONLY = "(screen only)"
+
+BASE_SCENARIOS = {"hybrid": ("pow",), "finality": ("pow", "pbft", "hybrid")}
+"""The scenarios that a scenario builds on. Its page links to theirs instead of repeating their rows."""
+
+COMMON_OPTION_USES = 3
+"""The number of subcommands that must have an option for the manual to describe it only once."""
 
 FUNCTIONS = ("simulate", "sweep", "hunt")
 """The API functions whose whole docstring is shown."""
@@ -87,23 +107,52 @@ def scenario_reference(name: str) -> str:
     scenario = find(name)
     tutorials = [(code(one.name), one.title) for one in scenario.experiments if one.steps]
     experiments = [(code(one.name), one.title) for one in scenario.experiments if not one.steps]
-    parameters = [(code(one.name), default_of(one), one.range_text, one.help) for one in specs(scenario.Params)]
-    commands = [(code(one.example), one.help) for one in scenario.commands]
-    modes = [(code(one.name), one.role, one.help) for one in scenario.misbehaviours]
-    labels = scenario.metric_labels
-    metrics = [(code(one.name), labels.get(one.name, ""), one.unit, one.help) for one in scenario.metrics]
-    metrics += [("(screen only)", labels.get(one.row_name, ""), one.unit, one.help) for one in scenario.live_metrics]
-    invariants = [(code(one.name), one.kind, one.help) for one in scenario.invariants]
     tables = {
         "Tutorials": table(("`--tutorial`", "Title"), tutorials),
         "Other experiments": table(("`--experiment`", "Title"), experiments),
-        "Parameters": table(("Name", "Default", "Values", "Meaning"), parameters),
-        "Commands": table(("Example", "Effect"), commands),
-        "Byzantine modes": table(("Mode", "Role", "Behaviour"), modes),
-        "Metrics": table(("Name", "Label", "Unit", "Meaning"), metrics),
-        "Invariants": table(("Name", "Kind", "Requirement"), invariants),
+        **{heading: declaration_table(name, heading) for heading in DECLARATION_COLUMNS},
     }
+    tables["Parameters"] = paragraphs(tables["Parameters"], "The [network parameters](../network.md) also apply.")
     return f"![{scenario.title} on the live screen](../pictures/{name}.svg)\n\n{sections(tables)}"
+
+
+def declaration_table(name: str, heading: str) -> str:
+    """Return a scenario's table under `heading`, with links in place of the rows that its base scenarios have too."""
+    rows = declaration_rows(name)[heading]
+    links = []
+    for base in BASE_SCENARIOS.get(name, ()):
+        base_rows = declaration_rows(base)[heading]
+        if shared := [row for row in rows if row in base_rows and row[0] != SCREEN_ONLY]:
+            target = f"{base}.md#{heading.lower().replace(' ', '-')}"
+            links.append(wrap(f"As in [{base}]({target}): {', '.join(row[0] for row in shared)}."))
+            rows = [row for row in rows if row not in shared]
+    return paragraphs(table(DECLARATION_COLUMNS[heading], rows), *links)
+
+
+def declaration_rows(name: str) -> dict[str, list[Row]]:
+    """Return the rows of a scenario's tables by heading, without the network parameters that it leaves unchanged."""
+    scenario = find(name)
+    network = specs(NetworkParams)
+    labels = scenario.metric_labels
+    metrics: list[Row] = [(code(one.name), labels.get(one.name, ""), one.unit, one.help) for one in scenario.metrics]
+    metrics += [(SCREEN_ONLY, labels.get(one.row_name, ""), one.unit, one.help) for one in scenario.live_metrics]
+    return {
+        "Parameters": [parameter_row(one) for one in specs(scenario.Params) if one not in network],
+        "Commands": [(code(one.example), one.help) for one in scenario.commands],
+        "Byzantine modes": [(code(one.name), one.role, one.help) for one in scenario.misbehaviours],
+        "Metrics": metrics,
+        "Invariants": [(code(one.name), one.kind, one.help) for one in scenario.invariants],
+    }
+
+
+def parameter_row(parameter: ParamSpec) -> Row:
+    """Return the row of `parameter` in a table of parameters."""
+    return code(parameter.name), default_of(parameter), parameter.range_text, parameter.help
+
+
+def network_reference() -> str:
+    """Return the table of the parameters that every scenario has."""
+    return table(DECLARATION_COLUMNS["Parameters"], map(parameter_row, specs(NetworkParams)))
 
 
 def scenario_guide(name: str) -> dict[str, str]:
@@ -111,7 +160,7 @@ def scenario_guide(name: str) -> dict[str, str]:
     scenario = find(name)
     guide = guide_of(scenario)
     links = [f"[{chart.title.lower()}](../charts.md#{chart.title.lower().replace(' ', '-')})" for chart in guide.charts]
-    shared = wrap(f"Charts that other scenarios share: {', '.join(links)}.") if links else ""
+    shared = wrap(f"Shared charts: {', '.join(links)}.") if links else ""
     faults = [
         (
             fault.title if step is fault else "then",
@@ -167,17 +216,58 @@ def default_of(parameter: ParamSpec) -> str:
     return code(value if isinstance(value, str) else json.dumps(value))
 
 
+def subcommands(parent: click.Context) -> Iterator[click.Context]:
+    """Yield a context for each subcommand below `parent`, in alphabetical order."""
+    if isinstance(parent.command, click.Group):
+        for name, command in sorted(parent.command.commands.items()):
+            context = click.Context(command, info_name=name, parent=parent)
+            yield context
+            yield from subcommands(context)
+
+
+def option_help(context: click.Context) -> dict[click.Parameter, tuple[str, str]]:
+    """Return the syntax and the help text of each visible option of a subcommand."""
+    options = [one for one in context.command.params if isinstance(one, click.Option)]
+    return {one: record for one in options if (record := one.get_help_record(context))}
+
+
+def common_options(contexts: Iterable[click.Context]) -> dict[str, str]:
+    """Return the help text of the options that several subcommands share, by their syntax.
+
+    Of several options with the same syntax, only the most frequent is common, so that a name has one meaning.
+    """
+    uses = Counter(record for context in contexts for record in option_help(context).values())
+    common: dict[str, str] = {}
+    for (syntax, text), count in uses.most_common():
+        if count >= COMMON_OPTION_USES:
+            common.setdefault(syntax, text)
+    return common
+
+
+def subcommand_reference(context: click.Context, common: Mapping[str, str]) -> str:
+    """Return the `--help` text of a subcommand, with only the names of its `common` options."""
+    shared = [one for one, (syntax, text) in option_help(context).items() if common.get(syntax) == text]
+    command = copy.copy(context.command)
+    command.params = [one for one in command.params if one not in shared]
+    listed = ", ".join(code(one.opts[0]) for one in shared)
+    return paragraphs(
+        f"### {context.command_path.removeprefix('swarmscope ')}",
+        f"```text\n{command.get_help(context)}\n```",
+        wrap(f"[Common options](#common-options): {listed}.") if shared else "",
+    )
+
+
 def cli_reference() -> str:
-    """Return the `--help` text of every subcommand."""
+    """Return the common options, and the `--help` text of every subcommand without them."""
     root = click.Context(cli, info_name="swarmscope", terminal_width=110, help_option_names=[])
-    parts = []
-    for name, command in sorted(cli.commands.items()):
-        context = click.Context(command, info_name=name, parent=root)
-        parts.append(f"### {name}\n\n```text\n{command.get_help(context)}\n```")
-        for inner, subcommand in sorted(command.commands.items()) if isinstance(command, click.Group) else ():
-            help_text = subcommand.get_help(click.Context(subcommand, info_name=inner, parent=context))
-            parts.append(f"### {name} {inner}\n\n```text\n{help_text}\n```")
-    return "\n\n".join(parts)
+    contexts = list(subcommands(root))
+    common = common_options(contexts)
+    rows = [(code(syntax), common[syntax]) for syntax in sorted(common, key=lambda syntax: syntax.lstrip("-"))]
+    bodies = {
+        "Common options": table(("Option", "Meaning"), rows),
+        "Subcommands": paragraphs(*[subcommand_reference(context, common) for context in contexts]),
+    }
+    return sections(bodies)
 
 
 def api_reference() -> str:
@@ -212,6 +302,7 @@ def generated_pages() -> dict[Path, str]:
     """Return the up-to-date text of each page that has a reference section."""
     references = {DOCS / "cli.md": cli_reference(), DOCS / "python-api.md": api_reference()}
     references[DOCS / "charts.md"] = charts_reference()
+    references[DOCS / "network.md"] = network_reference()
     references |= {DOCS / "scenarios" / f"{name}.md": scenario_reference(name) for name in names()}
     pages = {}
     for path, reference in references.items():
