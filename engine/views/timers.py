@@ -56,6 +56,6 @@ def timer_labels(kind: Any) -> dict[Any, Format]:
 
 
 def _parameter_names(kind: Any, timer: str) -> Sequence[str]:
-    """Return the parameters of the method that `dispatch_timer` calls for `timer`, if there is one."""
+    """Return the parameters of the method that is named after `timer`, if there is one."""
     code = getattr(getattr(kind, timer.replace(" ", "_"), None), "__code__", None)
     return code.co_varnames[1 : code.co_argcount] if code else ()

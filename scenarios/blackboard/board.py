@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Any
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from scenarios.blackboard import messages as m
@@ -12,6 +13,7 @@ from scenarios.blackboard import notes
 from scenarios.blackboard.contents import Contents
 from scenarios.blackboard.entries import Claim, Entry, Proposal, with_dependents
 from scenarios.blackboard.params import BlackboardParams
+from scenarios.common.timers import unknown_timer
 from scenarios.common.topics import Fetch, Topic
 
 MAX_ENTRIES = 1000  # on the board at one time
@@ -23,7 +25,6 @@ class Board(Agent):
     """Poses the problems, and applies the sources' contributions. A subclass defines the kind of problem."""
 
     durable = ("topic", "contents", "last_entry")
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("problem", "the number of the current problem", "topic.epoch"),
         Field("entries", "the hypotheses and facts on the board", "contents.entries", count=True),
@@ -63,6 +64,13 @@ class Board(Agent):
     def on_start(self) -> None:
         if not (self.contents.is_open or self.is_finished):
             self.ctx.set_timer("pose", 0)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "pose":
+                self.pose()
+            case _:
+                raise unknown_timer(self, name)
 
     def on_fetch(self, sender: int, fetch: Fetch) -> None:
         self.topic.serve(self.ctx, sender, fetch)

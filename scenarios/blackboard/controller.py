@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from scenarios.blackboard import messages as m
@@ -47,6 +49,17 @@ class Controller(Subscriber):
         self.agenda_position = Position()  # the state of the board that the ratings are for
         self.activation: Task | None = None
         self.strikes: dict[int, int] = {}  # source → its refuted or useless contributions to this problem
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "close window":
+                self.close_window()
+            case "stop waiting":
+                self.stop_waiting()
+            case "time out":
+                self.time_out()
+            case _:
+                super().on_timer(name)
 
     def is_demoted(self, source: int) -> bool:
         """Return whether `source` is picked only when no other has an offer."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.display import AgentDisplay, Field
 from scenarios.blackboard import messages as m
 from scenarios.blackboard import notes
@@ -34,6 +36,13 @@ class Source(Subscriber):
         super().__init__(m.BOARD_TOPIC, m.BOARD, params.poll_interval_us)
         self._params = params
         self.replica = Contents()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "contribute":
+                self.contribute()
+            case _:
+                super().on_timer(name)
 
     def rate(self) -> int:
         """Return how useful a contribution would be now, up to MAX_RATING; 0 if the source has none."""

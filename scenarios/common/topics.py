@@ -13,13 +13,14 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.context import Context
 from engine.display import AgentDisplay, Field, Formatter, MessageDisplay
 from engine.history.describe import plural
 from engine.history.labels import label_of
 from engine.messages import Message, Wrapped
 from engine.simulation import Simulation
+from scenarios.common.timers import unknown_timer
 
 
 class Position(NamedTuple):
@@ -114,10 +115,9 @@ class Topic(Struct):
 class Subscriber(Agent):
     """An agent that follows the topic of the agent `owner`. `poll_interval` is in µs.
 
-    Its position is volatile, so it replays the current epoch after a crash. Its timers are named after methods.
+    Its position is volatile, so it replays the current epoch after a crash.
     """
 
-    on_timer = dispatch_timer
     display = AgentDisplay(timers={"poll": "poll interval"})
 
     def __init__(self, topic: str, owner: int, poll_interval: int) -> None:
@@ -141,6 +141,13 @@ class Subscriber(Agent):
         self.ctx.subscribe(self._topic)
         self.fetch()
         self.ctx.set_timer("poll", self._poll_interval)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "poll":
+                self.poll()
+            case _:
+                raise unknown_timer(self, name)
 
     def fetch(self) -> None:
         """Ask the owner for the records after the last one that was applied."""

@@ -7,15 +7,16 @@ results, so a lost message is repaired by the next one.
 from __future__ import annotations
 
 from heapq import heapify, heapreplace
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import NEVER, SECOND
 from engine.display import AgentDisplay, Field
 from scenarios.common.tasks import Task
+from scenarios.common.timers import unknown_timer
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.layout import Layout
 from scenarios.hierarchy.messages import Heartbeat, Order, Probe, Progress, Resign, Result, Values
@@ -53,7 +54,6 @@ class Delegator(Agent):
     """Base class of the root, the leads and the workers. A worker is the only member of its own team at first."""
 
     durable: ClassVar[tuple[str, ...]] = ("orders_issued",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("tasks", "the tasks that it is responsible for", count=True),
         Field("results", "its tasks that have a result", "values", count=True),
@@ -91,6 +91,12 @@ class Delegator(Agent):
 
     def on_restart(self) -> None:
         self.ctx.set_timer("tick", self._interval)
+
+    def on_timer(self, name: Any) -> None:
+        if name == SEND_ORDER:
+            self.send_order()
+        else:
+            raise unknown_timer(self, name)
 
     def adopt(self, task: Task) -> None:
         """Handle a task that a new member brings along, and that this agent does not know."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec.structs import replace
 
 from engine.display import AgentDisplay, Field
@@ -43,6 +45,15 @@ class Member(Delegator):
     def on_restart(self) -> None:
         self.epoch += 1
         super().on_restart()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "tick":
+                self.tick()
+            case "report":
+                self.report()
+            case _:
+                super().on_timer(name)
 
     # Orders and results
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from heapq import heappop, heappush
+from typing import Any
 
 from engine.display import AgentDisplay, Field
 from scenarios.hierarchy import notes
@@ -51,6 +52,16 @@ class Root(Delegator):
     def on_restart(self) -> None:
         super().on_restart()
         self.resume()
+
+    def on_timer(self, name: Any) -> None:
+        if name == "tick":
+            self.tick()
+        elif name == SERIAL_PART:
+            self.finish_serial_part()
+        elif name == "release arrivals":
+            self.release_arrivals()
+        else:
+            super().on_timer(name)
 
     def tick(self) -> None:
         """Check the team."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.display import AgentDisplay, Field
 from engine.protocols.bounded import Recent
 from scenarios.hierarchy import notes
@@ -38,6 +40,12 @@ class Worker(Member):
         self.team[self.id] = Share(1)
         super().on_restart()
         self.report()
+
+    def on_timer(self, name: Any) -> None:
+        if name == RUN:
+            self.finish_task()
+        else:
+            super().on_timer(name)
 
     def issue_order(self, member: int) -> None:
         if member == self.id:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from engine.protocols.bounded import Recent
@@ -46,7 +46,6 @@ class A2aServer(Agent):
     """Accepts tasks and streams their progress. A subclass does the work in `advance`, and then calls `finish`."""
 
     durable = ("store",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("skills", "the kinds of task on its agent card"),
         Field(

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import A2aServer, ActiveTask
 from scenarios.interop.messages import acp
@@ -31,6 +34,15 @@ class Adapter(A2aServer):
 
     def on_start(self) -> None:
         self.list_agents()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "list agents":
+                self.list_agents()
+            case "retry", task_id:
+                self.retry(task_id)
+            case _:
+                raise unknown_timer(self, name)
 
     def list_agents(self) -> None:
         for server in self.ctx.peers("legacy-agent"):

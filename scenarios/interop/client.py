@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec import Struct
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes, proofs
 from scenarios.interop.directory import Directory
 from scenarios.interop.messages import a2a, anp
@@ -51,7 +54,6 @@ class Client(Agent):
     """
 
     durable = ("workload",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("waiting", "tasks not delegated yet, by skill", "workload.waiting"),
         Field("openOrders", "delegated tasks that have no result", "workload.open", count=True),
@@ -85,6 +87,17 @@ class Client(Agent):
             self.ctx.set_timer("arrive", self._arrival_interval() if self.workload.arrivals else 0)
         for message_id in list(self.workload.open):
             self.retry(message_id)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "arrive":
+                self.arrive()
+            case "fetch documents":
+                self.fetch_documents()
+            case "retry", message_id:
+                self.retry(message_id)
+            case _:
+                raise unknown_timer(self, name)
 
     # Arrivals
 

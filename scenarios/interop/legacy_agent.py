@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent, dispatch_timer
+from typing import Any
+
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes
 from scenarios.interop.messages import acp
 from scenarios.interop.params import InteropParams
@@ -14,7 +17,6 @@ from scenarios.interop.profiles import LEGACY_SKILL
 class LegacyAgent(Agent):
     """Starts a run for every request, and replies when the run ends. It uses no tools and stores nothing."""
 
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("runs", "ACP runs in progress", count=True),
         Field("runTime", "how long one run takes", "work"),
@@ -25,6 +27,13 @@ class LegacyAgent(Agent):
     def __init__(self, params: InteropParams) -> None:
         self.work = round(params.work * SECOND)
         self.runs: dict[str, tuple[int, acp.CreateRun]] = {}  # each request with its sender, by run id
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "finish run", run_id:
+                self.finish_run(run_id)
+            case _:
+                raise unknown_timer(self, name)
 
     def on_list_agents(self, sender: int, request: acp.ListAgents) -> None:
         self.ctx.send(sender, acp.AgentList((acp.AgentManifest(LEGACY_SKILL, "Translates a document."),)))

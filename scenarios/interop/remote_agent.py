@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.display import AgentDisplay, Field
 from engine.protocols import signing
+from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes, proofs
 from scenarios.interop.a2a_server import A2aServer, ActiveTask
 from scenarios.interop.messages import anp, mcp
@@ -37,6 +40,15 @@ class RemoteAgent(A2aServer):
         skill, self.uses_anp, self.mcp_version = profile_of(self.name, *self._profile_params)
         self.skills = (skill,)
         self.connect()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "connect":
+                self.connect()
+            case "retry", task_id:
+                self.retry(task_id)
+            case _:
+                raise unknown_timer(self, name)
 
     # ANP
 

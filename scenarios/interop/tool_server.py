@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent, dispatch_timer
+from typing import Any
+
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from engine.protocols.bounded import Recent
+from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import RETAINED
 from scenarios.interop.messages import mcp
@@ -20,7 +23,6 @@ class ToolServer(Agent):
     """
 
     durable = ("results",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("runningCalls", "tool calls in progress", "running", count=True),
         Field("callsReceived", "calls since its start, with retries", "received"),
@@ -43,6 +45,13 @@ class ToolServer(Agent):
         self.sessions: set[int] = set()
         self.running: dict[int, tuple[int, mcp.CallTool]] = {}  # each call with its caller, by serial number
         self.received = 0
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "commit", serial:
+                self.commit(serial)
+            case _:
+                raise unknown_timer(self, name)
 
     def on_discover(self, sender: int, request: mcp.Discover) -> None:
         self.ctx.send(sender, mcp.DiscoverResult(request.id))

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec import Struct, field
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field, Formatter
+from scenarios.common.timers import unknown_timer
 from scenarios.common.topics import Fetch, Topic
 from scenarios.market import messages as m
 from scenarios.market import notes
@@ -38,7 +41,6 @@ class Maker(Agent):
     """Runs the order book and keeps the accounts. It takes no position of its own."""
 
     durable = ("trades", "period")
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("period", "the current trading period", "period.number"),
         Field("open", "whether it accepts orders", "period.is_open"),
@@ -68,6 +70,17 @@ class Maker(Agent):
             self.start_timers()
         elif not self.is_finished:
             self.ctx.set_timer("open period", 0)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "open period":
+                self.open_period()
+            case "close if idle":
+                self.close_if_idle()
+            case "call":
+                self.call()
+            case _:
+                raise unknown_timer(self, name)
 
     def on_fetch(self, sender: int, fetch: Fetch) -> None:
         self.trades.serve(self.ctx, sender, fetch)

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from typing import Any
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.common.topics import Fetch, Subscriber, Topic
 from scenarios.market import messages as m
 from scenarios.market import notes
@@ -34,7 +36,6 @@ class Aggregator(Agent):
     """Publishes one question at a time, and decides it when all solvers have answered or the deadline passes."""
 
     durable = ("questions",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field(
             "question",
@@ -76,6 +77,15 @@ class Aggregator(Agent):
             self.ctx.set_timer("decide on timeout", answer_timeout(self._params))
         elif not self.is_finished:
             self.ctx.set_timer("ask", 0)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "ask":
+                self.ask()
+            case "decide on timeout":
+                self.decide_on_timeout()
+            case _:
+                raise unknown_timer(self, name)
 
     def on_fetch(self, sender: int, fetch: Fetch) -> None:
         self.questions.serve(self.ctx, sender, fetch)
@@ -156,6 +166,15 @@ class Solver(Subscriber):
     def on_start(self) -> None:
         super().on_start()
         self.ctx.subscribe(m.OPINIONS_TOPIC)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "think":
+                self.think()
+            case "end round":
+                self.end_round()
+            case _:
+                super().on_timer(name)
 
     def apply(self, record: m.Question | m.Verdict) -> None:
         if isinstance(record, m.Question) and record.number > self.question.number:

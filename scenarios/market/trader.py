@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
@@ -65,6 +65,13 @@ class Trader(Subscriber):
         self.strategy = new_strategy(self._params, self.side, self.limit, self.rng)
         if isinstance(self.strategy, ZeroIntelligencePlus):
             self.ctx.subscribe(m.QUOTES_TOPIC)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "quote":
+                self.quote()
+            case _:
+                super().on_timer(name)
 
     def on_reseed(self) -> None:
         if self.ctx.cancel_timer("quote"):

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent, dispatch_timer
+from typing import Any
+
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.membership import notes
 from scenarios.membership.messages import Call, Instances, Lookup, Result
 from scenarios.membership.params import MembershipParams
@@ -22,7 +25,6 @@ def answer_ttl(params: MembershipParams) -> int:
 class Client(Agent):
     """An agent outside the group. It asks one member for instances in each period, and another if that one fails."""
 
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("service", "the service that it calls", lambda agent: agent.service),
         Field("registry", "the member that it sends lookups to"),
@@ -58,6 +60,17 @@ class Client(Agent):
         self.look_up()
         if self._params.rate >= MIN_RATE:
             self.ctx.set_timer("call", self._params.period_us + self._draw_gap())
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "look_up":
+                self.look_up()
+            case "call":
+                self.call()
+            case "call_timed_out", number:
+                self.call_timed_out(number)
+            case _:
+                raise unknown_timer(self, name)
 
     def look_up(self) -> None:
         if not self._is_answered:

@@ -7,6 +7,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec import Struct
 
 from engine.base.portable_math import ln
@@ -51,6 +53,13 @@ class LifeguardMember(SwimMember):
         super().__init__(params)
         self.local_health = 0  # the Local Health Multiplier; 0 is healthy
         self.suspicions: dict[int, Suspicion] = {}
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "send_nack", origin, sequence:
+                self.send_nack(origin, sequence)
+            case _:
+                super().on_timer(name)
 
     # Local Health Aware Probe
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.display import AgentDisplay, Field
 from scenarios.membership import notes
 from scenarios.membership.messages import Call, Instances, Lookup, Result
@@ -50,6 +52,15 @@ class Member(Peer):
         super().__init__(params)
         self._work = params.work_us
         self.slowdown = 1.0  # the moving average of the reply time, as a multiple of `work`
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "finish_call", client, number, started:
+                self.finish_call(client, number, started)
+            case "record_reply_time", started:
+                self.record_reply_time(started)
+            case _:
+                super().on_timer(name)
 
     def tick(self) -> None:
         super().tick()

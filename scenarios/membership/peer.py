@@ -10,12 +10,13 @@ lost contact, a member verifies a death that may come from the other side before
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.display import AgentDisplay
+from scenarios.common.timers import unknown_timer
 from scenarios.membership import notes
 from scenarios.membership.messages import Gossip, Packet, Reconnect, Sync, Update
 from scenarios.membership.outbox import RETRANSMIT_MULTIPLIER, Outbox, log_scale
@@ -36,8 +37,6 @@ class Peer(Agent):
 
     durable: ClassVar[tuple[str, ...]] = ("incarnation", "services")
     display = AgentDisplay(formats={"agent": "member accuser target joined dead", "agent:": "changes"})
-
-    on_timer = dispatch_timer
 
     def __init__(self, params: MembershipParams) -> None:
         self._params = params
@@ -62,6 +61,17 @@ class Peer(Agent):
         self.ctx.note(notes.ViewCreated())
         self.join()
         self.tick()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "tick":
+                self.tick()
+            case "suspicion_expired", member:
+                self.suspicion_expired(member)
+            case "verification_expired", member:
+                self.verification_expired(member)
+            case _:
+                raise unknown_timer(self, name)
 
     def join(self) -> None:
         """Announce a new incarnation, and ask a member of the initial list for its view."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from math import gcd
+from typing import Any
 
 from msgspec import Struct
 
@@ -64,6 +65,13 @@ class SwimMember(Member):
         self.sequence = 0
         self.probe: Probe | None = None
         self._order = RoundRobin()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "ping_timed_out":
+                self.ping_timed_out()
+            case _:
+                super().on_timer(name)
 
     def detect(self) -> int:
         if self.probe is not None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from engine.display import AgentDisplay, Field
 from scenarios.messaging import messages, notes
@@ -60,6 +60,13 @@ class Broker(MessagingAgent):
         for id in self.assigned:
             self.ctx.set_timer(("requeue", id), self.visibility_timeout)
         self.dispatch_tasks()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "requeue", id:
+                self.requeue(id)
+            case _:
+                super().on_timer(name)
 
     def has_room(self, message: messages.AppMessage) -> bool:
         if message.topic or message.id in self.received or len(self.queue) < QUEUE_CAPACITY:

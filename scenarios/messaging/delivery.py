@@ -9,13 +9,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import MILLISECOND, SECOND
 from engine.display import AgentDisplay, Field
 from engine.messages import Message
 from engine.protocols.bounded import Recent
 from engine.runtime.messaging import IncomingRequest
 from engine.runtime.upgrades import UnreadableMessage
+from scenarios.common.timers import unknown_timer
 from scenarios.messaging import messages, notes
 from scenarios.messaging.id_bitmap import IdBitmap
 from scenarios.messaging.params import MessagingParams
@@ -81,7 +82,14 @@ class MessagingAgent(Agent):
         for to, id in self.unacked:  # left from before a crash
             self.ctx.set_timer(("retransmit", to, id), self.ack_timeout)
 
-    on_timer = dispatch_timer
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "retransmit", to, id:
+                self.retransmit(to, id)
+            case "flush", to:
+                self.flush(to)
+            case _:
+                raise unknown_timer(self, name)
 
     # Sending
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
@@ -68,6 +68,19 @@ class Endpoint(MessagingAgent):
             topic = TOPICS[self.id % len(TOPICS)]
             self.subscribe(f"{topic.partition('/')[0]}/*" if self.id % 3 == 0 else topic)
         self.schedule_next_message()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "next message":
+                self.next_message()
+            case "discover", topic:
+                self.discover(topic)
+            case "renew subscriptions":
+                self.renew_subscriptions()
+            case "finish task":
+                self.finish_task()
+            case _:
+                super().on_timer(name)
 
     def schedule_next_message(self) -> None:
         """Set the timer for the next message of a Poisson process."""

@@ -6,12 +6,13 @@ multiplies the value of an agent's share by its discount factor.
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field, MessageDisplay
 from engine.messages import Message
+from scenarios.common.timers import unknown_timer
 from scenarios.negotiation import notes
 from scenarios.negotiation.jobs import vary
 from scenarios.negotiation.params import NegotiationParams
@@ -117,13 +118,19 @@ class Bargainer(Agent):
         self.offer: Offer | None = None  # its own, until that is answered
         self.agreement: Agreement | None = None  # the latest
 
-    on_timer = dispatch_timer
-
     def on_start(self) -> None:
         if self.offer is not None:
             self.send_offer()
         else:
             self.prepare_offer()
+
+    def on_timer(self, name: Any) -> None:
+        if name == PROPOSAL_TIMER:
+            self.propose()
+        elif name == RESEND_TIMER:
+            self.send_offer()
+        else:
+            raise unknown_timer(self, name)
 
     def prepare_offer(self) -> None:
         """Propose after a pause, if it is this agent's turn."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
 from engine.base.duration import MILLISECOND
 from scenarios.negotiation import notes
@@ -27,6 +28,12 @@ class FairShareOwner(Owner):
     """Moves every process to its max-min share. It gives an amount away only after its holder has given it up."""
 
     preempts = True
+
+    def on_timer(self, name: Any) -> None:
+        if name == REBALANCE_TIMER:
+            self.rebalance()
+        else:
+            super().on_timer(name)
 
     def objection(self, session: Session, amounts: Amounts) -> str:
         return ""  # A demand above the capacity gets a share like any other.

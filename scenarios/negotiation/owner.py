@@ -5,10 +5,11 @@ Leases follow Gray and Cheriton (1989). A subclass is a policy, which decides wh
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import Any, ClassVar
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.negotiation import notes
 from scenarios.negotiation.amounts import Amounts, excess, format_amounts, total
 from scenarios.negotiation.messages import (
@@ -61,11 +62,15 @@ class Owner(Agent):
         self.queue_limit = queue_limit
         self.table = AllocationTable(capacity, lease)
 
-    on_timer = dispatch_timer
-
     def on_restart(self) -> None:
         self.expire_leases()
         self.serve_queue()
+
+    def on_timer(self, name: Any) -> None:
+        if name == EXPIRY_TIMER:
+            self.expire_leases()
+        else:
+            raise unknown_timer(self, name)
 
     # The policy
 

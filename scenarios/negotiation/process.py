@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field, Formatter
+from scenarios.common.timers import unknown_timer
 from scenarios.negotiation import edge_chasing, notes
 from scenarios.negotiation.amounts import Amounts, excess, format_amounts, total
 from scenarios.negotiation.jobs import Job, Workload, vary
@@ -124,13 +125,25 @@ class Process(Agent):
         self.later: list[Pending] = []  # the requests of this attempt that have not been sent yet
         self.speed = 0.0  # of the work, relative to that with the full amounts; 0 unless it is working
 
-    on_timer = dispatch_timer
-
     def on_start(self) -> None:
         if self.job is None:
             self.schedule_job()
         else:
             self.start_attempt()
+
+    def on_timer(self, name: Any) -> None:
+        if name == JOB_TIMER:
+            self.start_job()
+        elif name == RETRY_TIMER:
+            self.start_attempt()
+        elif name == PREPARATION:
+            self.request_next()
+        elif name == WORK:
+            self.finish_job()
+        elif name == RENEWAL_TIMER:
+            self.renew_leases()
+        else:
+            raise unknown_timer(self, name)
 
     @property
     def has_work(self) -> bool:

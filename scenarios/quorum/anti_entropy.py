@@ -8,10 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from functools import lru_cache
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from engine.base.duration import MILLISECOND, SECOND
 from engine.protocols.merkle import merkle_root
+from scenarios.common.timers import unknown_timer
 from scenarios.quorum.messages import Entries, SyncBranches, SyncKeys, SyncReply, SyncRoot
 from scenarios.quorum.params import QuorumParams
 from scenarios.quorum.ring import RING_SIZE, position_of
@@ -52,6 +53,13 @@ class AntiEntropy(Storage):
         super().__init__(params)
         self._interval = max(MIN_INTERVAL, round(params.anti_entropy * SECOND))
         self._turn = 0
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "synchronize":
+                self.synchronize()
+            case _:
+                raise unknown_timer(self, name)
 
     def start_anti_entropy(self) -> None:
         """Schedule the first comparison at a random time, so that the nodes do not all start together."""

@@ -6,11 +6,10 @@ A get reads from r replicas. A put or delete first does the same to obtain its c
 from __future__ import annotations
 
 from string import ascii_uppercase
-from typing import Literal
+from typing import Any, Literal
 
 from msgspec import Struct
 
-from engine.agent import dispatch_timer
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from scenarios.quorum import notes
@@ -46,7 +45,6 @@ class Client(Coordinator):
     """A client that runs the user's calls in order, and generates its own while it has none."""
 
     durable = ("contexts", "generated")
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field(
             "operation",
@@ -85,6 +83,13 @@ class Client(Coordinator):
 
     def on_start(self) -> None:
         self._start_next()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "generate":
+                self.generate()
+            case _:
+                super().on_timer(name)
 
     def on_crash(self) -> None:
         if self.operation is not None:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import islice
+from typing import Any
 
 from msgspec import Struct
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
+from scenarios.common.timers import unknown_timer
 from scenarios.quorum.messages import Read, ReadRepair, RequestId, Write
 from scenarios.quorum.params import QuorumParams
 from scenarios.quorum.ring import Ring, current_membership, ring_of
@@ -37,6 +39,13 @@ class Coordinator(Agent):
         self._timeout = round(params.timeout * SECOND)
         self.requests: dict[RequestId, Request] = {}
         self.suspected: set[int] = set()  # the nodes that did not answer their last request (§4.8.3)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "expire", request_id:
+                self.expire(request_id)
+            case _:
+                raise unknown_timer(self, name)
 
     def handle_quorum(self, request: Request) -> None:
         """Continue the operation whose `request` has just received the replies that it needs."""

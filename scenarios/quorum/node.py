@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from engine.agent import dispatch_timer
+from typing import Any
+
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from scenarios.quorum.anti_entropy import AntiEntropy
@@ -14,7 +15,6 @@ MAINTENANCE_INTERVAL = SECOND
 class Node(AntiEntropy):
     """A replica of the keys in its ranges of the ring, and a fallback for the replicas before it."""
 
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("keys", "the keys that it stores, with deleted ones", lambda agent: len(agent.data)),
         Field("data", "the value and writer of each version, by key"),
@@ -41,6 +41,13 @@ class Node(AntiEntropy):
     def on_start(self) -> None:
         self.maintain()
         self.start_anti_entropy()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "maintain":
+                self.maintain()
+            case _:
+                super().on_timer(name)
 
     def maintain(self) -> None:
         """Move the keys whose replicas have changed, deliver hints, and purge old tombstones."""

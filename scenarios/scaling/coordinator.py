@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from engine.base.duration import MILLISECOND
 from engine.protocols.bounded import Recent
@@ -28,6 +28,13 @@ class Coordinator(Manager):
         self.accepted = Numbers()  # every task received, including those that were shed
         self.answers: list[int] = []  # the tasks for the next ack
         self.client = NO_WORKER  # unknown until the first submission
+
+    def handle_timer(self, name: Any) -> None:
+        match name:
+            case ("send_ack",):
+                self.send_ack()
+            case _:
+                super().handle_timer(name)
 
     def on_submit(self, sender: int, task: messages.Submit) -> None:
         """Admit a task once, however often it is submitted, and ack it."""
@@ -110,6 +117,13 @@ class Lead(Manager):
     def __init__(self, params: ScalingParams, number: int) -> None:
         super().__init__(params, number)
         self.delivered: Recent[int, messages.Result] = Recent(MAX_STORED_RESULTS)  # resent if a task is assigned again
+
+    def handle_timer(self, name: Any) -> None:
+        match name:
+            case ("send_heartbeat",):
+                self.send_heartbeat()
+            case _:
+                super().handle_timer(name)
 
     def start_timers(self) -> None:
         super().start_timers()

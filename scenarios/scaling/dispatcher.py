@@ -8,7 +8,7 @@ its result is accepted only once. Heartbeats and leases use the dispatcher's mon
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
 from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
@@ -66,6 +66,13 @@ class Dispatcher(Scheduler):
         for task in list(self.open.values()):
             self.requeue(task.id)
         self.after_event()
+
+    def handle_timer(self, name: Any) -> None:
+        match name:
+            case ("check_workers",):
+                self.check_workers()
+            case _:
+                super().handle_timer(name)
 
     def start_timers(self) -> None:
         self.ctx.set_timer(("check_workers",), self._check_interval)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Mapping
 from fractions import Fraction
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from engine.base.duration import SECOND, ceil_div, format_duration
 from engine.display import AgentDisplay, Field
@@ -119,6 +119,13 @@ class Manager(Dispatcher):
     def on_start(self) -> None:
         self.scaler.record_initial_size(self.ctx.steady, self.desired)
         super().on_start()
+
+    def handle_timer(self, name: Any) -> None:
+        match name:
+            case ("scale",):
+                self.scale()
+            case _:
+                super().handle_timer(name)
 
     def start_timers(self) -> None:
         super().start_timers()

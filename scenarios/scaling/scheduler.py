@@ -17,9 +17,9 @@ from heapq import heapify, heappop, heappush
 from itertools import accumulate
 from typing import Any, ClassVar
 
-from engine.agent import dispatch_timer
 from engine.base.duration import NEVER, SECOND
 from engine.display import AgentDisplay
+from scenarios.common.timers import unknown_timer
 from scenarios.scaling import messages, notes
 from scenarios.scaling.adaptive import AdaptiveRouting
 from scenarios.scaling.messages import NO_WORKER
@@ -90,8 +90,18 @@ class Scheduler(messages.PoolAgent):
 
     def on_timer(self, name: Any) -> None:
         self.now = self.ctx.true_time
-        dispatch_timer(self, name)
+        self.handle_timer(name)
         self.after_event()
+
+    def handle_timer(self, name: Any) -> None:
+        """Handle the timer `name`. Subclasses extend this method, so that `after_event` follows every timer."""
+        match name:
+            case ("worker_free",):
+                self.worker_free()
+            case "requeue", task_id:
+                self.requeue(task_id)
+            case _:
+                raise unknown_timer(self, name)
 
     def on_message(self, sender: int, message: Any) -> None:
         self.now = self.ctx.true_time

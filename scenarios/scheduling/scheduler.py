@@ -6,14 +6,16 @@ Arrivals and deadlines belong to the outside world, so they are true times. A dr
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import Any
 
 from msgspec.structs import replace
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.display import AgentDisplay, Field
 from engine.protocols.bounded import Recent
 from scenarios.common.backlog import Backlog
 from scenarios.common.tasks import Task
+from scenarios.common.timers import unknown_timer
 from scenarios.scheduling import notes
 from scenarios.scheduling.fleet import Fleet
 from scenarios.scheduling.heft import Heft
@@ -35,7 +37,6 @@ class Scheduler(Agent):
     """Keeps all queues, and gives each worker one task at a time. The policy's queues are rebuilt after a crash."""
 
     durable = ("workload", "backlog", "tasks", "completed", "workers", "policy")
-    on_timer = dispatch_timer
 
     workload: Workload  # set by the scenario
     display = AgentDisplay(
@@ -97,6 +98,17 @@ class Scheduler(Agent):
         self.reschedule()
         self.admit()
         self.ctx.set_timer("check workers", self.params.heartbeat_us)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "admit":
+                self.admit()
+            case "dispatch":
+                self.dispatch()
+            case "check workers":
+                self.check_workers()
+            case _:
+                raise unknown_timer(self, name)
 
     # Admission
 

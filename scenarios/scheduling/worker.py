@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent, dispatch_timer
+from typing import Any
+
+from engine.agent import Agent
 from engine.display import AgentDisplay, Field
 from engine.protocols.bounded import Recent
 from scenarios.common.tasks import Task
+from scenarios.common.timers import unknown_timer
 from scenarios.scheduling import notes
 from scenarios.scheduling.messages import SCHEDULER, Assign, Cancel, Heartbeat, Result
 from scenarios.scheduling.params import MAX_PERIODIC_TASKS, SchedulingParams
@@ -18,7 +21,6 @@ class Worker(Agent):
     """Runs the task of its latest assignment. A crash loses all unfinished work."""
 
     durable = ("epoch",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("task", "the task that it is assigned"),
         Field("startedAt", "when its current task started or resumed", "started_at"),
@@ -50,6 +52,16 @@ class Worker(Agent):
     def on_restart(self) -> None:
         self.epoch += 1
         self.on_start()
+
+    def on_timer(self, name: Any) -> None:
+        if name == "send heartbeat":
+            self.send_heartbeat()
+        elif name == AWAIT_INPUTS:
+            self.start_task()
+        elif name == RUN:
+            self.finish_task()
+        else:
+            raise unknown_timer(self, name)
 
     def send_heartbeat(self) -> None:
         """Report the current state, and restart the heartbeat timer."""

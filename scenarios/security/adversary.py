@@ -7,13 +7,14 @@ interferes with every second request or handshake on a link and relays the other
 from __future__ import annotations
 
 from contextlib import suppress
+from typing import Any
 
 from msgspec import msgpack
 from msgspec.structs import replace
 
-from engine.agent import dispatch_timer
 from engine.base.duration import MILLISECOND, SECOND
 from engine.display import AgentDisplay, Field
+from scenarios.common.timers import unknown_timer
 from scenarios.security import access, identity, notes
 from scenarios.security import messages as m
 from scenarios.security.broker import Broker
@@ -31,7 +32,6 @@ class CompromisedBroker(Broker):
     """A broker that executes `attack`. With `none`, it only relays."""
 
     durable = ("attack", "_stolen")
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("attack", "what the adversary does with packets"),
         Field(
@@ -70,6 +70,13 @@ class CompromisedBroker(Broker):
     def on_start(self) -> None:
         if self.attack == "stolen-key" and self._stolen is None:
             self.steal(0)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "react", number:
+                self.react(number)
+            case _:
+                raise unknown_timer(self, name)
 
     def steal(self, serial: int) -> None:
         """Copy the victim's token, and its keys with this `serial` number."""

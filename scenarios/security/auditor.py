@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent, dispatch_timer
+from typing import Any
+
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from engine.protocols.merkle import EMPTY, is_consistent, is_in_tree
 from engine.protocols.signing import public_key
+from scenarios.common.timers import unknown_timer
 from scenarios.security import identity, notes
 from scenarios.security import messages as m
 from scenarios.security.params import SecurityParams
@@ -19,7 +22,6 @@ class Auditor(Agent):
     """A monitor that keeps one tree head for each log. That suffices to detect a change to any entry that it covers."""
 
     durable = ("heads",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field(
             "treeHeads",
@@ -44,6 +46,13 @@ class Auditor(Agent):
 
     def on_start(self) -> None:
         self.ctx.set_timer("audit", AUDIT_INTERVAL_US)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "audit":
+                self.audit()
+            case _:
+                raise unknown_timer(self, name)
 
     def audit(self) -> None:
         for owner in self.ctx.peers():

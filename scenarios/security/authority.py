@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from scenarios.security import identity, notes
@@ -35,6 +37,13 @@ class Authority(Principal):
 
     def on_start(self) -> None:
         self.ctx.set_timer("tick", PUBLISH_INTERVAL_US)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "tick":
+                self.tick()
+            case _:
+                super().on_timer(name)
 
     def tick(self) -> None:
         """Revoke the keys whose theft has been discovered, and publish the list."""

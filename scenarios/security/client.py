@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from scenarios.security import access, notes
@@ -48,6 +50,13 @@ class Client(Principal):
         if self.task is not None and not self.calls:  # a command at time 0 may have sent it already
             self.call(worker_of(self.task.record, self._params), self.task)
         self._schedule_task()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "generate":
+                self.generate()
+            case _:
+                super().on_timer(name)
 
     def _schedule_task(self) -> None:
         if self.generates:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import Any, ClassVar
 
-from engine.agent import Agent, dispatch_timer
+from engine.agent import Agent
 from engine.display import AgentDisplay, Field
 from engine.protocols.merkle import MerkleLog
 from engine.protocols.signing import public_key
+from scenarios.common.timers import unknown_timer
 from scenarios.security import identity, notes
 from scenarios.security import messages as m
 from scenarios.security.channel import MAX_UNANSWERED, Endpoint
@@ -22,7 +23,6 @@ class Principal(Agent):
     """An agent that sends requests with `call`, and answers them in `serve`. It has at most one call per peer."""
 
     durable: ClassVar[tuple[str, ...]] = ("_log", "serials")
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("pendingRequests", "its unanswered request to each peer", "calls", "agent:"),
         Field("auditLog", "access decisions in its Merkle log", "_log.size"),
@@ -43,6 +43,13 @@ class Principal(Agent):
         self.serials: dict[int, int] = {}  # the revocation list: the lowest valid serial number, by agent
         self.calls: dict[int, m.Task | m.Share] = {}
         self.timeouts: dict[int, int] = {}  # consecutive ones, by peer
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "retry", peer:
+                self.retry(peer)
+            case _:
+                raise unknown_timer(self, name)
 
     @property
     def log(self) -> MerkleLog:

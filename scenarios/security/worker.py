@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec import Struct
 
 from engine.display import AgentDisplay, Field, Formatter
@@ -49,6 +51,13 @@ class Worker(Principal):
 
     def on_start(self) -> None:
         self.schedule_disposals()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "dispose", record:
+                self.dispose(record)
+            case _:
+                super().on_timer(name)
 
     def serve(self, packet: m.Call, body: m.Body) -> m.Result | None:
         if not isinstance(body, m.Task):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec import Struct
 
 from engine.base.duration import SECOND
@@ -38,6 +40,15 @@ class VoteCollector(Dispatcher):
         super().__init__(params, capabilities)
         self.polls: dict[str, Poll] = {}  # by token
         self._first_reminder = min(round(params.task_time * SECOND) + self._interval, MAX_REMINDER_DELAY)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "open poll", token:
+                self.open_poll(token)
+            case "request votes", token:
+                self.request_votes(token)
+            case _:
+                super().on_timer(name)
 
     def open_poll(self, token: str) -> None:
         """Ask all workers to vote. The quorum is the Task's parameter `Quorum`, by default a majority."""

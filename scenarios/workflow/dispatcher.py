@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
+from typing import Any
 
 from msgspec import Struct
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
+from scenarios.common.timers import unknown_timer
 from scenarios.workflow import messages, notes
 from scenarios.workflow.asl.errors import HEARTBEAT_TIMEOUT
 from scenarios.workflow.asl.execution import TaskRequest
@@ -38,6 +40,15 @@ class Dispatcher(Agent, ABC):
         self._checks = 0
         self._interval = round(params.heartbeat * SECOND)
         self._round_trip = round(2 * params.latency * SECOND)
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "check workers":
+                self.check_workers()
+            case "miss heartbeat", token:
+                self.miss_heartbeat(token)
+            case _:
+                raise unknown_timer(self, name)
 
     @abstractmethod
     def open_task(self, token: str) -> TaskRequest | None:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from engine.agent import dispatch_timer
+from typing import Any
+
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from engine.protocols.bounded import Recent
@@ -42,7 +43,6 @@ class Orchestrator(VoteCollector):
     """
 
     durable = ("histories", "ended", "started", "next_start", "definition", "data")
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field("stateMachine", "the definition that new executions use", "definition.name"),
         Field("executionsStarted", "executions started so far", "started"),
@@ -123,6 +123,15 @@ class Orchestrator(VoteCollector):
         for execution in self.running.values():
             self.resume(execution)
         self.dispatch()
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "start execution":
+                self.start_execution()
+            case "fire", number, thread, purpose:
+                self.fire(number, thread, purpose)
+            case _:
+                super().on_timer(name)
 
     def resume(self, execution: Execution) -> None:
         for key, due in execution.timers.items():

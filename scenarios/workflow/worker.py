@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent, dispatch_timer
+from typing import Any
+
+from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.display import AgentDisplay, Field
 from engine.protocols.bounded import Recent
+from scenarios.common.timers import unknown_timer
 from scenarios.workflow import messages, notes
 from scenarios.workflow.messages import ORCHESTRATOR, SERVICE
 from scenarios.workflow.mocks import Outcome
@@ -22,7 +25,6 @@ class Worker(Agent):
     """
 
     durable = ("votes",)
-    on_timer = dispatch_timer
     display = AgentDisplay(
         Field(
             "currentTask",
@@ -59,6 +61,17 @@ class Worker(Agent):
 
     def on_restart(self) -> None:
         self.ctx.send(ORCHESTRATOR, messages.Ready(has_restarted=True))
+
+    def on_timer(self, name: Any) -> None:
+        match name:
+            case "send heartbeat":
+                self.send_heartbeat()
+            case _ if name == WORK:
+                self.finish_task()
+            case "cast vote", token, execution:
+                self.cast_vote(token, execution)
+            case _:
+                raise unknown_timer(self, name)
 
     def on_ping(self, sender: int, ping: messages.Ping) -> None:
         if self.assignment is None:

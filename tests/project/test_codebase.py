@@ -317,6 +317,15 @@ def test_type_tests_of_view_parts_are_recognized(code: str, is_type_test: bool) 
     assert bool(type_tests_of_parts(tree)) == is_type_test
 
 
+# --- timers ---------------------------------------------------------------------------------------
+
+
+def test_no_built_in_scenario_uses_dispatch_timer() -> None:
+    """Write an `on_timer` method instead, so that mypy checks its calls and a reader can find them."""
+    paths = [path for path, _ in modules("scenarios")]
+    assert [path for path in paths if "dispatch_timer" in (ROOT / path).read_text(encoding="utf-8")] == []
+
+
 # --- the public face ------------------------------------------------------------------------------
 
 

@@ -1,0 +1,13 @@
+"""The error for a timer that an agent does not handle."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+
+from engine.agent import Agent
+from engine.base.errors import ScenarioError
+
+
+def unknown_timer(agent: Agent, name: Hashable) -> ScenarioError:
+    """Return the error that `agent.on_timer` raises if it has no case for the timer `name`."""
+    return ScenarioError(f"{type(agent).__name__} does not handle the timer {name!r}; add a case to its on_timer")
