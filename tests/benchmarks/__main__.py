@@ -1,4 +1,4 @@
-"""The benchmarks: `python -m tests.benchmarks [--json] [--only NAME]…`; docs/performance.md explains the results."""
+"""The benchmarks: `python -m tests.benchmarks [--json] [--all | --only NAME…]`; see docs/performance.md."""
 
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ from app.commandline.cli import GC_THRESHOLDS
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.terminal import OutputTimeoutError, usual_environment
 
+HEADLINE = "headline"
 BENCHMARKS = {
+    HEADLINE: "the ten results that users notice most",
     "engine": "message deliveries, compared with a bare loop and SimPy",
     "network": "a frame of the network pane, 200 messages in flight, 120x40",
     "frames": "a whole frame of the live screen, for every scenario",
@@ -81,9 +83,13 @@ def format_row(figure: Figure) -> str:
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run the selected benchmarks. Return 1 if one could not run; a missed target still returns 0."""
-    parser = argparse.ArgumentParser(prog="python -m tests.benchmarks", description="Run the benchmarks.")
+    parser = argparse.ArgumentParser(
+        prog="python -m tests.benchmarks", description="Run benchmarks, by default `headline`."
+    )
     parser.add_argument("--json", action="store_true", help="print all results as one JSON object")
-    parser.add_argument(
+    selection = parser.add_mutually_exclusive_group()
+    selection.add_argument("--all", action="store_true", help="run every benchmark, which takes over two hours")
+    selection.add_argument(
         "--only", action="append", choices=BENCHMARKS, metavar="NAME",
         help=f"run only this benchmark; can be repeated: {', '.join(BENCHMARKS)}",
     )  # fmt: skip
@@ -95,7 +101,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     results: dict[str, list[Figure]] = {}
     failed: dict[str, str] = {}
     for name, subject in BENCHMARKS.items():
-        if options.only and name not in options.only:
+        if not options.all and name not in (options.only or [HEADLINE]):
             continue
         if not options.json:
             print(f"{name}: {subject}", flush=True)

@@ -19,6 +19,7 @@ from tests.benchmarks import (
     engine,
     findings,
     frames,
+    headline,
     hunting,
     idle,
     judging,
@@ -65,6 +66,13 @@ def assert_sound(figures: list[Figure]) -> None:
 
 
 # --- figures --------------------------------------------------------------------------------------
+
+
+def test_a_headline_result_keeps_its_value_and_target():
+    figures = [Figure("a", 1.0, "s"), Figure("b", 2.0, "ms", at_most=3.0)]
+    assert headline.select(figures, "b", "renamed") == Figure("renamed", 2.0, "ms", at_most=3.0)
+    with pytest.raises(KeyError, match="c"):
+        headline.select(figures, "c")
 
 
 def test_a_target_is_met_or_missed() -> None:
@@ -367,11 +375,12 @@ def test_json_is_one_object_without_machine_details(
     assert "idle could not be measured: no output" in captured.err
 
 
-def test_all_benchmarks_run_by_default(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize(("arguments", "expected"), [([], ["headline"]), (["--all"], list(command.BENCHMARKS))])
+def test_only_the_headline_results_are_measured_by_default(monkeypatch, capsys, arguments, expected):
     monkeypatch.setattr(command, "run_benchmark", lambda name: [Figure(name, 1.0, "s")])
-    assert command.main([]) == 0
+    assert command.main(arguments) == 0
     measured = [line.split()[0] for line in capsys.readouterr().out.splitlines() if line.startswith("  ")]
-    assert measured == list(command.BENCHMARKS)
+    assert measured == expected
 
 
 @pytest.mark.integration

@@ -25,6 +25,7 @@ TEST = ("-w", "broadcast", "--nodes", "5", "--rate", "10", "--time-limit", "20",
 BUSY_RATE, BUSY_TIME_S = 1_000, 20  # as in challenge 5b of Gossip Glomers
 BUSY_TEST = ("-w", "kafka", "--node-count", "2", "--concurrency", "2n", "--rate", str(BUSY_RATE))
 REAL_TIME_S = 30
+TARGET_SPEED = 20  # relative to real time
 TIMED_RUNS = 3
 REPEATS = 20
 
@@ -34,22 +35,29 @@ def measure() -> list[Figure]:
     with tempfile.TemporaryDirectory() as folder:
         module = build_go_module(EXAMPLE_NODES / "broadcast.go", Path(folder))
         return [
-            *measure_program("Python with threads", [sys.executable, str(EXAMPLE_NODES / "broadcast.py")], 20),
+            *measure_program("Python with threads", [sys.executable, str(EXAMPLE_NODES / "broadcast.py")]),
             *measure_program("Python with asyncio", [sys.executable, str(EXAMPLE_NODES / "broadcast_asyncio.py")], 10),
-            *measure_program("Node.js", ["node", str(EXAMPLE_NODES / "broadcast.js")], 20),
-            *measure_program("Go", [str(module)], 20),
+            *measure_program("Node.js", ["node", str(EXAMPLE_NODES / "broadcast.js")]),
+            *measure_program("Go", [str(module)]),
             *measure_busy_node(),
         ]
 
 
-def measure_program(name: str, program: Sequence[str], target: float, repeats: int = REPEATS) -> Iterator[Figure]:
+def measure_program(
+    name: str, program: Sequence[str], target: float = TARGET_SPEED, repeats: int = REPEATS
+) -> Iterator[Figure]:
     """Yield the speed of `program` relative to real time, and the digests of `repeats` runs on busy cores."""
-    _run_test(program)  # compiles a module
-    cpu_s = statistics.median(_run_timed(program)[0] for _ in range(TIMED_RUNS))
-    yield Figure(f"{name}: speed relative to real time", REAL_TIME_S / cpu_s, "×", at_least=target)
+    yield measure_speed(name, program, target)
     with ThreadPoolExecutor(available_cores() + 1) as pool:
         digests = {result["digest"] for result in pool.map(_run_test, [program] * repeats)}
     yield Figure(f"{name}: different digests in {repeats} runs", len(digests), at_most=1)
+
+
+def measure_speed(name: str, program: Sequence[str], target: float = TARGET_SPEED) -> Figure:
+    """Return the speed of `program` relative to real time."""
+    _run_test(program)  # compiles a module
+    cpu_s = statistics.median(_run_timed(program)[0] for _ in range(TIMED_RUNS))
+    return Figure(f"{name}: speed relative to real time", REAL_TIME_S / cpu_s, "×", at_least=target)
 
 
 def measure_busy_node(time_limit_s: float = BUSY_TIME_S) -> Iterator[Figure]:
