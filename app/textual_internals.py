@@ -6,28 +6,32 @@ disappears, or if another module starts to use a private name.
 
 from __future__ import annotations
 
-import asyncio
 import sys
+import unicodedata
 from abc import abstractmethod
-from collections.abc import Callable, Iterator
-from typing import Any
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import asynccontextmanager
+from typing import TYPE_CHECKING, Any
 
+from rich.console import RenderableType
 from textual.app import App
 from textual.binding import Binding
 from textual.css.query import NoMatches
 from textual.dom import DOMNode
 from textual.driver import Driver
 from textual.geometry import Offset
-from textual.keys import _character_to_key
+from textual.keys import ASCII_KEY_NAMES, KEY_NAME_REPLACEMENTS
 from textual.message import Message
-from textual.message_pump import MessagePump
 from textual.reactive import var
 from textual.screen import Screen
 from textual.selection import SelectState
 from textual.strip import Strip
-from textual.widget import AwaitMount, MountError, Widget
+from textual.widget import MountError, Widget
 from textual.widgets import OptionList
 from textual.worker import WorkerFailed
+
+if TYPE_CHECKING:
+    from textual.pilot import Pilot
 
 
 class PatchedApp(App[int]):
@@ -35,6 +39,10 @@ class PatchedApp(App[int]):
 
     fails_tests_on_error = True
     """Whether `run_test` raises the first exception that a headless application survived."""
+    terminal_driver: Driver | None = None
+    """The driver of the terminal or the page, which sets this itself. Other drivers leave it at None."""
+    is_exiting = False
+    _first_survived_error: Exception | None = None
 
     @abstractmethod
     def prepare_screen(self, screen: Screen[Any] | str) -> None:
@@ -52,27 +60,37 @@ class PatchedApp(App[int]):
     def record_error(self, error: BaseException, *, is_fatal: bool) -> None:
         """Record an exception. Unless `is_fatal` is set, the application continues."""
 
-    @property
-    def terminal_driver(self) -> Driver | None:
-        return self._driver
+    def exit(self, result: int | None = None, return_code: int = 0, message: RenderableType | None = None) -> None:
+        """Set `is_exiting`, and exit."""
+        self.is_exiting = True
+        super().exit(result, return_code, message)
+
+    @asynccontextmanager
+    async def run_test(self, **options: Any) -> AsyncIterator[Pilot[int]]:
+        """Run without a terminal, and then raise the first exception that the application survived."""
+        try:
+            async with super().run_test(**options) as pilot:
+                yield pilot
+        finally:
+            if self.fails_tests_on_error and self._first_survived_error is not None:
+                raise self._first_survived_error
 
     def report_error(self, error: Exception) -> None:
         """Record `error` and continue. If there is no screen yet, exit as Textual does."""
         if isinstance(error, WorkerFailed) and isinstance(error.error, Exception):
             error = error.error
-        if self._exit and isinstance(error, NoMatches | MountError):
+        if self.is_exiting and isinstance(error, NoMatches | MountError):
             return  # Textual still runs pending callbacks while it removes their widgets
         if not self.is_running or not self.screen_stack:
             super()._handle_exception(error)
             return
-        if self.is_headless and self._exception is None and self.fails_tests_on_error:
-            self._exception = error
+        if self.is_headless and self._first_survived_error is None:
+            self._first_survived_error = error
         self.record_error(error, is_fatal=False)
 
     def expect_errors(self) -> None:
         """Do not fail the current test for the exceptions so far, or for later ones."""
         self.fails_tests_on_error = False
-        self._exception = None
 
     def _handle_exception(self, error: Exception) -> None:
         self.report_error(error)
@@ -82,7 +100,7 @@ class PatchedApp(App[int]):
         error = sys.exc_info()[1]
         if error is not None:
             self.record_error(error, is_fatal=True)
-        self._close_messages_no_wait()
+        self.panic()
 
     async def _dispatch_message(self, message: Message) -> None:
         try:
@@ -90,11 +108,12 @@ class PatchedApp(App[int]):
         except Exception as error:
             self.report_error(error)
 
-    def _get_screen(self, screen: Screen[Any] | str) -> tuple[Screen[Any], AwaitMount]:
+    def get_screen(self, screen: Any, screen_class: Any = None) -> Any:
+        """Prepare and return `screen`. Textual calls this before it pushes a screen or switches to one."""
         self.prepare_screen(screen)
-        registered, mounted = super()._get_screen(screen)
-        _ignore_removed_widgets(registered)
-        return registered, mounted
+        found = super().get_screen(screen, screen_class)
+        _ignore_removed_widgets(found)
+        return found
 
     def _register_child(self, parent: DOMNode, child: Widget, before: int | None, after: int | None) -> None:
         self.prepare_widget(child)
@@ -110,8 +129,7 @@ class PatchedApp(App[int]):
             return False
         if not translated:
             return True
-        focused = self.focused
-        if translated in ("pageup", "pagedown") and isinstance(focused, OptionList) and not focused._lines:
+        if translated in ("pageup", "pagedown") and _is_list_without_lines(self.focused):
             return True  # Textual raises an exception when it pages through a list without any height
         return await super()._check_bindings(translated, priority)
 
@@ -140,9 +158,9 @@ class PatchedScreen(Screen[Any]):
         else:
             super()._watch__select_state(select_state)
 
-    def _compositor_refresh(self) -> None:
-        if not self.app._batch_count:  # during a batch, Textual renders everything and then discards it
-            super()._compositor_refresh()
+
+def _is_list_without_lines(widget: Widget | None) -> bool:
+    return isinstance(widget, OptionList) and not (widget.option_count and widget.scrollable_content_region)
 
 
 def _ignore_removed_widgets(screen: Screen[Any]) -> None:
@@ -161,7 +179,7 @@ def _ignore_removed_widgets(screen: Screen[Any]) -> None:
 
 def is_output_backlogged(app: App[Any]) -> bool:
     """Return whether the terminal has yet to accept earlier output, so that an animation should skip a frame."""
-    return getattr(app._driver, "is_backlogged", False)
+    return isinstance(app, PatchedApp) and getattr(app.terminal_driver, "is_backlogged", False)
 
 
 def catch_handler_errors(widget: Widget, report: Callable[[Exception], None]) -> None:
@@ -182,11 +200,6 @@ def disable_markup(widget: Widget) -> None:
     widget._render_markup = False
     if isinstance(widget, OptionList):
         widget._markup = False
-
-
-def clear_arrangement_cache(widget: Widget) -> None:
-    """Make the next layout ask `widget` for the positions of its children again."""
-    widget._clear_arrangement_cache()
 
 
 def has_dragged_selection(screen: Screen[Any]) -> bool:
@@ -216,13 +229,8 @@ def update_without_delay(screen: Screen[Any]) -> None:
 
 def key_name(character: str) -> str:
     """Return Textual's name for the key that types `character`, such as "full_stop"."""
-    return _character_to_key(character)
-
-
-async def wait_until_mounted(screen: Screen[Any]) -> None:
-    await screen._mounted_event.wait()
-
-
-def message_task(pump: MessagePump) -> asyncio.Task[Any] | None:
-    """Return the task that handles the messages of `pump`, or None if it has not started."""
-    return pump._task
+    name = character
+    if not character.isalnum():
+        unicode_name = unicodedata.name(character, "").lower().replace("-", "_").replace(" ", "_")
+        name = unicode_name or ASCII_KEY_NAMES.get(character, character)
+    return KEY_NAME_REPLACEMENTS.get(name, name)

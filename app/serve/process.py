@@ -8,7 +8,7 @@ import pickle
 import signal
 import site
 import sys
-from asyncio.subprocess import PIPE, Process
+from asyncio.subprocess import PIPE
 from contextlib import suppress
 from pathlib import Path
 
@@ -42,10 +42,31 @@ class VisitorProcess(AppService):
         self._offer = offer
         self._temporary = temporary_folder()
         self._folder = Path(self._temporary.name).resolve()
+        self._relay: asyncio.Task[None] | None = None
+
+    @property
+    def stdin(self) -> asyncio.StreamWriter:
+        """The standard input of the application, once it has started."""
+        assert self._process is not None and self._process.stdin is not None
+        return self._process.stdin
 
     def find_download(self, key: str) -> Path | None:
         """Return the file that this visitor's application has offered under the hexadecimal `key`."""
         return next((self._folder / DOWNLOADS_FOLDER / key).glob("*"), None)
+
+    async def start(self, width: int, height: int) -> None:
+        """Start the application in the private folder, with a terminal of this size."""
+        replace_file(self._folder / OFFER_FILE, pickle.dumps(self._offer))
+        self._process = await asyncio.create_subprocess_exec(
+            *(sys.executable, "-m", "app.serve.visitor", str(width), str(height)),
+            stdin=PIPE,
+            stdout=PIPE,
+            stderr=PIPE,
+            cwd=self._folder,
+            env=visitor_environment(VisitorFiles(self._folder, self._offer.shared_files)),
+            start_new_session=True,
+        )
+        self._relay = asyncio.create_task(self.run())
 
     async def run(self) -> None:
         """Relay the application's output, and disconnect the browser when the application exits or dies."""
@@ -61,9 +82,9 @@ class VisitorProcess(AppService):
             if self._process is not None:
                 with suppress(ProcessLookupError, PermissionError):  # macOS raises the latter for a group of zombies
                     os.killpg(self._process.pid, signal.SIGKILL)
-                if self._task is not None:
-                    self._task.cancel()
-                    await asyncio.wait([self._task])
+                if self._relay is not None:
+                    self._relay.cancel()
+                    await asyncio.wait([self._relay])
                 self.stdin.close()
                 await self._process.communicate()
         finally:
@@ -71,20 +92,6 @@ class VisitorProcess(AppService):
 
     async def _close_websocket(self) -> None:
         await self.websocket.close(drain=False)
-
-    async def _open_app_process(self, width: int = 80, height: int = 24) -> Process:
-        replace_file(self._folder / OFFER_FILE, pickle.dumps(self._offer))
-        self._process = await asyncio.create_subprocess_exec(
-            *(sys.executable, "-m", "app.serve.visitor", str(width), str(height)),
-            stdin=PIPE,
-            stdout=PIPE,
-            stderr=PIPE,
-            cwd=self._folder,
-            env=visitor_environment(VisitorFiles(self._folder, self._offer.shared_files)),
-            start_new_session=True,
-        )
-        self._stdin = self._process.stdin
-        return self._process
 
 
 def visitor_environment(files: VisitorFiles) -> dict[str, str]:

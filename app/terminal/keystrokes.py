@@ -26,7 +26,7 @@ from textual.widgets import OptionList, SelectionList
 
 from app.live.loop_activity import has_ready_callbacks
 from app.terminal.clicks import ClickFilter
-from app.textual_internals import PatchedApp, message_task, update_without_delay, wait_until_mounted
+from app.textual_internals import PatchedApp, update_without_delay
 
 KEY_TIMEOUT_S = 2.0  # the next key is handled after this long, even if the previous one is not finished
 ROUNDS = 3  # rounds of messages that a new screen may trigger as it opens
@@ -161,9 +161,8 @@ class Keystrokes:
 
 async def _wait_until_ready(screen: Screen[Any]) -> None:
     """Wait until `screen`, which was just opened or uncovered, is mounted and has the focus."""
-    await wait_until_mounted(screen)
     for _ in range(ROUNDS):
-        await _drain([screen])
+        await _drain([screen])  # a screen handles no message before it is mounted
         await asyncio.gather(*(_drain([node]) for node in screen.walk_children(DOMNode)))
         await _drain([screen.app])
 
@@ -175,9 +174,10 @@ async def _drain(path: Iterable[DOMNode]) -> None:
         if not pump.post_message(Callback(callback=reached.set)):
             continue
         waiting = asyncio.ensure_future(reached.wait())
-        task = message_task(pump)
-        ends = [] if task is None else [task]
+        ends: list[asyncio.Future[Any]] = [waiting]
+        with suppress(AssertionError):  # the node has no task before it starts and after it closes
+            ends.append(pump.task)
         try:  # a node that closes handles no more messages
-            await asyncio.wait((waiting, *ends), return_when=asyncio.FIRST_COMPLETED)
+            await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
         finally:
             waiting.cancel()

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from time import monotonic
 
 from textual import constants, events
-from textual._time import get_time
 from textual._xterm_parser import BRACKETED_PASTE_END, BRACKETED_PASTE_START, XTermParser
 from textual.message import Message
 from textual.messages import InBandWindowResize
@@ -28,28 +28,26 @@ _KITTY = re.compile(r"\x1b\[(\d+)(?::[\d:]*)?(?:;(\d*)(?::(\d*))?)?(;[\d:]*)?([u
 _RELEASE = "3"  # the event type of a key release
 
 
-class TolerantParser(XTermParser):
+class TolerantParser:
     """Textual's parser behind a lexer that passes on only complete sequences."""
 
     def __init__(self, debug: bool = False) -> None:
-        super().__init__(debug)
+        self._debug = debug
+        self._parser = XTermParser(debug)
         self._partial = ""  # an incomplete sequence
         self._pasted: list[str] | None = None  # the text of a paste in progress
         self._in_string = False
-        self._last_input = get_time()
+        self._last_input = monotonic()
 
     def feed(self, data: str) -> Iterable[Message]:
-        """Parse `data` and yield its messages. Empty data marks the end of the input."""
-        if not data:
-            yield from super().feed(data)
-            return
-        self._last_input = get_time()
+        """Parse `data` and yield its messages."""
+        self._last_input = monotonic()
         for character in data:
             yield from self._consume_character(character)
 
     def tick(self) -> Iterable[Message]:
         """Yield the messages that a timeout completes: the escape key, an alt key or an unterminated paste."""
-        quiet = get_time() - self._last_input
+        quiet = monotonic() - self._last_input
         if self._pasted is not None:
             if quiet >= PASTE_TIMEOUT_S:
                 yield from self._end_paste()
@@ -127,18 +125,19 @@ class TolerantParser(XTermParser):
         if held == ESC:
             yield events.Key("escape", ESC)
         elif held:
-            known = list(self._sequence_to_key_events(held))
-            yield from known or self._sequence_to_key_events(held[1:], alt=True)
+            parser = XTermParser(self._debug)
+            yield from parser.feed(held)
+            yield from parser.feed("")  # the end of the input has the effect of a timeout
 
     def _forward_to_parser(self, text: str) -> Iterator[Message]:
         """Pass a character or a complete sequence to Textual's parser. Drop it if the parser fails."""
         try:
-            for character in text:
-                yield from filter(_is_acceptable, super().feed(character))
+            messages = list(self._parser.feed(text))
         except Exception:
-            self._reset()
-        if self._awaiting.timeout is not None:  # the parser expects more although the sequence is complete
-            self._reset()
+            messages = []
+        if not messages:  # the parser has failed, or may expect more although the sequence is complete
+            self._replace_parser()
+        yield from filter(_is_acceptable, messages)
 
     def _end_paste(self) -> Iterator[Message]:
         text = "".join(self._pasted or ()).replace("\x00", "")
@@ -146,11 +145,10 @@ class TolerantParser(XTermParser):
         if text:
             yield events.Paste(text)
 
-    def _reset(self) -> None:
-        self._tokens.clear()
-        self._timeout_time = None
-        self._gen = self.parse(self._tokens.append)
-        self._awaiting = next(self._gen)
+    def _replace_parser(self) -> None:
+        """Continue with a new parser, which measures the next mouse movement from the same position."""
+        old, self._parser = self._parser, XTermParser(self._debug)
+        self._parser.last_x, self._parser.last_y = old.last_x, old.last_y
 
 
 def _is_complete(sequence: str) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import selectors
 import signal
@@ -11,7 +12,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, TextIO
 
-from textual._parser import ParseError
+from textual import constants
 from textual.drivers.linux_driver import LinuxDriver
 
 from app.terminal.driver import SharedDriver
@@ -46,19 +47,22 @@ class TolerantDriver(SharedDriver, LinuxDriver):
         super().__init__(*arguments, **options)
         # Textual draws on standard error, which the user may have redirected (`2>errors.txt`).
         self._file: Any = _Output(sys.__stdout__ or self._file)
+        self._event_loop = asyncio.get_running_loop()
         self._stop_requested = False
+        signal.signal(signal.SIGTSTP, self._handle_stop_signal)
+        signal.signal(signal.SIGCONT, self._handle_continue_signal)
 
-    def _sigtstp_application(self, *_: object) -> None:
+    def _handle_stop_signal(self, *_: object) -> None:
         self._stop_requested = True
         self._call_in_loop(self._stop)
 
-    def _sigcont_application(self, *_: object) -> None:
+    def _handle_continue_signal(self, *_: object) -> None:
         self._stop_requested = False
         self._call_in_loop(self._resume)
 
     def _call_in_loop(self, act: Callable[[], None]) -> None:
         with suppress(RuntimeError):  # the event loop has closed
-            self._loop.call_soon_threadsafe(act)
+            self._event_loop.call_soon_threadsafe(act)
 
     def _stop(self) -> None:
         """Restore the terminal and stop the process, unless a continue signal has arrived since."""
@@ -69,24 +73,21 @@ class TolerantDriver(SharedDriver, LinuxDriver):
 
     def _resume(self) -> None:
         """Set up the terminal again and redraw everything, since its state after a continue signal is unknown."""
-        if self._app._exit:
+        if self.app.is_exiting:
             return
         if self._is_active:
             self.suspend_application_mode()
         self.resume_application_mode()
-        self._app.refresh(layout=True)
+        self.app.refresh(layout=True)
 
     def stop_application_mode(self) -> None:
         """Restore the terminal, unless that has been done."""
         if self._is_active:
             super().stop_application_mode()
 
-    def _query_in_band_window_resize(self) -> None:
-        """Do not request in-band size reports; the operating system reports the size."""
-
     def run_input_thread(self) -> None:
         """Read and dispatch input until the application exits. End of input is treated as a hang-up."""
-        parser = TolerantParser(self._debug)
+        parser = TolerantParser(constants.DEBUG)
         decode = getincrementaldecoder("utf-8")("replace").decode
         with selectors.SelectSelector() as selector:
             selector.register(self.fileno, selectors.EVENT_READ)
@@ -96,17 +97,12 @@ class TolerantDriver(SharedDriver, LinuxDriver):
                     raw = self._read()
                     data = decode(raw)
                     if not raw:
-                        self._loop.call_soon_threadsafe(self._app.exit, None, 128 + signal.SIGHUP)
+                        self._event_loop.call_soon_threadsafe(self.app.exit, None, 128 + signal.SIGHUP)
                         break
                 for message in parser.feed(data) if data else ():
                     self.process_message(message)
                 for message in parser.tick():
                     self.process_message(message)
-        try:
-            for _ in parser.feed(""):
-                pass
-        except (EOFError, ParseError):
-            pass
 
     def _read(self) -> bytes:
         try:

@@ -6,6 +6,7 @@ import re
 from functools import cache
 from importlib import import_module
 from pathlib import Path
+from typing import NamedTuple
 
 import pytest
 import textual
@@ -15,85 +16,105 @@ from tests.support.paths import ROOT
 
 DRIVER = "textual.drivers.windows_driver:WindowsDriver" if IS_WINDOWS else "textual.drivers.linux_driver:LinuxDriver"
 OTHER_SYSTEMS_DRIVER = "app/terminal/posix_driver.py" if IS_WINDOWS else "app/terminal/windows_driver.py"
-PRIVATE_NAMES = {
-    "app/textual_internals.py": {
-        "textual.app:App": [
-            "_batch_count",
-            "_check_bindings",
-            "_close_messages_no_wait",
-            "_dispatch_message",
-            "_driver",
-            "_exception",
-            "_exit",
-            "_fatal_error",
-            "_get_screen",
-            "_handle_exception",
-            "_register_child",
-            "_start_widget",
-        ],
-        "textual.keys": ["_character_to_key"],
-        "textual.screen:Screen": [
-            "_binding_chain",
-            "_compositor",
-            "_compositor_refresh",
-            "_on_timer_update",
-            "_select_state",
-            "_selecting",
-            "_watch__select_state",
-        ],
-        "textual.widget:Widget": [
-            "_clear_arrangement_cache",
-            "_dispatch_message",
-            "_mounted_event",
-            "_render_markup",
-            "_task",
-        ],
-        "textual.widgets:OptionList": ["_lines", "_markup"],
-    },
-    "app/serve/process.py": {
-        "textual_serve.app_service:AppService": ["_open_app_process", "_process", "_stdin", "_task"],
-    },
-    "app/terminal/parser.py": {
-        "textual._xterm_parser:XTermParser": [
-            "_awaiting",
-            "_gen",
-            "_sequence_to_key_events",
-            "_timeout_time",
-            "_tokens",
-        ],
-    },
-    "app/terminal/driver.py": {
-        "textual.drivers._writer_thread:WriterThread": ["_queue"],
-        DRIVER: ["_app", "_disable_mouse_support", "_enable_mouse_support", "_mouse", "_writer_thread"],
-        "textual.events:MouseEvent": ["_x", "_y"],
-    },
-    "app/terminal/posix_driver.py": {
-        "textual.app:App": ["_exit"],
-        "textual.drivers.linux_driver:LinuxDriver": [
-            "_app",
-            "_debug",
-            "_file",
-            "_loop",
-            "_query_in_band_window_resize",
-            "_sigcont_application",
-            "_sigtstp_application",
-        ],
-    },
-    "widgets/kit/drawing.py": {"textual.dom:DOMNode": ["_attach", "_component_styles"]},
-    "widgets/kit/strips.py": {
-        "textual.strip:Strip": ["_cell_count", "_cell_length", "_link_ids", "_render_cache", "_segments"],
-    },
+APP = "textual.app:App"
+SCREEN = "textual.screen:Screen"
+WIDGET = "textual.widget:Widget"
+
+
+class Use(NamedTuple):
+    """Private names, by the Textual class that defines them, and the fault that they fix or their measured gain."""
+
+    names: dict[str, list[str]]
+    reason: str
+
+
+USES = {
+    "app/textual_internals.py": [
+        Use(
+            {APP: ["_dispatch_message", "_handle_exception", "_register_child"], WIDGET: ["_dispatch_message"]},
+            "An exception in any widget would end the application and lose the run (test_error_guards.py).",
+        ),
+        Use(
+            {APP: ["_start_widget"]},
+            "An exception in a scroll bar would stop it for good (test_error_guards.py).",
+        ),
+        Use(
+            {APP: ["_fatal_error"]},
+            "A failed start would print hundreds of lines of local variables (test_error_guards.py).",
+        ),
+        Use(
+            {WIDGET: ["_render_markup"], "textual.widgets:OptionList": ["_markup"]},
+            "Brackets in a user's text would be read as markup, or raise an exception (test_plaintext.py).",
+        ),
+        Use(
+            {APP: ["_check_bindings"]},
+            "A page key would raise an exception in a list without height (test_error_guards.py).",
+        ),
+        Use(
+            {SCREEN: ["_binding_chain"]},
+            "The palette would list only one of the actions that have lost their keys (test_settings.py).",
+        ),
+        Use(
+            {SCREEN: ["_compositor"]},
+            "GIF and asciicast exports need the cells of the screen, and Textual exports only SVG (test_images.py).",
+        ),
+        Use(
+            {SCREEN: ["_select_state", "_selecting"]},
+            "A drag would mark text across neighbouring panes (test_clipboard.py).",
+        ),
+        Use(
+            {SCREEN: ["_watch__select_state"]},
+            "A click would repaint the whole screen, and take 22% more function calls.",
+        ),
+        Use(
+            {SCREEN: ["_on_timer_update"]},
+            "While a run plays, a typed character would appear after 17 ms on average, instead of 11 ms.",
+        ),
+    ],
+    "app/serve/process.py": [
+        Use(
+            {"textual_serve.app_service:AppService": ["_process"]},
+            "A visitor's process would inherit the server's environment and directory (test_sandbox.py).",
+        ),
+    ],
+    "app/terminal/driver.py": [
+        Use(
+            {DRIVER: ["_writer_thread"], "textual.drivers._writer_thread:WriterThread": ["_queue"]},
+            "Frames would pile up for a slow terminal, and delay the effect of each key (test_driver.py).",
+        ),
+    ],
+    "app/terminal/parser.py": [
+        Use(
+            {"textual._xterm_parser:XTermParser": []},
+            "Textual's parser, which has no public name, would raise an exception on some input (test_parser.py).",
+        ),
+    ],
+    "app/terminal/posix_driver.py": [
+        Use(
+            {"textual.drivers.linux_driver:LinuxDriver": ["_file"]},
+            "The screen would be drawn on standard error, even if that is redirected (test_terminal.py).",
+        ),
+    ],
+    "widgets/kit/drawing.py": [
+        Use(
+            {"textual.dom:DOMNode": ["_attach", "_component_styles"]},
+            "Opening a run would take 70% more function calls, to look up every ink of every pane.",
+        ),
+    ],
 }
-"""For each module, the private names that it overrides or uses, by the Textual class or module that defines them."""
+"""The uses of private names in each module. A use must fix a fault, or gain 5% in something that users wait for."""
 PRIVATE = re.compile(r"_[a-z]\w*")
 DEFINITION = re.compile(r"(?:def |self\.)(_[a-z]\w*)(?:\(|: | = )")
 
 
+def listed_names(file):
+    """Return the pairs of a class's location and its private names that are listed for `file`."""
+    return [pair for use in USES[file] for pair in use.names.items()]
+
+
 @cache
 def defined_by(owner):
-    """Return the private names that Textual defines in a module, or in a class and its bases."""
-    if inspect.ismodule(owner):
-        return set(vars(owner))
+    """Return the private names that Textual defines in a class and its bases."""
     names = set()
     for base in owner.__mro__:
         if base.__module__.startswith("textual"):
@@ -132,13 +153,12 @@ def private_uses(path):
     return uses
 
 
-@pytest.mark.parametrize("file", sorted(PRIVATE_NAMES.keys() - {OTHER_SYSTEMS_DRIVER}))
+@pytest.mark.parametrize("file", sorted(USES.keys() - {OTHER_SYSTEMS_DRIVER}))
 def test_textual_has_each_private_name(file):
     missing = []
-    for location, names in PRIVATE_NAMES[file].items():
+    for location, names in listed_names(file):
         module_name, _, class_name = location.partition(":")
-        module = import_module(module_name)
-        owner = getattr(module, class_name) if class_name else module
+        owner = getattr(import_module(module_name), class_name)
         missing += [f"{location}.{name}" for name in names if name not in defined_by(owner)]
     assert not missing
 
@@ -152,8 +172,8 @@ def test_no_other_private_name_is_used():
             continue
         file = path.relative_to(ROOT).as_posix()
         uses = set() if file == OTHER_SYSTEMS_DRIVER else private_uses(path)
-        if file in PRIVATE_NAMES:  # a private module that disappears fails at import
-            listed = {name for names in PRIVATE_NAMES[file].values() for name in names}
+        if file in USES:  # a private module that disappears fails at import
+            listed = {name for _, names in listed_names(file) for name in names}
             uses = {name for name in uses - listed if not name.startswith("textual.")}
         if uses:
             unlisted[file] = uses

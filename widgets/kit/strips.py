@@ -1,20 +1,17 @@
 """Textual strips that render with as few escape sequences as possible.
 
 Textual sets and resets all attributes around each segment. `LeanStrip` writes only the attributes that change, and lets
-spaces keep their neighbour's style where that looks the same. This halves the output. `Segment` objects are created
-only on demand, such as for a dialog on top or a screenshot.
+spaces keep their neighbour's style where that looks the same. This halves the output.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import Any
 
 from rich.color import Color, ColorSystem
 from rich.console import Console
 from rich.segment import Segment
 from rich.style import Style
-from textual.cache import FIFOCache
 from textual.strip import Strip
 
 from widgets.kit.palette import nearest_by_hue
@@ -98,29 +95,14 @@ class _SequenceCache(dict[int, str]):
 class LeanStrip(Strip):
     """A strip of pieces with numbered inks. `width` is their total width in cells."""
 
-    __slots__ = ("_inks", "_pieces")
+    __slots__ = ("_encoded", "_inks", "_pieces")
 
     def __init__(self, pieces: Sequence[Piece], width: int, inks: Inks) -> None:
-        # Skip Strip.__init__. __getattr__ creates its caches and segments for the few strips that need them.
+        styles = inks.styles
+        super().__init__([Segment(text, styles[ink]) for text, ink in pieces if text], width)
         self._pieces = pieces
         self._inks = inks
-        self._cell_length = width
-        self._render_cache = None
-
-    def __getattr__(self, name: str) -> Any:
-        """Initialize a slot of `Strip` on first use."""
-        value: Any
-        if name == "_segments":
-            styles = self._inks.styles
-            value = [Segment(text, styles[ink]) for text, ink in self._pieces if text]
-        elif name.endswith("_cache") and name in Strip.__slots__:
-            value = FIFOCache(4)
-        elif name in ("_link_ids", "_cell_count"):
-            value = None
-        else:
-            raise AttributeError(name)
-        setattr(self, name, value)
-        return value
+        self._encoded: str | None = None
 
     @property
     def text(self) -> str:
@@ -130,13 +112,13 @@ class LeanStrip(Strip):
     def divide(self, cuts: Iterable[int]) -> Sequence[Strip]:
         """Split the strip at the cells in `cuts`."""
         cuts = list(cuts)
-        if cuts == [self._cell_length]:
+        if cuts == [self.cell_length]:
             return [self]
         return super().divide(cuts)
 
     def render(self, console: Console) -> str:
         """Return the line with its escape sequences."""
-        line = self._render_cache
+        line = self._encoded
         if line is None:
             inks = self._inks
             changes, space_styles = inks.changes, inks.space_styles
@@ -153,5 +135,5 @@ class LeanStrip(Strip):
                 out.append(text)
             if current:
                 out.append(RESET)
-            line = self._render_cache = "".join(out)
+            line = self._encoded = "".join(out)
         return line

@@ -8,13 +8,13 @@ from pathlib import Path
 from typing import Any, BinaryIO, TextIO
 
 from textual import constants, events
-from textual.app import App
 from textual.driver import Driver
 from textual.geometry import Size
 from textual.message import Message
 
 from app.browser.runtime.host import Host
 from app.terminal.parser import TolerantParser
+from app.textual_internals import PatchedApp
 
 SCREEN_MODES = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?1004h\x1b[?2004h"
 """The alternate screen, without a cursor or line wrapping, and with focus reports and bracketed paste."""
@@ -25,7 +25,7 @@ MAX_PENDING_WRITES = 2
 class PageDriver(Driver):
     """Passes output to `host`, and input to the application."""
 
-    def __init__(self, host: Host, app: App[Any], *, size: tuple[int, int], **options: Any) -> None:
+    def __init__(self, host: Host, app: PatchedApp, *, size: tuple[int, int], **options: Any) -> None:
         super().__init__(app, size=size, **options)
         self._host = host
         self._first_size = size
@@ -35,6 +35,7 @@ class PageDriver(Driver):
         self._has_mouse = True
         self._output: list[str] = []
         self._pending_writes = 0
+        app.terminal_driver = self
 
     @property
     def is_web(self) -> bool:

@@ -13,7 +13,6 @@ from textual.widget import Widget
 
 from app.screens.live.layout_presets import Division, pane_numbers, path_to_pane
 from app.screens.live.pane_geometry import Border, Sizes, lay_out, lengths_after_move
-from app.textual_internals import clear_arrangement_cache
 
 LEFT_BUTTON = 1
 
@@ -66,8 +65,9 @@ class PaneContainer(Container):
         return {self.panes[number]: region for number, region in regions.items()}
 
     def _invalidate_layout(self) -> None:
-        clear_arrangement_cache(self)  # `refresh` clears only the caches of the ancestors
-        self.refresh(layout=True)
+        # Textual caches the positions of a container's children until one of the children asks for a layout.
+        next(iter(self.panes.values())).refresh(repaint=False, layout=True)
+        self.refresh()
 
     # Borders
 

@@ -204,6 +204,13 @@ async def test_the_users_key_works_in_a_pane_that_had_it(write: Write) -> None:
 
 
 @pytest.mark.integration
+async def test_the_palette_lists_every_displaced_action_of_a_pane(write: Write) -> None:
+    async with playing(settings=read(write, "[keys]\ncrash = 'ctrl+home'\nheal = 'ctrl+end'")) as (screen, pilot):
+        await press(pilot, "1")
+        assert {"First", "Last"} <= {one.title for one in screen.app.get_system_commands(screen)}
+
+
+@pytest.mark.integration
 async def test_the_users_key_works_in_the_menus_list(write: Write) -> None:
     async with choosing(settings=read(write, "[keys]\nmenu.help = 'j'")) as (menu, pilot):
         await press(pilot, "j")

@@ -10,7 +10,8 @@ from typing import Any
 
 import pytest
 from textual.app import ComposeResult
-from textual.widgets import Input, Static
+from textual.events import Callback
+from textual.widgets import Input, OptionList, Static
 
 from app.application import SwarmscopeApp
 from app.recovery import watchdog
@@ -257,6 +258,38 @@ async def test_a_widget_that_cannot_be_drawn_shows_an_error(monkeypatch: pytest.
 
 
 @pytest.mark.integration
+async def test_a_scroll_bar_handles_messages_after_an_exception() -> None:
+    async with playing() as (screen, _):
+        screen.app.expect_errors()
+        scroll_bar = screen.vertical_scrollbar
+        handled = asyncio.Event()
+        scroll_bar.post_message(Callback(lambda: 1 / 0))
+        scroll_bar.post_message(Callback(handled.set))
+        await asyncio.wait_for(handled.wait(), 60)
+
+
+@pytest.mark.integration
+async def test_a_headless_application_raises_the_first_error_that_it_survived() -> None:
+    with pytest.raises(ValueError, match="first"):
+        async with playing() as (screen, _):
+            screen.app.report_error(ValueError("first"))
+            screen.app.report_error(ValueError("second"))
+
+
+@pytest.mark.integration
+def test_a_failed_start_is_logged_and_prints_no_local_variables(capfd: pytest.CaptureFixture[str]) -> None:
+    class FailingApp(SwarmscopeApp):
+        def get_default_screen(self) -> Any:
+            return 1 / 0
+
+    app = FailingApp()
+    with ThreadPoolExecutor() as thread:  # `run` replaces the event loop of its thread
+        thread.submit(app.run, headless=True).result()
+    assert app.return_code == 1 and "ZeroDivisionError" in app.errors.format()
+    assert "locals" not in capfd.readouterr().err
+
+
+@pytest.mark.integration
 async def test_every_pane_can_show_an_error() -> None:
     async with playing() as (screen, pilot):
         for drawing in screen.query(Drawing):
@@ -280,6 +313,18 @@ async def test_page_keys_in_a_list_without_height_do_not_raise(key: str, size: t
         await pilot.resize_terminal(120, 40)
         await press(pilot, "pagedown", "escape")
         assert live(screen.app) is screen
+
+
+@pytest.mark.integration
+async def test_page_keys_in_a_list_that_never_had_a_height_do_not_raise() -> None:
+    async with playing() as (screen, pilot):
+        options = OptionList("first", "second", compact=True)
+        options.styles.height = 0
+        await screen.mount(options)
+        screen.set_focus(options)
+        options.highlighted = 0
+        await press(pilot, "pagedown", "pageup")
+        assert screen.focused is options and not screen.app.errors
 
 
 @pytest.mark.integration

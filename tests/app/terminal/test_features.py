@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import signal
 import sys
 import time
 from base64 import b64decode
@@ -79,6 +80,18 @@ def test_the_mouse_is_captured_and_released(terminal: Open) -> None:
     here.press("q")
     assert here.status() == 0
     here.assert_restored()
+
+
+def test_a_released_mouse_stays_released_after_the_process_continues(terminal: Open) -> None:
+    here = terminal(*GOSSIP, "--paused")
+    here.wait_for("PAUSED")
+    here.press("M")
+    here.wait_for("Mouse released to the terminal")
+    here.screen.reset()
+    here.process.send_signal(signal.SIGCONT)
+    here.wait_until(lambda: here.written.count(b"\x1b[?1049h") == 2, "the terminal to be set up again")
+    here.wait_for("PAUSED")
+    assert not here.modes()["mouse"]
 
 
 def test_a_read_only_run_refuses_changes(terminal: Open) -> None:

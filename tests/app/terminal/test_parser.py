@@ -14,6 +14,7 @@ from textual.message import Message
 
 from app.terminal import parser as terminal
 from app.terminal.parser import TolerantParser
+from app.textual_internals import key_name
 
 
 class Time:
@@ -21,10 +22,10 @@ class Time:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now = 0.0
-        monkeypatch.setattr(terminal, "get_time", lambda: self.now)
+        monkeypatch.setattr(terminal, "monotonic", lambda: self.now)
         monkeypatch.setattr("textual._parser.get_time", lambda: self.now)
 
-    def pass_by(self, parser: XTermParser, seconds: float) -> list[Message]:
+    def pass_by(self, parser: XTermParser | TolerantParser, seconds: float) -> list[Message]:
         self.now += seconds
         return [*parser.tick(), *parser.tick()]
 
@@ -106,6 +107,11 @@ def test_an_unterminated_paste_ends_after_a_timeout(time: Time) -> None:
     assert typed(parser, time, "q") == [("q", "q")]
 
 
+def test_key_name_agrees_with_the_parser() -> None:
+    for character in filter(str.isprintable, map(chr, range(0x250))):
+        assert keys([*TolerantParser().feed(character)]) == [(key_name(character), character)]
+
+
 def test_a_paste_is_one_event(time: Time) -> None:
     [paste] = TolerantParser().feed("\x1b[200~heal\nq\x1b[201~")
     assert isinstance(paste, events.Paste) and paste.text == "heal\nq"
@@ -117,6 +123,11 @@ def test_escape_and_alt_are_distinguished_by_timing(time: Time) -> None:
     assert typed(parser, time, "\x1bx") == [("alt+x", "x")]
     assert typed(parser, time, "\x1b[") == keys([*_theirs("\x1b[", time)])
     assert typed(parser, time, "\x1bP") == keys([*_theirs("\x1bP", time)])
+
+
+def test_an_unknown_sequence_does_not_change_the_next_mouse_movement() -> None:
+    *_, move = TolerantParser().feed("\x1b[<35;10;5M\x1b[?99z\x1b[<35;12;6M")
+    assert isinstance(move, events.MouseMove) and move.delta == (2, 1)
 
 
 def _theirs(text: str, time: Time) -> list[Message]:
@@ -136,7 +147,7 @@ def test_no_input_raises_or_leaves_the_keys_without_effect(data: str) -> None:
     parser = TolerantParser()
     moment = [0.0]
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(terminal, "get_time", lambda: moment[0])
+        patch.setattr(terminal, "monotonic", lambda: moment[0])
         patch.setattr("textual._parser.get_time", lambda: moment[0])
         list(parser.feed(data))
         for _ in range(3):
