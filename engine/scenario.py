@@ -238,10 +238,10 @@ class Scenario(compat.DeprecatedScenario):
         return ()
 
     def abstract_state(self, sim: Simulation) -> Hashable:
-        """Return a coarse description of the current state. `hunt` continues from the runs that reach rare ones.
+        """Return a coarse description of the current state. `hunt` counts these to measure its coverage.
 
         Build it from strings, small numbers, tuples and frozensets, and leave out names and counters that only grow.
-        With None, `hunt` uses the agents' roles, health and states.
+        With None, `hunt` uses the agents' roles, health and states. Overriding it also favours fault chains.
         """
         return None
 

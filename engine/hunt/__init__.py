@@ -2,8 +2,8 @@
 
 `search_space.py` holds the parameter settings to try, which `variants.py` draws. `survey.py` profiles each setting with
 a few short runs, `faults.py` generates faults from that profile, and `strategies.py` combines them into schedules.
-`chains.py` instead chooses faults during a run, from `moves.py`, and `states.py` keeps the abstract states it reaches.
-`outages.py` cuts off the busiest agent, for scenarios that do not say which one leads.
+`chains.py` instead chooses faults during a run, from `moves.py`, and samples the states of `states.py`.
+`late_messages.py` delivers outdated messages, and `outages.py` cuts off the busiest agent if no title says who leads.
 `trial.py` runs one schedule, and `shrinking.py` minimizes a counterexample. This package uses no clock or process: the
 caller enforces the budget and decides where trials run.
 

@@ -75,21 +75,13 @@ class ChainStep(NamedTuple):
 
 
 class FaultChain:
-    """Continues `sim` with a chain of faults. It has already run the `applied` faults, but not the `planned` ones."""
+    """Runs the new simulation `sim` with the `planned` faults and a chain of further ones."""
 
-    def __init__(
-        self,
-        setup: TrialSetup,
-        sim: Simulation,
-        stream: Stream,
-        *,
-        applied: Iterable[Fault] = (),
-        planned: Iterable[Fault] = (),
-    ) -> None:
+    def __init__(self, setup: TrialSetup, sim: Simulation, stream: Stream, *, planned: Iterable[Fault] = ()) -> None:
         self._setup = setup
         self._sim = sim
         self._stream = stream
-        self._faults = list(applied)
+        self._faults: list[Fault] = []
         for fault in planned:
             self._schedule(fault)
         self._generator = setup.fault_generator(stream, existing=self._faults)
@@ -99,22 +91,22 @@ class FaultChain:
         self._window = max(setup.survey.window, setup.space.base.survey.window)
         self._reaction_time = min(self._window, MAX_REACTION_DELAYS * setup.survey.message_delay)
         self._uses_commands = bool(self._generator.usable_commands()) and stream.chance(0.7)
-        self._states: dict[Hashable, int] = {}
+        self._states: set[Hashable] = set()
         self._note_counts = Counter(note.kind for note in sim.trace.notes)
         self._holders: list[int] = []  # agents that have held a title
         self._last_author = NOBODY  # of the note that ended the latest wait
         self._interruption_chance = INTERRUPTION_CHANCE if self._interrupting_moves and stream.chance(0.5) else 0.0
         self._interrupts: dict[str, bool] = {}  # by unusual note kind: whether it ends a wait
 
-    def run(self, moves: int, *, starts_with_move: bool = False) -> TrialResult:
+    def run(self, moves: int) -> TrialResult:
         """Make about `moves` moves, then repair all faults and run to the end of the trial."""
         sim = self._sim
         options = self._setup.options
-        if sim.events == 0 and sim.scenario.titles and self._stream.chance(0.7):
+        if sim.scenario.titles and self._stream.chance(0.7):
             # Let the first leader make some progress. Most bugs need something that can be lost.
             self._run_for(self._window, self._new_holder_trigger())
-        for number, step in enumerate(self._steps()):
-            is_interrupted = self._wait(step) if number or not starts_with_move else False
+        for step in self._steps():
+            is_interrupted = self._wait(step)
             is_over = sim.events > options.max_events or sim.now >= fault_deadline(sim)
             if moves <= 0 or is_over or safety_violation(sim, options):
                 break
@@ -162,7 +154,7 @@ class FaultChain:
         sim.cancel_pending()  # `run_trial` schedules these faults again
         schedule = Schedule(sim.seed, self._setup.params, repair_at=self._free_time(sim.now + 1))
         schedule = schedule.with_faults(self._faults)
-        return replace(run_trial(sim, schedule, options, since=sim.now + 1), states=self._states)
+        return replace(run_trial(sim, schedule, options, since=sim.now + 1), states=frozenset(self._states))
 
     def _steps(self) -> Iterator[ChainStep]:
         """Yield random steps, or repeat one or two. Many bugs need the same fault on several leaders in a row."""
@@ -367,4 +359,4 @@ class FaultChain:
                 next_sample = sim.events + sample_interval
 
     def _sample_state(self) -> None:
-        self._states.setdefault(abstract_state(self._sim), self._sim.now)
+        self._states.add(abstract_state(self._sim))

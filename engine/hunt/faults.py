@@ -72,14 +72,11 @@ class FaultGenerator:
             chosen += [(role, name) for name in names[:limit]]
         return chosen
 
-    def generate_faults(self, count: int, since: int = 0) -> list[Fault]:
-        """Return `count` faults after the time `since` (µs), and the commands that end them."""
-        faults = [
-            fault
-            for _ in range(count)
-            for fault in self._generate_fault(self._random_kind(), self.choose_start_time(since))
+    def generate_faults(self, count: int) -> list[Fault]:
+        """Return `count` faults, and the commands that end them."""
+        return [
+            fault for _ in range(count) for fault in self._generate_fault(self._random_kind(), self.choose_start_time())
         ]
-        return [Fault(max(since, fault.at), fault.text) for fault in faults]
 
     def maybe_byzantine_fault(self) -> list[Fault]:
         """Return a Byzantine fault half of the time, if allowed. These have more variants than all other faults."""
@@ -87,12 +84,11 @@ class FaultGenerator:
             return list(_generate_byzantine(self, self.choose_start_time()))
         return []
 
-    def targeted_fault(self, agent: str, at: int, stopping_chance: float = 0.6) -> list[Fault]:
-        """Return one fault at time `at` (µs) that is aimed at `agent`: with `stopping_chance` a crash or a partition,
-        and otherwise of any kind."""
-        stopping = [kind for kind in ("crash", "partition") if kind in self.kinds]
-        is_stopping = stopping and self.stream.chance(stopping_chance)
-        kind = self.stream.choice(stopping) if is_stopping else self._random_kind()
+    def targeted_fault(self, agent: str, at: int) -> list[Fault]:
+        """Return one fault of any kind at time `at` (µs) that is aimed at `agent`."""
+        if "crash" in self.kinds or "partition" in self.kinds:
+            self.stream.uniform()  # Without this draw, every seed would give other chains.
+        kind = self._random_kind()
         self._target = agent
         faults = [Fault(max(at, fault.at), fault.text) for fault in self._generate_fault(kind, at)]
         self._target = ""
@@ -121,8 +117,8 @@ class FaultGenerator:
 
     # Times and targets
 
-    def choose_start_time(self, since: int = 0) -> int:
-        """Choose a time (µs) after `since`, usually at or just after a note of the survey run."""
+    def choose_start_time(self) -> int:
+        """Choose a positive time (µs), usually at or just after a note of the survey run."""
         stream = self.stream
         window = self.survey.window
         if stream.chance(0.7):
@@ -131,8 +127,8 @@ class FaultGenerator:
                 at += stream.below(1 + window // 64)
         else:
             at = stream.below(window)
-        if at <= since:
-            at = since + 1 + stream.below(1 + window // 4)
+        if at == 0:
+            at = 1 + stream.below(1 + window // 4)
         return self.round_time(at)
 
     def choose_end_time(self, start: int) -> int:

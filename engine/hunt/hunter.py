@@ -1,27 +1,16 @@
-"""The search loop: plans trials in rounds, and uses the coverage of earlier rounds to guide later ones."""
+"""The search loop: plans trials in rounds, and counts what they have covered."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from typing import NamedTuple
-
-from msgspec.structs import replace
 
 from engine.base.streams import Stream
 from engine.hunt.local import LocalCorpus, can_run_locally
 from engine.hunt.outages import can_run_outages
-from engine.hunt.schedule import CorpusEntry
 from engine.hunt.search_space import SearchSpace
-from engine.hunt.states import StateCorpus, has_own_abstract_state
-from engine.hunt.strategies import (
-    CHAIN_STRATEGIES,
-    CORPUS_STRATEGIES,
-    LOCAL,
-    STRATEGIES,
-    TITLE_STRATEGIES,
-    TrialPlan,
-    run_plan,
-)
+from engine.hunt.states import has_own_abstract_state
+from engine.hunt.strategies import CHAIN_STRATEGIES, LOCAL, STRATEGIES, TITLE_STRATEGIES, TrialPlan, run_plan
 from engine.hunt.trial import NotePair, TrialResult
 
 
@@ -40,22 +29,14 @@ class RoundSize(NamedTuple):
 DEFAULT_ROUND = RoundSize(upfront=60, chains=10, local=12)
 ROUND_WITH_OWN_STATE = RoundSize(upfront=5, chains=50, local=2)  # for a scenario that overrides `abstract_state`
 LOCAL_SHARE = 1 / 2  # of all events; above it, a round has no local plans
-FRONTIER_INTERVAL = 10  # every tenth chain plan starts from the corpus, and has several trials
+MAX_STATES = 50_000  # bounds the memory of a long search
 TITLE_INTERVALS = {"handover": 2, "late": 3}  # a round ends with one such plan for this many chain plans
-
-# Limits on what precedes a corpus entry. They keep schedules from growing with each generation.
-MAX_PRIOR_FAULTS = 6
-MAX_PRIOR_WINDOWS = 6
-REPLACEMENT_CHANCE = 1 / 16  # that a newer trial replaces the corpus entry of a note pair
 
 
 def _upfront_rotation(space: SearchSpace, strategies: tuple[str, ...]) -> list[str]:
-    """Return the order of the upfront `strategies`. Where outages apply, every second plan has them."""
+    """Return those of `strategies` that take turns in the upfront plans."""
     names = [name for name in strategies if name not in (*CHAIN_STRATEGIES, LOCAL)]
-    others = [name for name in names if name != "outage"]
-    if "outage" in names and can_run_outages(space.base):
-        return [name for other in others for name in (other, "outage")] or names
-    return others or names
+    return [name for name in names if name != "outage" or can_run_outages(space.base)] or names
 
 
 class Hunter:
@@ -64,24 +45,20 @@ class Hunter:
     def __init__(self, space: SearchSpace, strategies: tuple[str, ...] = STRATEGIES) -> None:
         self._space = space
         self._upfront_strategies = _upfront_rotation(space, strategies)
-        self._chain_strategies = [
-            name for name in strategies if name in CHAIN_STRATEGIES and name not in TITLE_STRATEGIES
-        ]
+        self._has_chains = "chain" in strategies
         self._title_strategies = [name for name in strategies if name in TITLE_STRATEGIES]
         self._is_local_enabled = LOCAL in strategies
-        if self._upfront_strategies or self._chain_strategies:  # otherwise a round could be empty
+        if self._upfront_strategies or self._has_chains:  # otherwise a round could be empty
             self._is_local_enabled &= can_run_locally(space.base)
             self._title_strategies = [name for name in self._title_strategies if TITLE_STRATEGIES[name](space.base)]
         self._round_size = ROUND_WITH_OWN_STATE if has_own_abstract_state(space.scenario) else DEFAULT_ROUND
-        self._stream = Stream(space.seed, "hunter")
         self._rounds = 0
-        self._corpus: dict[NotePair, CorpusEntry] = {}
         self._local = LocalCorpus(space.base, Stream(space.seed, LOCAL))
         self._local_events = 0
         self.runs = 0
         self.events = 0
         self.coverage: set[NotePair] = set()
-        self.states = StateCorpus(Stream(space.seed, "states"))
+        self.states: set[Hashable] = set()
         self.counterexample: TrialResult | None = None
 
     def results(
@@ -101,12 +78,13 @@ class Hunter:
                         return
 
     def _plan_round(self) -> list[TrialPlan]:
-        """Plan the next round. Each part has its own corpus, and only the local search learns from the others."""
+        """Plan the next round. Only the local search depends on earlier results."""
         plans: list[TrialPlan] = []
-        if self._upfront_strategies:
-            plans += self._plan_upfront(self._plan_numbers(self._round_size.upfront))
-        if self._chain_strategies:
-            plans += self._plan_chains(self._plan_numbers(self._round_size.chains))
+        if rotation := self._upfront_strategies:
+            numbers = self._plan_numbers(self._round_size.upfront)
+            plans += [TrialPlan(rotation[number % len(rotation)], number) for number in numbers]
+        if self._has_chains:
+            plans += [TrialPlan("chain", number) for number in self._plan_numbers(self._round_size.chains)]
         for name in self._title_strategies:
             numbers = self._plan_numbers(self._round_size.chains)  # the same variants, which are already surveyed
             plans += [TrialPlan(name, number) for number in numbers[:: TITLE_INTERVALS[name]]]
@@ -123,41 +101,14 @@ class Hunter:
     def _plan_numbers(self, per_round: int) -> range:
         return range(self._rounds * per_round, (self._rounds + 1) * per_round)
 
-    def _plan_upfront(self, numbers: range) -> Iterator[TrialPlan]:
-        """Rotate through the strategies. Rare note pairs are as likely to be explored further as common ones."""
-        corpus = list(self._corpus.values())
-        for number in numbers:
-            strategy = self._upfront_strategies[number % len(self._upfront_strategies)]
-            entry = self._stream.choice(corpus) if strategy in CORPUS_STRATEGIES and corpus else None
-            yield TrialPlan(strategy, number, entry)
-
-    def _plan_chains(self, numbers: range) -> Iterator[TrialPlan]:
-        for number in numbers:
-            strategy = self._chain_strategies[0 if number % FRONTIER_INTERVAL else -1]
-            yield TrialPlan(strategy, number, self.states.choose() if strategy == "frontier" else None)
-
     def _record_trial_result(self, result: TrialResult) -> None:
         self.runs += 1
         self.events += result.events
         self.coverage.update(result.coverage)
+        if len(self.states) < MAX_STATES:
+            self.states.update(result.states)
         if result.violation is not None:
             self.counterexample = result
         self._local.add(result)
         if result.strategy == LOCAL:
             self._local_events += result.events
-        if result.strategy in (*TITLE_STRATEGIES, LOCAL):
-            return  # it would change which schedules the other strategies continue
-        if result.strategy in CHAIN_STRATEGIES:
-            self.states.add(result.schedule, result.states)
-        else:
-            self._add_note_pairs_to_corpus(result)
-
-    def _add_note_pairs_to_corpus(self, result: TrialResult) -> None:
-        base = self._space.base
-        if not result.schedule.params.keys() >= base.params.keys():  # a full-size run is too slow to explore further
-            return
-        schedule = replace(result.schedule, faults=(*result.schedule.faults, *result.repairs))
-        cutoff = min([MAX_PRIOR_WINDOWS * base.survey.window, *(f.at for f in schedule.faults[MAX_PRIOR_FAULTS:])])
-        for pair, (time, agent) in result.coverage.items():
-            if time < cutoff and (pair not in self._corpus or self._stream.chance(REPLACEMENT_CHANCE)):
-                self._corpus[pair] = CorpusEntry(schedule, time, agent)

@@ -59,7 +59,7 @@ class LocalCorpus:
         if not result.schedule.params.keys() >= self._base.params.keys():  # a full-size run is too slow
             return
         schedule = replace(result.schedule, faults=(*result.schedule.faults, *result.repairs))
-        for pair, (time, agent) in result.coverage.items():
+        for pair, time in result.coverage.items():
             kind = pair[-1]
             if kind in self._base.survey.routine_notes or kind in FAULT_NOTES:
                 continue
@@ -68,7 +68,7 @@ class LocalCorpus:
                 continue
             entries = self._entries.setdefault(kind, {})
             if pair not in entries or commands <= max(SIMPLE_COMMANDS, len(entries[pair].prior_faults)):
-                entries[pair] = CorpusEntry(schedule, time, agent)
+                entries[pair] = CorpusEntry(schedule, time)
 
     def choose(self) -> CorpusEntry | None:
         """Return the schedule for the next plan, or None for a new outage. The kinds of notes take turns."""

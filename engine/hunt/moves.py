@@ -211,7 +211,7 @@ class MoveTarget:
 
     def inject_any_fault(self) -> Iterator[Fault]:
         """Inject a fault of any kind that the scenario tolerates."""
-        yield from self._generator.targeted_fault(self._sim.names[self._agent], self._at, stopping_chance=0.0)
+        yield from self._generator.targeted_fault(self._sim.names[self._agent], self._at)
 
     # Arguments
 

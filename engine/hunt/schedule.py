@@ -38,11 +38,10 @@ class Schedule(Struct, frozen=True):
 
 
 class CorpusEntry(Struct, frozen=True):
-    """A schedule that added coverage, the time (µs) at which it did, and for a note pair the name of its agent."""
+    """A schedule that the local search can continue from `time` (µs)."""
 
     schedule: Schedule
     time: int
-    agent: str = ""
 
     @property
     def prior_faults(self) -> list[Fault]:

@@ -151,22 +151,18 @@ class TrialSetup:
         """The lengths of the crashes and isolations of the local search."""
         return measure_outages(self.space.start_simulation(Schedule(self.space.seed, self.params)), self.survey)
 
-    def fault_generator(
-        self, stream: Stream, kinds: Sequence[str] = (), existing: Iterable[Fault] = ()
-    ) -> FaultGenerator:
-        """Return a generator for `kinds`, or for all kinds. Byzantine agents in `existing` count towards the limit."""
+    def fault_generator(self, stream: Stream, existing: Iterable[Fault] = ()) -> FaultGenerator:
+        """Return a generator of faults. Byzantine agents in `existing` count towards the limit."""
         return FaultGenerator(
-            self.space.scenario, self.survey, stream, kinds or self.kinds, self.max_byzantine, self.excluded, existing
+            self.space.scenario, self.survey, stream, self.kinds, self.max_byzantine, self.excluded, existing
         )
 
-    def schedule(self, stream: Stream, faults: Sequence[Fault], seed: int | None = None, since: int = 0) -> Schedule:
-        """Return a schedule that repairs `faults` soon after the last one, and after `since` (µs). By default the seed
-        is random."""
+    def schedule(self, stream: Stream, faults: Sequence[Fault]) -> Schedule:
+        """Return a schedule with a random seed that repairs `faults` soon after the last one."""
         faults = [*faults, *self._requested_misbehaviour(stream, faults)]
-        last = max([since, *(fault.at for fault in faults)])
+        last = max((fault.at for fault in faults), default=0)
         repair_at = last + MILLISECOND + (self.survey.window >> stream.choice((3, 3, 1, 0)))
-        if seed is None:
-            seed = (self.space.seed + stream.below(SEED_COUNT)) % (1 << 64)
+        seed = (self.space.seed + stream.below(SEED_COUNT)) % (1 << 64)
         return Schedule(seed, self.params, tuple(sorted(faults)), repair_at)
 
     def _requested_misbehaviour(self, stream: Stream, faults: Sequence[Fault]) -> list[Fault]:

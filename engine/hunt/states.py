@@ -1,27 +1,17 @@
-"""Abstract states: coarse descriptions of a whole run at one moment, and the corpus of schedules that reach them.
-
-Rare states are explored further (E. B. Gulcan et al., Model-guided Fuzzing of Distributed Systems, arXiv 2410.02307).
-"""
+"""Abstract states: coarse descriptions of a whole run at one moment. A search counts them to measure its coverage."""
 
 from __future__ import annotations
 
 import re
-from collections import Counter
-from collections.abc import Hashable, Mapping
+from collections.abc import Hashable
 from contextlib import suppress
 
 from engine.base.errors import ScenarioError
-from engine.base.streams import Stream
 from engine.commands.role_selectors import state_of
-from engine.hunt.schedule import CorpusEntry, Schedule
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.validation import errors_attributed_to
 
-MAX_PRIOR_FAULTS = 10  # before a corpus entry's state; it keeps scripts short
-MAX_ENTRIES = 50_000  # bounds the memory of a long search
-TOURNAMENT_SIZE = 4
-REPLACEMENT_CHANCE = 0.3
 _FIRST_WORD = re.compile(r"[^\W\d]*")
 
 
@@ -56,43 +46,3 @@ def _state_word(sim: Simulation, agent: int) -> str:
         if word := _FIRST_WORD.match(state_of(sim, agent)):
             return word[0]
     return ""
-
-
-class StateCorpus:
-    """The abstract states that a search has reached, and for each a short schedule that reaches it."""
-
-    def __init__(self, stream: Stream) -> None:
-        self._stream = stream
-        self._visits: Counter[Hashable] = Counter()  # trials that reached a state or started from it
-        self._entries: dict[Hashable, CorpusEntry] = {}
-        self._states: list[Hashable] = []  # the keys of `_entries`
-
-    def __len__(self) -> int:
-        return len(self._visits)
-
-    def add(self, schedule: Schedule, states: Mapping[Hashable, int]) -> None:
-        """Record that `schedule` reached each of `states` at the given time (µs)."""
-        for state, time in states.items():
-            if state not in self._visits and len(self._visits) >= MAX_ENTRIES:
-                continue
-            self._visits[state] += 1
-            entry = CorpusEntry(schedule, time)
-            if state in self._entries:
-                if self._should_replace(self._entries[state], entry):
-                    self._entries[state] = entry
-            elif len(entry.prior_faults) <= MAX_PRIOR_FAULTS:
-                self._entries[state] = entry
-                self._states.append(state)
-
-    def _should_replace(self, old: CorpusEntry, new: CorpusEntry) -> bool:
-        saving = len(old.prior_faults) - len(new.prior_faults)
-        return saving > 0 or (saving == 0 and self._stream.chance(REPLACEMENT_CHANCE))
-
-    def choose(self) -> CorpusEntry | None:
-        """Return the entry of the least visited of a few random states, or None if the corpus is empty."""
-        if not self._states:
-            return None
-        candidates = [self._stream.choice(self._states) for _ in range(TOURNAMENT_SIZE)]
-        state = min(candidates, key=self._visits.__getitem__)
-        self._visits[state] += 1
-        return self._entries[state]

@@ -13,11 +13,9 @@ from engine.base.duration import MILLISECOND, NEVER, SECOND, seconds
 from engine.base.errors import CommandError, ScenarioError
 from engine.commands.values import quote
 from engine.history.describe import kind_of, kind_of_type
-from engine.history.ring import MASK
 from engine.hunt.event_faults import DELIVERIES, Outages, longest_pending_timeout
 from engine.hunt.trial import fault_deadline, is_target
-from engine.notes import Note
-from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, Kind
+from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from engine.simulation import Simulation
 from engine.validation import errors_attributed_to
 
@@ -26,7 +24,6 @@ START_UP_SHARE = 0.25  # of the events of the survey run
 MAX_FIELD_DEPTH = 3  # of the nested message fields that can be mutated
 LIVENESS_TIMEOUT_WINDOWS = 30
 MIN_TRIAL_EVENT_LIMIT = 20_000  # applies however short the survey run was
-MAX_LINEAGE_MESSAGES = 12
 MAX_WHOLE_RUN_EVENTS = 1_000_000  # of a survey that runs to the scenario's end
 WHOLE_RUN_EVENT_FACTOR = 8  # faults may make a trial this many times as long as such a survey
 
@@ -35,14 +32,6 @@ FieldPath = tuple[str, ...]
 MessageSchema = tuple[str, Mapping[FieldPath, str]]
 """A message kind, and the type name of each of its fields."""
 _SchemasByRole = dict[str, dict[str, dict[FieldPath, str]]]
-
-
-class Delivery(Struct, frozen=True):
-    """A delivered message: the time (µs) at which it was sent, and the names of its sender and recipient."""
-
-    sent: int
-    source: str
-    target: str
 
 
 class Survey(Struct, frozen=True):
@@ -59,8 +48,6 @@ class Survey(Struct, frozen=True):
     """The kinds of notes and messages that still occur after the start-up. A recovery often repeats the others."""
     messages: Mapping[str, tuple[MessageSchema, ...]]
     """The messages that each role sends. Those of a fault-free run are listed twice, to be chosen more often."""
-    lineages: tuple[tuple[Delivery, ...], ...]
-    """For each successful outcome, the messages that caused it."""
     window: int
     """The duration of the fault-free run, or the scenario's `hunt_window`. Faults begin within this time."""
     message_delay: int
@@ -113,7 +100,6 @@ def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool
         routine_notes=frozenset(note.kind for note in sim.trace.notes if note.index > start_up),
         routine_messages=frozenset(kind_of(event[MESSAGE]) for event in later_events if event[KIND] in DELIVERIES),
         messages={role: (*fault_free.get(role, ()), *sorted(kinds.items())) for role, kinds in schemas.items()},
-        lineages=tuple(_success_lineages(sim)),
         window=window,
         message_delay=sim.network.median_delay,
         liveness_timeout=liveness_timeout,
@@ -168,25 +154,3 @@ def _field_paths(value: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, 
     if isinstance(value, Struct) and len(path) < MAX_FIELD_DEPTH:
         for name in value.__struct_fields__:
             yield from _field_paths(getattr(value, name), (*path, name))
-
-
-def _success_lineages(sim: Simulation) -> Iterator[tuple[Delivery, ...]]:
-    """Yield the causal chain of messages behind each note that reports a success (P. Alvaro et al., Lineage-driven
-    Fault Injection, SIGMOD 2015)."""
-    for note in sim.trace.notes:
-        chain: list[Delivery] = []
-        index = note.index if _is_success(note.data) else 0
-        while index > max(0, sim.events - MASK) and len(chain) < MAX_LINEAGE_MESSAGES:
-            event = sim.trace.ring.at(index)
-            if event is None:
-                break
-            is_delivery = event[KIND] in DELIVERIES
-            if is_delivery and all(end != NOBODY and is_target(sim, end) for end in (event[TARGET], event[SOURCE])):
-                chain.append(Delivery(event[SENT], sim.names[event[SOURCE]], sim.names[event[TARGET]]))
-            index = event[CAUSE]
-        if chain:
-            yield tuple(chain)
-
-
-def _is_success(note_data: Any) -> bool:
-    return isinstance(note_data, Note) and note_data.get_tone() == "good"

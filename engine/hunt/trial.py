@@ -69,16 +69,16 @@ class TrialResult(Struct, frozen=True):
 
     schedule: Schedule
     events: int
-    coverage: Mapping[NotePair, tuple[int, str]]
-    """The time (µs) and agent of the first occurrence of each note pair."""
+    coverage: Mapping[NotePair, int]
+    """The time (µs) of the first occurrence of each note pair."""
     repairs: tuple[Fault, ...] = ()
     """The commands that ended the faults that were still active at `schedule.repair_at`."""
     violation: Violation | None = None
     script: tuple[str, ...] = ()
     """The commands applied up to the violation, in order. Empty if there is none."""
     strategy: str = ""
-    states: Mapping[Hashable, int] = {}
-    """The time (µs) of the first occurrence of each abstract state. Only fault chains sample them."""
+    states: frozenset[Hashable] = frozenset()
+    """The abstract states that the trial reached. Only fault chains sample them."""
     situation: Situation | None = None
     """Set in the first trial at each site of the local search."""
     evidence: Evidence = Evidence()
@@ -279,14 +279,14 @@ def _run_recovery(sim: Simulation, repair_at: int, options: TrialOptions) -> Vio
     return Violation(name, sim.events, sim.now, f"{detail}, {when}")
 
 
-def _covered_note_pairs(sim: Simulation) -> dict[NotePair, tuple[int, str]]:
-    """Return the note pairs of a run, each with the time (µs) and agent of its first occurrence."""
-    coverage: dict[NotePair, tuple[int, str]] = {}
+def _covered_note_pairs(sim: Simulation) -> dict[NotePair, int]:
+    """Return the note pairs of a run, each with the time (µs) of its first occurrence."""
+    coverage: dict[NotePair, int] = {}
     previous_kind: dict[int, str] = {}
     roles = sim.lifecycle.roles
     for note in sim.trace.notes:
         agent = note.agent
         if agent != NOBODY and is_target(sim, agent):
-            coverage.setdefault((roles[agent], previous_kind.get(agent, ""), note.kind), (note.time, sim.names[agent]))
+            coverage.setdefault((roles[agent], previous_kind.get(agent, ""), note.kind), note.time)
             previous_kind[agent] = note.kind
     return coverage

@@ -1,4 +1,4 @@
-"""The abstract state of a Raft cluster, which guides the fault search."""
+"""The abstract state of a Raft cluster, by which the fault search measures its coverage."""
 
 from __future__ import annotations
 

@@ -3,14 +3,14 @@
 `python -m tests.benchmarks.hunting [SCENARIO…]` prints the time for each bug, and the summary behind
 docs/fault-search.md. With `--reported`, it prints the times for the bugs in tests/scenarios/*/reported.py. With
 `--recovery`, it prints them for the bugs in tests/support/recovery_bugs.py.
-With `--exhaustive`, it prints the runs and the time of two complete searches.
+With `--exhaustive`, it prints the runs and the time of two complete searches. `--without` leaves out a strategy.
 """
 
 from __future__ import annotations
 
+import argparse
 import math
 import statistics
-import sys
 import time
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -19,6 +19,7 @@ from engine.hunt.exhaustive import ExhaustiveSearch
 from engine.hunt.hunter import Hunter
 from engine.hunt.search_space import SearchSpace
 from engine.hunt.shrinking import Shrinker
+from engine.hunt.strategies import STRATEGIES
 from scenarios.registry import find
 from tests.benchmarks.figures import Figure
 from tests.support.paths import ROOT
@@ -35,9 +36,15 @@ EXHAUSTIVE_SEARCHES = (
 )
 
 
-def hunt(space: SearchSpace, limit: float) -> tuple[Hunter, float]:
+def strategies_without(strategy: str) -> tuple[str, ...]:
+    """Return all strategies but `strategy`. Leaving out "random" includes "outage", which would fall back on it."""
+    left_out = ("random", "outage") if strategy == "random" else (strategy,)
+    return tuple(name for name in STRATEGIES if name not in left_out)
+
+
+def hunt(space: SearchSpace, limit: float, without: str = "") -> tuple[Hunter, float]:
     """Search in this process for up to `limit` CPU seconds. Return the hunter and the CPU time that it used."""
-    hunter = Hunter(space)
+    hunter = Hunter(space, strategies_without(without))
     started = time.process_time()
     for _ in hunter.results():
         if time.process_time() - started > limit:
@@ -45,7 +52,7 @@ def hunt(space: SearchSpace, limit: float) -> tuple[Hunter, float]:
     return hunter, time.process_time() - started
 
 
-def time_to_find(bug: Planted, seeds: int, limit: float) -> tuple[float, int]:
+def time_to_find(bug: Planted, seeds: int, limit: float, without: str = "") -> tuple[float, int]:
     """Return the median CPU seconds over `seeds` searches, which is infinite if most of them miss the bug. Also
     return the length of the first minimized script."""
     times: list[float] = []
@@ -53,7 +60,7 @@ def time_to_find(bug: Planted, seeds: int, limit: float) -> tuple[float, int]:
     for seed in range(seeds):
         space = SearchSpace(with_fault(bug), {}, seed)
         # A search that is slower than a majority of the others cannot change the median, so it is cut short.
-        hunter, taken = hunt(space, min([limit, *sorted(times)[seeds // 2 :]]))
+        hunter, taken = hunt(space, min([limit, *sorted(times)[seeds // 2 :]]), without)
         times.append(taken if hunter.counterexample else math.inf)
         if hunter.counterexample and lines is None:
             lines = len(Shrinker(space, hunter.counterexample).shrink().script)
@@ -82,7 +89,7 @@ def measure(faults: Sequence[Planted] | None = None, seeds: int = 1, limit: floa
     ]
 
 
-def tables(scenarios: Sequence[str]) -> Iterator[str]:
+def tables(scenarios: Sequence[str], without: str = "") -> Iterator[str]:
     """Yield the lines of two Markdown tables: the time of one search for each bug, and a summary for each scenario."""
     yield "| Planted bug | Time (s) | Lines |"
     yield "|---|---:|---:|"
@@ -90,7 +97,7 @@ def tables(scenarios: Sequence[str]) -> Iterator[str]:
     for scenario in scenarios:
         rows = []
         for bug in planted_in(scenario):
-            taken, lines = time_to_find(bug, 1, LIMIT_S)
+            taken, lines = time_to_find(bug, 1, LIMIT_S, without)
             rows.append((taken, lines))
             yield f"| {bug.name} | {_format_time(taken)} | {lines if taken < math.inf else '–'} |"
         summaries.append(summary_row(scenario, rows))
@@ -100,24 +107,24 @@ def tables(scenarios: Sequence[str]) -> Iterator[str]:
     yield from summaries
 
 
-def reported_table() -> Iterator[str]:
+def reported_table(without: str = "") -> Iterator[str]:
     """Yield the lines of a Markdown table with the median time and a script length for each reported bug."""
     yield "| Half | Bug | Median (s) | Lines |"
     yield "|---|---|---:|---:|"
     tuning, held_out = reported_halves()
     for half, reports in (("held out", held_out), ("tuning", tuning)):
         for report in reports:
-            taken, lines = time_to_find(report.bug, TABLE_SEEDS, LIMIT_S)
+            taken, lines = time_to_find(report.bug, TABLE_SEEDS, LIMIT_S, without)
             yield f"| {half} | {report.bug.name} | {_format_time(taken)} | {lines if taken < math.inf else '–'} |"
 
 
-def recovery_table(limit: float = LIMIT_S) -> Iterator[str]:
+def recovery_table(limit: float = LIMIT_S, without: str = "") -> Iterator[str]:
     """Yield the lines of a Markdown table with the time of one search for each recovery bug, and a total."""
     yield "| Bug | Faults in its witness | Interrupts a recovery | Time (s) | Lines |"
     yield "|---|---:|---|---:|---:|"
     found = 0
     for witness in WITNESSES:
-        taken, lines = time_to_find(witness.bug, 1, limit)
+        taken, lines = time_to_find(witness.bug, 1, limit, without)
         found += taken < math.inf
         kind = f"{len(witness.faults)} | {'yes' if witness.interrupts_recovery else 'no'}"
         yield f"| {witness.bug.name} | {kind} | {_format_time(taken)} | {lines if taken < math.inf else '–'} |"
@@ -156,8 +163,25 @@ def _format_time(seconds: float) -> str:
     return f"{seconds:.2f}" if seconds < math.inf else "–"
 
 
-if __name__ == "__main__":
-    options = {"--reported": reported_table, "--recovery": recovery_table, "--exhaustive": exhaustive_table}
-    table = options.get(" ".join(sys.argv[1:]))
-    for line in table() if table else tables(sys.argv[1:] or SCENARIOS):
+def main() -> None:
+    """Print the table that the command line selects."""
+    parser = argparse.ArgumentParser(prog="python -m tests.benchmarks.hunting")
+    parser.add_argument("scenarios", nargs="*", metavar="SCENARIO")
+    for table in ("--reported", "--recovery", "--exhaustive"):
+        parser.add_argument(table, action="store_true")
+    parser.add_argument("--without", choices=STRATEGIES, default="")
+    options = parser.parse_args()
+    if options.reported:
+        lines = reported_table(options.without)
+    elif options.recovery:
+        lines = recovery_table(without=options.without)
+    elif options.exhaustive:
+        lines = exhaustive_table()
+    else:
+        lines = tables(options.scenarios or SCENARIOS, options.without)
+    for line in lines:
         print(line, flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -5,7 +5,7 @@ so that the load of the machine matters little. That includes minimization, but 
 The searches need Node.js, and Go 1.21 or later.
 
 `python -m tests.benchmarks.node_hunting [--seed N] [NAME…]` prints a table row for each named bug or correct program.
-`--election-timeout SECONDS` changes that timeout of Raft.
+`--election-timeout SECONDS` changes that timeout of Raft, and `--without STRATEGY` leaves out a strategy.
 """
 
 from __future__ import annotations
@@ -25,9 +25,12 @@ from app.real_programs.node.options import plan_test
 from app.real_programs.node.search import plan_search
 from app.real_programs.node.virtual_time import ProgramUnderTest
 from app.real_programs.virtual.program import recognize_program
+from engine.hunt.hunter import Hunter
+from engine.hunt.strategies import STRATEGIES
 from engine.hunt.trial import NO_CODE_RAISES
 from scenarios.real_programs.node.virtual_time.search import SearchedNodes
 from tests.benchmarks.figures import Figure
+from tests.benchmarks.hunting import strategies_without
 from tests.support.planted_nodes import BUGS, NODES, RAFT, Bug, Node, build, with_election_timeout
 
 LIMIT_S = 60.0
@@ -50,10 +53,12 @@ class Search(NamedTuple):
         return self.invariant not in (None, NO_CODE_RAISES)
 
 
-def search(subject: Bug | Node, limit: float = LIMIT_S, seed: int = 0, election_timeout_s: float = 0) -> Search:
+def search(
+    subject: Bug | Node, limit: float = LIMIT_S, seed: int = 0, election_timeout_s: float = 0, without: str = ""
+) -> Search:
     """Search the runs of a bug or a correct program for up to `limit` CPU seconds.
 
-    `election_timeout_s` replaces the election timeout of Raft.
+    `election_timeout_s` replaces the election timeout of Raft, and `without` names a strategy to leave out.
     """
     node = subject.node if isinstance(subject, Bug) else subject
     source = subject.source
@@ -67,6 +72,7 @@ def search(subject: Bug | Node, limit: float = LIMIT_S, seed: int = 0, election_
         program.runner.prepare(0)
         started = total_cpu_seconds()
         hunt = Hunt(plan_search(program, test, seed), Budget(), 1, lambda _: total_cpu_seconds() - started < limit)
+        hunt.hunter = Hunter(hunt.space, strategies_without(without))
         hunt.run()
         result = hunt.as_data()
         return Search(total_cpu_seconds() - started, result["runs"], result["invariant"], result["script"])
@@ -120,10 +126,13 @@ def main() -> None:
     """Print a Markdown table with one search for each program that the command line names, or for all."""
     parser = argument_parser("node_hunting")
     parser.add_argument("--election-timeout", type=float, default=0, metavar="SECONDS")
+    parser.add_argument("--without", choices=STRATEGIES, default="")
     options = parser.parse_args()
     print("| Program | Runs | CPU time (s) | Violation | Script |\n|---|---:|---:|---|---|")
     for name in options.names or PROGRAMS:
-        result = search(PROGRAMS[name], seed=options.seed, election_timeout_s=options.election_timeout)
+        result = search(
+            PROGRAMS[name], seed=options.seed, election_timeout_s=options.election_timeout, without=options.without
+        )
         script = format_script(result.script)
         print(f"| {name} | {result.runs} | {result.cpu_s:.1f} | {result.invariant or '–'} | {script} |", flush=True)
 

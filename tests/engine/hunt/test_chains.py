@@ -28,12 +28,9 @@ def commands(results: list[TrialResult]) -> list[str]:
     return [fault.text for result in results for fault in result.schedule.faults]
 
 
-def test_a_chain_and_its_continuations_replay_from_their_schedules() -> None:
+def test_a_chain_replays_from_its_schedule() -> None:
     space = SearchSpace(find("raft"), {})
-    hunter = Hunter(space, ("chain",))
-    results = list(islice(hunter.results(), 4))
-    results += run_plan(space, TrialPlan("frontier", 0, hunter.states.choose()))
-    for result in results:
+    for result in chains(space, 6):
         replayed = space.setup(result.schedule.params).run(result.schedule)
         assert replayed.repairs == result.repairs
         assert result.coverage.items() <= replayed.coverage.items()  # the replay runs longer after the repairs
@@ -85,7 +82,7 @@ def test_title_strategies_do_not_change_the_schedules_of_the_other_strategies() 
         results = Hunter(SearchSpace(find("paxos"), {}), strategies).results()
         return list(islice((one.schedule for one in results if one.strategy not in TITLE_STRATEGIES), 25))
 
-    assert schedules(CHAIN_STRATEGIES) == schedules(("chain", "frontier"))
+    assert schedules(CHAIN_STRATEGIES) == schedules(("chain",))
 
 
 def test_a_handover_exposes_lease_reads_during_a_transfer() -> None:

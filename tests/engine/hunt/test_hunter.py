@@ -230,9 +230,10 @@ def test_minimization_keeps_enough_agents_for_the_correct_protocol() -> None:
 
 @pytest.mark.integration
 def test_minimization_keeps_only_the_necessary_variant() -> None:
-    result = minimized(
-        SearchSpace(gossip_with(hunt_variations=("protocol=rumour", "partner=any"), unsafe=("leave",)), {}), 500
-    )
+    space = SearchSpace(gossip_with(hunt_variations=("protocol=rumour", "partner=any"), unsafe=("leave",)), {}, 1)
+    found = run_hunt(space, 500).counterexample
+    assert found.schedule.params["partner"] == "any"
+    result = Shrinker(space, found).shrink()
     assert result.schedule.params["protocol"] == "rumour" and "partner" not in result.schedule.params
 
 

@@ -5,31 +5,15 @@ from __future__ import annotations
 from itertools import islice
 
 import pytest
-from msgspec.structs import replace
 
 from engine.hunt.hunter import Hunter
 from engine.hunt.search_space import SearchSpace
-from scenarios.raft.messages import Appended
 from scenarios.raft.server import Server
 from scenarios.registry import find
-from tests.scenarios.raft.planted import CountsOldVotes
+from tests.scenarios.raft.planted import ConfirmsReadsWithOldReplies, CountsOldReplies, CountsOldVotes
 from tests.support.planted import Planted, with_fault
 
 pytestmark = pytest.mark.integration
-
-
-class CountsOldReplies(Server):
-    """a leader counts AppendEntries responses from earlier terms"""
-
-    def on_appended(self, peer: int, response: Appended) -> None:
-        super().on_appended(peer, replace(response, term=self.term) if response.success else response)
-
-
-class ConfirmsReadsWithOldReplies(Server):
-    """a leader confirms a read with responses to heartbeats that it sent before the read"""
-
-    def on_heard(self, peer: int, response: Appended) -> None:
-        super().on_heard(peer, replace(response, sent=self.ctx.steady) if response.success else response)
 
 
 @pytest.mark.parametrize(

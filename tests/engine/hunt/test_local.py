@@ -127,7 +127,7 @@ class GuardedFailover(Failover):
 def crashed_primary(space):
     """Return the trial in which the primary stays down, and its corpus entry for the backup's suspicion."""
     result = space.base.run(Schedule(0, {}, (Fault(SECOND, "crash primary"),), 2 * SECOND))
-    return result, CorpusEntry(result.schedule, *result.coverage["backup", "", "suspects"])
+    return result, CorpusEntry(result.schedule, result.coverage["backup", "", "suspects"])
 
 
 def local_trials(space, plans):
@@ -178,7 +178,7 @@ def test_the_corpus_keeps_the_reactions_to_a_fault_and_takes_their_kinds_in_turn
     assert corpus.choose() is None
     result, _ = crashed_primary(space)
     corpus.add(result)
-    expected = {time for (_, _, kind), (time, _) in result.coverage.items() if kind != "crash"}
+    expected = {time for (_, _, kind), time in result.coverage.items() if kind != "crash"}
     chosen = [corpus.choose() for _ in range(20)]
     times = [entry.time for entry in chosen if entry]
     assert len(expected) == 3 and set(times[:3]) == expected

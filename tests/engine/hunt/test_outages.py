@@ -68,6 +68,6 @@ def test_most_outages_isolate_the_busiest_agent_for_long():
 
 
 def test_outages_need_a_window_and_partitions():
-    assert strategies(SearchSpace(Windowed, {}))[:4] == ["random", "outage", "swarm", "outage"]
+    assert strategies(SearchSpace(Windowed, {}))[:4] == ["random", "outage", "random", "outage"]
     assert "outage" not in strategies(SearchSpace(Windowed, {}, faults=("loss",)))
     assert "outage" not in strategies(SearchSpace(Endless, {}))

@@ -1,15 +1,15 @@
-"""Abstract states, and the corpus of schedules that reach them."""
+"""Abstract states, and how a search counts them."""
 
 from __future__ import annotations
 
-from collections import Counter
+from itertools import islice
 
 import pytest
 
 from engine.base.errors import ScenarioError
-from engine.base.streams import Stream
-from engine.hunt.schedule import Fault, Schedule
-from engine.hunt.states import StateCorpus, abstract_state
+from engine.hunt.hunter import Hunter
+from engine.hunt.search_space import SearchSpace
+from engine.hunt.states import abstract_state
 from scenarios.launch import launch
 from scenarios.registry import find
 
@@ -34,19 +34,9 @@ def test_a_state_that_cannot_be_hashed_is_reported() -> None:
         abstract_state(launch(scenario, {}, 0))
 
 
-def test_the_corpus_keeps_the_schedule_with_the_fewest_faults() -> None:
-    corpus = StateCorpus(Stream(0, "test"))
-    short, long = (Schedule(0, faults=(Fault(1, "heal"),) * count) for count in (1, 2))
-    for schedule in (long, short, long):
-        corpus.add(schedule, {"state": 5})
-    entry = corpus.choose()
-    assert len(corpus) == 1 and entry is not None and entry.schedule == short
-
-
-def test_the_corpus_prefers_rare_states() -> None:
-    corpus = StateCorpus(Stream(0, "test"))
-    corpus.add(Schedule(0), {"rare": 1})
-    for _ in range(100):
-        corpus.add(Schedule(0), {"common": 2})
-    times = Counter(entry.time for _ in range(50) if (entry := corpus.choose()))
-    assert times[1] > 4 * times[2]
+@pytest.mark.integration
+def test_a_search_counts_the_distinct_states_of_its_chains() -> None:
+    scenario = type("Counting", (find("gossip"),), {"abstract_state": lambda self, sim: sim.events > 10})
+    hunter = Hunter(SearchSpace(scenario, {}), ("chain",))
+    assert len(list(islice(hunter.results(), 5))) == 5
+    assert hunter.states == {False, True}

@@ -242,6 +242,20 @@ class RemovedLeaderCountsItself(Server):
                 self.commit_to(index)
 
 
+class CountsOldReplies(Server):
+    """a leader counts AppendEntries responses from earlier terms"""
+
+    def on_appended(self, peer: int, response: Appended) -> None:
+        super().on_appended(peer, replace(response, term=self.term) if response.success else response)
+
+
+class ConfirmsReadsWithOldReplies(Server):
+    """a leader confirms a read with responses to heartbeats that it sent before the read"""
+
+    def on_heard(self, peer: int, response: Appended) -> None:
+        super().on_heard(peer, replace(response, sent=self.ctx.steady) if response.success else response)
+
+
 FAULTY = (
     ForgetsVotes,
     ForgetsItsLog,
@@ -264,6 +278,8 @@ FAULTY = (
     DeduplicatesOnArrival,
     LeaseLastsTooLong,
     RemovedLeaderCountsItself,
+    CountsOldReplies,
+    ConfirmsReadsWithOldReplies,
 )
 HARD = (ElectsWithNewVotersOnly, LearnersConfirmReads, TrustsTransferTarget)
 

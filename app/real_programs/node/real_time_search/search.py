@@ -30,7 +30,7 @@ from engine.scenario import Scenario
 from scenarios.real_programs.node.calibration import Calibration, Clock, calibrate, stretched_search
 from scenarios.real_programs.node.search import DEFAULT_FAULTS, SearchedRealNodes
 
-STRATEGIES = ("random", "swarm", "guided", "outage")
+STRATEGIES = ("random", "outage")
 """The others restore checkpoints or aim at single events, which needs a run that can be repeated."""
 CLUSTERS_PER_CORE = 6
 MAX_DEFAULT_NODES = 120  # in all clusters together. Swarmscope serves all of them on one core.

@@ -123,7 +123,7 @@ def test_faults_affect_only_nodes_and_memory_stays_limited(monkeypatch):
         space = plan_search(program, plan_test(options, (), is_maelstrom=False), seed=0).search_space()
         first_states = finished_states(program, space.base.params)
         assert all(any(program.programs.past(state)) for state in first_states)
-        plans = [TrialPlan(strategy, number) for strategy in ("swarm", "chain") for number in range(2)]
+        plans = [TrialPlan(strategy, number) for strategy in ("random", "chain") for number in range(2)]
         results = [result for plan in plans for result in run_plan(space, plan)]
         assert not any(any(program.programs.past(state)) for state in first_states)
     assert [result.violation for result in results] == [None] * len(plans)

@@ -107,7 +107,7 @@ async def test_a_line_lists_the_faults_that_fit_and_old_lines_are_dropped() -> N
 
 
 async def test_a_violation_opens_with_its_agent_selected(faulty: str) -> None:
-    async with hunting(HuntSpec(faulty)) as (_, pilot):
+    async with hunting(HuntSpec(faulty, faults=("slow",))) as (_, pilot):
         await press(pilot, "enter")
         run = live(pilot.app)
         assert run.sim.names[run.selection.marked_agent].startswith("db-")
