@@ -11,7 +11,6 @@ import swarmscope
 from app.live.tutorials import placeholders
 from engine.protocols import ledger
 from tests.support.paths import ROOT
-from widgets.kit.strips import LeanStrip
 
 OBJECTS = {
     "swarmscope.py": lambda: [swarmscope, swarmscope.protocols],
@@ -19,7 +18,6 @@ OBJECTS = {
     "engine/views/__init__.py": lambda: [import_module("engine.views")],
     "engine/protocols/ledger.py": lambda: [ledger.LazyLedger({"a": 1})],
     "engine/runtime/meters.py": lambda: [swarmscope.simulate("gossip", events=50).series],
-    "widgets/kit/strips.py": lambda: [LeanStrip([], 0, None)],
 }
 """An object for each `__getattr__` of a module."""
 
