@@ -44,6 +44,7 @@ DECLARATION_COLUMNS = {
 
 SCREEN_ONLY = "(screen only)"
 
+SHARED_OPTIONS = "The [network parameters](../network.md) and [common options](../cli.md#common-options) also apply."
 BASE_SCENARIOS = {"hybrid": ("pow",), "finality": ("pow", "pbft", "hybrid")}
 """The scenarios that a scenario builds on. Its page links to theirs instead of repeating their rows."""
 
@@ -112,7 +113,7 @@ def scenario_reference(name: str) -> str:
         "Other experiments": table(("`--experiment`", "Title"), experiments),
         **{heading: declaration_table(name, heading) for heading in DECLARATION_COLUMNS},
     }
-    tables["Parameters"] = paragraphs(tables["Parameters"], "The [network parameters](../network.md) also apply.")
+    tables["Parameters"] = paragraphs(tables["Parameters"], SHARED_OPTIONS)
     return f"![{scenario.title} on the live screen](../pictures/{name}.svg)\n\n{sections(tables)}"
 
 
@@ -124,7 +125,8 @@ def declaration_table(name: str, heading: str) -> str:
         base_rows = declaration_rows(base)[heading]
         if shared := [row for row in rows if row in base_rows and row[0] != SCREEN_ONLY]:
             target = f"{base}.md#{heading.lower().replace(' ', '-')}"
-            links.append(wrap(f"As in [{base}]({target}): {', '.join(row[0] for row in shared)}."))
+            items = [code(row[0].strip("`").split()[0]) for row in shared]  # an example may name agents of the base
+            links.append(wrap(f"As in [{base}]({target}): {', '.join(items)}."))
             rows = [row for row in rows if row not in shared]
     return paragraphs(table(DECLARATION_COLUMNS[heading], rows), *links)
 

@@ -16,7 +16,7 @@ GUIDE = Guide(
         "░": "the edges of an entry that is not known to be committed by this server",
         "━╸─": "the election timer: the heavy part runs down, and a heartbeat resets it; the shortest expires first",
         "♛": "the leader with the highest term; in the sequence diagram: its election",
-        "● ○ ✕": "a candidate's granted, missing and rejected votes",
+        "● ○ ✕": "a candidate's votes: granted, still needed for a quorum, and rejected",
         "▴": "the leader's `matchIndex` for this server",
         "⇄": "a configuration entry",
         "◂": "the log ends further left, or a snapshot has replaced those entries",
