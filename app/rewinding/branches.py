@@ -25,6 +25,7 @@ FIRST_MARK = 1_000  # Events before the first digest. The interval then doubles,
 MAX_MARK_INTERVAL = 20_000  # up to this many events.
 BUDGET = 190_000_000  # bytes of all checkpoints together
 EVEN_GAPS = 600  # a long run aims at this many checkpoints
+DELTAS_PER_BASE = 7  # of the checkpoints that the run itself takes
 
 
 class Input(NamedTuple):
@@ -284,8 +285,16 @@ class BranchTree:
         if position is None:
             return False
         one = self.saved[position]
-        self.saved[position] = one._replace(checkpoint=one.checkpoint.packed())
+        self.saved[position] = one._replace(checkpoint=one.checkpoint.packed(self._delta_base(position)))
         return True
+
+    def _delta_base(self, position: int) -> Checkpoint | None:
+        """Return a whole checkpoint from just before `saved[position]`, or None if that should be stored whole.
+
+        Several deltas share a base instead of forming a chain, so that each of them can be evicted.
+        """
+        recent = self.saved[max(0, position - DELTAS_PER_BASE) : position]
+        return next((one.checkpoint for one in reversed(recent) if one.checkpoint.base is None), None)
 
     @property
     def checkpoint_bytes(self) -> int:

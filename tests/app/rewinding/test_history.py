@@ -215,19 +215,19 @@ def test_rewinding_past_a_join_removes_the_agent() -> None:
 def test_checkpoints_are_thinned_out_and_the_first_one_stays() -> None:
     sim = run()
     history = History(sim, Clock())
-    for _ in range(40):
+    for _ in range(120):
         sim.run(events=7)
         history.add_running_time(1.0)
     indices = [saved.checkpoint.index for saved in history.tree.saved]
     assert history.tree.checkpoint_bytes <= app.rewinding.branches.BUDGET
-    assert len(indices) < 41
+    assert len(indices) < 121
     assert indices[0] == 0 and indices[-1] == sim.events
     assert indices == sorted(indices)
 
 
 @pytest.mark.integration
 def test_checkpoints_are_thinned_evenly(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(app.rewinding.branches, "BUDGET", 2_000_000)
+    monkeypatch.setattr(app.rewinding.branches, "BUDGET", 400_000)
     sim = run()
     history = History(sim, Clock())
     for _ in range(120):
@@ -235,8 +235,23 @@ def test_checkpoints_are_thinned_evenly(monkeypatch: pytest.MonkeyPatch) -> None
         history.add_running_time(1.0)
     indices = [saved.checkpoint.index for saved in history.tree.saved]
     gaps = [after - before for before, after in pairwise(indices)]
-    assert len(gaps) > 8
+    assert 8 < len(gaps) < 100
     assert max(gaps) <= 2 * sim.events / len(gaps)
+
+
+def test_compressed_checkpoints_share_a_whole_base_and_keep_their_state(monkeypatch):
+    monkeypatch.setattr(app.rewinding.branches, "BUDGET", 10**9)
+    sim = run()
+    history = History(sim, Clock())
+    for _ in range(9):
+        sim.run(events=7)
+        history.take_checkpoint()
+    states = [one.checkpoint.data for one in history.tree.saved]
+    while history.tree.compress_checkpoint():
+        pass
+    packed = [one.checkpoint for one in history.tree.saved]
+    assert [one.base and one.base.index for one in packed] == [None, *[0] * 7, None, 56]
+    assert [one.unpacked() for one in packed] == states
 
 
 def assert_checkpoint_is_due_after(history: History, seconds: float, *, is_user_waiting: bool = False) -> None:
