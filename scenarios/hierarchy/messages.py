@@ -33,7 +33,7 @@ class Order(Message):
     display = MessageDisplay(
         "AssignTasks",
         Field("tasks", "all tasks that the member is now responsible for"),
-        Field("assignmentNumber", "orders the lead's assignments; the latest replaces the others", "serial"),
+        Field("assignment", "numbers the lead's assignments; the latest replaces the others", "serial"),
         EPOCH,
         short_label="Assign",
         rule="If it is from the current lead and newer than the last one, drop the tasks that are not listed. "

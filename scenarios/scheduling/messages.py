@@ -9,7 +9,7 @@ from scenarios.common.tasks import Task
 SCHEDULER = 0  # agent id
 
 
-SERIAL = Field("assignmentNumber", "orders the scheduler's instructions to this worker", "serial")
+SERIAL = Field("assignment", "numbers the scheduler's instructions to this worker", "serial")
 EPOCH = Field("epoch", "the number of the worker's restarts", summary=False)
 
 

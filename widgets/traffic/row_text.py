@@ -58,6 +58,7 @@ def choose_text(view: NetworkView, flow: Flow, end_width: int, width: int) -> Ro
     for text in _wordings(view, flow, end_width, _NAME_WIDTHS, is_last_resort=True):
         if text.route_width + text.content_width + note <= width:
             return text._replace(fields=fields, reserved=note)
+    note = cells(_without_total(_drop_notes(flow)[-1]))
     return text._replace(label=clip(text.label, width - text.route_width - 1 - note), reserved=note)
 
 
@@ -65,7 +66,7 @@ def fields_and_note(flow: Flow, fields: Sequence[str], width: int) -> tuple[str,
     """Return the fields and the note about drops that fit in `width` cells. The first field outranks a longer note."""
     notes = _drop_notes(flow)
     first = _fit_fields(fields[:1], width - cells(notes[-1]))
-    note = next((text for text in notes if cells(first) + cells(text) <= width), notes[-1])
+    note = next((text for text in notes if cells(first) + cells(text) <= width), _without_total(notes[-1]))
     return _fit_fields(fields, width - cells(note)), note
 
 
@@ -107,6 +108,11 @@ def _drop_notes(flow: Flow) -> list[str]:
         return [" dropped", ""]
     part, whole = format_count(dropped), format_count(total)
     return [f" {part} of {whole} dropped", f" {part} dropped", f" {LOST}{part}/{whole}"]
+
+
+def _without_total(note: str) -> str:
+    """Shorten a note such as `✕2/3` to `✕2`, for a row that has no other room for its label."""
+    return note.partition("/")[0]
 
 
 def _fit_fields(fields: Sequence[str], width: int) -> str:

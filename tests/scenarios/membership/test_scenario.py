@@ -131,7 +131,7 @@ def test_nacks_keep_a_healthy_member_from_backing_off():
 def test_5000_members_store_only_the_one_that_crashed(detector):
     sim = run_group("at 1s crash m7", 18, detector=detector, agents=5000, suspicion=1, **DETECTION_ONLY)
     assert {tuple(member.view.changes) for member in sim.alive()} == {(6,)}
-    matrix = sim.scenario.stage(sim).parts[0]
+    matrix = sim.scenario.stage(sim).zoomed_parts[0]
     assert (matrix.title, matrix.columns[-1]) == ("120 of 4,999 views", "m7")
 
 

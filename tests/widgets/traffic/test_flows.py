@@ -139,6 +139,8 @@ def test_a_broadcast_counts_its_dropped_messages():
     view = network(*broadcast(1, 4, range(4), fate="cut"), *broadcast(5, 4, (5, 6, 7)))
     assert rows(view) == ["miner-5 → all 7 inv 4 dropped"]
     assert rows(view, (28, 6)) == ["miner-5 → all 7 inv ✕4/7"]
+    assert rows(view, (22, 6)) == ["miner-5 → all inv ✕4/7"]
+    assert rows(view, (19, 6)) == ["mine…5 → all inv ✕4"]
     assert "0.00 miner-5 → all 7 inv 4 of 7 dropped" in rows(view, (60, 6))
 
 
