@@ -175,8 +175,8 @@ async def _drain(path: Iterable[DOMNode]) -> None:
             continue
         waiting = asyncio.ensure_future(reached.wait())
         ends: list[asyncio.Future[Any]] = [waiting]
-        with suppress(AssertionError):  # the node has no task before it starts and after it closes
-            ends.append(pump.task)
+        with suppress(AssertionError):  # A node without a task raises this, or returns None if assertions are off.
+            ends += filter(None, [pump.task])
         try:  # a node that closes handles no more messages
             await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
         finally:
