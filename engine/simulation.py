@@ -237,8 +237,11 @@ class Simulation(compat.DeprecatedSimulation):
         return "" if agent == NOBODY else "nobody"
 
     def health(self, agent: int) -> Health:
-        """Return the health of `agent`, as the screen shows it."""
-        return self.lifecycle.displayed_health(agent)
+        """Return the health of the agent with this id, as the screen shows it."""
+        try:
+            return self.lifecycle.displayed_health(agent)
+        except TypeError:
+            raise TypeError(f"health takes an agent's id, such as sim.agents[0].id, not {agent!r}") from None
 
     def present(self) -> list[int]:
         """Return the ids of the agents that have not left, ascending."""
@@ -612,6 +615,8 @@ class Simulation(compat.DeprecatedSimulation):
 
         Raise StateError unless it is from a run with the same scenario, parameters and seed.
         """
+        if not isinstance(checkpoint, Checkpoint):
+            raise TypeError(f"restore takes the result of sim.checkpoint(), not {type(checkpoint).__name__}")
         self._loop.refuse_reentry()
         restore(self, checkpoint)
         self.restores += 1

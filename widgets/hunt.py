@@ -43,7 +43,8 @@ class CoverageChart(CachedDrawing):
         sheet.put(left - 2, height - 2, "0", "dim")
         Area(sheet, left, 0, self._covered[-1]).fill(self._covered, "accent")
         runs = f"{format_count(len(self._covered))} {'run' if len(self._covered) == 1 else 'runs'}"
-        return [*sheet.lines(), [(fit(runs, width, "right"), "dim")]]
+        summary = f"{total} note pairs and states in {runs}"
+        return [*sheet.lines(), [(fit(summary if cells(summary) <= width else runs, width, "right"), "dim")]]
 
 
 class StrategyTable(CachedDrawing):

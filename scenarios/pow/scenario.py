@@ -190,7 +190,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
         sim.note(payer, notes.Pays(to, amount, fee, payment.id[:4]))
 
     @command(
-        "double-spend miner-8 miner-1 2",
+        "double-spend miner-4 miner-1 2",
         attacker=arg("agent", "the attacking miner"),
         merchant=arg("agent", "the victim"),
         confirmations=arg("int", "confirmations that the merchant requires"),
@@ -214,7 +214,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
             sim.lifecycle.misbehave(attacker, "double-spender")
 
     @command(
-        "eclipse miner-4 miner-7,miner-8",
+        "eclipse miner-4 miner-2,miner-3",
         victim=arg("agent", "the node to isolate"),
         attackers=arg("who", "its only peers, which relay nothing to it"),
     )
@@ -243,7 +243,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
             node.eclipse_victims = tuple(sorted(victims))
 
     @command(
-        "hashpower miner-8 0.51",
+        "hashpower miner-4 0.51",
         agent=arg("agent", "the miner"),
         share=arg("number", "its share of the new total, from 0 to 0.999"),
     )

@@ -13,6 +13,7 @@ from app.reports.output import as_json, run_result_data, scenario_description_da
 from engine.declarations import Experiment
 from engine.history.key_events import GLYPHS
 from engine.history.trace import Noted
+from engine.hunt.faults import example_arguments
 from engine.params import specs
 from engine.runtime.events import NOBODY
 from engine.scenario import Scenario
@@ -22,7 +23,7 @@ from engine.views.details import detail_of
 from engine.views.framing import Framer
 from engine.views.main_view import Chain, Matrix, Plot, Words
 from engine.views.panes import KeyEvent
-from scenarios.launch import launch, launch_sides, read_script
+from scenarios.launch import launch, launch_side, launch_sides, read_script
 from scenarios.registry import find
 from tests.support.cases import cases
 from tests.support.scenarios import NAMES, SINGLE
@@ -255,3 +256,12 @@ def test_the_block_tree_is_consistent() -> None:
     canonical = [block for block in part.blocks if block.status == "canonical"]
     assert [block.height for block in canonical] == list(range(lowest, lowest + len(canonical)))
     assert {tip.block for tip in part.tips} <= set(blocks)
+
+
+@each
+def test_example_commands_name_agents_that_exist(name: str) -> None:
+    kind = find(name)
+    arguments = [argument for spec in kind.commands if spec.example for argument in example_arguments(spec)]
+    named = {agent for spec, value in arguments if spec.kind in ("agent", "who") for agent in str(value).split(",")}
+    missing = {agent for agent in named if "*" not in agent} - set(launch_side(kind, {}, 1, 0).names)
+    assert not missing, "name agents of the default parameters in the example of each @command"

@@ -410,6 +410,14 @@ def test_the_garbage_collector_state_is_preserved(enabled: bool) -> None:
         (gc.enable if before else gc.disable)()
 
 
+def test_an_argument_of_the_wrong_type_is_named() -> None:
+    sim = theatre(2)
+    with pytest.raises(TypeError, match=r"restore takes the result of sim\.checkpoint\(\), not NoneType"):
+        sim.restore(None)
+    with pytest.raises(TypeError, match=r"health takes an agent's id.* not 's1'"):
+        sim.health("s1")
+
+
 def test_a_run_counts_its_restores() -> None:
     sim = theatre(2)
     checkpoint = sim.checkpoint()

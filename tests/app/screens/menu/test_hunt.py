@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any
@@ -47,6 +48,8 @@ async def test_the_search_uses_the_selected_scenario_and_parameters_and_stops_on
         text = shown(menu.app)
         assert "Gossip  searching for faults that violate an invariant  agents=5" in text
         assert "No violation after " in text and "a few faults of any kind" in text
+        runs = re.search(r"No violation after ([\d,]+ runs?)", text)[1]
+        assert f" note pairs and states in {runs}" in text
         await press(pilot, "enter")
         assert toasts(menu.app) == ["No violation to open yet."]
         await press(pilot, "escape")
