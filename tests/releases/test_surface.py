@@ -167,3 +167,10 @@ def locate(data, path):
     for key in parents:
         data = data[key]
     return data, last
+
+
+def test_the_keys_can_be_listed_through_the_released_modules():
+    from app.keys import BY_ID
+    from app.panekeys import pane_keys
+
+    assert set(RELEASES["45cc2bf6"]["actions"]) <= {*BY_ID, *pane_keys()}

@@ -1,0 +1,3 @@
+"""The released name of the table of actions, which programs read to list the keys."""
+
+from app.bindings.actions import BY_ID as BY_ID
