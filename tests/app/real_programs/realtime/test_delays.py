@@ -20,6 +20,7 @@ def test_a_delay_above_the_tolerance_makes_the_whole_run_late(elapsed_s, waits, 
         assert monitor.is_late == is_late
 
 
+@pytest.mark.posix
 @pytest.mark.skipif(not Path("/proc/self/schedstat").exists(), reason="needs the scheduler statistics of Linux")
 def test_only_the_threads_of_the_named_sessions_are_measured():
     assert threading.get_native_id() in processor_waits({os.getsid(0)})
