@@ -615,9 +615,9 @@ class Simulation(compat.DeprecatedSimulation):
 
         Raise StateError unless it is from a run with the same scenario, parameters and seed.
         """
+        self._loop.refuse_reentry()
         if not isinstance(checkpoint, Checkpoint):
             raise TypeError(f"restore takes the result of sim.checkpoint(), not {type(checkpoint).__name__}")
-        self._loop.refuse_reentry()
         restore(self, checkpoint)
         self.restores += 1
 
