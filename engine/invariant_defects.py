@@ -61,7 +61,8 @@ def _returns_value(code: CodeType) -> bool:
     for previous, instruction in pairwise(dis.get_instructions(code)):
         if instruction.opname == "RETURN_CONST" and instruction.argval is not None:
             return True
-        is_none = previous.opname == "LOAD_CONST" and previous.argval is None and not instruction.is_jump_target
+        is_constant = previous.opname in ("LOAD_CONST", "LOAD_COMMON_CONSTANT")  # the second from Python 3.15 on
+        is_none = is_constant and previous.argval is None and not instruction.is_jump_target
         if instruction.opname == "RETURN_VALUE" and not is_none:
             return True
     return False

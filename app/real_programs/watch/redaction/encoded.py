@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from base64 import urlsafe_b64decode
+from base64 import b64decode
 from collections.abc import Iterator
 
 from app.real_programs.watch.redaction.escapes import Search, search_all_levels
@@ -15,6 +15,7 @@ MAX_DECODED_LEVELS = 8  # of escaping inside the decoded text
 _DIGIT = "[A-Za-z0-9+/_-]"
 _NEXT_LINE = rf"(?<={_DIGIT}{{40}})\r?\n *+{_DIGIT}++(?![ :]|=[^=\s\"'\\])"
 _BASE64 = re.compile(rf"(?<!{_DIGIT})({_DIGIT}{{12,}}+{possessive(_NEXT_LINE)})={{0,2}}")
+_TO_STANDARD_ALPHABET = str.maketrans("-_", "+/")
 _SAMPLE_CHARS = 40
 _BINARY = re.compile(r"[\x00-\x08\x0e-\x1a\ufffd]")
 
@@ -32,4 +33,4 @@ def find_encoded(text: str, search: Search) -> Iterator[Span]:
 
 def _decode(digits: str) -> str:
     whole = digits[:-1] if len(digits) % 4 == 1 else digits
-    return urlsafe_b64decode(whole + "==").decode(errors="replace")
+    return b64decode(whole.translate(_TO_STANDARD_ALPHABET) + "==").decode(errors="replace")
