@@ -408,7 +408,7 @@ def test_a_sweep_guards_formulas_in_its_table(run_cli):
 )
 def test_a_huge_file_is_refused_with_the_limit(run_cli, command, limit):
     Path("big.soc").touch()
-    os.truncate("big.soc", 5 * 2**30)
+    os.truncate("big.soc", 512 * 2**20)  # just over the largest limit, because Windows allocates all of it
     assert f"the limit for {limit}" in run_cli(command, 2).err
 
 
