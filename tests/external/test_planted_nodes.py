@@ -90,12 +90,7 @@ def folder(tmp_path_factory):
     return tmp_path_factory.mktemp("nodes")
 
 
-def case(bug):
-    """Mark the bugs in Go as slow, because each module takes seconds to compile."""
-    return pytest.param(bug, id=bug.name, marks=[pytest.mark.slow] if bug.node.file.endswith(".go") else [])
-
-
-@pytest.mark.parametrize("bug", [case(bug) for bug in (*BUGS, SERVICE_BUG)])
+@pytest.mark.parametrize("bug", [*BUGS, SERVICE_BUG], ids=lambda bug: bug.name)
 def test_only_the_bug_fails_and_only_under_its_script(bug, folder, capsys, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", str(folder))
     faulty = build(bug.source, folder / bug.name / bug.node.file)
