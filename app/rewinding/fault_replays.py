@@ -40,7 +40,7 @@ class FaultReplays:
             return
         obstacle = ""
         if self._log.sim.declared.external_commands:
-            obstacle = "a run of real programs cannot be repeated without them"
+            obstacle = "Swarmscope does not test this for real programs"
         elif self._log.skipped:
             obstacle = "the run is too long to repeat"
         elif not (yield from self._replay(0)):
