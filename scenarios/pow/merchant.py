@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from msgspec import Struct, field
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
     from scenarios.pow.relay import FullNode
 
 MAX_SALES = 1_024  # tracked per merchant
+LOOKBACK_BLOCKS = 100  # searched for the payment of a new order
 
 
 class Sale(Struct, frozen=True):
@@ -37,14 +39,16 @@ class Merchant(Struct):
     shipped: Recent[str, Sale] = field(default_factory=lambda: Recent(MAX_SALES))
     losses: int = 0  # shipped orders whose payment was double-spent
 
-    def accept_order(self, order: Order) -> None:
-        """Start watching for the order's payment."""
+    def accept_order(self, node: FullNode, order: Order) -> None:
+        """Start watching for the order's payment, which may be in a block already."""
         self.orders.put(order.payment, self.waits_for)
+        self._find_payments(node.tree.ancestors(node.tree.tip, LOOKBACK_BLOCKS))
+        self._ship_orders(node)
 
     def tip_changed(self, node: FullNode, change: TipChange) -> None:
         """Update sales: find new payments, ship confirmed ones, and detect double spends."""
         if self.sales or self.orders or (self.shipped and change.undone):
-            self._find_payments(change)
+            self._find_payments(change.applied)
             self._ship_orders(node)
             if change.undone:
                 self._detect_losses(node)
@@ -59,8 +63,8 @@ class Merchant(Struct):
             if sale.height < root.height and node.tree.is_active_id(sale.block, sale.height):
                 del self.shipped[payment_id]
 
-    def _find_payments(self, change: TipChange) -> None:
-        for record in change.applied:
+    def _find_payments(self, records: Iterable[BlockRecord]) -> None:
+        for record in records:
             for transfer in record.body.transfers:
                 sale = self.sales.get(transfer.id) or self.shipped.get(transfer.id)
                 confirmations = self.orders.pop(transfer.id, None) if sale is None else sale.confirmations

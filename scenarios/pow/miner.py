@@ -157,7 +157,7 @@ class Miner(FullNode):
         self.transfer_relay.on_transfer(self, sender, transfer)
 
     def on_order(self, sender: int, order: Order) -> None:
-        self.merchant.accept_order(order)
+        self.merchant.accept_order(self, order)
 
     # The chain
 

@@ -128,6 +128,21 @@ def test_a_double_spend_by_a_majority_reverts_the_payment() -> None:
 
 
 @pytest.mark.integration
+def test_a_merchant_ships_an_order_that_arrives_after_its_payment_was_mined() -> None:
+    script = "latency 150s miner-8 > miner-2\nhashpower miner-8 0.6\ndouble-spend miner-8 miner-2 20"
+    sim = play(1, script=script, **FLAT)
+    merchant = agent(sim, "miner-2")
+    while not notes(sim, "double-spend"):
+        sim.step()
+    payment = agent(sim, "miner-8").strategy.payment
+    sim.run(until=sim.seconds + 149)
+    assert any(payment in record.body.transfers for record in merchant.tree.ancestors(merchant.tree.tip))
+    assert not merchant.merchant.orders and not merchant.merchant.sales, "the order has not arrived yet"
+    sim.run(until=3000)
+    assert sim.metrics()["double_spends_won"] == sim.metrics()["double_spends_tried"] == 1
+
+
+@pytest.mark.integration
 def test_a_double_spend_without_hash_power_is_given_up() -> None:
     sim = play(
         400,
