@@ -4,6 +4,8 @@ import pytest
 
 from app.real_programs.virtual.missing_files import find_missing_path
 
+pytestmark = pytest.mark.posix  # `node` does not run on Windows
+
 FILES = ("app/config.json", "app/parts/helper.py", "app/parts/helper.js", "app/src/lib/raft/log.py", "shared/rpc.py")
 
 
