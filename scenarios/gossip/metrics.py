@@ -117,7 +117,7 @@ class GossipMetrics(GossipObservers):
             for name in ("coverage", "residue"):
                 rows[name] = replace(rows[name], label=f"mean {rows[name].label}")
         elif (latest := propagation.latest_update(sim)) and latest != propagation.followed_update(sim):
-            rows["coverage"] = replace(rows["coverage"], label=f"{latest.label} coverage")
+            rows["coverage"] = replace(rows["coverage"], label=f"{latest.key} coverage")
         secondary = [] if self.params.timing == "rounds" else ["rounds_to_all"]
         if self.params.protocol == "rumour":
             secondary += ["time_to_all", "messages_per_agent"]

@@ -657,7 +657,7 @@ def test_the_view_stays_on_the_users_update_and_the_metrics_on_the_latest():
     assert view.title == "Propagation of f2"
     assert {one.agent for one in view.parts[0].hearings} == {one.id for one in sim.agents if "f2" in one.facts}
     assert sim.metrics()["coverage"] == sum(one.facts["f1"].version == 3 for one in sim.agents) / 16
-    assert metric_views(sim)["coverage"].label == "f1 v3 coverage"
+    assert metric_views(sim)["coverage"].label == "f1 coverage"
     sim.run(until=17.9)
     assert (framer.stage().title, len(views.spread_view(sim).hearings)) == ("Propagation of f2", 16)
     sim.run(until=18.5)
