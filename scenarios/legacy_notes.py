@@ -17,6 +17,7 @@ from scenarios.auction.manager import Manager
 from scenarios.gossip import notes as gossip
 from scenarios.gossip.cluster import live_count
 from scenarios.gossip.gossiper import Gossiper
+from scenarios.gossip.tally import tally_of
 from scenarios.pbft import notes as pbft
 from scenarios.pbft.client import Client
 from scenarios.pow import notes as pow
@@ -58,16 +59,16 @@ class GossipNotes(NoteTranslator):
     CONTRADICTION = -2
 
     def legacy_fields(self, noted: Noted) -> Fields:
-        meters = self.sim.meters
+        tally = tally_of(self.sim)
         live = live_count(self.sim)
         match noted.data:
             case gossip.Heard(key=key) if noted.index == 0:  # made and counted before the trace file was opened
-                return {"count": meters.value(f"heard {key}"), "of": live, "again": 0}
+                return {"count": tally.update(key).holders, "of": live, "again": 0}
             case gossip.Heard(key=key) if key not in one_of(Gossiper, self.sim, noted.agent).learned:
                 return {
-                    "count": meters.value(f"heard {key}") + 1,
+                    "count": tally.update(key).holders + 1,
                     "of": live,
-                    "again": meters.value(f"all heard {key}"),
+                    "again": tally.update(key).times_reached_all,
                 }
             case gossip.Cold(left=left, of=total):
                 return {"count": total - left}
@@ -77,7 +78,7 @@ class GossipNotes(NoteTranslator):
                 return {
                     "why": self.SILENCE if silent else self.CONTRADICTION,
                     "first": self.count_occurrence("distrusts") == 1,
-                    "count": meters.value(f"distrusted {other}") + 1,
+                    "count": tally.distrusted_by[other] + 1,
                     "of": live,
                 }
         return {}

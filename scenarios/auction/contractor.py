@@ -68,26 +68,7 @@ class Contractor(Worker):
         "policy",
         "bid_factor",
     )
-    renamed_attributes: ClassVar[Mapping[str, str]] = {
-        "chiefs": "managers",
-        "factor": "bid_factor",
-        "owed": "unpaid",
-        "standing": "open_bids",
-    }
     extra_retention = task_stream.GRACE
-    display = AgentDisplay(
-        Field("skills", "the kinds of task that it can do", when=lambda agent: not agent.params.is_sale),
-        Field("slots", "tasks that it can run at once", when=lambda agent: not agent.params.is_sale),
-        Field("openBids", "its bids that await an award, by task", "open_bids"),
-        Field("running", "tasks that it is working on", "jobs", lambda value, formatter: formatter.text(list(value))),
-        Field(
-            "unpaid", "finished tasks that await payment", format=lambda value, formatter: formatter.text(list(value))
-        ),
-        Field("completed", "the tasks that it has done", lambda agent: agent.delivered_count),
-        Field("profit", "its gain from the tasks that it has won"),
-        Field("biddingPolicy", "how it turns its cost into a bid", "policy"),
-        timers={"report": "progress report for {}", "work": "work on {}", "deliver": "payment timeout for {}"},
-    )
 
     def __init__(self, params: AuctionParams) -> None:
         super().__init__(params)
@@ -399,3 +380,25 @@ class Contractor(Worker):
         """Return the job for task `name` if it was awarded in `round`."""
         job = self.jobs.get(name)
         return job if job is not None and job.round == round else None
+
+    # Labels and former names
+
+    display = AgentDisplay(
+        Field("skills", "the kinds of task that it can do", when=lambda agent: not agent.params.is_sale),
+        Field("slots", "tasks that it can run at once", when=lambda agent: not agent.params.is_sale),
+        Field("openBids", "its bids that await an award, by task", "open_bids"),
+        Field("running", "tasks that it is working on", "jobs", lambda value, formatter: formatter.text(list(value))),
+        Field(
+            "unpaid", "finished tasks that await payment", format=lambda value, formatter: formatter.text(list(value))
+        ),
+        Field("completed", "the tasks that it has done", lambda agent: agent.delivered_count),
+        Field("profit", "its gain from the tasks that it has won"),
+        Field("biddingPolicy", "how it turns its cost into a bid", "policy"),
+        timers={"report": "progress report for {}", "work": "work on {}", "deliver": "payment timeout for {}"},
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {
+        "chiefs": "managers",
+        "factor": "bid_factor",
+        "owed": "unpaid",
+        "standing": "open_bids",
+    }

@@ -38,25 +38,7 @@ class Witness(Participant):
     """
 
     durable: ClassVar[tuple[str, ...]] = ("promised", "extension")
-    renamed_attributes: ClassVar[Mapping[str, str]] = {"heard": "last_heartbeat"}
     stale = False  # whether it needs a full copy of the leader's records
-    display = AgentDisplay(
-        Field(
-            "promisedTerm",
-            "the term it follows, by market",
-            "promised",
-            lambda value, formatter: formatter.text({f"market {market}": term for market, term in value.items()}),
-        ),
-        Field(
-            "lastHeartbeat",
-            "when each leader was last heard",
-            "last_heartbeat",
-            lambda value, formatter: formatter.text({f"market {market}": at for market, at in value.items()}, "time"),
-        ),
-        Field("startedAt", "its start, which counts as a heartbeat", "started"),
-        Field("leaderLease", "how long a heartbeat protects a leader", "leadership_lease", "duration"),
-        Field("oldestTask", "it has discarded the state of older tasks", "oldest"),
-    )
 
     def __init__(self, params: AuctionParams) -> None:
         super().__init__(params)
@@ -123,25 +105,30 @@ class Witness(Participant):
         self.promised[market] = term
         self.last_heartbeat[market] = self.ctx.steady
 
+    # Labels and former names
+
+    display = AgentDisplay(
+        Field(
+            "promisedTerm",
+            "the term it follows, by market",
+            "promised",
+            lambda value, formatter: formatter.text({f"market {market}": term for market, term in value.items()}),
+        ),
+        Field(
+            "lastHeartbeat",
+            "when each leader was last heard",
+            "last_heartbeat",
+            lambda value, formatter: formatter.text({f"market {market}": at for market, at in value.items()}, "time"),
+        ),
+        Field("startedAt", "its start, which counts as a heartbeat", "started"),
+        Field("leaderLease", "how long a heartbeat protects a leader", "leadership_lease", "duration"),
+        Field("oldestTask", "it has discarded the state of older tasks", "oldest"),
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {"heard": "last_heartbeat"}
+
 
 class LeaderCandidate(Witness):
     """Either of a market's two managers, as a voter and candidate. Subclasses implement the leader's work."""
-
-    display = AgentDisplay(
-        formats={
-            "agent": "partner voters",
-            "time": "claimed_at last_partner_ack old_leases_expiry lease_expiry",
-            "duration": "election_timeout requested_extension granted_extension",
-        }
-    )
-    renamed_attributes: ClassVar[Mapping[str, str]] = {
-        "answered": "last_partner_ack",
-        "asked": "claimed_at",
-        "claimed": "claimed_term",
-        "other": "partner",
-        "patience": "election_timeout",
-        "until": "lease_expiry",
-    }
 
     def __init__(self, params: AuctionParams, market: int, first: bool) -> None:
         super().__init__(params)
@@ -335,3 +322,21 @@ class LeaderCandidate(Witness):
         self._renew_lease(self.claimed_at, grant.extension)  # the vote was cast after the claim was sent
         self.send_heartbeats()
         self.after_takeover()
+
+    # Labels and former names
+
+    display = AgentDisplay(
+        formats={
+            "agent": "partner voters",
+            "time": "claimed_at last_partner_ack old_leases_expiry lease_expiry",
+            "duration": "election_timeout requested_extension granted_extension",
+        }
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {
+        "answered": "last_partner_ack",
+        "asked": "claimed_at",
+        "claimed": "claimed_term",
+        "other": "partner",
+        "patience": "election_timeout",
+        "until": "lease_expiry",
+    }

@@ -36,40 +36,6 @@ class Manager(LeaderCandidate, Market):
         "update_number",
         "discarded",
     )
-    renamed_attributes: ClassVar[Mapping[str, str]] = {
-        "copies": "update_number",
-        "settled": "old_leases_expiry",
-        "uncopied": "unreplicated",
-        "unheard": "awaiting_holdings",
-    }
-    display = AgentDisplay(
-        Field("role", "leader or standby of its market", "acting", lambda value, _: "leader" if value else "standby"),
-        Field("term", "numbers the periods of leadership"),
-        Field("leaseExpiry", "when its leadership lease ends", "lease_expiry", when=lambda agent: agent.acting),
-        Field("waiting", "tasks not announced at the moment", lambda agent: agent.count_tasks("waiting")),
-        Field("bidding", "tasks with an open round of bids", lambda agent: agent.count_tasks("bidding")),
-        Field("awarded", "tasks that contractors are working on", lambda agent: agent.count_tasks("awarded")),
-        Field(
-            "distrusted",
-            "contractors trusted less after failures",
-            "trust",
-            lambda value, formatter: formatter.text(
-                {one: trust for one, trust in value.items() if trust < 1}, "agent: percent"
-            ),
-        ),
-        Field("unreplicated", "records its partner has not confirmed", count=True),
-        timers={
-            "take orders": "next task arrival",
-            "beat": "heartbeat interval",
-            "watch": "election timeout",
-            "end leases": "task lease expiry",
-            "announce": "next announcement of {}",
-            "close": "bid deadline for {}",
-            "send award": "award retransmission for {}",
-            "copy": "replication retry",
-            "ask contractors": "task-status timeout",
-        },
-    )
 
     def __init__(self, params: AuctionParams, market: int, first: bool) -> None:
         super().__init__(params, market, first)
@@ -321,3 +287,40 @@ class Manager(LeaderCandidate, Market):
             rest += [self.tasks[name] for name in self.unreplicated if self.tasks[name].paid]
             if rest:
                 replication.replicate_records(self, *rest)
+
+    # Labels and former names
+
+    display = AgentDisplay(
+        Field("role", "leader or standby of its market", "acting", lambda value, _: "leader" if value else "standby"),
+        Field("term", "numbers the periods of leadership"),
+        Field("leaseExpiry", "when its leadership lease ends", "lease_expiry", when=lambda agent: agent.acting),
+        Field("waiting", "tasks not announced at the moment", lambda agent: agent.count_tasks("waiting")),
+        Field("bidding", "tasks with an open round of bids", lambda agent: agent.count_tasks("bidding")),
+        Field("awarded", "tasks that contractors are working on", lambda agent: agent.count_tasks("awarded")),
+        Field(
+            "distrusted",
+            "contractors trusted less after failures",
+            "trust",
+            lambda value, formatter: formatter.text(
+                {one: trust for one, trust in value.items() if trust < 1}, "agent: percent"
+            ),
+        ),
+        Field("unreplicated", "records its partner has not confirmed", count=True),
+        timers={
+            "take orders": "next task arrival",
+            "beat": "heartbeat interval",
+            "watch": "election timeout",
+            "end leases": "task lease expiry",
+            "announce": "next announcement of {}",
+            "close": "bid deadline for {}",
+            "send award": "award retransmission for {}",
+            "copy": "replication retry",
+            "ask contractors": "task-status timeout",
+        },
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {
+        "copies": "update_number",
+        "settled": "old_leases_expiry",
+        "uncopied": "unreplicated",
+        "unheard": "awaiting_holdings",
+    }

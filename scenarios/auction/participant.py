@@ -20,19 +20,6 @@ KEPT_DONE = 400  # completed tasks kept for the `efficiency` metric
 class Participant(Agent):
     """The base of all auction agents. Timer names are (action, task id) pairs."""
 
-    display = AgentDisplay(
-        formats={
-            "agent": "winner by holder to chiefs managers awaiting awaiting_holdings path",
-            "agent:": "bids refusals late quotes trust faults",
-            "agent: time": "barred",
-            "agent, ": "failed_award",
-            ", agent": "finished",
-            "time": "released deadline until started awarded next_round_at began granted expires last_heartbeat sent "
-            "extension_expiry",
-            "duration": "lasts worked length bid_window copy_timeout extension takeover_delay",
-        }
-    )
-    renamed_attributes: ClassVar[Mapping[str, str]] = {"given": "params"}
     extra_retention: ClassVar[int] = 0  # µs for which it keeps tasks longer than a market does
 
     def __init__(self, params: AuctionParams) -> None:
@@ -81,6 +68,22 @@ class Participant(Agent):
         """Return whether `agent` is one of the two managers of `market`."""
         role, _, number = self.ctx.name_of(agent).partition("-")
         return role in ("m", "s") and number == str(market + 1)
+
+    # Labels and former names
+
+    display = AgentDisplay(
+        formats={
+            "agent": "winner by holder to chiefs managers awaiting awaiting_holdings path",
+            "agent:": "bids refusals late quotes trust faults",
+            "agent: time": "barred",
+            "agent, ": "failed_award",
+            ", agent": "finished",
+            "time": "released deadline until started awarded next_round_at began granted expires last_heartbeat sent "
+            "extension_expiry",
+            "duration": "lasts worked length bid_window copy_timeout extension takeover_delay",
+        }
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {"given": "params"}
 
 
 class Market(Participant):

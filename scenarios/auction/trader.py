@@ -81,31 +81,6 @@ class Trader(Worker, Market):
         "finished",
         "faults",
     )
-    renamed_attributes: ClassVar[Mapping[str, str]] = {"answered": "transfer_replies"}
-    display = AgentDisplay(
-        Field("skills", "the kinds of task that it can do"),
-        Field("slots", "tasks that it can run at once"),
-        Field("held", "the tasks that it holds, with their states"),
-        Field(
-            "ownedOpen",
-            "tasks it owns that have no outcome yet",
-            lambda agent: sum([order.state == "open" for order in agent.tasks.values()]),
-        ),
-        Field("completed", "the tasks that it has done", lambda agent: agent.delivered_count),
-        Field("profit", "payments received, minus its costs"),
-        Field("failures", "recent failed tasks, by neighbour", "faults"),
-        timers={
-            "take orders": "next task arrival",
-            "work": "work on {}",
-            "ask": "next request for quotes on {}",
-            "decide": "quote timeout for {}",
-            "give": "transfer timeout for {}",
-            "deliver": "outcome ack timeout for {}",
-            "overdue": "result timeout for {}",
-            "deadline": "deadline of {}",
-        },
-        formats={"agent": "market asked", "agent, :": "transfer_replies"},
-    )
 
     def __init__(self, params: AuctionParams) -> None:
         super().__init__(params)
@@ -475,3 +450,31 @@ class Trader(Worker, Market):
     def task_cost(self, task: Task) -> float:
         """Return this agent's cost for `task`; infinite if it lacks the skill."""
         return self.params.task_cost(task, self.profile) if self.profile.can_do(task) else math.inf
+
+    # Labels and former names
+
+    display = AgentDisplay(
+        Field("skills", "the kinds of task that it can do"),
+        Field("slots", "tasks that it can run at once"),
+        Field("held", "the tasks that it holds, with their states"),
+        Field(
+            "ownedOpen",
+            "tasks it owns that have no outcome yet",
+            lambda agent: sum([order.state == "open" for order in agent.tasks.values()]),
+        ),
+        Field("completed", "the tasks that it has done", lambda agent: agent.delivered_count),
+        Field("profit", "payments received, minus its costs"),
+        Field("failures", "recent failed tasks, by neighbour", "faults"),
+        timers={
+            "take orders": "next task arrival",
+            "work": "work on {}",
+            "ask": "next request for quotes on {}",
+            "decide": "quote timeout for {}",
+            "give": "transfer timeout for {}",
+            "deliver": "outcome ack timeout for {}",
+            "overdue": "result timeout for {}",
+            "deadline": "deadline of {}",
+        },
+        formats={"agent": "market asked", "agent, :": "transfer_replies"},
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {"answered": "transfer_replies"}

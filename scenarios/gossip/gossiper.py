@@ -34,32 +34,6 @@ class Gossiper(Member):
     """An agent that gossips on its own schedule, at periodic or Poisson times."""
 
     durable: ClassVar[tuple[str, ...]] = (*Member.durable, "facts", "learned", "received", "redundant")
-    renamed_attributes: ClassVar[Mapping[str, str]] = {"arriving": "deferred", "telling": "outgoing"}
-    display = AgentDisplay(
-        Field(
-            "database",
-            "the newest version it has of each key",
-            "facts",
-            lambda value, formatter: formatter.text(list(value.values())[::-1]),
-        ),
-        Field(
-            "hotRumours",
-            "updates that it is still spreading",
-            "hot",
-            lambda value, formatter: formatter.text(list(value)),
-            when=lambda agent: agent._params.protocol == "rumour",
-        ),
-        Field("received", "updates that it has received"),
-        Field("redundant", "received updates that it already had"),
-        Field("view", "members in its partial view", count=True),
-        Field(
-            "distrusted",
-            "unresponsive peers; skipped if trust=yes",
-            "distrusted_until",
-            lambda value, formatter: formatter.text(list(value), "agent"),
-        ),
-        timers={"call": "gossip round", PERIOD_TIMER: "next update", EXPIRY_TIMER: "death certificate expiry"},
-    )
 
     def __init__(self, params: GossipParams) -> None:
         self.facts: dict[str, Entry] = {}
@@ -288,3 +262,32 @@ class Gossiper(Member):
         if self._params.timing == "poisson":
             return round(self.rng.exponential(self._interval))
         return self._interval if self._has_started_timer else self.rng.below(self._interval)
+
+    # Labels and former names
+
+    display = AgentDisplay(
+        Field(
+            "database",
+            "the newest version it has of each key",
+            "facts",
+            lambda value, formatter: formatter.text(list(value.values())[::-1]),
+        ),
+        Field(
+            "hotRumours",
+            "updates that it is still spreading",
+            "hot",
+            lambda value, formatter: formatter.text(list(value)),
+            when=lambda agent: agent._params.protocol == "rumour",
+        ),
+        Field("received", "updates that it has received"),
+        Field("redundant", "received updates that it already had"),
+        Field("view", "members in its partial view", count=True),
+        Field(
+            "distrusted",
+            "unresponsive peers; skipped if trust=yes",
+            "distrusted_until",
+            lambda value, formatter: formatter.text(list(value), "agent"),
+        ),
+        timers={"call": "gossip round", PERIOD_TIMER: "next update", EXPIRY_TIMER: "death certificate expiry"},
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {"arriving": "deferred", "telling": "outgoing"}

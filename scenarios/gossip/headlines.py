@@ -9,6 +9,7 @@ from engine.simulation import Simulation
 from engine.views.headline import QUIET
 from engine.views.panes import Headline
 from scenarios.gossip import cluster, propagation
+from scenarios.gossip.tally import NO_SENDER, Receipts, Version
 
 PARTITIONED_RANK = 45
 HEALED_RANK = 25
@@ -20,30 +21,27 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield from describe(sim, update, propagation.receipts(sim))
 
 
-def _progress_headlines(
-    sim: Simulation, update: propagation.Version, receipts: propagation.Receipts
-) -> Iterator[Headline]:
+def _progress_headlines(sim: Simulation, update: Version, receipts: Receipts) -> Iterator[Headline]:
     """Yield the update's progress and its latest receiver or, after a partition, the progress since the heal."""
     informed = propagation.count_informed(sim)
     total = cluster.live_count(sim)
     if not 1 < informed < total:
         return
     brief = f"{informed:,}/{total:,} have {update.label}"
-    last, (time, sender, _) = next(reversed(receipts.items()))
+    last, receipt = next(reversed(receipts.items()))
+    time, sender = receipt.received_at, receipt.sender
     healed = max([cut.end for cut in propagation.partitions_since_publication(sim)], default=time)
     if healed < time:
-        since = sum([received_at > healed for received_at, _, _ in receipts.values()])
+        since = sum([one.received_at > healed for one in receipts.values()])
         detailed = f"✓ Healed: {brief}, {since:,} more in {brief_duration(time - healed)}"
         yield Headline((detailed, f"✓ Healed: {brief}"), "good", HEALED_RANK)
     elif healed > time:  # no agent has received the update since the heal
         yield Headline((f"✓ Healed: {brief}",), "good", HEALED_RANK)
-    elif sender >= 0:
+    elif sender != NO_SENDER:
         yield Headline((f"{brief}; latest receiver: {sim.names[last]}, from {sim.names[sender]}", brief), "dim", QUIET)
 
 
-def _partition_headlines(
-    sim: Simulation, update: propagation.Version, receipts: propagation.Receipts
-) -> Iterator[Headline]:
+def _partition_headlines(sim: Simulation, update: Version, receipts: Receipts) -> Iterator[Headline]:
     """Yield how many agents on each side of a partition have the update."""
     groups = sim.reachability().groups
     if len(groups) < 2:

@@ -59,7 +59,8 @@ class GossipInvariants(Scenario):
             _versions_of(key, memory).put((version, noted.agent), noted.data.text)
             return NOT_CHECKED
         published = memory.get(key, {})
-        is_too_old_to_check = len(published) == CHECKED_VERSIONS and version <= next(iter(published))[0]
+        oldest_version, _ = next(iter(published), (0, 0))
+        is_too_old_to_check = len(published) == CHECKED_VERSIONS and version <= oldest_version
         if (version, noted.data.origin) in published or is_too_old_to_check:
             return ""
         update = f"version {version} of {key}" if key in memory else repr(key)
@@ -94,7 +95,8 @@ class GossipInvariants(Scenario):
     def everybody_hears(self, sim: Simulation) -> str:
         """every live agent eventually receives every update"""
         live = list(cluster.live_agents(sim))
-        lacking = [key for key in cluster.published_keys(sim) if not all(agent.has_received(key) for agent in live)]
+        published = cluster.published_updates(sim)
+        lacking = [key for key in published if not all(agent.has_received(key) for agent in live)]
         if not lacking:
             return ""
         names = [agent.name for agent in live if not agent.has_received(lacking[0])]

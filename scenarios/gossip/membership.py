@@ -37,19 +37,6 @@ class Member(Agent):
     """An agent that advertises itself and selects gossip peers among the agents that it knows."""
 
     durable: ClassVar[tuple[str, ...]] = ("view", "reputation", "distrusted_until", "ticks")
-    renamed_attributes: ClassVar[Mapping[str, str]] = {
-        "fresh": "adverts_to_forward",
-        "parole": "distrusted_until",
-        "silences": "missed_replies",
-        "turns": "ticks",
-    }
-    display = AgentDisplay(
-        formats={
-            "agent": "agent met discovered acquainted to_greet origin",
-            "agent:": "view adverts_to_forward reputation distrusted_until unanswered missed_replies",
-            "time": "time learned",
-        }
-    )
 
     def __init__(self, params: GossipParams) -> None:
         self._params = params
@@ -247,6 +234,22 @@ class Member(Agent):
             return False
         self.set_reputation(other, BAD_REPUTATION + 1)
         return True
+
+    # Labels and former names
+
+    display = AgentDisplay(
+        formats={
+            "agent": "agent met discovered acquainted to_greet origin",
+            "agent:": "view adverts_to_forward reputation distrusted_until unanswered missed_replies",
+            "time": "time learned",
+        }
+    )
+    renamed_attributes: ClassVar[Mapping[str, str]] = {
+        "fresh": "adverts_to_forward",
+        "parole": "distrusted_until",
+        "silences": "missed_replies",
+        "turns": "ticks",
+    }
 
 
 def updated_reply_rate(reply_rate: int, *, was_answered: bool) -> int:

@@ -26,17 +26,6 @@ def _recent_time_to_all(sim: Simulation) -> float | None:
 class GossipMetrics(GossipObservers):
     """The metrics of `Gossip`."""
 
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "coverage": "coverage",
-        "residue": "residue",
-        "time_to_all": "time to all",
-        "rounds_to_all": "rounds to all",
-        "redundant_share": "redundant",
-        "messages_per_agent": "msgs/agent",
-        "updates_per_agent": "updates/agent",
-        "last_informed_cycle": "last cycle",
-    }
-
     def __init__(self, params: Any = None) -> None:
         super().__init__(params)
         if self.is_endless:  # otherwise the time is a result of the run, which does not expire
@@ -49,16 +38,16 @@ class GossipMetrics(GossipObservers):
         """share of live agents that have an update, averaged over updates; with update_interval, for the latest one"""
         if self.is_endless:
             return propagation.count_up_to_date(sim) / max(1, cluster.live_count(sim))
-        keys = cluster.published_keys(sim)
+        updates = cluster.published_updates(sim).values()
         live = cluster.live_count(sim)
-        return sum(sim.meters.value(f"heard {key}") for key in keys) / (len(keys) * live) if keys and live else 0.0
+        return sum(update.holders for update in updates) / (len(updates) * live) if updates and live else 0.0
 
     @metric(unit="rounds", theory="about log₂ n + ln n for push among n agents on a mesh (Pittel 1987)")
     def rounds_to_all(self, sim: Simulation) -> int | None:
         """rounds until the slowest update reached all live agents; timing=rounds only"""
         if self.params.timing != "rounds" or not cluster.all_informed(sim):
             return None
-        keys = cluster.published_keys(sim)
+        keys = cluster.published_updates(sim)
         live = list(cluster.live_agents(sim))
         return max(
             [cluster.receipt_cycle(sim, agent.id, key, agent.learned[key]) for key in keys for agent in live],
@@ -76,10 +65,10 @@ class GossipMetrics(GossipObservers):
             return sim.meters.gauges.get("time to all")
         if not cluster.all_informed(sim):
             return None
-        starts = sim.meters.gauges
         live = list(cluster.live_agents(sim))
-        last = {key: max([agent.learned[key] for agent in live]) for key in cluster.published_keys(sim)}
-        return seconds(max([time - round(starts[f"start {key}"]) for key, time in last.items()])) if last else None
+        updates = cluster.published_updates(sim).items()
+        times = [agent.learned[key] - update.published_at for key, update in updates for agent in live]
+        return seconds(max(times)) if times else None
 
     @metric(theory="e^−m for push, where m is the number of updates sent per agent", is_share=True)
     def residue(self, sim: Simulation) -> float:
@@ -105,7 +94,18 @@ class GossipMetrics(GossipObservers):
     @metric(unit="cycles")
     def last_informed_cycle(self, sim: Simulation) -> int | None:
         """cycles (intervals) from publication until the last receipt so far (t_last of Demers et al.)"""
-        return max([round(sim.meters.gauges[f"cycle {key}"]) for key in cluster.published_keys(sim)], default=None)
+        return max([update.last_cycle for update in cluster.published_updates(sim).values()], default=None)
+
+    metric_labels: ClassVar[Mapping[str, str]] = {
+        "coverage": "coverage",
+        "residue": "residue",
+        "time_to_all": "time to all",
+        "rounds_to_all": "rounds to all",
+        "redundant_share": "redundant",
+        "messages_per_agent": "msgs/agent",
+        "updates_per_agent": "updates/agent",
+        "last_informed_cycle": "last cycle",
+    }
 
     def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
         """Return the rows. Those of Demers et al. are secondary unless a rumour can die out.
@@ -113,7 +113,7 @@ class GossipMetrics(GossipObservers):
         A label says so if its row measures other updates than the one that the main view follows.
         """
         rows = {row.name: row for row in super().metric_views(sim)}
-        if not self.is_endless and len(cluster.published_keys(sim)) > 1:
+        if not self.is_endless and len(cluster.published_updates(sim)) > 1:
             for name in ("coverage", "residue"):
                 rows[name] = replace(rows[name], label=f"mean {rows[name].label}")
         elif (latest := propagation.latest_update(sim)) and latest != propagation.followed_update(sim):
@@ -130,7 +130,7 @@ class GossipMetrics(GossipObservers):
         count = len(sim.agents)
         live = max(1, cluster.live_count(sim))
         return {
-            **{f"heard {key}": sim.meters.value(f"heard {key}") / live for key in cluster.published_keys(sim)},
+            **{f"heard {key}": update.holders / live for key, update in cluster.published_updates(sim).items()},
             **({"time_to_all": sim.meters.gauges["time to all"]} if "time to all" in sim.meters.gauges else {}),
             "coverage": self.coverage(sim),
             "residue": self.residue(sim),

@@ -16,6 +16,7 @@ from engine.topology.latency import from_model, quantiles
 from engine.views.main_view import Curve
 from scenarios.gossip import cluster, propagation, theory
 from scenarios.gossip.params import GossipParams
+from scenarios.gossip.tally import tally_of
 
 FUTURE_ROUNDS = 12  # future rounds on the curve
 MAX_ROUNDS = 400  # rounds on the curve in total
@@ -76,7 +77,7 @@ def _violated_premise(sim: Simulation, premises: dict[str, bool], *, of_curve: b
     shared = {
         "assumes a mesh": sim.params.topology == "mesh",
         "assumes that some messages arrive": sim.params.loss < 1.0,
-        "assumes a single update": of_curve or sim.meters.value("facts") == 1,
+        "assumes a single update": of_curve or len(tally_of(sim).published) == 1,
     }
     allowed = ("rumour", "update", "partition") if of_curve else ("rumour", "update")
     distrust = sim.meters.value("distrusts") and "partition" not in sim.disturbed
@@ -114,9 +115,9 @@ def expected_curve(sim: Simulation) -> Curve | None:
     first = next(iter(propagation.receipts(sim).values()), None)
     if first is None:
         return None
-    start = first[0] / SECOND
+    start = first.received_at / SECOND
     if not _curve_applies(sim):
-        return _restarted_curve(sim, first[0]) if _can_restart_curve(sim) else None
+        return _restarted_curve(sim, first.received_at) if _can_restart_curve(sim) else None
     if params.protocol == "rumour":
         times = tuple([time / SECOND for time in sim.series.times])
         traffic = sim.series["received_per_agent"]
@@ -145,7 +146,7 @@ def _lead_at_partition(sim: Simulation, start: float) -> float:
     cut = next(iter(propagation.partitions_since_publication(sim)), None)
     if cut is None:
         return 0.0
-    receipt_times = [time for time, _, _ in propagation.receipts(sim).values()]
+    receipt_times = [receipt.received_at for receipt in propagation.receipts(sim).values()]
     informed = bisect_right(receipt_times, cut.start)
     if not 1 < informed < len(sim.agents):
         return 0.0
@@ -155,7 +156,7 @@ def _lead_at_partition(sim: Simulation, start: float) -> float:
 
 def coverage_trend(sim: Simulation) -> dict[str, Theory]:
     """Return the curve's current value as a trend for `coverage`, while that metric describes the same update."""
-    is_same = not sim.disturbed.keys() & {"rumour", "update", "crash"} and sim.meters.value("facts") == 1
+    is_same = not sim.disturbed.keys() & {"rumour", "update", "crash"} and len(tally_of(sim).published) == 1
     curve = expected_curve(sim) if is_same else None
     if curve is None:
         return {}
@@ -185,7 +186,7 @@ def _restarted_curve(sim: Simulation, start: int) -> Curve | None:
     receipts = propagation.receipts(sim)
     n = len(sim.agents)
     live = cluster.live_count(sim)
-    receipt_times = [time for agent, (time, _, _) in receipts.items() if sim.lifecycle.is_alive(agent)]
+    receipt_times = [one.received_at for agent, one in receipts.items() if sim.lifecycle.is_alive(agent)]
     informed = bisect_right(receipt_times, since)
     informed_down = len(receipts) - len(receipt_times)
     if not 0 < informed < live:

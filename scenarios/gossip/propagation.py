@@ -1,78 +1,50 @@
 """Tracks the update that the views follow: which agent received it from which, and the partitions during its spread.
 
-Receipts are stored in tables of the run's meters, so they outlast the trace and are restored by a rewind. The first
-table belongs to the followed update, and the last to the latest one, which the metrics measure. They differ only while
-the views stay on an update that a periodic version of f1 has overtaken.
+`Tally.tracked` starts with the followed update, and ends with the latest one, which the metrics measure. They differ
+only while the views stay on an update that a periodic version of f1 has overtaken.
 """
 
 from __future__ import annotations
 
-from typing import NamedTuple, cast
-
 from engine.history.trace import Noted
-from engine.runtime.events import NOBODY
+from engine.runtime.events import NOBODY, SENT, SOURCE
 from engine.runtime.lifecycle import DOWN
 from engine.runtime.network import Outage
 from engine.simulation import Simulation
 from engine.views.tone import Health
 from scenarios.gossip.gossiper import Gossiper
+from scenarios.gossip.tally import NO_SENDER, Receipt, Receipts, Tracked, Version, tally_of
 
 PERIODIC_KEY = "f1"  # the update that `update_interval` publishes again
-
-Receipts = dict[int, tuple[int, int, int]]
-"""Agent → (time received, sender or −1 for the publisher, time sent). Times are in µs."""
-
-
-class Version(NamedTuple):
-    """The identity of one version of an update."""
-
-    key: str
-    version: int
-    origin: int
-
-    @property
-    def label(self) -> str:
-        """`f1` for a first version, `f1 v3` for a later one."""
-        return self.key if self.version == 1 else f"{self.key} v{self.version}"
-
-    @property
-    def table_name(self) -> str:
-        """The name of the table of its receipts."""
-        return f"{self.version} {self.origin} {self.key}"
-
-
-def _tracked(sim: Simulation) -> list[tuple[Version, Receipts]]:
-    """Return the followed update with its receipts, and then the latest update if that is another one."""
-    tracked = []
-    for name, table in sim.meters.tables.items():
-        version, origin, key = name.split(" ", 2)
-        tracked.append((Version(key, int(version), int(origin)), cast("Receipts", table)))
-    return tracked
 
 
 def followed_update(sim: Simulation) -> Version | None:
     """Return the update that the views follow, or None before the first is published."""
-    return _tracked(sim)[0][0] if sim.meters.tables else None
+    tracked = tally_of(sim).tracked
+    return tracked[0].version if tracked else None
 
 
 def latest_update(sim: Simulation) -> Version | None:
     """Return the update that was published last, or None before the first."""
-    return _tracked(sim)[-1][0] if sim.meters.tables else None
+    tracked = tally_of(sim).tracked
+    return tracked[-1].version if tracked else None
 
 
 def receipts(sim: Simulation) -> Receipts:
     """Return the receipts of the followed update, in order of arrival."""
-    return cast("Receipts", next(iter(sim.meters.tables.values()), {}))
+    tracked = tally_of(sim).tracked
+    return tracked[0].receipts if tracked else {}
 
 
 def latest_receipts(sim: Simulation) -> Receipts:
     """Return the receipts of the latest update, in order of arrival."""
-    return cast("Receipts", next(reversed(sim.meters.tables.values()), {}))
+    tracked = tally_of(sim).tracked
+    return tracked[-1].receipts if tracked else {}
 
 
-def publication_time(sim: Simulation) -> int:
-    """Return when the latest update was published, in µs."""
-    return next(iter(latest_receipts(sim).values()), (0,))[0]
+def publication_time(table: Receipts) -> int:
+    """Return the time in µs of the first receipt in `table`, or 0 if it is empty."""
+    return next(iter(table.values())).received_at if table else 0
 
 
 def count_informed(sim: Simulation) -> int:
@@ -92,12 +64,13 @@ def _count_live(sim: Simulation, table: Receipts) -> int:
 def has_just_reached_all(sim: Simulation, live: int) -> bool:
     """Return whether the last of `live` agents received the latest update at the current time."""
     table = latest_receipts(sim)
-    return len(table) >= live > 1 and next(reversed(table.values()))[0] == sim.now and count_up_to_date(sim) == live
+    is_recent = len(table) >= live > 1 and next(reversed(table.values())).received_at == sim.now
+    return is_recent and count_up_to_date(sim) == live
 
 
 def partitions_since_publication(sim: Simulation) -> list[Outage]:
     """Return the partitions since the followed update was published, including one that was active then."""
-    published = next(iter(receipts(sim).values()), (0,))[0]
+    published = publication_time(receipts(sim))
     return [outage for outage in sim.network.outages if outage.end < 0 or outage.end > published]
 
 
@@ -116,7 +89,7 @@ def path_to(sim: Simulation, agent: int) -> list[int]:
     path: list[int] = []
     while agent in table and agent not in path:
         path.append(agent)
-        agent = table[agent][1]
+        agent = table[agent].sender
     return path
 
 
@@ -133,13 +106,13 @@ def follow_update(sim: Simulation, update: Version) -> None:
         return
     is_periodic = sim.params.update_interval and update.key == PERIODIC_KEY
     stays = is_periodic and followed is not None and followed.key != PERIODIC_KEY and _can_spread(sim, followed.key)
-    kept = list(sim.meters.tables.items())[:1] if stays else []
-    sim.meters.tables = dict([*kept, (update.table_name, {})])
+    tally = tally_of(sim)
+    tally.tracked = [tally.tracked[0], Tracked(update)] if stays else [Tracked(update)]
 
 
 def _can_spread(sim: Simulation, key: str) -> bool:
     """Return whether an agent that spreads the followed update, whose key is `key`, can reach one that lacks it."""
-    if sim.params.protocol == "rumour" and not sim.meters.value(f"hot {key}"):
+    if sim.params.protocol == "rumour" and not tally_of(sim).update(key).spreaders:
         return False
     table = receipts(sim)
     running = {one for one in sim.present() if sim.lifecycle.is_alive(one) and sim.health(one) != Health.FROZEN}
@@ -149,17 +122,18 @@ def _can_spread(sim: Simulation, key: str) -> bool:
 
 def record_receipt(sim: Simulation, noted: Noted, update: Version) -> None:
     """Record a receipt if `update` is tracked. The sender comes from the delivery event."""
-    table = sim.meters.tables.get(update.table_name)
-    agent = noted.agent
-    if table is not None and agent not in table:
-        event = sim.trace.ring.at(noted.index)
-        is_from_peer = event is not None and event[3] not in (NOBODY, agent)
-        table[agent] = (noted.time, event[3], event[7]) if event and is_from_peer else (noted.time, -1, noted.time)
+    for tracked in tally_of(sim).tracked:
+        if tracked.version == update and noted.agent not in tracked.receipts:
+            event = sim.trace.ring.at(noted.index)
+            if event is not None and event[SOURCE] not in (NOBODY, noted.agent):
+                tracked.receipts[noted.agent] = Receipt(noted.time, event[SOURCE], event[SENT])
+            else:
+                tracked.receipts[noted.agent] = Receipt(noted.time, NO_SENDER, noted.time)
 
 
 def forget_if_lost(sim: Simulation, agent: Gossiper) -> None:
     """Remove the receipts of an agent that has lost a tracked update in a crash, or has discarded it."""
-    for update, table in _tracked(sim):
-        held = agent.facts.get(update.key)
-        if held is None or (held.version, held.origin) < update[1:]:
-            table.pop(agent.id, None)
+    for tracked in tally_of(sim).tracked:
+        held = agent.facts.get(tracked.version.key)
+        if held is None or Version(held.key, held.version, held.origin) < tracked.version:
+            tracked.receipts.pop(agent.id, None)

@@ -26,6 +26,7 @@ from scenarios.gossip.metrics import GossipMetrics
 from scenarios.gossip.params import GossipParams
 from scenarios.gossip.protocol import PROTOCOL
 from scenarios.gossip.rounds import Synchronous
+from scenarios.gossip.tally import tally_of
 from scenarios.gossip.tutorials import EXPERIMENTS
 
 FIRST_TEXT = "the ferry leaves at noon"
@@ -63,29 +64,6 @@ class Gossip(GossipMetrics, GossipInvariants):
     unsafe = ("leave", "protocol=rumour")  # a rumour may die out before it reaches all agents
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 6, "rumours": 2}
     experiments = EXPERIMENTS
-    key_event_labels: ClassVar[Mapping[str, str]] = {
-        "rumour": "published",
-        "half-know": "half informed",
-        "all-know": "all informed",
-        "agreed": "converged",
-        "cold": "rumour died out",
-        "deleted-everywhere": "deletion complete",
-        "first-distrust": "peer distrusted",
-    }
-    renamed_states: ClassVar[Mapping[str, str]] = {
-        "knows": "informed",
-        "not heard": "susceptible",
-        "spreads": "infective",
-        "lost interest": "removed",
-    }
-    columns = (
-        Column("facts", "updates", "right", 7, "number of updates stored, one per key", is_secondary=True),
-        Column("hot", "hot", "right", 4, "hot rumours that it is spreading", is_secondary=True),
-        Column("heard", "recv at", "right", 7, "when it received the latest update", is_secondary=True),
-        Column("known", "peers", "right", 5, "agents in its partial view", is_secondary=True),
-        Column("doubts", "avoid", "right", 6, "number of agents that distrust and avoid it", is_secondary=True),
-        Column("offers", "offers", "left", 8, "the capability that it advertises", is_secondary=True),
-    )
     params: GossipParams
 
     def create(self, name: str, role: str) -> Gossiper:
@@ -114,7 +92,10 @@ class Gossip(GossipMetrics, GossipInvariants):
             raise CommandError(
                 f"{publisher.name} already stores the maximum of {MAX_KEYS:,} updates; use update to change one"
             )
-        _publish(sim, publisher, Entry(f"f{sim.meters.count('facts')}", 1, agent, text))
+        published = tally_of(sim).published
+        key = f"f{len(published) + 1}"
+        _publish(sim, publisher, Entry(key, 1, agent, text))
+        published.append(key)
 
     @command(
         'update a-03 f1 "the ferry leaves at one"',
@@ -158,7 +139,7 @@ class Gossip(GossipMetrics, GossipInvariants):
         """Give the first agent of each period a version of f1 that supersedes all others, even across a partition."""
         if not claim_period(sim, self.params.update_interval):
             return
-        if not sim.meters.value("facts"):
+        if not tally_of(sim).published:
             self.rumour(sim, noted.agent, FIRST_TEXT)
             return
         held = [
@@ -172,7 +153,7 @@ class Gossip(GossipMetrics, GossipInvariants):
     def finished(self, sim: Simulation) -> str:
         """End the run when agents have converged or all rumours have died out.
 
-        This runs after every event, so the counters are checked before any scan of the agents.
+        This runs after every event, so the tally is checked before any scan of the agents.
         """
         if self.params.update_interval:
             return ""
@@ -181,13 +162,36 @@ class Gossip(GossipMetrics, GossipInvariants):
             if is_pending:
                 return ""
             return "all live agents agree" if sim.meters.value("deletions") else "every live agent has every update"
-        if not sim.meters.value("facts") or cluster.is_spreading(sim):
+        if not tally_of(sim).published or cluster.is_spreading(sim):
             return ""
         missing = self.everybody_hears(sim)
         return f"all rumours have died out; {missing or 'every live agent received them'}"
 
     # Views
 
+    key_event_labels: ClassVar[Mapping[str, str]] = {
+        "rumour": "published",
+        "half-know": "half informed",
+        "all-know": "all informed",
+        "agreed": "converged",
+        "cold": "rumour died out",
+        "deleted-everywhere": "deletion complete",
+        "first-distrust": "peer distrusted",
+    }
+    renamed_states: ClassVar[Mapping[str, str]] = {
+        "knows": "informed",
+        "not heard": "susceptible",
+        "spreads": "infective",
+        "lost interest": "removed",
+    }
+    columns = (
+        Column("facts", "updates", "right", 7, "number of updates stored, one per key", is_secondary=True),
+        Column("hot", "hot", "right", 4, "hot rumours that it is spreading", is_secondary=True),
+        Column("heard", "recv at", "right", 7, "when it received the latest update", is_secondary=True),
+        Column("known", "peers", "right", 5, "agents in its partial view", is_secondary=True),
+        Column("doubts", "avoid", "right", 6, "number of agents that distrust and avoid it", is_secondary=True),
+        Column("offers", "offers", "left", 8, "the capability that it advertises", is_secondary=True),
+    )
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
 
@@ -224,7 +228,7 @@ def _stored_entry(agent: Gossiper, key: str) -> Entry:
 
 def _next_version(sim: Simulation, key: str, held: int) -> int:
     """Return the version after `held`. The number of a deleted version is never used again."""
-    return min(max(held, cluster.deleted_version(sim, key)) + 1, MAX_VERSION)
+    return min(max(held, tally_of(sim).update(key).deleted_version) + 1, MAX_VERSION)
 
 
 def _publish(sim: Simulation, agent: Gossiper, entry: Entry) -> None:

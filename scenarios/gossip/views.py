@@ -27,6 +27,7 @@ from engine.views.tone import Tone
 from scenarios.gossip import cluster, predictions, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import DeathCertificate, Entry
+from scenarios.gossip.tally import NO_SENDER, Receipts, Version, tally_of
 
 MAIN_VIEW_HEIGHT = at_least(16)  # a ring with room for the names and the lines
 MAX_MATRIX_COLUMNS = 8
@@ -64,20 +65,20 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         state,
         len(agent.facts),
         len(agent.hot) if is_rumour else "",
-        "" if receipt is None else f"{receipt[0] / SECOND:.2f}s",
+        "" if receipt is None else f"{receipt.received_at / SECOND:.2f}s",
         len(agent.view),
         (sim.params.trust and cluster.count_agents_distrusting(sim, agent.id)) or "",
         agent.capability,
         tone=node_style(sim, agent)[0],
     )
-    if len(sim.meters.tables) < 2:
+    if len(tally_of(sim).tracked) < 2:
         return row
     # A script selects the same agents whichever update the views follow.
     latest = _state(sim, agent, propagation.latest_update(sim), propagation.latest_receipts(sim))
     return replace(row, selector_state=latest)
 
 
-def _state(sim: Simulation, agent: Gossiper, update: propagation.Version | None, receipts: propagation.Receipts) -> str:
+def _state(sim: Simulation, agent: Gossiper, update: Version | None, receipts: Receipts) -> str:
     """Return the agent's state with respect to `update`, which has these `receipts`."""
     if update is None:
         return ""
@@ -102,7 +103,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 def informed_agents(sim: Simulation) -> News | None:
     """Return which agents have the followed update, and from which sender."""
     receipts = propagation.receipts(sim)
-    return News("informed", {agent: sender for agent, (_, sender, _) in receipts.items()}) if receipts else None
+    return News("informed", {agent: receipt.sender for agent, receipt in receipts.items()}) if receipts else None
 
 
 # --- the main view --------------------------------------------------------------------------------
@@ -114,9 +115,7 @@ def stage(sim: Simulation) -> StageView:
     live = cluster.live_count(sim)
     if update is None:
         return StageView("Propagation", (spread_view(sim),), height=MAIN_VIEW_HEIGHT)
-    others = [
-        key for key in cluster.received_keys(sim) if key != update.key and sim.meters.value(f"heard {key}") < live
-    ]
+    others = [key for key, other in tally_of(sim).updates.items() if key != update.key and other.holders < live]
     is_rewritten = update.version > 1 and not sim.params.update_interval
     if sim.meters.value("deletions"):  # only the matrix shows who holds a certificate
         return StageView("Deletion", (update_matrix(sim), spread_view(sim)), height=MAIN_VIEW_HEIGHT)
@@ -143,7 +142,7 @@ def spread_view(sim: Simulation) -> Spread:
     )
 
 
-@memoize(lambda sim: (sim.restores, len(sim.commands), sim.meters.value("absent"), tuple(sim.network.cuts)))
+@memoize(lambda sim: (sim.restores, len(sim.commands), len(tally_of(sim).absent), tuple(sim.network.cuts)))
 def _ring_members(sim: Simulation) -> tuple[RingMember, ...]:
     """Return the agents of the ring. One that is down stays on the side that the partition gave it."""
     groups = reachability(sim.present(), sim.topology, sim.network.cuts).groups if sim.network.cuts else []
@@ -161,7 +160,7 @@ def _receipts_cache_key(sim: Simulation) -> tuple[object, ...]:
     """Return a cache key that changes with every receipt, crash and restart."""
     receipts = propagation.receipts(sim)
     informed = len(receipts), next(reversed(receipts.values()), None)  # a discard and a receipt leave the same length
-    return sim.restores, propagation.followed_update(sim), informed, sim.meters.value("absent"), len(sim.commands)
+    return sim.restores, propagation.followed_update(sim), informed, len(tally_of(sim).absent), len(sim.commands)
 
 
 @memoize(_receipts_cache_key)
@@ -169,12 +168,18 @@ def _receipt_views(sim: Simulation) -> tuple[Hearing, ...]:
     is_alive = sim.lifecycle.is_alive
     names = sim.names
     receipts = propagation.receipts(sim)
-    return tuple([Hearing(agent, names[agent], *receipt, not is_alive(agent)) for agent, receipt in receipts.items()])
+    return tuple(
+        [
+            Hearing(agent, names[agent], one.received_at, one.sender, one.sent_at, not is_alive(agent))
+            for agent, one in receipts.items()
+        ]
+    )
 
 
 def update_matrix(sim: Simulation) -> Matrix:
     """Return a matrix of agents by updates, including fabricated ones, with the newest on the right."""
-    keys = cluster.received_keys(sim)[-MAX_MATRIX_COLUMNS:]
+    updates = tally_of(sim).updates
+    keys = list(updates)[-MAX_MATRIX_COLUMNS:]
     live = {agent.id: agent for agent in cluster.live_agents(sim)}
     newest: dict[str, Entry] = {}
     for agent in live.values():
@@ -202,7 +207,7 @@ def update_matrix(sim: Simulation) -> Matrix:
         columns=tuple(keys),
         cells=tuple([bytes([cell(live[one], key) for key in keys]) if one in live else down for one in present]),
         legend=_legend(sim),
-        column_notes=tuple([f"{100 * sim.meters.value(f'heard {key}') // max(1, len(live))}%" for key in keys]),
+        column_notes=tuple([f"{100 * updates[key].holders // max(1, len(live))}%" for key in keys]),
         row_ids=tuple(present),
     )
     return (
@@ -241,17 +246,17 @@ def detail(sim: Simulation, key: str) -> Words | None:
     if agent not in table:
         return Words(key, ((_explain_missing(sim, agent, update.label), "dim"),))
     path = propagation.path_to(sim, agent)[::-1]
-    time, sender, sent = table[agent]
-    first = table[path[0]][0]
+    receipt = table[agent]
+    time, first = receipt.received_at, table[path[0]].received_at
     lines: list[tuple[str, Tone]] = [(f"published {update.label} at {brief_duration(time)}", "accent")]
-    if sender >= 0:
-        when = f"at {brief_duration(time)}, sent at {brief_duration(sent)}"
+    if receipt.sender != NO_SENDER:
+        when = f"at {brief_duration(time)}, sent at {brief_duration(receipt.sent_at)}"
         lines = [
-            (f"received {update.label} from {sim.names[sender]} {when}", "accent"),
+            (f"received {update.label} from {sim.names[receipt.sender]} {when}", "accent"),
             (f"{plural(len(path) - 1, 'hop')}, {brief_duration(time - first)} after publication", "plain"),
             (" → ".join(map(sim.names.__getitem__, path)), "plain"),
         ]
-    receivers = [sim.names[other] for other, (_, source, _) in table.items() if source == agent]
+    receivers = [sim.names[other] for other, one in table.items() if one.sender == agent]
     if receivers:
         lines.append((f"spread it to {abbreviate_list(receivers, 6)}", "dim"))
     return Words(key, tuple(lines))

@@ -209,7 +209,8 @@ def test_gossip_views_and_metrics_follow_the_latest_update():
     sim = demo("gossip")
     sim.run(until=11.9)
     assert sim.metrics()["coverage"] == 1
-    assert sim.metrics()["time_to_all"] == pytest.approx(max(propagation.receipts(sim).values())[0] / 1e6 - 6, abs=0.1)
+    last = max(receipt.received_at for receipt in propagation.receipts(sim).values())
+    assert sim.metrics()["time_to_all"] == pytest.approx(last / 1e6 - 6, abs=0.1)
     sim.run(until=13)
     assert propagation.followed_update(sim).version == 3
     assert 0 < sim.metrics()["coverage"] == len(propagation.receipts(sim)) / 16 < 1

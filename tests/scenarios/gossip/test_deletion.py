@@ -10,6 +10,7 @@ from engine.base.streams import Stream
 from engine.views.framing import Framer
 from scenarios.gossip import cluster
 from scenarios.gossip.messages import DeathCertificate, Entry
+from scenarios.gossip.tally import tally_of
 from swarmscope import CommandError, Simulation, simulate
 from tests.support.compliance import breaches
 from tests.support.engine import try_command
@@ -105,8 +106,8 @@ def test_counters_and_views_stay_right_under_random_commands(seed: int) -> None:
         commands = [*[f"delete {agent} {key}"] * 3, f"update {agent} {key} t{step}", f"crash {agent}", "restart *"]
         try_command(sim, rng.choice(commands))
         live = list(cluster.live_agents(sim))
-        assert sim.meters.value(f"heard {key}") == sum(key in one.learned for one in live)
+        assert tally_of(sim).updates[key].holders == sum(key in one.learned for one in live)
         if params["protocol"] == "rumour":
-            assert sim.meters.value(f"hot {key}") == sum(key in one.hot or key in one.deferred for one in live)
+            assert tally_of(sim).updates[key].spreaders == sum(key in one.hot or key in one.deferred for one in live)
         assert sim.metrics() and sim.scenario.stage(sim) and Framer(sim).agents()
     assert not sim.failures and not sim.invariant_checker.broken

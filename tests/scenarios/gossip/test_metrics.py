@@ -13,6 +13,7 @@ from engine.simulation import Simulation
 from scenarios.gossip import cluster
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.scenario import Gossip
+from scenarios.gossip.tally import tally_of
 from scenarios.launch import launch
 from swarmscope import simulate
 
@@ -160,9 +161,9 @@ def check_counters(sim: Simulation) -> None:
     alive = live(sim)
     assert cluster.live_count(sim) == len(alive) == len(list(cluster.live_agents(sim)))
     for key in cluster.received_keys(sim):
-        assert sim.meters.value(f"heard {key}") == sum(key in one.learned for one in alive), key
+        assert tally_of(sim).updates[key].holders == sum(key in one.learned for one in alive), key
         spreading = sum(key in one.hot or key in one.deferred for one in alive)
-        assert sim.meters.value(f"hot {key}") == (spreading if sim.params.protocol == "rumour" else 0), key
+        assert tally_of(sim).updates[key].spreaders == (spreading if sim.params.protocol == "rumour" else 0), key
     held: dict[str, set[Any]] = {}
     for one in alive:
         for key, entry in one.facts.items():
@@ -172,12 +173,12 @@ def check_counters(sim: Simulation) -> None:
     for target in range(len(sim.agents)):
         judges = sum(one.reputation.get(target, 0) <= -2 for one in present)
         assert cluster.count_agents_distrusting(sim, target) == judges
-    everybody = bool(cluster.published_keys(sim)) and all(
-        key in one.learned for one in alive for key in cluster.published_keys(sim)
+    everybody = bool(cluster.published_updates(sim)) and all(
+        key in one.learned for one in alive for key in cluster.published_updates(sim)
     )
     assert cluster.all_informed(sim) == (everybody and bool(alive))
     assert bool(sim.scenario.everybody_hears(sim)) == any(  # type: ignore[attr-defined]
-        key not in one.learned for one in alive for key in cluster.published_keys(sim)
+        key not in one.learned for one in alive for key in cluster.published_updates(sim)
     )
 
 

@@ -1,0 +1,85 @@
+"""The records that the observers keep about a run, so that metrics and views need not scan all agents.
+
+Agents never read them. Times are in µs.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import Any, NamedTuple
+
+from msgspec import Struct, field
+
+from engine.simulation import Simulation
+
+NO_SENDER = -1
+
+
+class Update(Struct):
+    """How far the update with one key has spread, in any version."""
+
+    published_at: int = 0
+    publisher: int = NO_SENDER
+    holders: int = 0  # live agents that have it
+    spreaders: int = 0  # live agents for which it is a hot rumour, or will be in the next round
+    last_cycle: int = 0  # the cycle in which an agent last received it for the first time
+    times_reached_all: int = 0  # more than once if agents join or restart later
+    deleted_version: int = 0  # the highest version that any agent has deleted
+    deleted_by: dict[int, int] = field(default_factory=dict)  # agent → the highest version that it has deleted
+
+
+class Version(NamedTuple):
+    """The identity of one version of an update."""
+
+    key: str
+    version: int
+    origin: int
+
+    @property
+    def label(self) -> str:
+        """`f1` for a first version, `f1 v3` for a later one."""
+        return self.key if self.version == 1 else f"{self.key} v{self.version}"
+
+
+class Receipt(Struct, frozen=True, gc=False):
+    """When an agent received a version, and from which agent. The publisher has `NO_SENDER`."""
+
+    received_at: int
+    sender: int
+    sent_at: int
+
+
+Receipts = dict[int, Receipt]
+"""The receipt of each agent, in order of arrival."""
+
+
+class Tracked(Struct):
+    """A version whose receipts are recorded."""
+
+    version: Version
+    receipts: Receipts = field(default_factory=dict)
+
+
+class Tally(Struct):
+    """All records of one run."""
+
+    published: list[str] = field(default_factory=list)  # the keys that the scenario has given out: f1, f2, …
+    updates: dict[str, Update] = field(default_factory=dict)  # by key, oldest first, including fabricated ones
+    tracked: list[Tracked] = field(default_factory=list)  # see `propagation.py`
+    absent: set[int] = field(default_factory=set)  # agents that are down or have left
+    discovered_by: Counter[int] = field(default_factory=Counter)  # new agent → how many have discovered it
+    distrusted_by: Counter[int] = field(default_factory=Counter)  # agent → how many distrust it
+    most_distrusted_by: Counter[int] = field(default_factory=Counter)  # agent → the peak of `distrusted_by`
+
+    def update(self, key: str) -> Update:
+        """Return the record of `key`, or an empty one if no agent has received it."""
+        return self.updates.get(key) or Update()
+
+
+def tally_of(sim: Simulation) -> Tally:
+    """Return the records of `sim`. They are stored with its meters, so they outlast the trace and follow a rewind."""
+    tables: dict[str, Any] = sim.meters.tables
+    if "gossip" not in tables:
+        tables["gossip"] = Tally()
+    tally: Tally = tables["gossip"]
+    return tally
