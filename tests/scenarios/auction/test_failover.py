@@ -4,12 +4,17 @@ from __future__ import annotations
 
 import pytest
 
+from engine.base.duration import SECOND
+from engine.misbehaviour import world_of
 from engine.simulation import Simulation
 from engine.views.framing import Framer
+from scenarios.auction import messages
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
 from scenarios.auction.messages import ROUNDS_PER_TERM, Holding, Result, Takeover
 from scenarios.launch import launch
+from tests.scenarios.auction.support import MANAGER, announced_task, idle_agent, ids_of
+from tests.support.handlers import expire, receive, restarted, set_time, types_of
 
 TOGETHER = "at 4s crash m-1,s-1\nat 8s restart m-1,s-1"
 SKEWS = ("+0.01%", "-0.01%", "+1%", "-1%", "+50%", "-50%")
@@ -211,3 +216,109 @@ def test_the_status_line_promises_no_takeover_while_late_heartbeats_arrive() -> 
     sim = launch("auction", {"tasks": 8}, 1, "at 3s latency 1s", record=True)
     sim.run(until=6)
     assert Framer(sim).headline().texts[0].startswith("No leading manager: m-1 got no ack in time to renew its lease")
+
+
+def test_a_witness_grants_only_a_higher_term_after_a_full_lease() -> None:
+    witness = idle_agent("w-1")
+    (standby,), lease = ids_of(witness, "s-1"), witness.leadership_lease
+    set_time(witness, lease - 1)
+    assert receive(witness, standby, messages.Claim(0, 2)) == []
+    set_time(witness, lease)
+    assert receive(witness, standby, messages.Claim(0, 1)) == []
+    assert receive(witness, standby, messages.Claim(0, 2)) == [messages.Grant(0, 2)]
+    assert receive(witness, MANAGER, messages.Claim(0, 3)) == []  # the claimant has one lease for its first heartbeat
+    assert receive(witness, MANAGER, messages.Heartbeat(0, 1, 0)) == [messages.Later(0, 2)]
+
+
+def test_a_restarted_witness_keeps_its_promise_and_counts_its_start_as_a_heartbeat() -> None:
+    witness = idle_agent("w-1")
+    world_of(witness).apply("crash m-1, s-1")
+    witness.promised[0], witness.extension = 3, 700
+    world_of(witness).run(until=5)
+    witness = restarted(witness)
+    assert (witness.promised_term(0), witness.time_since_heartbeat(0), witness.current_extension) == (3, 0, 700)
+
+
+def test_a_witness_honours_the_longest_extension_until_its_leases_have_expired() -> None:
+    witness = idle_agent("w-1")
+    base = witness.leadership_lease
+    for extension in (SECOND, 10):
+        receive(witness, MANAGER, messages.Heartbeat(0, 1, 0, extension))
+    expiry = 2 * (base + SECOND) + 3 * SECOND
+    set_time(witness, expiry - 1)
+    assert witness.leadership_lease == base + SECOND
+    set_time(witness, expiry)
+    assert witness.leadership_lease == base
+
+
+@pytest.mark.parametrize(("term", "sent", "start"), [(1, 30_000, 30_000), (2, 30_000, 0), (1, 50_001, 0)])
+def test_an_ack_of_this_term_renews_the_lease_from_the_heartbeat(term: int, sent: int, start: int) -> None:
+    manager = idle_agent("m-1")
+    set_time(manager, 50_000)
+    receive(manager, manager.partner, messages.HeartbeatAck(0, term, sent))
+    receive(manager, manager.partner, messages.HeartbeatAck(0, 1, 0))  # an older ack does not shorten the lease
+    assert manager.lease_expiry == start + manager.leadership_lease
+
+
+def test_an_ack_of_the_witness_does_not_count_for_the_partner() -> None:
+    manager = idle_agent("m-1")
+    set_time(manager, 50_000)
+    receive(manager, *ids_of(manager, "w-1"), messages.HeartbeatAck(0, 1, 0))
+    assert manager.last_partner_ack == 0
+
+
+@pytest.mark.parametrize("term", [1, 2])
+@pytest.mark.parametrize("is_heartbeat", [False, True])
+def test_a_leader_steps_down_only_for_a_higher_term(term: int, is_heartbeat: bool) -> None:
+    manager, record, _ = announced_task()
+    set_time(manager, 50_000)
+    receive(manager, manager.partner, messages.Heartbeat(0, term, 0) if is_heartbeat else messages.Later(0, term))
+    expected = (True, False, "bidding", True) if term == 1 else (False, True, "waiting", False)
+    assert (manager.acting, manager.stale, record.state, ("close", "x") in manager.ctx.timers) == expected
+
+
+def test_a_leader_grants_its_partners_claim_only_well_after_its_lease() -> None:
+    manager = idle_agent("m-1")
+    earliest = manager.lease_expiry + manager.leadership_lease // 4
+    set_time(manager, earliest - 1)
+    assert receive(manager, manager.partner, messages.Claim(0, 2)) == []
+    set_time(manager, earliest)
+    assert receive(manager, *ids_of(manager, "c-01"), messages.Claim(0, 2)) == []
+    assert receive(manager, manager.partner, messages.Claim(0, 2)) == [messages.Grant(0, 2)]
+    assert not manager.acting
+
+
+def claiming_standby():
+    standby = idle_agent("s-1")
+    set_time(standby, standby.election_timeout)
+    assert types_of(expire(standby, ("watch", ""))) == [messages.Claim] * 2
+    return standby
+
+
+def test_a_standby_claims_only_after_more_than_a_lease_without_heartbeats() -> None:
+    standby = idle_agent("s-1")
+    assert standby.election_timeout >= standby.leadership_lease * 9 // 8
+    set_time(standby, standby.election_timeout - 1)
+    assert expire(standby, ("watch", "")) == []
+
+
+def test_a_new_leader_counts_its_lease_from_the_claim() -> None:
+    standby = claiming_standby()
+    claimed_at = standby.claimed_at
+    set_time(standby, claimed_at + 1000)
+    receive(standby, MANAGER, messages.Grant(0, 2, claimed_at))
+    assert (standby.is_leader, standby.term, standby.promised_term(0)) == (True, 2, 2)
+    assert standby.lease_expiry == claimed_at + standby.leadership_lease
+
+
+@pytest.mark.parametrize("obstacle", ["heartbeat", "promise", "expired", "other term"])
+def test_a_grant_that_no_longer_applies_makes_no_leader(obstacle: str) -> None:
+    standby = claiming_standby()
+    if obstacle == "heartbeat":
+        receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
+    elif obstacle == "promise":
+        standby.promised[0] = 2
+    elif obstacle == "expired":
+        set_time(standby, standby.claimed_at + standby.leadership_lease)
+    receive(standby, MANAGER, messages.Grant(0, 3 if obstacle == "other term" else 2, standby.claimed_at))
+    assert not standby.acting

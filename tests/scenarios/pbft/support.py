@@ -12,11 +12,15 @@ from msgspec.structs import fields, replace
 
 from engine.base.errors import CommandError
 from engine.commands.vocabulary import EditMessage
+from engine.protocols.ledger import ADDRESS_DIGITS, transfer
+from engine.protocols.replicated import Request, digest_of
 from engine.protocols.wellformed import is_well_formed
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.pbft import cluster
-from scenarios.pbft.messages import Reply
+from scenarios.pbft.messages import Commit, NewView, Prepare, PrePrepare, Reply, ViewChange
+from scenarios.pbft.replica import Replica
+from tests.support.handlers import receive, started_run
 
 RECOVERY_COMMANDS = ("heal", "thaw *", "restart *", "loss 0%", "reorder 0%", "duplicate 0%", "slow * 1x")
 
@@ -115,3 +119,42 @@ def edit_and_reauthenticate(sim: Simulation, rng: random.Random, byzantine: list
 
 def failures(sim: Simulation) -> list[str]:
     return [note.data["traceback"] for note in sim.trace.notes if note.kind == "failed"]
+
+
+# --- direct tests of one agent --------------------------------------------------------------------
+
+CLIENT = 4
+"""The id of the first client, which follows the four replicas."""
+
+
+def idle_agent(number: int, **params: Any) -> Any:
+    """Return an agent of a run with f = 1, no authentication and no requests, at time 0."""
+    return started_run("pbft", **{"rate": 0, "authentication": "none", **params}).agents[number]
+
+
+def request(timestamp: int = 1, client: int = CLIENT) -> Request:
+    return Request(transfer(bytes(32), "a" * ADDRESS_DIGITS, 1, 0, 0), timestamp, client)
+
+
+def pre_prepare(seq: int = 1, view: int = 0, timestamp: int | None = None) -> PrePrepare:
+    """Return the primary's pre-prepare of one request, whose timestamp is `seq` by default."""
+    batch = (request(seq if timestamp is None else timestamp),)
+    return PrePrepare(view, seq, digest_of(batch), batch, view % 4)
+
+
+def commit_batch(backup: Replica, proposal: PrePrepare) -> list[Any]:
+    """Pass `proposal` and all votes for it to `backup`, and return what it sends."""
+    vote = proposal.view, proposal.seq, proposal.digest
+    prepares = [Prepare(*vote, other) for other in backup.others if other != proposal.replica]
+    messages = [proposal, *prepares, *[Commit(*vote, other) for other in backup.others]]
+    return [sent for message in messages for sent in receive(backup, message.replica, message)]
+
+
+def view_change(replica: int, view: int = 1) -> ViewChange:
+    """Return the view-change of a replica with an empty log."""
+    return ViewChange(view, 0, (), (), (), replica)
+
+
+def new_view(view: int = 1) -> NewView:
+    """Return the new-view that follows from three empty logs."""
+    return NewView(view, tuple([view_change(replica, view) for replica in (0, 1, 2)]), (), view % 4)

@@ -157,3 +157,27 @@ def test_a_view_starts_from_the_latest_checkpoint_of_a_correct_replica() -> None
     faulty = change(3, [], [], 20, (StoredCheckpoint(20, FALSE_STATE),))
     assert decide_new_view([*at_ten, faulty], settings(1)) is None, "2f+1 must still have the log after the checkpoint"
     assert decide_new_view([*at_ten, early, faulty], settings(1)) == NewViewDecision(10, STATE, ())
+
+
+def test_a_null_request_needs_a_quorum_whose_logs_cover_the_sequence_number() -> None:
+    stored = (StoredCheckpoint(10, STATE),)
+    changes = [change(0, [(1, 0, BATCHES[0])], []), change(1, [], []), change(2, [], [])]
+    assert decide_new_view([*changes, change(3, [], [], 10, stored)], settings(1)) is None
+    assert decide_new_view([*changes, change(3, [], [])], settings(1)) == NewViewDecision(0, b"", ())
+
+
+def test_a_batch_that_prepared_in_the_same_view_contradicts_a_candidate() -> None:
+    first, second = (1, 2, BATCHES[0]), (1, 2, BATCHES[1])
+    assert (
+        decide_new_view([change(0, [first], []), change(1, [], [first]), change(2, [second], [])], settings(1)) is None
+    )
+
+
+def test_a_pre_prepare_of_an_earlier_view_does_not_support_a_candidate() -> None:
+    changes = [change(0, [(1, 2, BATCHES[0])], []), change(1, [], [(1, 1, BATCHES[0])]), change(2, [], [])]
+    assert decide_new_view(changes, settings(1)) is None
+
+
+def test_a_checkpoint_needs_a_quorum_whose_logs_continue_from_it() -> None:
+    ahead = change(0, [], [], 10, (StoredCheckpoint(10, STATE),))
+    assert decide_new_view([ahead, change(1, [], []), change(2, [], [])], settings(1)) is None

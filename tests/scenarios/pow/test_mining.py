@@ -7,6 +7,8 @@ import pytest
 from scenarios.launch import launch
 from scenarios.pow import chain
 from scenarios.pow.miner import Miner
+from tests.scenarios.pow.support import child_of, idle_miner, receive_blocks
+from tests.support.handlers import expire, set_time, timer_delay
 
 
 def test_each_miner_starts_with_its_own_genesis_state() -> None:
@@ -35,3 +37,32 @@ def test_a_block_template_has_the_merkle_root_of_its_contents() -> None:
                 templates.add(block)
     assert 3 < len(roots) < len(templates)
     assert any(block.transfers for block in templates)
+
+
+def test_a_sampled_search_continues_on_a_new_tip_with_the_same_target() -> None:
+    node = idle_miner()
+    delay = timer_delay(node, "find")
+    receive_blocks(node, child_of(node, node.tree.tip))
+    assert timer_delay(node, "find") == delay
+
+
+def test_a_sampled_search_restarts_with_a_new_target() -> None:
+    node = idle_miner(retarget=1)
+    target = node.search.target
+    receive_blocks(node, child_of(node, node.tree.tip))
+    assert node.search.target == node.tree.tip.next_target != target
+
+
+def test_a_miner_whose_clock_is_behind_still_mines_a_valid_timestamp() -> None:
+    node = idle_miner()
+    receive_blocks(node, child_of(node, node.tree.tip, time=500))
+    expire(node, "find")
+    assert node.tree.tip.body.header.time == 501
+
+
+def test_hashes_count_at_the_power_that_computed_them_and_survive_a_crash() -> None:
+    node = idle_miner()
+    set_time(node, 1000)
+    hashes = node.hashes_done()
+    node.set_power(0.0)
+    assert node.hashes_done() == hashes > 0 and "find" not in node.ctx.timers

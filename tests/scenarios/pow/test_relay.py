@@ -13,8 +13,10 @@ from scenarios.launch import launch
 from scenarios.pow.chain import Block, BlockRecord, Header, block_id_of, merkle_root_of, sampled_nonce, validate_block
 from scenarios.pow.cluster import miners
 from scenarios.pow.headers import MAX_ORPHANS, PendingHeaders
-from scenarios.pow.messages import GetData, Headers, Inv, NotFound
+from scenarios.pow.messages import GetData, GetHeaders, Headers, Inv, NotFound
 from scenarios.pow.miner import Miner
+from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, payment_to, receive_blocks
+from tests.support.handlers import receive, sent_during, set_time
 
 # --- pending headers --------------------------------------------------------------------------------
 
@@ -157,3 +159,57 @@ def test_edited_bodies_poison_no_block(seed: int, relay: str) -> None:
         node.set_power(0.0)
     sim.run(until=sim.seconds + 100)
     assert len({node.tree.tip.work for node in miners(sim)}) == 1
+
+
+def test_a_timestamp_may_be_twelve_intervals_ahead_and_a_later_one_is_not_invalid() -> None:
+    node = idle_miner()
+    record = child_of(node, node.tree.tip, time=12 * node.rules.interval + 1)
+    receive_blocks(node, record)
+    assert node.tree.tip.height == 0
+    set_time(node, 1)
+    receive_blocks(node, record)
+    assert node.tree.tip == record
+
+
+def test_a_new_tip_is_announced_to_all_peers_but_its_sender() -> None:
+    node = idle_miner(topology="mesh")
+    record = child_of(node, node.tree.tip)
+    assert sent_during(node, node.on_message, PEER, record.body) == [(2, Inv((record.id,))), (3, Inv((record.id,)))]
+
+
+def test_a_node_that_catches_up_announces_only_the_last_block() -> None:
+    node = idle_miner()
+    first, last = branch_on(node, node.tree.tip, 2)
+    receive(node, PEER, Headers((first.body.header, last.body.header)))
+    assert set(receive_blocks(node, first, last)) == {Inv((last.id,))}
+
+
+def test_a_peer_that_is_behind_gets_the_tip_once_per_sync_interval() -> None:
+    node = idle_miner()
+    old, tip = branch_on(node, node.tree.tip, 2)
+    receive_blocks(node, old, tip)
+    assert receive(node, PEER, Inv((tip.id,))) == []
+    for time, count in ((0, 1), (2 * node.rules.interval - 1, 0), (2 * node.rules.interval, 1)):
+        set_time(node, time)
+        assert receive(node, PEER, Inv((old.id,))) == [Inv((tip.id,))] * count
+
+
+def test_private_blocks_are_neither_sent_nor_named() -> None:
+    node = idle_miner()
+    public, private = branch_on(node, node.tree.tip, 2)
+    receive_blocks(node, public, private)
+    node.hidden, node.public_tip = [private.id], public
+    assert receive(node, PEER, GetData((public.id, public.id, private.id))) == [public.body, NotFound((private.id,))]
+    assert receive(node, PEER, GetHeaders(())) == [Headers((public.body.header,))]
+    assert sent_during(node, node.send_tip, PEER) == [(PEER, Inv((public.id,)))]
+    ((_, request),) = sent_during(node, node.downloader.request_headers, node, PEER)
+    assert request.locator == (public.id, public.parent)
+
+
+def test_the_descendants_of_an_invalid_block_are_invalid_and_not_requested() -> None:
+    node = idle_miner()
+    invalid = child_of(node, node.tree.tip, payment_to(node, nonce=3))
+    child = child_of(node, invalid)
+    receive_blocks(node, invalid, child)
+    assert list(node.invalid_blocks) == [invalid.id, child.id] and not node.orphans and len(node.tree.records) == 1
+    assert receive(node, PEER, Inv((invalid.id,))) == receive(node, PEER, Headers((invalid.body.header,))) == []

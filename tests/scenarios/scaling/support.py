@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from typing import Any
 
+from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
+from scenarios.scaling.messages import NORMAL, Submit
+from tests.support.handlers import agent_named, receive, started_run
 
 TARGETS = ("w-*", "2 of w-*", "1 of w-*", "coordinator", "30%", "1", "lead-1", "w-2", "worker")
 MODES = ("slow", "hoarder", "liar", "duplicator", "honest")
@@ -66,3 +70,21 @@ def undo_faults(sim: Simulation) -> None:
     for command in (*links, *agents):
         with suppress(CommandError):  # there may be nobody to thaw
             sim.apply(command)
+
+
+def idle_agent(name: str, **params: Any) -> Any:
+    """Return an agent of a run with three workers, whose ids are 1 to 3, and no tasks, at time 0."""
+    return agent_named(started_run("scaling", **{"arrival_rate": 0, **params}), name)
+
+
+def submit(task: int, priority: int = NORMAL, kind: int = 0) -> Submit:
+    """Return the submission of one second of work."""
+    return Submit(task, SECOND, kind, priority, 0)
+
+
+def busy_coordinator(tasks: int = 1, **params: Any) -> Any:
+    """Return a coordinator that has accepted the tasks 1 to `tasks`. The first goes to worker 1."""
+    coordinator = idle_agent("coordinator", **params)
+    for task in range(1, tasks + 1):
+        receive(coordinator, *coordinator.ctx.peers("client"), submit(task))
+    return coordinator

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from scenarios.scaling.adaptive import MAX_REWARD, RULES, AdaptiveRouting
+from scenarios.scaling.messages import NORMAL
+from scenarios.scaling.records import Task
 from swarmscope import simulate
 
 LOAD = {"policy": "fixed", "arrivals": "poisson", "workers": 8, "arrival_rate": 6.4, "horizon": 300}
@@ -26,3 +29,12 @@ def test_tasks_of_crashed_workers_are_not_remembered() -> None:
     sim = simulate("scaling", params=params, script="at 3s kill 2")
     assert sim.metrics()["lost"] > 0
     assert sim.agents[0].adaptive.routed == {}
+
+
+def test_the_rules_take_turns_at_first_and_a_false_result_earns_a_bounded_reward() -> None:
+    honest, cheated = AdaptiveRouting(), AdaptiveRouting()
+    tasks = [Task(number, 1600, 0, NORMAL, 0) for number in range(len(RULES))]
+    for routing, time in ((honest, round(1600 / MAX_REWARD)), (cheated, 1)):
+        assert tuple(map(routing.rule_for, tasks)) == RULES
+        routing.record_result(tasks[0], time)
+    assert cheated.bandit.rewards == honest.bandit.rewards

@@ -1,0 +1,43 @@
+"""Helpers for the direct tests of the auction's agents."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from engine.base.duration import SECOND
+from engine.misbehaviour import world_of
+from scenarios.auction.manager import Manager
+from scenarios.auction.messages import Bid
+from scenarios.auction.params import Task
+from scenarios.auction.records import TaskRecord
+from tests.support.handlers import agent_named, receive, started_run
+
+MANAGER = 2
+"""The id of m-1, which follows the two contractors."""
+TASK = Task("x", 1, 0, "", 2, 1, 0, 30 * SECOND, 0)
+"""A task that every contractor can do."""
+
+
+def idle_agent(name: str, **params: Any) -> Any:
+    """Return an agent of a run with two contractors and no tasks, at time 0."""
+    return agent_named(started_run("auction", **{"contractors": 2, "tasks": 0, **params}), name)
+
+
+def ids_of(agent: Any, *names: str) -> list[int]:
+    return [world_of(agent).ids[name] for name in names]
+
+
+def announced_task(**params: Any) -> tuple[Manager, TaskRecord, list[int]]:
+    """Return a leader that has announced `TASK`, its record of the task, and the ids of the contractors."""
+    manager = idle_agent("m-1", **params)
+    manager.accept_task(TASK)
+    return manager, manager.tasks["x"], manager.ctx.peers("contractor")
+
+
+def awarded_task(**params: Any) -> tuple[Manager, TaskRecord, list[int]]:
+    """Like `announced_task`, after the first contractor has won at the price 0.5. The leadership lease is long."""
+    manager, record, contractors = announced_task(**params)
+    manager.lease_expiry = 1000 * SECOND
+    for contractor, amount in zip(contractors, (0.25, 0.5), strict=True):
+        receive(manager, contractor, Bid("x", 0, record.round, amount, SECOND, 0))
+    return manager, record, contractors

@@ -1,0 +1,106 @@
+"""How a manager renews and revokes awards, and accepts results."""
+
+from __future__ import annotations
+
+import pytest
+
+from engine.base.duration import SECOND
+from scenarios.auction import awards, bidding, messages
+from tests.scenarios.auction.support import TASK, announced_task, awarded_task
+from tests.support.handlers import expire, receive, set_time, types_of
+
+
+def report(record, round: int = 0) -> messages.Progress:
+    return messages.Progress("x", 0, round or record.round, 0.5, 7)
+
+
+def test_the_first_lease_is_longer_and_an_early_report_does_not_shorten_it() -> None:
+    manager, record, (winner, _) = awarded_task()
+    (renewed,) = receive(manager, winner, report(record))
+    assert renewed.sent == 7
+    assert manager.leases.next_expiry() == manager.leases.length + manager.params.reply_timeout
+
+
+def test_a_later_report_renews_the_lease() -> None:
+    manager, record, (winner, _) = awarded_task()
+    set_time(manager, SECOND)
+    receive(manager, winner, report(record))
+    assert manager.leases.next_expiry() == SECOND + manager.leases.length
+
+
+def test_an_award_is_resent_until_the_first_report() -> None:
+    manager, record, (winner, _) = awarded_task()
+    assert types_of(expire(manager, ("send award", "x"))) == [messages.Award]
+    receive(manager, winner, report(record))
+    assert expire(manager, ("send award", "x")) == []
+
+
+def test_a_report_of_another_contractor_or_round_is_cancelled() -> None:
+    manager, record, (winner, loser) = awarded_task()
+    assert types_of(receive(manager, loser, report(record))) == [messages.Cancel]
+    assert types_of(receive(manager, winner, report(record, record.round - 1))) == [messages.Cancel]
+
+
+def test_an_unknown_award_of_a_predecessor_is_neither_renewed_nor_cancelled() -> None:
+    manager, record, (contractor, _) = announced_task()
+    assert receive(manager, contractor, report(record, record.round + 1)) == []
+
+
+def test_a_manager_without_its_lease_does_not_award_renew_or_complete() -> None:
+    manager, record, (winner, _) = awarded_task()
+    manager.lease_expiry = 0
+    assert expire(manager, ("send award", "x")) == []
+    assert receive(manager, winner, report(record)) == []
+    assert receive(manager, winner, messages.Result("x", 0, record.round)) == []
+    assert record.state == "awarded"
+
+
+@pytest.mark.parametrize(("delay", "reply"), [(0, messages.Renewed), (1, messages.Cancel)])
+def test_overdue_work_is_cancelled_but_keeps_its_lease(delay: int, reply: type) -> None:
+    manager, record, (winner, _) = awarded_task()
+    manager.leases.grant("x", winner, 5 * SECOND)
+    set_time(manager, 3 * SECOND + manager.leases.length + delay)
+    assert types_of(receive(manager, winner, report(record))) == [reply]
+    assert record.state == "awarded" and manager.leases.holder("x", manager.ctx.steady) == winner
+
+
+def test_an_expired_lease_is_not_renewed() -> None:
+    manager, record, (winner, _) = awarded_task()
+    set_time(manager, manager.leases.next_expiry())
+    assert receive(manager, winner, report(record)) == []
+
+
+def test_a_late_result_counts_if_the_task_was_not_awarded_again() -> None:
+    manager, record, (winner, loser) = awarded_task()
+    round = record.round
+    set_time(manager, manager.leases.next_expiry())
+    expire(manager, awards.LEASE_TIMER)
+    receive(manager, loser, messages.Result("x", 0, round))
+    assert (record.state, manager.trust[winner]) == ("bidding", 0.5)
+    receive(manager, winner, messages.Result("x", 0, round))
+    assert (record.state, record.round, record.price, manager.trust[winner]) == ("done", round, 0.5, 0.625)
+
+
+def test_only_the_winner_can_return_or_complete_a_task() -> None:
+    manager, record, (winner, loser) = awarded_task()
+    for why in ("", "it failed"):
+        receive(manager, loser, messages.Result("x", 0, record.round, why))
+        receive(manager, winner, messages.Result("x", 0, record.round + 1, why))
+    assert record.state == "awarded"
+
+
+def test_a_second_failure_bars_a_contractor_for_ten_leases() -> None:
+    manager, record, (winner, _) = awarded_task()
+    bid, manager.trust[winner] = record.bids[winner], 0.5
+    receive(manager, winner, messages.Result("x", 0, record.round, "it failed"))
+    set_time(manager, 10 * manager.leases.length - 1)
+    assert not bidding.may_win(manager, winner, bid, TASK)
+    set_time(manager, 10 * manager.leases.length)
+    assert bidding.may_win(manager, winner, bid, TASK) and manager.trust[winner] == 0.5
+
+
+def test_a_result_for_an_ended_task_is_not_paid() -> None:
+    manager, record, (winner, loser) = awarded_task()
+    receive(manager, winner, messages.Result("x", 0, record.round))
+    (payment,) = receive(manager, loser, messages.Result("x", 0, record.round))
+    assert (payment.due, payment.amount, manager.trust[winner]) == (False, 0.0, 1.0)

@@ -1,0 +1,121 @@
+"""One replica's rules for requests, pre-prepares, votes and execution."""
+
+from __future__ import annotations
+
+import pytest
+
+from engine.protocols.replicated import digest_of
+from scenarios.pbft import messages as m
+from scenarios.pbft.normal_case import MAX_VIEWS_AHEAD
+from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, pre_prepare, request
+from tests.support.handlers import receive, restarted, sent_during, set_time, timer_delay, types_of
+
+
+def test_a_backup_relays_a_request_only_from_its_client_and_in_an_active_view() -> None:
+    backup = idle_agent(2)
+    assert sent_during(backup, backup.on_message, CLIENT, request()) == [(0, request())]
+    assert receive(backup, 3, request()) == []
+    backup.start_view_change(1)
+    assert receive(backup, CLIENT, request()) == []
+
+
+def test_only_the_last_executed_request_gets_its_reply_again() -> None:
+    backup = idle_agent(2)
+    commit_batch(backup, pre_prepare(timestamp=2))
+    assert types_of(receive(backup, CLIENT, request(2))) == [m.Reply]
+    assert receive(backup, CLIENT, request(1)) == []
+
+
+def test_a_primary_assigns_a_request_once_even_after_a_restart() -> None:
+    primary = idle_agent(0)
+    assert types_of(receive(primary, CLIENT, request())) == [m.PrePrepare] * 3
+    assert receive(primary, CLIENT, request()) == []
+    primary = restarted(primary)
+    assert receive(primary, CLIENT, request()) == []
+    assert receive(primary, CLIENT, request(2))[0].seq == 2
+
+
+def test_with_batching_requests_wait_for_the_batch_in_progress() -> None:
+    primary = idle_agent(0, batch=4)
+    receive(primary, CLIENT, request())
+    assert receive(primary, CLIENT + 1, request(client=CLIENT + 1)) == []
+
+
+@pytest.mark.parametrize("seq", [0, 1, 20, 21])
+def test_the_low_watermark_is_exclusive_and_the_high_one_inclusive(seq: int) -> None:
+    backup, proposal = idle_agent(2), pre_prepare(seq)
+    assert backup.admit_vote(m.Commit(0, seq, proposal.digest, 1)) == (seq in (1, 20))
+    assert bool(receive(backup, 0, proposal)) == (seq in (1, 20))
+
+
+def test_a_backup_accepts_only_the_first_pre_prepare_of_the_primary() -> None:
+    backup = idle_agent(2)
+    assert receive(backup, 1, pre_prepare().but(replica=1)) == []
+    assert types_of(receive(backup, 0, pre_prepare())) == [m.Prepare] * 3
+    assert receive(backup, 0, pre_prepare(timestamp=2)) == []
+
+
+@pytest.mark.parametrize(
+    "batch", [(), (request(1), request(2)), (request(client=3),)], ids=["empty", "long", "no client"]
+)
+def test_a_pre_prepare_with_an_invalid_batch_is_rejected(batch: tuple) -> None:
+    assert receive(idle_agent(2), 0, m.PrePrepare(0, 1, digest_of(batch), batch, 0)) == []
+
+
+def test_the_primarys_prepare_does_not_count() -> None:
+    backup, proposal = idle_agent(2), pre_prepare()
+    receive(backup, 0, proposal)
+    assert receive(backup, 0, m.Prepare(0, 1, proposal.digest, 0)) == []
+    assert types_of(receive(backup, 1, m.Prepare(0, 1, proposal.digest, 1))) == [m.Commit] * 3
+
+
+def test_commits_execute_nothing_before_the_batch_has_prepared() -> None:
+    backup, proposal = idle_agent(2), pre_prepare()
+    receive(backup, 0, proposal)
+    for other in backup.others:
+        receive(backup, other, m.Commit(0, 1, proposal.digest, other))
+    assert backup.last_executed == 0
+    receive(backup, 1, m.Prepare(0, 1, proposal.digest, 1))
+    assert backup.last_executed == 1
+
+
+def test_a_vote_must_be_for_this_view_or_a_near_one() -> None:
+    backup = idle_agent(2)
+    backup.view = 1
+    views = (0, 1, 1 + MAX_VIEWS_AHEAD, 2 + MAX_VIEWS_AHEAD)
+    assert [backup.admit_vote(m.Commit(view, 1, bytes(32), 3)) for view in views] == [False, True, True, False]
+    assert backup.catching_up
+
+
+def test_f_plus_one_prepares_show_that_a_sequence_number_is_in_use() -> None:
+    backup = idle_agent(2)
+    for sender, highest in ((1, 0), (3, 5)):
+        receive(backup, sender, m.Prepare(0, 5, bytes(32), sender))
+        assert backup.highest_seen == highest
+
+
+def test_execution_stops_at_a_gap() -> None:
+    backup = idle_agent(2)
+    commit_batch(backup, pre_prepare(2))
+    assert backup.last_executed == 0
+    commit_batch(backup, pre_prepare(1))
+    assert backup.last_executed == 2
+
+
+def test_the_progress_timer_restarts_only_when_its_own_request_is_executed() -> None:
+    starved, served = idle_agent(2), idle_agent(2)
+    for backup, client in ((starved, CLIENT + 1), (served, CLIENT)):
+        receive(backup, client, request(client=client))
+        receive(backup, CLIENT + 1, request(client=CLIENT + 1))
+        backup.view_change_attempts = 3
+        set_time(backup, 100)
+        commit_batch(backup, pre_prepare())
+    timeout = served.params.timeout_us
+    assert (timer_delay(starved, "progress"), starved.view_change_attempts) == (timeout - 100, 3)
+    assert (timer_delay(served, "progress"), served.view_change_attempts) == (timeout, 0)
+
+
+def test_the_primary_times_requests_too() -> None:
+    primary = idle_agent(0)
+    receive(primary, CLIENT, request())
+    assert "progress" in primary.ctx.timers

@@ -1,0 +1,89 @@
+"""Status messages, claims of commits, and state transfer."""
+
+from __future__ import annotations
+
+import pytest
+
+from scenarios.pbft import messages as m
+from scenarios.pbft.retransmission import RETRANSMIT_WINDOW
+from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, new_view, pre_prepare, request, view_change
+from tests.support.handlers import expire, receive, restarted, sent_during, types_of
+
+
+def test_a_status_is_sent_only_after_a_retry_period_without_progress() -> None:
+    backup = idle_agent(2)
+    receive(backup, CLIENT + 1, request(client=CLIENT + 1))
+    commit_batch(backup, pre_prepare())
+    assert expire(backup, "retry") == []
+    assert types_of(expire(backup, "retry")) == [m.Status] * 3
+
+
+def test_a_view_change_is_resent_only_to_replicas_that_have_not_sent_theirs() -> None:
+    backup = idle_agent(2)
+    backup.start_view_change(1)
+    receive(backup, 0, view_change(0))
+    assert [to for to, message in sent_during(backup, backup.retry) if isinstance(message, m.ViewChange)] == [1, 3]
+
+
+@pytest.mark.parametrize(("view", "is_changing", "replies"), [(0, False, 1), (1, True, 1), (1, False, 0), (2, True, 0)])
+def test_the_new_view_goes_to_a_replica_that_lacks_it(view: int, is_changing: bool, replies: int) -> None:
+    backup = idle_agent(2)
+    receive(backup, 1, new_view())
+    assert receive(backup, 3, m.Status(view, is_changing, 0, 0, 0, 3)) == [new_view()] * replies
+
+
+def test_only_missing_batches_and_votes_that_were_cast_are_retransmitted() -> None:
+    backup = idle_agent(2)
+    for seq in (1, 2):
+        commit_batch(backup, pre_prepare(seq))
+    receive(backup, 0, pre_prepare(3))
+    sent = [(type(message), message.seq) for message in receive(backup, 3, m.Status(0, False, 0, 1, 1, 3))]
+    assert sent == [(m.Committed, 2), (m.Prepare, 2), (m.Commit, 2), (m.Prepare, 3)]
+
+
+def test_a_batch_is_executed_on_f_plus_one_matching_claims() -> None:
+    backup = idle_agent(2)
+    for sender, timestamp, executed in ((0, 1, 0), (0, 1, 0), (1, 2, 0), (3, 1, 1)):
+        receive(backup, sender, m.Committed(1, 0, (request(timestamp),), sender))
+        assert backup.last_executed == executed
+
+
+def test_only_claims_within_the_window_are_stored() -> None:
+    backup = idle_agent(2)
+    for seq in (0, RETRANSMIT_WINDOW, RETRANSMIT_WINDOW + 1):
+        receive(backup, 0, m.Committed(seq, 0, (), 0))
+    assert list(backup.commit_claims) == [RETRANSMIT_WINDOW]
+
+
+def test_a_fetch_of_a_discarded_checkpoint_gets_the_stable_one() -> None:
+    backup = idle_agent(2, checkpoint_interval=1)
+    for seq in (1, 2):
+        commit_batch(backup, pre_prepare(seq))
+    backup.mark_stable(2)
+    assert [state.snapshot.seq for state in receive(backup, 3, m.Fetch(1, 3))] == [2]
+
+
+def test_a_state_never_takes_a_replica_back() -> None:
+    backup = idle_agent(2, checkpoint_interval=2)
+    for seq in (1, 2, 3):
+        commit_batch(backup, pre_prepare(seq))
+    receive(backup, 0, m.Checkpoint(2, backup.snapshots[2].digest(), 0))
+    receive(backup, 0, m.State(backup.snapshots[2], 0))
+    assert backup.last_executed == 3
+
+
+def test_an_executed_batch_lacks_votes_again_once_it_pre_prepares_in_a_new_view() -> None:
+    backup = idle_agent(2)
+    commit_batch(backup, pre_prepare())
+    receive(backup, 1, new_view())
+    assert not backup.is_missing_votes()
+    receive(backup, 1, pre_prepare(view=1))
+    assert backup.is_missing_votes()
+
+
+def test_a_restarted_replica_keeps_its_votes_and_asks_for_what_it_missed() -> None:
+    backup = idle_agent(2)
+    receive(backup, 0, pre_prepare())
+    backup = restarted(backup)
+    assert backup.catching_up and not backup.pending_requests and "retry" in backup.ctx.timers
+    assert receive(backup, 0, pre_prepare(timestamp=2)) == []

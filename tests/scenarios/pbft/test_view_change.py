@@ -1,0 +1,117 @@
+"""One replica's rules for view-changes and new-views."""
+
+from __future__ import annotations
+
+import pytest
+
+from scenarios.pbft import messages as m
+from scenarios.pbft.new_view import is_consistent
+from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, new_view, pre_prepare, request, view_change
+from tests.support.handlers import expire, receive, types_of
+
+
+def test_the_timeout_doubles_with_each_failed_view_change() -> None:
+    backup, factors = idle_agent(3), []
+    for view in (1, 2, 3):
+        backup.start_view_change(view)
+        factors.append(backup.view_change_timeout() // backup.params.timeout_us)
+    assert factors == [1, 2, 4]
+
+
+def test_a_replica_joins_the_smallest_of_f_plus_one_later_views() -> None:
+    backup = idle_agent(3)
+    receive(backup, 0, view_change(0, 5))
+    receive(backup, 0, view_change(0, 1))  # only the latest of each replica counts
+    assert backup.view == 0
+    receive(backup, 1, view_change(1, 2))
+    assert (backup.view, backup.view_pending) == (2, True)
+
+
+def test_the_new_view_timer_needs_a_quorum_in_which_later_views_count() -> None:
+    backup = idle_agent(3)
+    backup.start_view_change(1)
+    receive(backup, 0, view_change(0))
+    assert "new view" not in backup.ctx.timers
+    receive(backup, 2, view_change(2, 2))
+    assert "new view" in backup.ctx.timers
+    expire(backup, "new view")
+    assert backup.view == 2
+
+
+def test_a_replica_that_has_left_a_view_does_not_vote_or_time_requests_in_it() -> None:
+    backup, proposal = idle_agent(3), pre_prepare()
+    receive(backup, 0, proposal)
+    backup.start_view_change(1)
+    assert commit_batch(backup, proposal) == commit_batch(backup, pre_prepare(2)) == []
+    receive(backup, CLIENT, request(3))
+    assert "progress" not in backup.ctx.timers
+
+
+def test_the_next_primary_proposes_only_after_a_quorum_of_view_changes() -> None:
+    primary = idle_agent(1)
+    primary.start_view_change(1)
+    assert receive(primary, CLIENT, request()) == receive(primary, 2, view_change(2)) == []
+    assert types_of(receive(primary, 3, view_change(3))) == [m.NewView] * 3 + [m.PrePrepare] * 3
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"replica": 2},
+        {"changes": (view_change(0), view_change(1))},
+        {"changes": (view_change(0), view_change(1), view_change(1))},
+        {"changes": (view_change(0), view_change(1), view_change(2, 2))},
+        {"pre_prepares": (pre_prepare(view=1),)},
+    ],
+    ids=["not the primary", "too few", "repeated", "another view", "another decision"],
+)
+def test_an_invalid_new_view_is_rejected(change: dict) -> None:
+    backup = idle_agent(3)
+    receive(backup, 1, new_view().but(**change))
+    assert backup.view == 0
+    receive(backup, 1, new_view())
+    assert (backup.view, backup.view_pending) == (1, False)
+
+
+def test_a_repeated_or_earlier_new_view_changes_nothing() -> None:
+    backup = idle_agent(3)
+    receive(backup, 2, new_view(2))
+    receive(backup, 2, pre_prepare(view=2))
+    for view in (1, 2):
+        receive(backup, view, new_view(view))
+    assert (backup.view, backup.log[1].view) == (2, 2)
+
+
+def test_a_pre_prepare_that_overtakes_its_new_view_is_accepted_after_it() -> None:
+    backup = idle_agent(3)
+    assert receive(backup, 1, pre_prepare(view=1)) == []
+    assert types_of(receive(backup, 1, new_view())) == [m.Prepare] * 3
+
+
+def test_a_new_view_discards_old_votes_and_assignments_but_keeps_p_and_q() -> None:
+    backup, proposal = idle_agent(3), pre_prepare(2)
+    commit_batch(backup, proposal)
+    backup.mark_assigned(proposal.batch)
+    receive(backup, 1, new_view())
+    slot = backup.log[2]
+    assert not (slot.pre_prepare or slot.prepares or slot.commits or slot.prepared or slot.committed or backup.assigned)
+    assert (slot.last_prepared, slot.pre_prepared) == (proposal, {proposal.digest: 0})
+
+
+def test_q_has_the_latest_view_of_a_batch_and_p_only_what_prepared() -> None:
+    backup = idle_agent(3)
+    receive(backup, 0, pre_prepare())
+    receive(backup, 1, new_view())
+    receive(backup, 1, pre_prepare(view=1))
+    backup.start_view_change(2)
+    change = backup.own_view_change
+    assert (change.prepared, change.pre_prepared) == ((), (m.PrePrepared(1, 1, pre_prepare().digest),))
+
+
+def test_a_view_change_may_report_only_earlier_views_and_numbers_above_its_checkpoint() -> None:
+    params, digest = idle_agent(0).params, bytes(32)
+    change = m.ViewChange(2, 10, (m.StoredCheckpoint(10, digest),), (), (), 0)
+    entries = [m.PrePrepared(11, 1, digest), m.PrePrepared(10, 1, digest), m.PrePrepared(11, 2, digest)]
+    assert [is_consistent(change.but(pre_prepared=(entry,)), params) for entry in entries] == [True, False, False]
+    assert not is_consistent(change.but(stable=20), params)
+    assert not is_consistent(change.but(prepared=(pre_prepare(11),)), params)

@@ -1,0 +1,43 @@
+"""How a node relays transfers, and follows them through a reorg."""
+
+from __future__ import annotations
+
+import pytest
+
+from scenarios.pow.messages import GetData, Inv
+from tests.scenarios.pow.support import PEER, child_of, idle_miner, payment_to, receive_blocks
+from tests.support.handlers import receive, sent_during
+
+
+def test_a_transfer_is_relayed_once_and_not_to_its_sender() -> None:
+    node = idle_miner(topology="mesh")
+    payment = payment_to(node)
+    assert [to for to, _ in sent_during(node, node.on_message, PEER, payment)] == [2, 3]
+    assert receive(node, 2, payment) == receive(node, 2, Inv(transfers=(payment.id,))) == []
+
+
+def test_with_direct_relay_only_the_payer_sends_a_transfer() -> None:
+    node = idle_miner(relay="direct")
+    assert receive(node, PEER, payment_to(node)) == []
+    assert len(sent_during(node, node.wallet.pay, node, node.address, 1, 1)) == 3
+
+
+def test_a_rejection_lasts_until_the_tip_changes() -> None:
+    node = idle_miner()
+    overdraft = payment_to(node, 10**7)
+    receive(node, PEER, overdraft)
+    assert receive(node, PEER, Inv(transfers=(overdraft.id,))) == []
+    receive_blocks(node, child_of(node, node.tree.tip))
+    assert receive(node, PEER, Inv(transfers=(overdraft.id,))) == [GetData(transfers=(overdraft.id,))]
+
+
+@pytest.mark.parametrize("is_replaced", [False, True])
+def test_a_reverted_transfer_returns_to_the_mempool_if_it_is_still_valid(is_replaced: bool) -> None:
+    node = idle_miner()
+    genesis, payment = node.tree.tip, payment_to(node)
+    receive(node, PEER, payment)
+    receive_blocks(node, child_of(node, genesis, payment))
+    assert not node.mempool.waiting and receive(node, PEER, Inv(transfers=(payment.id,))) == []
+    rival = child_of(node, genesis, *[payment_to(node, 6)] * is_replaced)
+    receive_blocks(node, rival, child_of(node, rival))
+    assert (payment.id in node.mempool.waiting) != is_replaced

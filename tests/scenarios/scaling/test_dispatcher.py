@@ -1,0 +1,111 @@
+"""How a dispatcher tracks the health and the sessions of its workers."""
+
+from __future__ import annotations
+
+import pytest
+
+from engine.base.duration import SECOND
+from scenarios.scaling import messages, notes
+from tests.scenarios.scaling.support import busy_coordinator, idle_agent, submit
+from tests.support.handlers import expire, notes_of, receive, restarted, set_time
+
+CHECK, LEASE = ("check_workers",), 6 * SECOND
+
+
+def check_at(coordinator, time: int, *, alive: tuple[int, ...] = ()) -> list:
+    """Run the health check at `time`, after heartbeats of the workers that are `alive`. Return what it sends."""
+    set_time(coordinator, time)
+    for worker in alive:
+        receive(coordinator, worker, messages.Heartbeat(0))
+    return expire(coordinator, CHECK)
+
+
+def test_a_suspected_worker_gets_no_task_and_keeps_its_own_until_its_lease_expires() -> None:
+    coordinator = busy_coordinator()
+    check_at(coordinator, LEASE - 1, alive=(3,))
+    receive(coordinator, 4, submit(2))
+    assert [list(worker.tasks) for worker in coordinator.records.values()] == [[1], [], [2]]
+    check_at(coordinator, LEASE)
+    assert list(coordinator.records) == [3] and ("requeue", 1) in coordinator.ctx.timers
+
+
+def test_a_heartbeat_of_an_unknown_or_starting_worker_asks_it_to_register() -> None:
+    coordinator = idle_agent("coordinator")
+    coordinator.records[1].state = "starting"
+    for sender in (1, 4):
+        assert receive(coordinator, sender, messages.Heartbeat(0)) == [messages.Unknown()]
+
+
+def test_utilization_is_smoothed_within_a_session() -> None:
+    coordinator = idle_agent("coordinator")
+    for busy in (800, 200):
+        receive(coordinator, 1, messages.Heartbeat(busy))
+    assert coordinator.records[1].busy == 500
+    receive(coordinator, 1, messages.Hello(0, 1000, 1))
+    assert coordinator.records[1].busy is None
+
+
+@pytest.mark.parametrize(("session", "afresh", "tasks", "turn"), [(0, True, 1, 1), (1, False, 1, 0), (1, True, 0, 0)])
+def test_only_a_new_session_after_a_crash_loses_the_tasks(session: int, afresh: bool, tasks: int, turn: int) -> None:
+    coordinator = busy_coordinator()
+    receive(coordinator, 1, messages.Hello(0, 1000, session, afresh))
+    assert (len(coordinator.records[1].tasks), coordinator.records[1].assignments) == (tasks, turn)
+
+
+def test_the_order_to_leave_is_repeated_and_a_worker_rejoins_only_with_a_later_session() -> None:
+    coordinator = idle_agent("coordinator")
+    coordinator.terminate_worker(coordinator.records[1])
+    assert receive(coordinator, 1, messages.Heartbeat(0)) == check_at(coordinator, 0) == [messages.Retire(0)]
+    receive(coordinator, 1, messages.Gone())
+    assert receive(coordinator, 1, messages.Hello(0, 1000, 0)) == [messages.Retire(0)]
+    assert receive(coordinator, 1, messages.Hello(0, 1000, 1)) == [] and 1 in coordinator.records
+
+
+def test_a_leaving_worker_whose_lease_expires_is_not_declared_dead() -> None:
+    coordinator = idle_agent("coordinator")
+    coordinator.terminate_worker(coordinator.records[1])
+    check_at(coordinator, LEASE, alive=(2, 3))
+    assert list(coordinator.records) == [2, 3] and not notes_of(coordinator, notes.Dead)
+
+
+@pytest.mark.parametrize(("streak", "state"), [(0, "ready"), (1, "leaving")])
+def test_a_task_is_reclaimed_a_lease_after_its_plan_and_the_second_ejects_the_worker(streak: int, state: str) -> None:
+    coordinator = busy_coordinator()
+    worker, latest = coordinator.records[1], SECOND + LEASE + coordinator.slack
+    worker.overdue_streak = streak
+    check_at(coordinator, latest, alive=(1, 2, 3))
+    assert worker.tasks
+    check_at(coordinator, latest + 1)
+    assert (worker.tasks, worker.state) == ({}, state)
+
+
+@pytest.mark.parametrize(("pace", "done", "state"), [(4000, 2, "leaving"), (3999, 2, "ready"), (4000, 1, "ready")])
+def test_a_slow_worker_is_ejected_from_its_second_result(pace: int, done: int, state: str) -> None:
+    coordinator = idle_agent("coordinator")
+    worker = coordinator.records[1]
+    worker.pace, worker.done = pace, done
+    coordinator.after_result(worker)
+    assert worker.state == state
+
+
+def test_a_dead_lead_stays_in_the_records() -> None:
+    coordinator = idle_agent("coordinator", teams=2)
+    check_at(coordinator, LEASE)
+    assert [lead.state for lead in coordinator.records.values()] == ["suspected"] * 2
+
+
+def test_a_restart_grants_new_leases_and_requeues_tasks_that_were_backing_off() -> None:
+    coordinator = busy_coordinator()
+    coordinator.reclaim_all_tasks(coordinator.records[1], "")
+    coordinator.records[2].state = "suspected"
+    coordinator = restarted(coordinator)
+    assert (coordinator.open[1].attempts, coordinator.records[2].state) == (2, "ready")
+    assert list(coordinator.leases.held) == [1, 2, 3]
+
+
+def test_worker_time_counts_from_joining_to_removal() -> None:
+    coordinator = idle_agent("coordinator")
+    for time, message in ((10, messages.Gone()), (30, messages.Hello(0, 1000, 1))):
+        set_time(coordinator, time)
+        receive(coordinator, 1, message)
+    assert coordinator.total_worker_time(100) == 3 * 100 - 20

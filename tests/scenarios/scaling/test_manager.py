@@ -1,0 +1,84 @@
+"""How a manager sizes its pool, picks the workers to remove, and sheds load."""
+
+from __future__ import annotations
+
+import pytest
+
+from scenarios.scaling import messages
+from tests.scenarios.scaling.support import busy_coordinator, idle_agent
+from tests.support.handlers import receive
+
+
+def states_of(coordinator) -> list[str]:
+    return [worker.state for worker in coordinator.records.values()]
+
+
+def test_scaling_down_removes_starting_workers_then_the_least_busy_then_the_newest() -> None:
+    coordinator = idle_agent("coordinator", workers=4)
+    coordinator.records[2].state, coordinator.records[4].tasks = "starting", {9: None}
+    assert [worker.id for worker in sorted(coordinator.records.values(), key=coordinator.removal_order)] == [2, 3, 1, 4]
+
+
+def test_the_commonest_kind_is_removed_and_the_rarest_started() -> None:
+    coordinator = idle_agent("coordinator", kinds=2)
+    coordinator.start_worker()
+    *_, started = coordinator.records.values()
+    assert started.kind == 1
+    started.state = "ready"
+    coordinator.records[1].state = "draining"
+    assert min(list(coordinator.records.values())[1:3], key=coordinator.removal_order).id == 2
+
+
+@pytest.mark.parametrize(
+    ("pace", "states"), [(1999, ["ready"] * 3), (2000, ["draining", "ready", "ready", "starting"])]
+)
+def test_a_draining_worker_is_reused_unless_it_is_slow(pace: int, states: list[str]) -> None:
+    coordinator = idle_agent("coordinator")
+    coordinator.records[1].state, coordinator.records[1].pace = "draining", pace
+    coordinator.resize_pool()
+    assert states_of(coordinator) == states
+
+
+def test_suspected_and_starting_workers_count_towards_the_size_but_not_the_utilization() -> None:
+    coordinator = idle_agent("coordinator")
+    for worker, state in zip(coordinator.records.values(), ("suspected", "starting", "leaving"), strict=True):
+        worker.state, worker.busy = state, 1000
+    assert coordinator.pool_size() == 2
+    assert coordinator.recommend_size() == (3, "no utilization reported")
+
+
+@pytest.mark.parametrize("params", [{"policy": "fixed"}, {"max_workers": 3}])
+def test_a_full_pool_sends_a_stranger_away(params: dict) -> None:
+    assert receive(idle_agent("coordinator", **params), 4, messages.Hello(0, 1000, 1)) == [messages.Retire(1)]
+
+
+@pytest.mark.parametrize(
+    ("was_shedding", "is_capped", "waiting", "is_shedding"),
+    [
+        (False, True, 6, False),
+        (False, True, 7, True),
+        (False, False, 7, False),
+        (True, True, 4, True),
+        (True, True, 3, False),
+    ],
+)
+def test_shedding_starts_above_the_threshold_and_stops_at_half(
+    was_shedding: bool, is_capped: bool, waiting: int, is_shedding: bool
+) -> None:
+    coordinator = busy_coordinator(3 + waiting)
+    coordinator.degraded, coordinator.is_capped = was_shedding, is_capped
+    coordinator.update_shedding()
+    assert coordinator.degraded == is_shedding
+
+
+def test_a_new_policy_starts_without_the_earlier_recommendations() -> None:
+    coordinator = idle_agent("coordinator")
+    coordinator.scaler.record_initial_size(0, 9)
+    coordinator.desired, coordinator.is_capped = 0, True
+    coordinator.set_policy("fixed")
+    assert (list(coordinator.scaler.stabiliser.recommendations), coordinator.is_capped) == ([(0, 1)], False)
+
+
+def test_an_exhausted_budget_keeps_one_worker_while_tasks_are_open() -> None:
+    for tasks in (0, 1):
+        assert busy_coordinator(tasks, policy="budget", budget=1.0, min_workers=0).max_affordable_size() == tasks
