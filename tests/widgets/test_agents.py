@@ -215,3 +215,13 @@ async def test_the_grid_selects_by_click_and_keeps_a_selection_when_its_agent_le
         assert [event.agent_id for event in posted(app, AgentsPane.Inspect)] == [13]
         pane.show(replace(view, rows=tuple(row for row in view.rows if row.id != 13)))
         assert pane.selected_agent == 14
+
+
+async def test_the_title_counts_no_crashed_failed_or_frozen_agent_as_up() -> None:
+    pane = AgentsPane()
+    healths = (Health.UP, Health.SLOW, Health.BYZANTINE, Health.CRASHED, Health.FAILED, Health.FROZEN)
+    rows = tuple([AgentRow(index, f"a-{index}", "", health, "", ()) for index, health in enumerate(healths)])
+    async with bench(pane) as (_, pilot):
+        pane.show(AgentsView((), rows))
+        await pilot.pause()
+        assert "3/6 up" in screen(pane)[0]

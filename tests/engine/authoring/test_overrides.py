@@ -6,6 +6,7 @@ from graphlib import TopologicalSorter
 import pytest
 
 from app.commandline.cli import main
+from engine.authoring.overrides import declared_by, ignored_definitions
 from engine.base.errors import ScenarioError, StrictError
 from engine.views.framing import Framer
 from swarmscope import Agent, Message, Misbehaviour, Note, Role, Scenario, hunt, safety, simulate
@@ -255,3 +256,17 @@ def test_an_invariant_that_raises_in_a_library_is_only_said_to_return_no_value()
             TopologicalSorter(memory).prepare()
 
     assert simulate(Acyclic).evidence()["inconclusive"].startswith("acyclic returns no value; return a description")
+
+
+def test_a_mixin_after_the_base_class_is_reported_and_one_before_it_overrides():
+    class Window:
+        hunt_window = 5.0
+
+    class Before(Window, Scenario):
+        name = title = "before"
+
+    class After(Scenario, Window):
+        name = title = "after"
+
+    assert (declared_by(Before).hunt_window, ignored_definitions(Before)) == (5.0, {})
+    assert "Window must come before Scenario" in ignored_definitions(After)["hunt_window"].reason

@@ -60,3 +60,16 @@ def test_a_refused_command_restores_the_oldest_event() -> None:
     with pytest.raises(CommandError):
         sim.apply("campaign leader")
     assert list(sim.trace.ring) == before
+
+
+@pytest.mark.parametrize("total", [1, PAGE - 1, PAGE, CAPACITY, CAPACITY + PAGE + 3])
+def test_a_restored_ring_has_the_latest_items_and_a_later_checkpoint_has_the_new_ones(total: int) -> None:
+    ring, copy = RingBuffer(), RingBuffer()
+    for number in range(1, total + 2):
+        if number > total:
+            ring.load(ring.state())
+        ring.put(number, (number,))
+        ring.total = number
+    copy.load(ring.state())
+    assert copy.after(total) == [(total + 1,)]
+    assert list(copy) == [(number,) for number in range(1, total + 2)][-CAPACITY:]

@@ -21,3 +21,11 @@ def test_the_bandit_keeps_exploring_while_rewards_are_zero() -> None:
     for _ in range(70):
         idle.record_reward(idle.choose(), 0.0)
     assert max(idle.tries) - min(idle.tries) <= 1
+
+
+def test_every_choice_is_tried_before_one_that_has_paid_is_repeated() -> None:
+    bandit = Bandit("abc")
+    for tried in range(3):
+        assert bandit.choose() == tried
+        bandit.record_reward(tried, float(tried == 0))
+    assert bandit.choose() == 0

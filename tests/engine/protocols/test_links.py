@@ -13,9 +13,11 @@ from engine.base.duration import MILLISECOND
 from engine.declarations import Role
 from engine.history.describe import kind_of
 from engine.messages import Message
-from engine.protocols.links import Arrived, Links, Numbered
+from engine.protocols.links import SEND_AGAIN, Arrived, Links, Numbered
+from engine.runtime.events import MESSAGE
 from engine.scenario import Scenario
 from engine.simulation import Simulation
+from tests.support.engine import in_flight, theatre
 
 
 class Word(Message):
@@ -82,3 +84,25 @@ def test_each_message_arrives_once_and_in_order(seed: int, loss: int, crashes: b
 
 def test_a_wrapped_message_is_shown_as_its_content() -> None:
     assert kind_of(Numbered(Word(1), 7)) == "word"
+
+
+def test_messages_are_released_once_and_in_order_with_a_cumulative_ack() -> None:
+    sim, links = theatre(), Links()
+    released = [links.take(sim.agents[0].ctx, 1, Numbered(number * 10, number)) for number in (2, 1, 2)]
+    assert released == [[], [10, 20], []]
+    assert [event[MESSAGE] for event in in_flight(sim)] == [Arrived(0), Arrived(2), Arrived(2)]
+
+
+def test_only_unacknowledged_messages_are_resent_and_keep_the_timer_running() -> None:
+    sim, links = theatre(), Links()
+    ctx = sim.agents[0].ctx
+    links.send(ctx, 1, "a")
+    timer = ctx.timers[SEND_AGAIN]
+    links.send(ctx, 1, "b")
+    assert ctx.timers[SEND_AGAIN] == timer
+    for last in (1, 2):
+        links.settle(1, Arrived(last))
+        ctx.cancel_timer(SEND_AGAIN)
+        links.send_again(ctx)
+        assert (SEND_AGAIN in ctx.timers) == (last == 1)
+    assert [event[MESSAGE].number for event in in_flight(sim)] == [1, 2, 2]

@@ -82,3 +82,12 @@ def test_the_cached_checksum_is_not_part_of_the_entry() -> None:
     assert entry == fresh
     assert pickle.dumps(entry) == pickle.dumps(fresh)
     assert replace(entry, what="y").checksum == Entry(3, "y").checksum != entry.checksum
+
+
+def test_a_possible_match_skips_higher_terms_and_stops_at_the_snapshot() -> None:
+    log = Log()
+    log.reset(2, 2)
+    log.append(Entry(2), Entry(3), Entry(5))
+    log.compact(1)
+    assert [log.last_possible_match(9, term) for term in (5, 4, 3, 2, 1)] == [5, 4, 4, 3, 2]
+    assert [log.term_at(index) for index in (1, 2, 5, 6)] == [0, 2, 5, 0]

@@ -157,3 +157,8 @@ def test_a_refused_command_is_not_logged_and_a_checkpoint_restores_the_log():
     assert (len(sim.fault_log.periods), len(sim.fault_log.commands)) == (2, 1)
     sim.restore(checkpoint)
     assert (spans(sim.fault_log), sim.fault_log.commands) == ([(1, None)], [])
+
+
+def test_a_clock_drift_is_a_fault_that_lasts_without_an_offset():
+    log = log_after("at 0s skew a-01 +5%", 11, params={"agents": 2})
+    assert (log.periods[0].faults, log.periods[0].repair) == (("skew a-01 +5%",), None)

@@ -1,15 +1,17 @@
 """`hold`, `unhold` and `fire`."""
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import CommandError
+from engine.runtime.holds import HoldRule
 from engine.runtime.stalls import stall_of
 from engine.views.faults import active_faults
 from engine.views.sequence import sequence_of
 from engine.views.traffic import latest_messages
 from scenarios.launch import launch
-from tests.support.engine import Do, Parcel, heard, log_of, puppet, theatre
+from tests.support.engine import Do, Parcel, S, heard, log_of, puppet, theatre
 
 
 def given(*commands, agents=3):
@@ -176,3 +178,32 @@ def test_firing_an_owners_lease_timer_causes_a_violation_that_names_the_assumpti
     sim = launch("negotiation", {}, 0, "when acquired hold timers owner\nfire owner expire leases")
     sim.finish(until=30)
     assert "assumption of bounded clocks" in sim.invariant_checker.broken["no-over-allocation"].detail
+
+
+@pytest.mark.parametrize(
+    ("wide", "narrow"),
+    [
+        ({}, {"name": "ping"}),
+        ({}, {"senders": frozenset({0})}),
+        ({"receivers": frozenset({0, 1})}, {"receivers": frozenset({0})}),
+        ({"both_ways": True}, {}),
+    ],
+)
+def test_a_rule_covers_only_narrower_rules_of_its_type(wide: dict, narrow: dict) -> None:
+    outer, inner = HoldRule("", **wide), HoldRule("", **narrow)
+    assert outer.covers(inner) and not inner.covers(outer) and not outer.covers(replace(inner, is_for_timers=True))
+
+
+def test_everything_is_held_only_with_rules_for_messages_and_timers() -> None:
+    sim = theatre()
+    for command, is_everything in (("hold *", False), ("hold timers", True)):
+        sim.apply(command)
+        assert sim.holds.holds_everything == is_everything
+
+
+def test_firing_work_does_not_advance_the_clock() -> None:
+    sim = theatre()
+    ctx = sim.agents[0].ctx
+    ctx.work("a", S)
+    sim.holds.fire(ctx.timers["a"])
+    assert (ctx.steady, sim.holds.clock_hint) == (0, "")

@@ -572,3 +572,20 @@ def test_displayed_health_includes_slow_and_byzantine() -> None:
     assert sim.health(0) == Health.FROZEN
     sim.apply("crash p-1")
     assert sim.health(0) == Health.CRASHED
+
+
+def test_a_limit_on_agents_that_are_down_applies_only_to_crashes_of_its_role() -> None:
+    sim = theatre(5, extras=2)
+    sim.lifecycle.max_down = {"puppet": 1}
+    sim.apply("leave p-3")
+    assert [sim.lifecycle.exceeds_max_down(agents) for agents in ([0], [0, 1], [0, 3, 4])] == [False, True, False]
+    sim.lifecycle.crash(0)
+    sim.lifecycle.crash(1)
+    assert not sim.lifecycle.exceeds_max_down([3])
+
+
+def test_an_agent_that_was_byzantine_stays_marked_after_it_turns_honest() -> None:
+    sim = theatre()
+    for mode in ("liar", "honest"):
+        sim.apply(f"byzantine p-1 {mode}")
+    assert sim.lifecycle.misbehaved == {0}

@@ -7,9 +7,11 @@ from typing import Any
 import pytest
 
 from engine.base.errors import CommunicationError
+from engine.runtime.envelope import Envelope
+from engine.runtime.events import Kind
 from engine.runtime.messaging import DEDUPLICATION_WINDOW, IncomingRequest
 from engine.simulation import Simulation
-from tests.support.engine import MS, Do, Parcel, heard, hive, log_of, theatre, why
+from tests.support.engine import MS, Do, Parcel, S, heard, hive, log_of, theatre, why
 
 
 def whats(sim: Simulation, agent: int) -> list[tuple[Any, ...]]:
@@ -445,3 +447,30 @@ def test_a_cause_precedes_its_effect() -> None:
             cause = sim.trace.event(event.cause)
             assert event.cause < event.index
             assert cause is not None and cause.time == event.sent <= event.time
+
+
+def test_a_message_that_arrives_exactly_at_its_time_to_live_is_delivered() -> None:
+    sim = theatre()
+    for lifetime in (MS - 1, MS):
+        sim.agents[0].ctx.send_expiring(1, lifetime, lifetime)
+    sim.run(until=1)
+    assert heard(sim, 1) == [MS]
+
+
+@pytest.mark.parametrize(("sender", "purpose", "is_waiting"), [(1, "ack", False), (2, "ack", True), (1, "reply", True)])
+def test_only_an_ack_of_the_addressee_ends_the_retries(sender: int, purpose: str, is_waiting: bool) -> None:
+    sim = theatre()
+    sim.apply("partition p-1 > p-2")
+    ctx = sim.agents[0].ctx
+    correlation = ctx.send_acknowledged(1, "a", timeout=5 * S)
+    sim.network.send(sim.agents[sender].ctx, 0, Envelope(purpose, None, correlation), Kind.ENVELOPE)
+    sim.run(until=1)
+    assert bool(ctx.requests.waiting) == bool(ctx.timers) == is_waiting
+
+
+def test_a_flood_is_not_forwarded_to_its_origin() -> None:
+    sim = theatre(3, topology="mesh")
+    sim.apply("loss 100% p-1 > p-3")
+    sim.agents[0].ctx.flood("a", 5)
+    sim.run(until=1)
+    assert (heard(sim, 2), sim.messages["sent"]) == (["a"], 3)

@@ -146,3 +146,12 @@ def test_a_histogram_counts_each_value_once_in_its_bin() -> None:
     parts = found.histogram(4)
     assert sum(parts) == pytest.approx(4)
     assert parts == pytest.approx([2, 1, 0, 1], abs=0.1)
+
+
+def test_a_metric_that_starts_late_is_unmeasured_before_and_keeps_its_last_value() -> None:
+    series = Series()
+    for time, sample in enumerate(({}, {"a": 3.0}, {})):
+        series.add(time, sample, recent=sample)
+    first, *later = series.measured_samples("a")
+    assert math.isnan(first) and later == [3.0, 3.0]
+    assert list(map(math.isnan, series.recent["a"])) == [True, False, True]

@@ -13,7 +13,7 @@ from engine.commands.values import Constant
 from engine.runtime.events import KIND, Kind
 from engine.simulation import Simulation
 from engine.topology.connectivity import Cut
-from tests.support.engine import FAULTS, MS, Do, Parcel, heard, held, hive, in_flight, log_of, theatre, try_command
+from tests.support.engine import FAULTS, MS, Do, Parcel, S, heard, held, hive, in_flight, log_of, theatre, try_command
 
 MANY = 4_000
 
@@ -436,3 +436,20 @@ def test_blocked_targets_follow_joins_heals_and_restores() -> None:
     assert not is_blocked(1)
     sim.restore(partitioned)
     assert is_blocked(1)
+
+
+def test_a_message_that_was_blocked_stays_lost_after_the_heal() -> None:
+    sim = theatre()
+    sim.agents[0].ctx.send(1, "a")
+    sim.apply("partition p-1 | p-2")
+    sim.apply("heal")
+    sim.run(until=1)
+    assert heard(sim, 1) == []
+
+
+def test_overlapping_partitions_form_one_outage() -> None:
+    sim = theatre()
+    for command in ("at 1s partition p-1 | p-2", "at 2s partition p-1 | p-3", "at 3s heal", "at 4s heal"):
+        sim.apply(command)
+    sim.run(until=5)
+    assert [(outage.start, outage.end, len(outage.cuts)) for outage in sim.network.outages] == [(S, 3 * S, 2)]

@@ -7,6 +7,7 @@ import pytest
 from engine.commands.completion import complete
 from engine.views.framing import Framer
 from engine.views.headline import headline
+from scenarios.launch import launch
 from swarmscope import CommandError, Scenario, Simulation, arg, command, simulate
 from tests.engine.compliance.support import Store, Undeclared
 
@@ -108,3 +109,11 @@ def test_versions_and_switchable_parameters_are_completed() -> None:
     assert complete("switch ", **known) == ["mode"]
     assert complete("switch mode pus", **known) == ["push"]
     assert complete("switch speed ", **known) == []
+
+
+def test_the_version_at_the_time_of_a_change_is_the_higher_one() -> None:
+    sim = launch("gossip", {"agents": 2}, 1)
+    sim.upgrades.history[0] = [(10, 2), (20, 1), (30, 2)]
+    sim.agents[0].ctx.protocol_version = 2
+    assert [sim.upgrades.version_of(0, time) for time in (9, 10, 20, 21)] == [1, 2, 2, 1]
+    assert [sim.upgrades.lowest_version_since(0, time) for time in (15, 30, 31)] == [1, 1, 2]

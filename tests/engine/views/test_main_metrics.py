@@ -1,6 +1,7 @@
 """The metrics that each featured scenario shows until the Metrics pane is zoomed."""
 
 import pytest
+from msgspec.structs import replace
 
 from engine.views.metrics import metric_rows
 from scenarios.launch import launch
@@ -59,3 +60,12 @@ def test_a_scenario_without_metrics_shows_its_message_counts():
     rows = {row.label: int(row.value) for row in metric_rows(sim)}
     assert rows == {f"msgs {fate}": sim.messages[fate] for fate in ("sent", "delivered", "dropped", "duplicated")}
     assert rows["msgs dropped"]
+
+
+@pytest.mark.parametrize(
+    ("pinned", "expected"), [("", "acdefg"), ("bh", "abcdeh"), ("z", "acdefg"), ("abcdefg", "abcdefg")]
+)
+def test_six_metrics_are_shown_with_the_pinned_ones_and_without_other_secondary_ones(pinned, expected):
+    row, *_ = metric_rows(launch("gossip", {"agents": 2}, 1))
+    rows = tuple([replace(row, name=name, secondary=name == "b") for name in "abcdefgh"])
+    assert "".join([one.name for one in main_metrics(rows, tuple(pinned))]) == expected

@@ -1,0 +1,33 @@
+"""The limits of a mempool, and conflicts with a block."""
+
+from __future__ import annotations
+
+from engine.protocols.ledger import ADDRESS_DIGITS, Ledger, Transfer, transfer
+from engine.protocols.mempool import MAX_NONCE_GAP, NO_ROOM, Mempool
+
+
+def payment(amount: int, nonce: int = 0) -> Transfer:
+    return transfer(bytes(32), "a" * ADDRESS_DIGITS, amount, 1, nonce)
+
+
+PAYER = payment(1).sender
+
+
+def test_a_transfer_may_use_the_whole_balance_and_the_whole_nonce_gap() -> None:
+    mempool, ledger = Mempool(), Ledger({PAYER: 10})
+    assert mempool.problem(payment(9, MAX_NONCE_GAP), ledger) == ""
+    assert mempool.problem(payment(9, MAX_NONCE_GAP + 1), ledger) == NO_ROOM
+    assert "insufficient funds" in mempool.problem(payment(10), ledger)
+
+
+def test_a_block_removes_a_conflicting_transfer_and_a_gap_ends_the_selection() -> None:
+    mempool, ledger = Mempool(), Ledger({PAYER: 10})
+    for nonce in (0, 1, 3):
+        mempool.add(payment(1, nonce))
+    assert (mempool.next_nonce(PAYER, ledger), len(mempool.choose(ledger, 5)), len(mempool.choose(ledger, 1))) == (
+        2,
+        2,
+        1,
+    )
+    mempool.confirmed([payment(2)])
+    assert [one.nonce for one in mempool.waiting.values()] == [1, 3]
