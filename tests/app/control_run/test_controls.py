@@ -14,7 +14,7 @@ def test_faults_at_the_same_event_of_two_branches_have_their_own_controls():
     history = history_of("gossip", 1, "", 1, {"agents": 3, "update_interval": 2.0})
     controls, faults = Controls(history), []
     for command in ("crash a-01", "crash a-02"):
-        history.go_to_time(SECOND // 2)
+        history.go_to(3)
         history.apply(parse(command), fork=True)
         faults += controls.current.period.faults
     assert faults == ["crash a-01", "crash a-02"]

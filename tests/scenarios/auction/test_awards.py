@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND
 from scenarios.auction import awards, bidding, messages
 from tests.scenarios.auction.support import TASK, announced_task, awarded_task
-from tests.support.handlers import expire, receive, set_time, types_of
+from tests.support.handlers import expire, receive, set_time, timer_delay, types_of
 
 
 def report(record, round: int = 0) -> messages.Progress:
@@ -104,3 +104,32 @@ def test_a_result_for_an_ended_task_is_not_paid() -> None:
     receive(manager, winner, messages.Result("x", 0, record.round))
     (payment,) = receive(manager, loser, messages.Result("x", 0, record.round))
     assert (payment.due, payment.amount, manager.trust[winner]) == (False, 0.0, 1.0)
+
+
+def test_an_award_starts_timers_for_its_resend_and_its_lease() -> None:
+    manager, _, _ = awarded_task()
+    assert timer_delay(manager, ("send award", "x")) == manager.params.reply_timeout
+    assert timer_delay(manager, awards.LEASE_TIMER) == manager.leases.next_expiry()
+
+
+def test_a_late_result_does_not_count_once_the_task_is_awarded_again() -> None:
+    manager, record, (first, second) = awarded_task()
+    record.failed_award = second, 1, 0.5
+    assert receive(manager, second, messages.Result("x", 0, 1)) == []
+    assert (record.state, record.winner) == ("awarded", first)
+
+
+def test_a_late_result_ends_an_open_round_and_rejects_its_bidders() -> None:
+    manager, record, (first, second) = announced_task()
+    record.failed_award = first, 1, 0.5
+    receive(manager, second, messages.Bid("x", 0, record.round, 0.5, SECOND, 0))
+    assert messages.Rejection in types_of(receive(manager, first, messages.Result("x", 0, 1)))
+    assert ("close", "x") not in manager.ctx.timers
+
+
+def test_a_standby_ignores_bids_and_results() -> None:
+    manager, record, (winner, loser) = awarded_task()
+    manager.acting = False
+    assert receive(manager, loser, messages.Bid("x", 0, 1, 0.5, SECOND, 0)) == []
+    receive(manager, winner, messages.Result("x", 0, record.round, "it failed"))
+    assert record.state == "awarded"

@@ -89,3 +89,22 @@ def test_bids_respect_the_highest_price_and_the_reserve() -> None:
     assert with_margin(0.9, 0.5, 1.0, rising=False) == 1.0
     assert equilibrium_bid(0.25, 2, 1.0, "first-price", rising=True, reserve=0.5) == 0.25
     assert equilibrium_bid(1.0, 2, 1.0, "first-price", rising=True, reserve=0.5) == 0.625
+
+
+@pytest.mark.parametrize(("bidders", "state"), [(1, "waiting"), (2, "refused")])
+def test_an_item_is_unsold_only_if_every_buyer_bids_below_the_reserve(bidders: int, state: str) -> None:
+    manager, record, buyers = announced_task(mode="single-item", reserve=0.5)
+    sent = [message for buyer in buyers[:bidders] for message in receive(manager, buyer, bid_in(record, 0.25))]
+    sent += expire(manager, ("close", "x"))
+    assert (record.state, types_of(sent).count(messages.Rejection)) == (state, bidders)
+
+
+def test_the_last_bidder_of_an_english_auction_gets_the_runner_ups_exit_price() -> None:
+    manager, record, (first, second) = announced_task(rule="english")
+    opening = record.clock_price
+    for contractor in (first, second):
+        receive(manager, contractor, bid_in(record, opening))
+    exit = (opening + record.clock_price) / 2
+    receive(manager, first, messages.Refusal("x", 0, record.round, "", step=1, exit=exit))
+    receive(manager, second, bid_in(record, record.clock_price, step=1))
+    assert (record.winner, record.price) == (second, exit)

@@ -182,3 +182,25 @@ def test_a_restart_keeps_terms_and_unpaid_results_and_loses_jobs() -> None:
     contractor = restarted(unpaid_winner())
     assert contractor.terms == {0: 1} and ("deliver", "x") in contractor.ctx.timers
     assert not restarted(winner()).jobs
+
+
+def test_a_call_or_a_takeover_of_a_stale_term_gets_the_current_term() -> None:
+    contractor = idle_agent("c-01")
+    contractor.terms[0] = 2
+    for message in (call_for(contractor), messages.Takeover(0, 1)):
+        assert receive(contractor, MANAGER, message) == [messages.Later(0, 2)]
+
+
+def test_an_award_is_returned_without_a_bid_or_a_free_slot() -> None:
+    assert receive(idle_agent("c-01"), MANAGER, award()) == [messages.Result("x", 0, 1, "its bid had expired")]
+    contractor = winner()
+    receive(contractor, MANAGER, call_for(contractor, "y"))
+    contractor.slots = 1
+    assert receive(contractor, MANAGER, award().but(task="y")) == [messages.Result("y", 0, 1, "it has no free slot")]
+
+
+def test_a_holding_has_only_the_payments_of_its_market_and_task() -> None:
+    contractor = idle_agent("c-01")
+    contractor.paid = {"a": (0, 1, 0.5, ""), "b": (1, 1, 0.5, ""), "c": (0, 1, 0.5, "")}
+    for only, names in (("", ["a", "c"]), ("a", ["a"]), ("d", [])):
+        assert [name for name, *_ in contractor.holding_message(0, 1, only).paid] == names

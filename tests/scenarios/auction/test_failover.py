@@ -14,7 +14,7 @@ from scenarios.auction.manager import Manager
 from scenarios.auction.messages import ROUNDS_PER_TERM, Holding, Result, Takeover
 from scenarios.launch import launch
 from tests.scenarios.auction.support import MANAGER, announced_task, idle_agent, ids_of
-from tests.support.handlers import expire, receive, restarted, set_time, types_of
+from tests.support.handlers import expire, receive, restarted, set_time, timer_delay, types_of
 
 TOGETHER = "at 4s crash m-1,s-1\nat 8s restart m-1,s-1"
 SKEWS = ("+0.01%", "-0.01%", "+1%", "-1%", "+50%", "-50%")
@@ -322,3 +322,44 @@ def test_a_grant_that_no_longer_applies_makes_no_leader(obstacle: str) -> None:
         set_time(standby, standby.claimed_at + standby.leadership_lease)
     receive(standby, MANAGER, messages.Grant(0, 3 if obstacle == "other term" else 2, standby.claimed_at))
     assert not standby.acting
+
+
+def test_a_leader_sends_four_heartbeats_per_lease() -> None:
+    manager = idle_agent("m-1")
+    assert types_of(expire(manager, ("beat", ""))) == [messages.Heartbeat] * 2
+    assert timer_delay(manager, ("beat", "")) == manager.leadership_lease // 4
+
+
+def test_two_late_round_trips_request_an_extension_and_a_fast_one_ends_it() -> None:
+    manager, requested = idle_agent("m-1"), []
+    for sent, now in ((0, 2), (2, 4), (4, 5), (5, 5)):
+        set_time(manager, now * SECOND)
+        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, sent * SECOND))
+        requested.append(manager.requested_extension // SECOND)
+    assert requested == [0, 4, 4, 0]
+
+
+def test_a_leader_relies_only_on_an_extension_that_a_voter_has_confirmed() -> None:
+    manager = idle_agent("m-1")
+    base, manager.requested_extension = manager.lease_expiry, 5 * SECOND
+    for confirmed in (0, SECOND):
+        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, 0, extension=confirmed))
+        assert (manager.lease_expiry, manager.granted_extension) == (base + confirmed, confirmed)
+
+
+def test_a_standby_adopts_the_extension_and_is_stale_only_in_a_new_term() -> None:
+    standby = idle_agent("s-1")
+    timeout, lease = standby.election_timeout, standby.leadership_lease
+    set_time(standby, SECOND)
+    for term in (1, 2):
+        (ack,) = receive(standby, MANAGER, messages.Heartbeat(0, term, 0, lease))
+        assert ack.stale == (term == 2)
+    assert (standby.requested_extension, standby.election_timeout) == (lease, 2 * timeout)
+
+
+def test_a_new_leader_gives_its_partner_two_leases_to_answer() -> None:
+    standby = claiming_standby()
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at + 1))
+    assert not standby.acting  # the grant answers a claim that was never sent
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at))
+    assert standby.last_partner_ack == standby.ctx.steady

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.duration import SECOND
-from scenarios.auction import messages, notes, replication
+from scenarios.auction import awards, messages, notes, replication
+from scenarios.auction.manager import ASK_TIMER
 from scenarios.auction.payment import payment_mac
 from scenarios.auction.records import TaskRecord
 from tests.scenarios.auction.support import MANAGER, TASK, announced_task, awarded_task, idle_agent, ids_of
@@ -122,3 +124,59 @@ def test_a_leader_cancels_an_award_for_which_its_partner_has_paid() -> None:
     manager, record, (_, other) = awarded_task()
     assert messages.Cancel in types_of(receive(manager, manager.partner, update_of("done", other, paid=True)))
     assert (record.winner, record.paid, manager.leases.next_expiry()) == (other, True, None)
+
+
+def test_a_new_leader_keeps_a_known_award_for_as_long_as_its_first_lease() -> None:
+    leader, record, (first, second) = new_leader()
+    record.state, record.winner = "awarded", first
+    leader.after_takeover()
+    assert record.accepted and timer_delay(leader, awards.LEASE_TIMER) == leader.takeover_delay
+    receive(leader, second, messages.Holding(0, 2, (("x", 1, 0.5), ("y", 1, 0.5)), (("y", 1, 0.5),)))
+    assert record.winner == first
+
+
+def test_a_result_from_the_predecessors_term_is_accepted_at_its_price() -> None:
+    leader, record, (first, _) = new_leader()
+    receive(leader, first, messages.Holding(0, 2, (("x", 7, 0.5),), ()))
+    receive(leader, first, messages.Result("x", 0, 7))
+    assert (record.state, record.price) == ("done", 0.5)
+
+
+def test_contractors_are_not_asked_again_once_the_old_leases_have_expired() -> None:
+    leader, _, _ = new_leader()
+    for delay in (-1, 0):
+        set_time(leader, leader.old_leases_expiry + delay)
+        assert len(expire(leader, ASK_TIMER)) == 2
+        assert (ASK_TIMER in leader.ctx.timers) == (delay < 0)
+
+
+def test_a_manager_that_steps_down_forgets_its_leases_and_postponed_tasks() -> None:
+    manager, _, _ = awarded_task()
+    manager.postponed["y"] = None
+    set_time(manager, SECOND)
+    receive(manager, manager.partner, messages.Later(0, 2))
+    assert (manager.leases.next_expiry(), manager.postponed) == (None, {})
+
+
+def test_an_update_is_resent_until_it_is_confirmed() -> None:
+    manager, _, _ = awarded_task()
+    assert timer_delay(manager, replication.COPY_TIMER) == manager.copy_timeout
+    assert types_of(expire(manager, replication.COPY_TIMER)) == [messages.Update]
+    receive(manager, manager.partner, messages.Copied(0, manager.update_number))
+    assert replication.COPY_TIMER not in manager.ctx.timers
+
+
+def test_four_late_confirmations_lengthen_the_time_between_resends() -> None:
+    manager = idle_agent("m-1")
+    round_trip, timeouts = manager.copy_timeout, []
+    for number in range(4):
+        set_time(manager, (number + 1) * round_trip)
+        receive(manager, manager.partner, messages.Copied(0, 9, number * round_trip))
+        timeouts.append(manager.copy_timeout // round_trip)
+    assert timeouts == [1, 1, 1, 2]
+
+
+@pytest.mark.parametrize("change", [{"winner": MANAGER}, {"paid": True}, {"task": replace(TASK, market=1)}])
+def test_an_entry_of_another_market_or_without_a_contractor_is_invalid(change: dict) -> None:
+    standby, (entry,) = idle_agent("s-1"), update_of("waiting", -1).entries
+    assert replication.is_valid_entry(standby, entry) and not replication.is_valid_entry(standby, entry.but(**change))

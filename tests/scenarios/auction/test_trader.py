@@ -110,3 +110,52 @@ def test_an_early_timer_does_not_end_a_task_before_its_deadline() -> None:
     assert trader.held.pop("x").state == "asking"
     expire(trader, ("overdue", "x"))
     assert trader.tasks["x"].state == "open"
+
+
+def test_a_full_agent_or_one_that_is_asked_too_late_declines() -> None:
+    trader = idle_trader(capacity=1)
+    offer, reasons = messages.Offer(TASK, 1.0, 1), []
+    for name, time in (("a", TASK.deadline), ("b", TASK.deadline + 1), ("c", 0)):
+        set_time(trader, time)
+        reasons += [quote.why for quote in receive(trader, 1, offer)]
+        receive(trader, 1, transfer_of(name, 2))
+    assert reasons == ["", "it is too late", "is full"]
+
+
+@pytest.mark.parametrize("quotes", [(), ((1, "is full"), (2, "cannot"))], ids=["silent", "full"])
+def test_a_task_is_offered_again_if_a_neighbour_was_silent_or_full(quotes: tuple) -> None:
+    trader, held = asking_trader()
+    held.cost = float("inf")
+    for neighbour, why in quotes:
+        receive(trader, neighbour, messages.Quote("x", None, 1, why))
+    expire(trader, ("decide", "x"))
+    assert ("ask", "x") in trader.ctx.timers
+    assert types_of(expire(trader, ("ask", "x"))) == [messages.Offer] * 2 and not held.quotes
+
+
+def test_a_task_that_has_not_started_expires_at_its_deadline() -> None:
+    trader, _ = asking_trader()
+    set_time(trader, timer_delay(trader, ("deadline", "x")))
+    expire(trader, ("deadline", "x"))
+    assert (trader.ctx.true_time, trader.tasks["x"].state, trader.ctx.timers) == (TASK.deadline, "expired", {})
+
+
+def test_an_owner_that_times_out_blames_the_holder_even_after_a_restart() -> None:
+    trader, held = giving_trader()
+    receive(trader, 1, messages.Taken("x", held.round, True))
+    receive(trader, 1, messages.Holds("x", held.round))
+    trader = restarted(trader)
+    set_time(trader, timer_delay(trader, ("overdue", "x")))
+    expire(trader, ("overdue", "x"))
+    assert (trader.tasks["x"].state, trader.faults) == ("expired", {1: 1})
+
+
+def test_a_result_is_resent_until_its_receipt_which_is_booked_once() -> None:
+    trader = idle_trader()
+    delivery = messages.Delivery(replace(TASK, market=1), 0.5, "done")
+    trader.closed["x"] = delivery, 0
+    assert expire(trader, ("deliver", "x")) == [delivery] and ("deliver", "x") in trader.ctx.timers
+    assert not receive(trader, 2, transfer_of("x", 2))[-1].yes
+    for _ in range(2):
+        receive(trader, 1, messages.Receipt("x", 0.5))
+    assert (trader.earned, trader.ctx.timers) == (0.5, {})

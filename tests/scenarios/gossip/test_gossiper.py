@@ -10,6 +10,7 @@ from scenarios.gossip.anti_entropy import checksum_of
 from scenarios.gossip.gossiper import EXPIRY_TIMER, MAX_KEYS, Gossiper
 from scenarios.gossip.messages import (
     Advert,
+    AnswerV2,
     Checksum,
     DeathCertificate,
     Entry,
@@ -24,6 +25,7 @@ from tests.support.handlers import (
     notes_of,
     receive,
     restarted,
+    sent_during,
     set_time,
     started_run,
     timer_delay,
@@ -143,3 +145,31 @@ def test_a_mismatch_is_a_reply_and_only_version_2_reads_it() -> None:
     agent.ctx.protocol_version = 2
     assert types_of(receive(agent, 1, Mismatch(ADVERT))) == [Push]
     assert agent.reputation == {1: 1}
+
+
+@pytest.mark.parametrize(("version", "opening", "known"), [(1, Push, [1]), (2, Checksum, [1, 2])])
+def test_version_2_starts_with_a_checksum_and_reads_the_senders_advertisement(
+    version: int, opening: type, known: list[int]
+) -> None:
+    agent = agent_with(OLD)
+    agent.ctx.protocol_version = version
+    assert types_of(expire(agent, "call")) == [opening] and agent.unanswered
+    receive(agent, 2, AnswerV2((), ADVERT, ADVERT.but(agent=2)))
+    assert list(agent.view) == known
+
+
+@pytest.mark.parametrize(("protocol", "updates"), [("anti-entropy", 1), ("rumour", 2)])
+def test_a_push_pull_with_itself_is_redundant_traffic(protocol: str, updates: int) -> None:
+    agent = agent_with(OLD, protocol=protocol)
+    agent.pick_peer = lambda: agent.id
+    assert sent_during(agent, agent.exchange) == [] and agent.received == agent.redundant == updates
+
+
+def test_a_round_timer_starts_its_round_on_a_clock_that_was_set_back_and_skips_none_on_one_that_is_ahead() -> None:
+    for offset, round in ((-SECOND // 2, 2), (3 * SECOND, 5)):
+        agent = agent_with(timing="rounds")
+        receive(agent, 1, Push((OLD,), ADVERT))
+        set_time(agent, SECOND)
+        agent.ctx.set_clock(offset)
+        expire(agent, "call")
+        assert (agent.round, agent.deferred, agent.facts) == (round, {}, {"f1": OLD})

@@ -2,24 +2,31 @@
 
 from __future__ import annotations
 
+import pytest
+
+from engine.base.duration import SECOND
+from engine.misbehaviour import world_of
 from scenarios.gossip.membership import (
     ADVERT_FORWARDS,
     BAD_REPUTATION,
     DISTRUST_TICKS,
     MAX_REPUTATION,
     PROBABILITY_ONE,
+    VIEW_SIZE,
     Member,
     is_silence_suspicious,
 )
 from scenarios.gossip.messages import (
     Advert,
     Entry,
+    Feedback,
     Hello,
     Push,
 )
 from tests.support.handlers import (
     expire,
     receive,
+    restarted,
     sent_during,
     started_run,
     types_of,
@@ -110,3 +117,50 @@ def test_an_advertisement_of_an_agent_that_does_not_exist_adds_no_peer() -> None
 def test_a_restarted_agent_greets_three_neighbours() -> None:
     member = first_member(agents=6)
     assert types_of([message for _, message in sent_during(member, member.on_restart)]) == [Hello] * 3
+
+
+@pytest.mark.parametrize(
+    ("trust", "ticks", "is_avoided"), [(True, 0, True), (False, 0, False), (True, DISTRUST_TICKS, False)]
+)
+def test_a_peer_is_avoided_only_with_trust_and_while_the_distrust_lasts(
+    trust: bool, ticks: int, is_avoided: bool
+) -> None:
+    member = first_member(trust=trust)
+    member.set_reputation(1, BAD_REPUTATION)
+    member.ticks = ticks
+    assert ([member.pick_peer() for _ in range(100)].count(1) < 20) == is_avoided
+
+
+def test_a_reply_ends_the_request_and_replies_restore_the_threshold_for_silence() -> None:
+    member = first_member(agents=30)
+    for peer in range(10, 30):
+        miss_reply(member, peer)
+    for peer, replies in ((1, 0), (2, 200)):
+        member.unanswered[3] = member.ticks
+        for _ in range(replies + 1):
+            member.record_reply(3)
+        miss_reply(member, peer)
+        miss_reply(member, peer)
+    assert list(member.distrusted_until) == [2] and 3 not in member.missed_replies
+
+
+@pytest.mark.parametrize(
+    ("sender", "message"),
+    [(1, Push((), Advert(3, "store", 5))), (3, Push((), Advert(1, "store", 0))), (3, Feedback((), ()))],
+)
+def test_a_new_agent_is_discovered_by_its_advertisement_or_its_message(sender: int, message: object) -> None:
+    member = first_member(topology="mesh")
+    world_of(member).apply("join")
+    receive(member, sender, message)
+    member.refresh_contacts()
+    assert member.discovered == [3] and not member.acquainted
+
+
+def test_an_advertisement_has_its_agents_start_and_few_wait_to_be_forwarded() -> None:
+    member = first_member()
+    world_of(member).run(until=0.001)
+    member = restarted(member)
+    assert member.advert == Advert(0, member.capability, 1000)
+    for agent in range(1, VIEW_SIZE + 2):
+        member.merge_advert(1, Advert(agent, "store", SECOND))
+    assert len(member.adverts_to_forward) == VIEW_SIZE

@@ -40,3 +40,10 @@ def test_after_a_timeout_the_request_goes_to_all_replicas_even_after_a_restart()
     assert timer_delay(client, "retransmit") == client.params.timeout_us
     assert expire(client, "retransmit") == [client.pending] * 4
     assert "retransmit" in client.ctx.timers
+
+
+def test_a_delayed_reply_does_not_lower_a_replicas_view() -> None:
+    client = idle_agent(CLIENT)
+    for replica, view in ((0, 2), (0, 1), (1, 2)):
+        receive(client, replica, m.Reply(view, 1, CLIENT, replica, "paid"))
+    assert client.view == 2

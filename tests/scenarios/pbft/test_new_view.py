@@ -181,3 +181,9 @@ def test_a_pre_prepare_of_an_earlier_view_does_not_support_a_candidate() -> None
 def test_a_checkpoint_needs_a_quorum_whose_logs_continue_from_it() -> None:
     ahead = change(0, [], [], 10, (StoredCheckpoint(10, STATE),))
     assert decide_new_view([ahead, change(1, [], []), change(2, [], [])], settings(1)) is None
+
+
+def test_a_replica_whose_log_starts_later_does_not_vouch_for_a_batch() -> None:
+    claim, ahead = (10, 0, BATCHES[0]), change(3, [], [], 10, (StoredCheckpoint(10, STATE),))
+    changes = [change(0, [claim], []), change(1, [], [claim]), change(2, [(10, 1, BATCHES[1])], []), ahead]
+    assert decide_new_view(changes, settings(1)) is None

@@ -119,3 +119,29 @@ def test_the_primary_times_requests_too() -> None:
     primary = idle_agent(0)
     receive(primary, CLIENT, request())
     assert "progress" in primary.ctx.timers
+
+
+def test_the_primary_stops_at_the_high_watermark_until_a_checkpoint_is_stable() -> None:
+    primary = idle_agent(0)
+    primary.seqno = primary.high_watermark - 1
+    assert [len(receive(primary, CLIENT, request(timestamp))) for timestamp in (1, 2)] == [3, 0]
+    assert len(sent_during(primary, primary.mark_stable, 10)) == 3
+
+
+def test_prepares_that_precede_the_pre_prepare_count_and_start_the_retry_timer() -> None:
+    backup, proposal = idle_agent(2), pre_prepare()
+    receive(backup, 1, m.Prepare(0, 1, proposal.digest, 1))
+    assert "retry" in backup.ctx.timers
+    assert types_of(receive(backup, 0, proposal)) == [m.Prepare] * 3 + [m.Commit] * 3
+
+
+def test_a_pre_prepare_of_a_later_view_starts_catching_up() -> None:
+    backup = idle_agent(2)
+    receive(backup, 1, pre_prepare(view=1))
+    assert backup.catching_up
+
+
+def test_a_replica_beyond_the_group_ignores_messages() -> None:
+    replica = idle_agent(2)
+    replica.n = 2
+    assert receive(replica, CLIENT, request()) == []

@@ -87,3 +87,39 @@ def test_a_restarted_replica_keeps_its_votes_and_asks_for_what_it_missed() -> No
     backup = restarted(backup)
     assert backup.catching_up and not backup.pending_requests and "retry" in backup.ctx.timers
     assert receive(backup, 0, pre_prepare(timestamp=2)) == []
+
+
+def test_a_replica_that_lacks_only_votes_sends_a_status_with_its_last_complete_number() -> None:
+    backup = idle_agent(2)
+    commit_batch(backup, pre_prepare())
+    for sender in (1, 3):
+        receive(backup, sender, m.Prepare(0, 2, bytes(32), sender))
+    expire(backup, "retry")
+    assert set(expire(backup, "retry")) == {m.Status(0, False, 0, 1, 1, 2)}
+
+
+def test_a_replica_that_changes_its_view_gets_all_batches_but_no_votes() -> None:
+    backup = idle_agent(2)
+    commit_batch(backup, pre_prepare())
+    assert types_of(receive(backup, 3, m.Status(0, True, 0, 0, 0, 3))) == [m.Committed]
+
+
+def test_a_replica_asks_for_more_after_a_whole_window_of_claims() -> None:
+    backup, asked = idle_agent(2, checkpoint_interval=0), []
+    for seq in range(1, RETRANSMIT_WINDOW + 2):
+        asked += [
+            sent.executed for sender in (0, 1) for sent in receive(backup, sender, m.Committed(seq, 0, (), sender))
+        ]
+    assert asked == [RETRANSMIT_WINDOW] * 3
+
+
+def test_an_installed_state_ends_the_wait_for_the_requests_that_it_covers() -> None:
+    source, backup = idle_agent(1, checkpoint_interval=1), idle_agent(2, checkpoint_interval=1)
+    commit_batch(source, pre_prepare())
+    snapshot = source.snapshots[1]
+    receive(backup, CLIENT, request())
+    for sender in (0, 1):
+        receive(backup, sender, m.Checkpoint(1, snapshot.digest(), sender))
+    receive(backup, 1, m.State(snapshot, 1))
+    assert (backup.head, backup.last_stable, backup.pending_requests) == (source.head, 1, {})
+    assert "progress" not in backup.ctx.timers

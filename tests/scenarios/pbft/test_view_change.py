@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from engine.protocols.replicated import digest_of
 from scenarios.pbft import messages as m
 from scenarios.pbft.new_view import is_consistent
 from tests.scenarios.pbft.support import CLIENT, commit_batch, idle_agent, new_view, pre_prepare, request, view_change
@@ -115,3 +116,28 @@ def test_a_view_change_may_report_only_earlier_views_and_numbers_above_its_check
     assert [is_consistent(change.but(pre_prepared=(entry,)), params) for entry in entries] == [True, False, False]
     assert not is_consistent(change.but(stable=20), params)
     assert not is_consistent(change.but(prepared=(pre_prepare(11),)), params)
+
+
+def test_a_new_view_keeps_early_votes_and_later_view_changes() -> None:
+    backup, digest = idle_agent(3), bytes(32)
+    votes = m.Prepare(0, 1, digest, 2), m.Prepare(1, 2, digest, 2), m.Commit(1, 3, digest, 2)
+    for message in (*votes, view_change(0, 2)):
+        receive(backup, 2, message)
+    backup.start_view_change(1)
+    receive(backup, 1, new_view())
+    assert (list(backup.log), list(backup.view_changes)) == ([2, 3], [0])
+
+
+def test_view_changes_for_its_own_view_do_not_count_towards_joining_a_later_one() -> None:
+    backup = idle_agent(3)
+    backup.start_view_change(1)
+    receive(backup, 0, view_change(0, 2))
+    assert (backup.view, backup.view_change_attempts) == (1, 1)
+
+
+def test_a_view_change_with_a_request_of_no_client_is_invalid() -> None:
+    backup = idle_agent(3)
+    for client in (CLIENT, 2):
+        batch = (request(client=client),)
+        p, q = m.PrePrepare(0, 1, digest_of(batch), batch, 0), m.PrePrepared(1, 0, digest_of(batch))
+        assert backup.is_valid_view_change(view_change(0).but(prepared=(p,), pre_prepared=(q,))) == (client == CLIENT)

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from scenarios.pow.headers import DOWNLOAD_WINDOW
 from scenarios.pow.messages import MAX_HEADERS, GetData, GetHeaders, Headers, Inv
 from scenarios.pow.requests import MAX_ATTEMPTS
 from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, receive_blocks
-from tests.support.handlers import expire, receive, set_time, types_of
+from tests.support.handlers import expire, receive, set_time, timer_delay, types_of
 
 
 def headers_of(records: list) -> Headers:
@@ -51,3 +53,21 @@ def test_a_block_is_requested_again_only_after_the_timeout() -> None:
     for delay, count in ((-1, 0), (0, 1)):
         set_time(node, node.downloader.timeout + delay)
         assert expire(node, "retry") == [GetData((bytes(32),))] * count
+
+
+@pytest.mark.parametrize("is_for_headers", [False, True])
+def test_the_retry_timer_runs_while_a_request_is_pending(is_for_headers: bool) -> None:
+    node = idle_miner()
+    _, orphan = branch_on(node, node.tree.tip, 2)
+    receive(node, PEER, orphan.body if is_for_headers else Inv((orphan.id,)))
+    assert timer_delay(node, "retry") == node.downloader.timeout
+    expire(node, "retry")
+    assert "retry" in node.ctx.timers
+
+
+def test_a_header_without_a_parent_and_a_block_that_waits_as_an_orphan_are_not_requested() -> None:
+    node = idle_miner()
+    first, second = branch_on(node, node.tree.tip, 2)
+    assert receive(node, PEER, headers_of([second])) == []
+    receive_blocks(node, second)
+    assert receive(node, PEER, headers_of([first, second])) == [GetData((first.id,))]

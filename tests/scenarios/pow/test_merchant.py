@@ -38,3 +38,11 @@ def test_only_a_conflicting_transfer_makes_a_shipped_order_a_loss(amounts: tuple
     rival = child_of(node, node.tree.root, *[payment_to(node, amount) for amount in amounts], miner=2)
     receive_blocks(node, rival, *branch_on(node, rival, 2))
     assert node.merchant.losses == losses
+
+
+def test_pruning_forgets_only_a_shipped_order_whose_payment_cannot_be_reverted() -> None:
+    for is_reverted in (False, True):
+        node = paid_merchant()
+        receive_blocks(node, child_of(node, node.tree.tip), *branch_on(node, node.tree.root, 3 * is_reverted))
+        node.prune(node.tree.tip)
+        assert len(node.merchant.shipped) == is_reverted

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from engine.misbehaviour import world_of
 from scenarios.launch import launch
 from scenarios.pow import chain
 from scenarios.pow.miner import Miner
@@ -66,3 +67,12 @@ def test_hashes_count_at_the_power_that_computed_them_and_survive_a_crash() -> N
     hashes = node.hashes_done()
     node.set_power(0.0)
     assert node.hashes_done() == hashes > 0 and "find" not in node.ctx.timers
+
+
+def test_a_mode_that_was_set_during_a_crash_applies_at_the_next_timer() -> None:
+    node = idle_miner()
+    honest = type(node.strategy)
+    for command in (f"crash {node.name}", f"byzantine {node.name} selfish", f"restart {node.name}"):
+        world_of(node).apply(command)
+    expire(node, "sync")
+    assert node.active_mode == "selfish" and type(node.strategy) is not honest
