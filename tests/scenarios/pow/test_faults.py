@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from engine.base.errors import CommandError
+from engine.misbehaviour import world_of
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.pow.chain import BLOCK_REWARD, INITIAL_BALANCE
@@ -14,6 +15,8 @@ from scenarios.pow.cluster import attackers, block_counts, canonical_chain, doub
 from scenarios.pow.faults import DoubleSpender, give_up_deficit
 from scenarios.pow.miner import Miner
 from swarmscope import simulate
+from tests.scenarios.pow.support import child_of, idle_miner, receive_blocks
+from tests.support.handlers import expire
 
 QUICK = {"bits": 6.0, "transactions": 0.0, "retarget": 0}
 FLAT = {**QUICK, "mining": "sampled", "relay": "direct", "topology": "mesh", "latency": 0.0}
@@ -286,3 +289,23 @@ def test_a_double_spend_is_decided_after_a_fault(script: str) -> None:
     sim.finish()
     assert "blocks were mined" in sim.over
     assert "double-spend-wins" in {note.kind for note in sim.trace.notes}
+
+
+@pytest.mark.parametrize(("lead", "hidden", "is_own_tip"), [(0, 0, False), (1, 0, True), (2, 0, True), (3, 2, True)])
+def test_a_selfish_miner_answers_a_public_block_as_its_lead_requires(lead: int, hidden: int, is_own_tip: bool) -> None:
+    node = idle_miner()
+    world_of(node).apply(f"byzantine {node.name} selfish")
+    for _ in range(lead):
+        assert expire(node, "find") == []
+    receive_blocks(node, child_of(node, node.tree.root))
+    assert (len(node.hidden), node.tree.tip.body.miner == node.id) == (hidden, is_own_tip)
+    assert bool(expire(node, "find")) == (lead == 1)  # only a block that wins a tie is published at once
+
+
+@pytest.mark.parametrize("gamma", [0.0, 1.0])
+def test_gamma_breaks_only_a_tie_with_a_selfish_miners_block(gamma: float) -> None:
+    node = idle_miner(attacker="selfish", gamma=gamma)
+    receive_blocks(node, *[child_of(node, node.tree.root, miner=miner) for miner in (0, 2)])
+    assert node.tree.tip.body.miner == 0
+    receive_blocks(node, child_of(node, node.tree.root, miner=3))
+    assert node.tree.tip.body.miner == (3 if gamma else 0)

@@ -10,13 +10,14 @@ from msgspec.structs import replace
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.launch import launch
+from scenarios.pow import notes
 from scenarios.pow.chain import Block, BlockRecord, Header, block_id_of, merkle_root_of, sampled_nonce, validate_block
 from scenarios.pow.cluster import miners
 from scenarios.pow.headers import MAX_ORPHANS, PendingHeaders
 from scenarios.pow.messages import GetData, GetHeaders, Headers, Inv, NotFound
 from scenarios.pow.miner import Miner
 from tests.scenarios.pow.support import PEER, branch_on, child_of, idle_miner, payment_to, receive_blocks
-from tests.support.handlers import receive, sent_during, set_time
+from tests.support.handlers import notes_of, receive, sent_during, set_time
 
 # --- pending headers --------------------------------------------------------------------------------
 
@@ -213,3 +214,20 @@ def test_the_descendants_of_an_invalid_block_are_invalid_and_not_requested() -> 
     receive_blocks(node, invalid, child)
     assert list(node.invalid_blocks) == [invalid.id, child.id] and not node.orphans and len(node.tree.records) == 1
     assert receive(node, PEER, Inv((invalid.id,))) == receive(node, PEER, Headers((invalid.body.header,))) == []
+
+
+def test_an_invalid_block_ends_the_download_of_its_descendants_and_is_rejected_once() -> None:
+    node = idle_miner()
+    invalid = child_of(node, node.tree.tip, payment_to(node, nonce=3))
+    receive(node, PEER, Headers((invalid.body.header, child_of(node, invalid).body.header)))
+    receive_blocks(node, invalid, invalid)
+    assert not node.downloader.pending_headers and not node.downloader.block_requests
+    assert len(notes_of(node, notes.RefusedBlock)) == 1
+
+
+def test_an_unsolicited_mutated_body_makes_the_node_request_the_original() -> None:
+    node = idle_miner()
+    record = child_of(node, node.tree.tip)
+    assert receive(node, PEER, replace(record.body, miner=2)) == [GetData((record.id,))]
+    receive_blocks(node, record)
+    assert node.tree.tip == record and not node.downloader.block_requests

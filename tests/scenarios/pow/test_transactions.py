@@ -6,7 +6,7 @@ import pytest
 
 from scenarios.pow.messages import GetData, Inv
 from tests.scenarios.pow.support import PEER, child_of, idle_miner, payment_to, receive_blocks
-from tests.support.handlers import receive, sent_during
+from tests.support.handlers import receive, sent_during, set_time
 
 
 def test_a_transfer_is_relayed_once_and_not_to_its_sender() -> None:
@@ -41,3 +41,11 @@ def test_a_reverted_transfer_returns_to_the_mempool_if_it_is_still_valid(is_repl
     rival = child_of(node, genesis, *[payment_to(node, 6)] * is_replaced)
     receive_blocks(node, rival, child_of(node, rival))
     assert (payment.id in node.mempool.waiting) != is_replaced
+
+
+def test_a_transfer_request_goes_to_the_next_announcer_after_the_timeout() -> None:
+    node = idle_miner()
+    ids = (payment_to(node).id,)
+    assert [len(receive(node, peer, Inv(transfers=ids))) for peer in (PEER, 2)] == [1, 0]
+    set_time(node, node.downloader.timeout)
+    assert sent_during(node, node.transfer_relay.retry_requests, node) == [(2, GetData(transfers=ids))]

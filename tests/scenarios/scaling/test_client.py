@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from engine.base.duration import SECOND
+from engine.base.duration import MILLISECOND, SECOND
 from scenarios.scaling import messages, notes
 from scenarios.scaling.client import MAX_RESENDS_PER_TIMEOUT
 from scenarios.scaling.messages import COORDINATOR
 from tests.scenarios.scaling.support import idle_agent, submit
-from tests.support.handlers import expire, notes_of, receive, set_time
+from tests.support.handlers import expire, notes_of, receive, set_time, timer_delay
 
 
 def waiting_client(tasks: int = 1, **params):
@@ -48,3 +48,18 @@ def test_a_timeout_submits_the_work_as_a_new_task_until_no_retry_is_left() -> No
     set_time(client, 4 * SECOND)
     assert expire(client, "result") == []
     assert list(client.pending) == [1, 2] and not client.awaited and not notes_of(client, notes.Succeeded)
+
+
+def test_a_restarted_client_times_out_the_results_that_were_due_while_it_was_down() -> None:
+    client = waiting_client(client_timeout=2.0)
+    set_time(client, 3 * SECOND)
+    client.on_restart()
+    assert list(client.awaited) == [2] and timer_delay(client, "result") == 2 * SECOND
+
+
+def test_a_drifting_client_waits_at_least_a_millisecond_for_an_arrival() -> None:
+    client = idle_agent("clients", arrival_rate=1.0)
+    set_time(client, client.load.next_at - 1)
+    client.ctx.drift = 1
+    client.schedule_arrival()
+    assert timer_delay(client, "arrival") >= MILLISECOND - 1

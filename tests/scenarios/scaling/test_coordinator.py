@@ -75,3 +75,17 @@ def test_a_lead_accepts_a_task_once_and_resends_its_result_after_a_restart() -> 
     assert [len(receive(lead, COORDINATOR, assignment)) for _ in range(2)] == [1, 0]
     result = receive(lead, lead.open[1].worker, messages.Result(1, 0, 0))
     assert receive(restarted(lead), COORDINATOR, assignment) == result
+
+
+def test_a_closed_loop_learns_of_the_end_again_when_it_resends_a_finished_task() -> None:
+    coordinator = busy_coordinator(loop="closed")
+    assert receive(coordinator, 4, submit(1)) == []
+    assert sent_during(coordinator, coordinator.on_message, 1, messages.Result(1, 0, 0)) == [(4, messages.Ended(1))]
+    assert receive(coordinator, 4, submit(1)) == [messages.Ended(1)]
+
+
+def test_the_arrival_of_a_task_includes_its_wait_at_the_client_but_not_the_network_delay() -> None:
+    coordinator = idle_agent("coordinator")
+    set_time(coordinator, 100)
+    receive(coordinator, 4, submit(1).but(arrived=10, waited=70))
+    assert (coordinator.open[1].since, coordinator.open[1].arrived, coordinator.open[1].sent) == (10, 30, 100)

@@ -109,3 +109,35 @@ def test_worker_time_counts_from_joining_to_removal() -> None:
         set_time(coordinator, time)
         receive(coordinator, 1, message)
     assert coordinator.total_worker_time(100) == 3 * 100 - 20
+
+
+def test_a_suspected_worker_is_trusted_again_only_after_a_heartbeat() -> None:
+    coordinator = idle_agent("coordinator")
+    check_at(coordinator, LEASE - 2)
+    check_at(coordinator, LEASE - 1, alive=(2,))
+    assert [worker.state for worker in coordinator.records.values()] == ["suspected", "ready", "suspected"]
+
+
+def test_a_worker_that_never_registers_is_declared_dead_after_its_start_up_and_a_grace_period() -> None:
+    coordinator = idle_agent("coordinator")
+    coordinator.start_worker()
+    for delay in (0, 1):
+        check_at(coordinator, 3 * SECOND + LEASE + 4 * SECOND + delay, alive=(1, 2, 3))
+        assert len(coordinator.records) == 4 - delay
+
+
+def test_a_draining_worker_is_told_to_leave_with_its_last_result_and_gets_a_new_lease() -> None:
+    coordinator = busy_coordinator(2, workers=1, policy="fixed", routing="random")
+    coordinator.drain_worker(coordinator.records[1])
+    set_time(coordinator, 10)
+    assert [receive(coordinator, 1, messages.Result(task, 0, 0)) for task in (1, 2)] == [[], [messages.Retire(0)]]
+    assert coordinator.leases.next_expiry() == 10 + LEASE
+    assert receive(coordinator, 1, messages.Hello(0, 1000, 5)) == [messages.Retire(5)]
+
+
+def test_a_registration_replaces_the_session_the_speed_and_the_detector() -> None:
+    coordinator = idle_agent("coordinator", kinds=2)
+    set_time(coordinator, 10)
+    receive(coordinator, 1, messages.Hello(1, 2000, 3))
+    worker = coordinator.records[1]
+    assert (worker.kind, worker.speed, worker.session, worker.detector.last) == (1, 2000, 3, 10)

@@ -6,7 +6,7 @@ import pytest
 
 from scenarios.scaling import messages
 from tests.scenarios.scaling.support import busy_coordinator, idle_agent
-from tests.support.handlers import receive
+from tests.support.handlers import expire, receive
 
 
 def states_of(coordinator) -> list[str]:
@@ -82,3 +82,24 @@ def test_a_new_policy_starts_without_the_earlier_recommendations() -> None:
 def test_an_exhausted_budget_keeps_one_worker_while_tasks_are_open() -> None:
     for tasks in (0, 1):
         assert busy_coordinator(tasks, policy="budget", budget=1.0, min_workers=0).max_affordable_size() == tasks
+
+
+@pytest.mark.parametrize(("tasks", "is_capped"), [(4, False), (5, True)])
+def test_the_pool_is_capped_only_if_the_recommendation_exceeds_the_limit(tasks: int, is_capped: bool) -> None:
+    coordinator = busy_coordinator(tasks, policy="queue-length", target=1.0, max_workers=4)
+    expire(coordinator, ("scale",))
+    assert (coordinator.desired, coordinator.pool_size(), coordinator.is_capped) == (4, 4, is_capped)
+
+
+def test_scaling_down_drains_a_busy_worker() -> None:
+    coordinator = busy_coordinator(3)
+    coordinator.desired = 2
+    coordinator.resize_pool()
+    assert states_of(coordinator) == ["ready", "ready", "draining"]
+
+
+def test_a_threshold_of_zero_never_sheds() -> None:
+    coordinator = busy_coordinator(10, shed=0.0)
+    coordinator.is_capped = True
+    coordinator.update_shedding()
+    assert not coordinator.degraded

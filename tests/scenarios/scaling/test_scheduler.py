@@ -9,7 +9,7 @@ from scenarios.scaling import messages, notes
 from scenarios.scaling.messages import NORMAL
 from scenarios.scaling.records import Occupancy, Task
 from tests.scenarios.scaling.support import busy_coordinator, idle_agent, submit
-from tests.support.handlers import notes_of, receive, set_time, timer_delay, types_of
+from tests.support.handlers import expire, notes_of, receive, set_time, timer_delay, types_of
 
 
 def test_the_next_task_is_sent_a_round_trip_before_a_worker_is_free() -> None:
@@ -97,3 +97,26 @@ def test_occupancy_counts_the_time_with_two_tasks_three_tasks_and_none() -> None
         ends.append(end)
     assert [occupancy.time_with_tasks(tasks, 25, [ends]) for tasks in (2, 3)] == [15, 5]
     assert occupancy.idle_time(200) == 5 + 60
+
+
+def test_a_timer_that_a_fast_clock_fires_early_still_sends_the_next_task() -> None:
+    assert types_of(expire(busy_coordinator(4), ("worker_free",))) == [messages.Assign]
+
+
+def test_the_first_worker_drawn_wins_a_tie() -> None:
+    first, second = [idle_agent("coordinator", routing="two-choices") for _ in range(2)]
+    assert first.best_of_sample(list(first.records.values())).id == 1 + second.rng.below(3)
+
+
+def test_weighted_routing_follows_the_speeds() -> None:
+    coordinator = busy_coordinator(routing="weighted", spread=16.0)
+    chosen = [coordinator.choose_worker(coordinator.open[1]).id for _ in range(200)]
+    assert chosen.count(1) < 25 < chosen.count(2) < chosen.count(3)
+
+
+def test_a_task_that_runs_as_planned_has_no_network_delay_in_its_wait() -> None:
+    coordinator = busy_coordinator()
+    set_time(coordinator, SECOND + 900)
+    receive(coordinator, 1, messages.Result(1, 300, SECOND))
+    assert notes_of(coordinator, notes.Done) == [notes.Done(1, 1, 0, 0, SECOND)]
+    assert coordinator.records[1].pace == 1000

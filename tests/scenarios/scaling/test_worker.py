@@ -75,3 +75,12 @@ def test_a_restarted_worker_does_nothing_until_it_has_started_up() -> None:
     assert receive(worker, COORDINATOR, messages.Unknown()) == [] and worker.task is None
     assert timer_delay(worker, "ready") == 3 * SECOND
     assert expire(worker, "ready") == [messages.Hello(0, 1000, 5, afresh=True)]
+
+
+def test_a_worker_runs_one_task_at_a_time_in_the_order_of_assignment() -> None:
+    worker = idle_agent("w-1")
+    for task, turn in ((8, 2), (7, 1)):
+        receive(worker, COORDINATOR, assignment(task, turn))
+    set_time(worker, SECOND)
+    assert expire(worker, "done") == [messages.Result(7, 0, SECOND, worker.id)]
+    assert list(worker.held) == [8]
