@@ -1,15 +1,20 @@
 """Pruning with `retain`: it bounds the state of proof of work and of the hybrid, and changes no result."""
 
 import pickle
+from types import SimpleNamespace
 
 import pytest
 
+from engine.misbehaviour import world_of
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.pow import cluster
+from scenarios.pow.messages import Order
+from scenarios.pow.pruning import _common_height, _cut_points
+from tests.scenarios.pow.support import PEER, child_of, idle_miner, payment_to, receive_blocks
 from tests.support.demos import assert_safe
+from tests.support.handlers import receive
 
-pytestmark = pytest.mark.integration
 each_chain = pytest.mark.parametrize("name", ["pow", "hybrid"])
 
 RETAIN = 8
@@ -52,6 +57,7 @@ def test_state_stops_growing(name):
     assert third < 1.3 * first
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "params", "script"),
     [
@@ -77,6 +83,7 @@ def test_pruning_changes_no_event_and_no_metric(name, params, script):
     ]
 
 
+@pytest.mark.integration
 def test_metrics_are_right_after_every_event():
     whole, pruned = (run("pow", 10, retain=retain) for retain in (0, 1))
     root = trees(pruned)[0].root
@@ -105,6 +112,7 @@ def test_a_new_node_starts_from_a_snapshot(name):
     assert name == "pow" or new.final.height >= old.final.height - sim.params.checkpoint_every
 
 
+@pytest.mark.integration
 def test_a_merchant_keeps_the_blocks_that_confirm_a_sale():
     script = "at 20s hashpower miner-3 0.7; at 20s double-spend miner-3 miner-1 20"
     whole, pruned = (run("pow", 90, script, retain, confirmations=1) for retain in (0, 1))
@@ -112,7 +120,24 @@ def test_a_merchant_keeps_the_blocks_that_confirm_a_sale():
     assert pruned.metrics()["double_spends_won"] == 1
 
 
+@pytest.mark.integration
 def test_a_committee_keeps_all_blocks_and_says_so():
     sim = run("hybrid", 30, mode="committee", retain=1)
     assert not trees(sim)[0].root.height
     assert "retain=1 has no effect with mode=committee; it needs mode=gadget" in sim.warnings
+
+
+def test_no_fork_spans_a_cut_point() -> None:
+    assert _cut_points([SimpleNamespace(height=height) for height in (1, 2, 3, 3, 4, 5, 6, 5, 7)]) == [1, 4]
+
+
+def test_the_common_height_ends_below_a_fork_or_a_payment_that_is_not_confirmed() -> None:
+    node, other = world_of(idle_miner()).agents[1:3]
+    payment = payment_to(node)
+    paid = child_of(node, node.tree.tip, payment)
+    shared = child_of(node, paid)
+    for miner in (node, other):
+        receive_blocks(miner, paid, shared, child_of(node, shared, miner=miner.id))
+    assert _common_height([node, other]) == 2
+    receive(node, PEER, Order(payment.id))
+    assert _common_height([node, other]) == 1
