@@ -1,4 +1,4 @@
-"""One agent's rules for exchanges, its database and death certificates."""
+"""The rules of an agent for exchanges, its database and death certificates."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One agent's rules for advertisements and reputation."""
+"""The rules of an agent for advertisements and reputation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One replica's rules for requests, pre-prepares, votes and execution."""
+"""The rules of a replica for requests, pre-prepares, votes and execution."""
 
 from __future__ import annotations
 

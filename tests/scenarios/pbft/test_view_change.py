@@ -1,4 +1,4 @@
-"""One replica's rules for view-changes and new-views."""
+"""The rules of a replica for view-changes and new-views."""
 
 from __future__ import annotations
 

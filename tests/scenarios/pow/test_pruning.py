@@ -39,6 +39,7 @@ def assert_in_sync_and_pruned(sim):
     Framer(sim).frame()
 
 
+@pytest.mark.integration
 @each_chain
 def test_state_stops_growing(name):
     def peak_size(sim):
@@ -94,6 +95,7 @@ def test_metrics_are_right_after_every_event():
     assert trees(pruned)[0].root.height > root.height
 
 
+@pytest.mark.integration
 @each_chain
 @pytest.mark.parametrize(("fault", "remedy"), [("partition miner-1 | *", "heal"), ("crash miner-1", "restart miner-1")])
 def test_a_node_catches_up_after_an_outage_much_longer_than_the_window(name, fault, remedy):
@@ -103,6 +105,7 @@ def test_a_node_catches_up_after_an_outage_much_longer_than_the_window(name, fau
     assert_in_sync_and_pruned(sim)
 
 
+@pytest.mark.integration
 @each_chain
 def test_a_new_node_starts_from_a_snapshot(name):
     sim = run(name, 90, "at 50s join")
