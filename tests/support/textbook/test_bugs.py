@@ -1,12 +1,19 @@
+"""Tests the textbook protocols, and the modelled ones, which have the same format."""
+
 from typing import get_args, get_type_hints
 
 import pytest
 
 from swarmscope import simulate
-from tests.support.textbook import PROTOCOLS, SCALES
-from tests.support.textbook.bugs import BUGS
+from tests.support import modelled, textbook
+from tests.support.modelled.bugs import BUGS as MODELLED_BUGS
+from tests.support.textbook import SCALES
+from tests.support.textbook.bugs import BUGS as TEXTBOOK_BUGS
 
 pytestmark = pytest.mark.integration
+
+PROTOCOLS = textbook.PROTOCOLS | modelled.PROTOCOLS
+BUGS = TEXTBOOK_BUGS + MODELLED_BUGS
 
 
 def failed_invariants(sim, kinds=("safety", "liveness")):
