@@ -137,13 +137,29 @@ def read_file(path: Path) -> bytes:
         raise ScenarioError(str(error)) from None
 
 
+def module_name(path: Path, source: bytes) -> str:
+    """Return the name of the module for the scenario file `path` while it contains `source`."""
+    key = bytes(str(path.resolve()), "utf-8", "surrogateescape") + b"\0" + source
+    return f"swarmscope_file_{blake2b(key, digest_size=8).hexdigest()}"
+
+
+def module_of(path: Path, scenario: type[Scenario]) -> ModuleType | None:
+    """Return the latest version of the file `path` that has `scenario`, which it may have imported, or None."""
+    file = str(path.resolve())
+    versions = [vars(one) for name, one in list(sys.modules.items()) if name.startswith("swarmscope_file_")]
+    for names in reversed(versions):
+        if names["__file__"] == file and any(value is scenario for value in names.values()):
+            return sys.modules[names["__name__"]]
+    return None
+
+
 def _load_module(path: Path, source: bytes) -> ModuleType:
     """Execute `source` as a module. It is registered once per path and contents, so that its classes can be pickled."""
     from engine.declarations import DECORATED
+    from scenarios.user_modules import tracking_imports
 
     resolved = path.resolve()
-    digest = blake2b(bytes(str(resolved), "utf-8", "surrogateescape") + b"\0" + source, digest_size=8).hexdigest()
-    name = f"swarmscope_file_{digest}"
+    name = module_name(path, source)
     if name in sys.modules:
         return sys.modules[name]
     package = register_package(resolved)
@@ -156,7 +172,8 @@ def _load_module(path: Path, source: bytes) -> ModuleType:
     vars(module)[DECORATED] = []
     sys.modules[name] = module
     try:
-        exec(compile(source, str(resolved), "exec", dont_inherit=True), vars(module))
+        with tracking_imports(module):
+            exec(compile(source, str(resolved), "exec", dont_inherit=True), vars(module))
     except BaseException as error:  # everything except Ctrl+C is an error in the user's file, even SystemExit
         del sys.modules[name]
         if isinstance(error, KeyboardInterrupt):

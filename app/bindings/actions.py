@@ -335,6 +335,15 @@ LIVE: tuple[Action, ...] = (
         "export", "e", "export", "Export", "Export a screenshot, an animation, metrics, events or a diagram", RUN, 19
     ),
     Action("over", "R", "reset", "Reset", "Reset the run to its start", RUN, 19),
+    Action(
+        "reload",
+        "U",
+        "reload",
+        "Reload",
+        "Load the edited scenario file, repeat the faults up to this moment, and compare the verdicts",
+        RUN,
+        30,
+    ),
     Action("new-seed", "ctrl+r", "new_seed", "New seed", "Reset the run with a new seed", RUN, 30, "^r"),
     Action(
         "tour.on",
@@ -505,6 +514,7 @@ _NOT_IN_COMPARISON = MUTATING | {
     "save",
     "export",
     "over",
+    "reload",
     "same",
     "try",
     "odds",

@@ -50,8 +50,10 @@ class Autosave:
 
     @property
     def is_changed(self) -> bool:
-        """Whether the user has given a command or made a branch since the run was opened."""
-        return _count_changes(self._driver.history) != self._initial_changes
+        """Whether the user has given a command or made a branch since the run was opened, or has reloaded it."""
+        replay = self._session.replay
+        is_reloaded = replay is not None and replay.reloaded_at is not None
+        return is_reloaded or _count_changes(self._driver.history) != self._initial_changes
 
     def start_if_changed(self) -> None:
         """Call `start` once the user has given a command or made a branch, so that a killed process loses neither."""

@@ -26,9 +26,10 @@ def start_session(session: Session, clock: Clock = time.perf_counter) -> Driver:
     speed = declared_by(kind).default_speed if session.speed is None else session.speed
     runs = _session_runs(kind, session, clock)
     driver = Driver(runs, speed=None if math.isinf(speed) else speed, paused=session.paused, clock=clock)
-    if session.replay is not None and session.replay.opens_at_end:
-        end = session.replay.recording.last_digest(session.replay.branch)
-        driver.go_to_moment(end.events, end.now)
+    if (replay := session.replay) is not None:
+        moment = replay.recording.last_digest(replay.branch) if replay.opens_at_end else replay.reloaded_at
+        if moment is not None:
+            driver.go_to_moment(moment.events, moment.now)
     return driver
 
 

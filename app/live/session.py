@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from app.real_programs.realtime.run import RealTimeRun
     from app.recordings.recording import Recording
     from app.recordings.report import ReplayReport
+    from app.rewinding.branches import DigestMark
     from engine.commands.vocabulary import ScheduledCommand
     from engine.declarations import Experiment
     from engine.scenario import Scenario
@@ -32,6 +33,10 @@ class Replay(Struct, frozen=True):
     """How the replay differs from the recorded run. None until the recording has been checked."""
     opens_at_end: bool = False
     """Whether the run opens at the end of the branch, as that of a link does."""
+    reloaded_at: DigestMark | None = None
+    """Where the run opens if it repeats the commands of another with an edited scenario file. It is not saved yet."""
+    is_of_new_run: bool = False
+    """Whether those commands were given in a run that was not a replay. A reset then discards them."""
 
 
 class ViewingOptions(Struct, frozen=True):

@@ -1,17 +1,17 @@
-"""Carries the faults of a recording over to a changed program, whose events and messages have other numbers.
+"""Carries the faults of a recording over to changed code, whose events and messages have other numbers.
 
 The recorded run is replayed first, to learn when each command ran and which message it named.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from functools import partial
-from typing import NamedTuple
+from collections.abc import Callable, Iterator, Mapping, Set
+from enum import Enum
+from typing import Any, NamedTuple
 
 from msgspec.structs import replace
 
-from app.recordings.check import CheckedRecording, Progress, RunReplay, Steps, check
+from app.recordings.check import CheckedRecording, NewReplay, Progress, RunReplay, Steps, check_in_steps, run_check
 from app.recordings.recording import RecordedBranch, Recording
 from engine.base.duration import MILLISECOND, NEVER, format_duration
 from engine.base.errors import CommandError
@@ -19,6 +19,7 @@ from engine.commands.vocabulary import DeliverMessage, DropMessage, DuplicateMes
 from engine.history.describe import kind_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NUMBER, SENT, SOURCE, TARGET, TIME, Event
 from engine.scenario import Scenario
+from engine.views.values import SCALARS, record_fields
 from scenarios.real_programs.node.protocol import Packet
 
 MessageCommand = DropMessage | DeliverMessage | DuplicateMessage | EditMessage
@@ -37,21 +38,36 @@ class _Placement(NamedTuple):
 def check_with_program(recording: Recording, kind: type[Scenario], progress: Progress) -> CheckedRecording:
     """Replay `recording` with the programs of `kind`. The report has a warning for each fault that differs."""
     with_program = recording._replace(kind=kind)
-    checked = check(with_program, progress)
+    steps = carry_over(recording, lambda new_replay: check_in_steps(with_program, new_replay), "this program")
+    return run_check(steps, recording, progress)
+
+
+def carry_over(
+    recording: Recording, check_new_code: Callable[[NewReplay], Steps[CheckedRecording]], subject: str
+) -> Steps[CheckedRecording]:
+    """Repeat the commands of `recording` with changed code, which the warnings call `subject`.
+
+    `check_new_code` checks the recording with that code, and with the kind of replay that it is given.
+    """
+    checked = yield from check_new_code(RunReplay)
     commands = [timed for branch in recording.branches for timed in (*branch.commands, *branch.later)]
     if checked.report.is_verified or not any(map(_is_numbered, commands)):
         return checked
-    original = _ObservedReplay(recording)
-    for _ in original.run():
-        pass
-    return check(with_program, progress, partial(_CarriedReplay, placements=iter(original.placements)))
+    originals = [_ObservedReplay(recording, side) for side in range(len(recording.runs))]
+    for original in originals:
+        yield from original.run()
+
+    def carried_replay(changed: Recording, side: int) -> RunReplay:
+        return _CarriedReplay(changed, side, iter(originals[side].placements), subject)
+
+    return (yield from check_new_code(carried_replay))
 
 
 class _ObservedReplay(RunReplay):
     """Replays the recorded output, and lists the placement of each command in the order of execution."""
 
-    def __init__(self, recording: Recording) -> None:
-        super().__init__(recording, 0)
+    def __init__(self, recording: Recording, side: int) -> None:
+        super().__init__(recording, side)
         self.placements: list[_Placement] = []
 
     def _execute_one(self, timed: ScheduledCommand, latest: int) -> Steps[None]:
@@ -72,9 +88,10 @@ class _ObservedReplay(RunReplay):
 class _CarriedReplay(RunReplay):
     """Executes each command that has an event or message number at its place among `placements`."""
 
-    def __init__(self, recording: Recording, side: int, placements: Iterator[_Placement]) -> None:
+    def __init__(self, recording: Recording, side: int, placements: Iterator[_Placement], subject: str) -> None:
         super().__init__(recording, side)
         self._placements = placements
+        self._subject = subject
 
     def _replay_branch(self, recorded: RecordedBranch) -> Steps[RecordedBranch]:
         later = tuple(timed for timed in recorded.later if not _is_numbered(timed))
@@ -98,7 +115,7 @@ class _CarriedReplay(RunReplay):
         limit = min(latest, recorded[TIME] + MAX_LATENESS)
         message = yield from self._run_to_counterpart(recorded, placement.now, limit)
         if message is None:
-            raise CommandError(f"this program does not send {self._describe(recorded)}")
+            raise CommandError(f"{self._subject} does not send {self._describe(recorded)}")
         command = replace(command, message=message[NUMBER])
         if isinstance(command, DeliverMessage):
             command = replace(command, delay=max(0, placement.now + command.delay - self._history.sim.now))
@@ -106,7 +123,7 @@ class _CarriedReplay(RunReplay):
         if not _is_same_message(message, recorded):
             self.warnings.append(
                 f"Applied “{timed}” to another message on the same link: "
-                f"this program does not send {self._describe(recorded)}"
+                f"{self._subject} does not send {self._describe(recorded)}"
             )
 
     def _run_to_placement(self, placement: _Placement) -> Steps[None]:
@@ -166,6 +183,22 @@ def _is_same_message(event: Event, recorded: Event) -> bool:
         return False
     packet, recorded_packet = event[MESSAGE], recorded[MESSAGE]
     if not (isinstance(packet, Packet) and isinstance(recorded_packet, Packet)):
-        return bool(packet == recorded_packet)
+        return _is_same_value(packet, recorded_packet)
     body = packet.read_body()
     return all(body.get(name) == value for name, value in recorded_packet.read_body().items() if name not in _COUNTERS)
+
+
+def _is_same_value(value: Any, recorded: Any) -> bool:
+    """Return whether `value` equals `recorded`, although each version of a scenario file has classes of its own."""
+    if type(value).__name__ != type(recorded).__name__:
+        return False
+    if isinstance(recorded, Enum):
+        return bool(value.name == recorded.name)
+    if isinstance(recorded, (*SCALARS, Set)):
+        return bool(value == recorded)
+    if isinstance(recorded, Mapping):
+        return _is_same_value(list(value.items()), list(recorded.items()))
+    if (recorded_fields := record_fields(recorded)) is None:
+        return len(value) == len(recorded) and all(map(_is_same_value, value, recorded))
+    fields = dict(record_fields(value) or ())
+    return all(_is_same_value(fields[name], one) for name, one in recorded_fields if name in fields)

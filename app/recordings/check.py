@@ -22,6 +22,7 @@ from app.system.platforms import IS_BROWSER
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from engine.commands.vocabulary import ScheduledCommand, Stop
+from engine.simulation import Simulation
 from scenarios.inputs.parameters import input_files
 from scenarios.launch import launch_side, read_script
 from scenarios.registry import BUILT_IN
@@ -32,6 +33,9 @@ Progress = Callable[[float, str], None]
 T = TypeVar("T")
 Steps: TypeAlias = Generator[int, None, T]
 """A replay that yields the number of events after each short step, so that a screen can run it between frames."""
+
+NewReplay = Callable[[Recording, int], "RunReplay"]
+"""Creates the replay of one side of a recording."""
 
 QUICK_EVENTS = 2_000 if IS_BROWSER else 50_000
 """A replay of up to this many events takes a fraction of a second."""
@@ -74,13 +78,13 @@ def prepare(recording: Recording, progress: Progress = ignore_progress) -> Check
     return check(recording, progress)
 
 
-def check(
-    recording: Recording,
-    progress: Progress = ignore_progress,
-    new_replay: Callable[[Recording, int], RunReplay] | None = None,
-) -> CheckedRecording:
-    """Replay every branch of `recording`, by default with `RunReplay`. Raises ScenarioError if it cannot be set up."""
-    steps = check_in_steps(recording, new_replay)
+def check(recording: Recording, progress: Progress = ignore_progress) -> CheckedRecording:
+    """Replay every branch of `recording`. Raises ScenarioError if it cannot be set up."""
+    return run_check(check_in_steps(recording), recording, progress)
+
+
+def run_check(steps: Steps[CheckedRecording], recording: Recording, progress: Progress) -> CheckedRecording:
+    """Take all `steps` of a check of `recording`, and return its result."""
     done = 0
     while True:
         try:
@@ -91,10 +95,8 @@ def check(
         progress(min(1.0, done / max(1, recording.event_count)), f"checking the recording, {done:,} events")
 
 
-def check_in_steps(
-    recording: Recording, new_replay: Callable[[Recording, int], RunReplay] | None = None
-) -> Steps[CheckedRecording]:
-    """Do the work of `check` one step at a time."""
+def check_in_steps(recording: Recording, new_replay: NewReplay | None = None) -> Steps[CheckedRecording]:
+    """Do the work of `check` one step at a time, by default with `RunReplay`."""
     replays = [(new_replay or RunReplay)(recording, side) for side in range(len(recording.runs))]
     runs = []
     for replay in replays:
@@ -149,6 +151,8 @@ class RunReplay:
     """Replays the branches of one run in order."""
 
     def __init__(self, recording: Recording, side: int) -> None:
+        self.step_events = STEP_EVENTS
+        """The most events in one step."""
         self.mismatches: list[Mismatch] = []
         self.warnings: list[str] = []
         self.changed: list[ChangedResults] = []
@@ -164,6 +168,11 @@ class RunReplay:
         self._mismatch: Mismatch | None = None
         self._has_skipped = False
         self._offset = 0  # Replayed minus recorded events, at the last waypoint.
+
+    @property
+    def sim(self) -> Simulation:
+        """The simulation in which the branches are replayed."""
+        return self._history.sim
 
     def run(self) -> Steps[RecordedRun]:
         """Return the run as this release produces it."""
@@ -270,7 +279,7 @@ class RunReplay:
     def _run_until(self, until: int, last_event: int) -> Steps[None]:
         """Run to virtual time `until` (µs) or to event `last_event`, whichever comes first."""
         history = self._history
-        while (wanted := min(STEP_EVENTS, last_event - history.sim.events)) > 0:
+        while (wanted := min(self.step_events, last_event - history.sim.events)) > 0:
             started = history.clock()
             done = history.advance(until, wanted)
             history.add_running_time(history.clock() - started)

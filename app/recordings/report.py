@@ -59,6 +59,14 @@ class ChangedResults(NamedTuple):
         for name, value in self.recorded.metrics.items():
             current = self.replayed.metrics.get(name)
             rows.append(ResultRow(name, _format_value(value), _format_value(current), value != current))
+        return [*rows, *self._verdict_rows()]
+
+    def changed_verdicts(self) -> list[ResultRow]:
+        """List the invariants whose status has changed."""
+        return [row for row in self._verdict_rows() if row.is_changed]
+
+    def _verdict_rows(self) -> list[ResultRow]:
+        rows = []
         for name, (status, _) in self.recorded.invariants.items():
             invariant = self.replayed.invariants.get(name)
             current = invariant.status if invariant else _format_value(None)

@@ -5,19 +5,34 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, TypeVar
 
 from textual.app import App, ComposeResult
 from textual.widgets import ProgressBar
 
 from app.live.replays import ensure_checked, with_checked_recording
 from app.live.session import Session
-from app.recordings.check import check_in_steps, is_slow_to_prepare
+from app.recordings.check import Steps, check_in_steps, is_slow_to_prepare
 from app.screens.dialog import Dialog
 from engine.base.errors import SwarmscopeError
 
 SLICE_S = 0.05
 PAUSE_S = 0.005  # between two slices, for keys and drawing
+
+T = TypeVar("T")
+
+
+async def run_between_frames(steps: Steps[T], bar: ProgressBar) -> T:
+    """Take all `steps` in short slices, count their events on `bar`, and return their result."""
+    try:
+        while True:
+            deadline = time.perf_counter() + SLICE_S
+            while time.perf_counter() < deadline:
+                bar.advance(next(steps))
+            await asyncio.sleep(PAUSE_S)
+    except StopIteration as end:
+        result: T = end.value
+        return result
 
 
 def check_recording(app: App[Any], session: Session, on_checked: Callable[[Session], bool]) -> bool:
@@ -61,18 +76,12 @@ class ReplayCheckDialog(Dialog):
         self.run_worker(self._check())
 
     async def _check(self) -> None:
-        bar = self.query_one(ProgressBar)
-        steps = check_in_steps(self._recording)
         try:
-            while True:
-                deadline = time.perf_counter() + SLICE_S
-                while time.perf_counter() < deadline:
-                    bar.advance(next(steps))
-                await asyncio.sleep(PAUSE_S)
-        except StopIteration as end:
-            self._finish(with_checked_recording(self._session, end.value))
+            checked = await run_between_frames(check_in_steps(self._recording), self.query_one(ProgressBar))
         except SwarmscopeError as error:
             self.show_error(str(error))
+        else:
+            self._finish(with_checked_recording(self._session, checked))
 
     def _finish(self, session: Session) -> None:
         if self.is_active:

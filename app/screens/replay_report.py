@@ -41,13 +41,14 @@ class ReplayReportDialog(Dialog):
         with VerticalScroll(id="replay-report"):
             yield Static("\n".join(map(clean, self._report.describe())), markup=False)
             for changed in self._report.changed[:MAX_BRANCHES]:
-                yield Static(_results_table(changed))
+                yield Static(results_table(changed, "Recorded", "This replay"))
                 if changed.recorded.lines or changed.replayed.lines:
                     yield Static(_events_table(changed))
 
 
-def _results_table(changed: ChangedResults) -> Table:
-    table = Table(Column(Text(changed.title)), "Recorded", "This replay", "", box=None, pad_edge=False)
+def results_table(changed: ChangedResults, before: str, after: str) -> Table:
+    """Return the results side by side, under the headings `before` and `after`."""
+    table = Table(Column(Text(changed.title)), before, after, "", box=None, pad_edge=False)
     for row in changed.rows():
         cells = (Text(clean(cell)) for cell in (row.name, row.recorded, row.replayed))
         table.add_row(*cells, "changed" if row.is_changed else "", style=None if row.is_changed else "dim")

@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import starmap
 from operator import attrgetter
-from typing import Any, Generic
+from typing import Any, Generic, NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import astuple
@@ -71,6 +71,29 @@ class TraceEvent(Struct, frozen=True):
         return self.message if self.envelope is None else self.envelope
 
 
+class EndedWork(NamedTuple):
+    """Work that ended in the event `index` at `time` (µs). Its `timer` has its agent, its name and its start."""
+
+    index: int  # type: ignore[assignment]
+    time: int
+    timer: Event
+    is_done: bool  # false if it was cancelled, as by a crash
+
+
+class WorkLog(RingBuffer[EndedWork]):
+    """The latest work that has ended. Among the events, its timers look like any others."""
+
+    __slots__ = ()
+
+    def add(self, index: int, time: int, timer: Event, *, is_done: bool) -> None:
+        """Record the end of the work that has this `timer`."""
+        self.total += 1
+        self.put(self.total, EndedWork(index, time, timer, is_done))
+
+    def _deserialize_items(self, page: Page) -> Iterable[EndedWork]:
+        return starmap(EndedWork, super()._deserialize_items(page))
+
+
 class Notes(RingBuffer[Noted]):
     """The latest notes, numbered by serial."""
 
@@ -106,13 +129,15 @@ def _equal_notes(note: Note, fields: Sequence[str], candidates: Iterable[Noted])
 
 
 class Trace:
-    """Two ring buffers: the latest events and the latest notes. The event loop and `Simulation.note` write to them."""
+    """Ring buffers of the latest events, notes and work. The event loop and `Simulation.note` write to them."""
 
-    __slots__ = ("_matched_serials", "_names", "notes", "on_note", "ring")
+    __slots__ = ("_matched_serials", "_names", "notes", "on_note", "ring", "work")
 
     def __init__(self, names: Sequence[str]) -> None:
         self.ring: RingBuffer[Event] = RingBuffer()
         self.notes = Notes()
+        self.work = WorkLog()
+        """Empty unless the run records samples, as a run on the screen does."""
         self.on_note: Callable[[Noted], None] | None = None
         """Called with each note as it is added, for a reader that must not miss one."""
         self._names = names
@@ -157,15 +182,16 @@ class Trace:
 
     def event(self, index: int) -> TraceEvent | None:
         """Return the event with `index`, or None if it has left the trace or has not happened."""
-        event = self._raw_event(index)
+        event = self.raw_event(index)
         return None if event is None else self.describe(index, event)
 
     def is_command(self, index: int) -> bool:
         """Return whether the event with `index` is still in the trace and is a command."""
-        event = self._raw_event(index)
+        event = self.raw_event(index)
         return event is not None and event[KIND] == Kind.COMMAND
 
-    def _raw_event(self, index: int) -> Event | None:
+    def raw_event(self, index: int) -> Event | None:
+        """Return the tuple of the event with `index`, or None if it is not in the trace."""
         return self.ring.at(index) if self.total - CAPACITY < index <= self.total and index > 0 else None
 
     def raw_entries(self, last: int = CAPACITY) -> list[tuple[int, int, Event | Noted]]:
@@ -252,11 +278,12 @@ class Trace:
         return self._names[agent] if agent < len(self._names) else ""
 
     def state(self) -> tuple[Any, ...]:
-        """Return both buffers for a checkpoint."""
-        return self.ring.state(), self.notes.state()
+        """Return the buffers for a checkpoint."""
+        return self.ring.state(), self.notes.state(), self.work.state()
 
     def load(self, state: tuple[Any, ...]) -> None:
-        """Restore both buffers from a checkpoint."""
-        events, notes = state
+        """Restore the buffers from a checkpoint."""
+        events, notes, work = state
         self.ring.load(events)
         self.notes.load(notes)
+        self.work.load(work)

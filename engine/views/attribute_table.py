@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache, partial
+
 from engine.agent import Agent
 from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
+from engine.views.collection_text import CollectionText, shorten
 from engine.views.main_view import TableCell, TextTable
 from engine.views.panes import Item
 from engine.views.state import state_of, value_item
@@ -12,23 +16,31 @@ from engine.views.tone import Tone
 from engine.views.values import ValueFormatter, is_shown
 
 MAX_AGENTS = 24
-MAX_CELL_WIDTH = 24
+DEFAULT_WIDTH = 120  # of a main view whose size is unknown
+MARGINS = 6  # columns of the main view that the table cannot use for names and values
+GAP = 2  # columns between two values
+MIN_COLUMN_WIDTH = 10
+WRAP_WIDTH = 36  # an only agent's attribute moves to the next row before it gets fewer columns
+
+Row = tuple[TableCell, ...]
+Values = dict[str, Callable[[int], str]]
+"""For each attribute of an agent, a function that returns its text for a width."""
 
 
 class AttributeTable:
     """The attributes of one run that have been seen to differ from those of a new agent.
 
-    A column stays once it has appeared and never shrinks, so that the table does not move as values change.
+    A column stays once it has appeared, and shrinks only to make room, so that the table moves little as values change.
     """
 
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
         self._initial: dict[str, dict[str, Item]] = {}  # by agent name and attribute
         self._changed: set[tuple[str, str]] = set()  # (role, attribute)
-        self._widths: dict[int, int] = {}  # by column
+        self._widths: dict[tuple[str, str], int] = {}  # of the longest text so far, by role and column
 
-    def build(self) -> TextTable | None:
-        """Return a row for each agent, below the headings of its role; None if no agent has an attribute."""
+    def build(self, width: int = 0) -> TextTable | None:
+        """Return the rows of each role for a main view of `width` columns; None if no agent has an attribute."""
         sim = self._sim
         present = sim.present()
         by_role: dict[str, list[tuple[Agent, tuple[Item, ...]]]] = {}
@@ -37,39 +49,67 @@ class AttributeTable:
             by_role.setdefault(agent.role, []).append((agent, state_of(sim, agent)))
         if not any(items for states in by_role.values() for _, items in states):
             return None
-        rows = [row for role, states in by_role.items() for row in self._role_rows(role, states)]
-        self._widen(rows)
-        widths = tuple(self._widths.values())
-        return TextTable("", tuple(rows), min_widths=widths, others=max(0, len(present) - MAX_AGENTS))
+        name_width = max(map(len, [*by_role, *[sim.names[agent] for agent in present[:MAX_AGENTS]]]))
+        room = max(MIN_COLUMN_WIDTH, (width or DEFAULT_WIDTH) - MARGINS - name_width)
+        rows = [row for role, states in by_role.items() for row in self._role_rows(role, states, room)]
+        rows = rows or [(TableCell((("No attribute of an agent has changed yet.", "dim"),)),)]
+        return TextTable("", tuple(rows), others=max(0, len(present) - MAX_AGENTS))
 
-    def _role_rows(self, role: str, states: list[tuple[Agent, tuple[Item, ...]]]) -> list[tuple[TableCell, ...]]:
-        """Return the headings of `role`, and a row for each of its agents. Declared fields are always shown.
+    def _role_rows(self, role: str, states: list[tuple[Agent, tuple[Item, ...]]], room: int) -> Iterator[Row]:
+        """Yield the headings of `role` and a row for each of its agents, unless it has nothing to show.
 
-        A role with one agent has the names beside the values, which saves a row.
+        Declared fields are always shown. A role with one agent has the names beside the values, and may wrap.
         """
-        sim = self._sim
         names = dict.fromkeys(
             item.name
             for _, items in states
             for item in items
             if item.meaning or not item.attribute or (role, item.attribute) in self._changed
         )
-        has_headings = len(states) > 1
-        rows = [tuple([TableCell(((text, "dim"),)) for text in (f" {role}", *names)])] if has_headings else []
-        for agent, items in states:
-            values = {item.name: _clip(item.text) for item in items}
-            tone: Tone = "plain" if sim.lifecycle.is_alive(agent.id) else "dim"
-            cells = [
-                TableCell((("" if has_headings else f"{name} ", "dim"), (values.get(name, ""), tone))) for name in names
-            ]
-            rows.append((TableCell(key=agent.name, agent=agent.id, health=sim.health(agent.id)), *cells))
-        return rows
+        values = [self._values(agent, [item for item in items if item.name in names]) for agent, items in states]
+        is_alone = len(states) == 1
+        wanted = {}
+        for name in names:
+            longest = max([len(one[name](room)) for one in values if name in one])
+            longest = self._widths[role, name] = max(longest, self._widths.get((role, name), 0))
+            wanted[name] = len(name) + 1 + longest if is_alone else max(len(name), longest)
+        if is_alone:
+            for number, line in enumerate(_wrap(wanted, room)):
+                cells = self._value_cell(states[0][0], values[0], _share(line, room), has_names=True)
+                yield TableCell() if number else self._name_cell(states[0][0]), cells
+        elif names:
+            widths = _share(wanted, room)
+            headings = "".join([shorten(name, width).ljust(width + GAP) for name, width in widths.items()])
+            yield TableCell(((f" {role}", "dim"),)), TableCell(((headings.rstrip(), "dim"),))
+            for (agent, _), own in zip(states, values, strict=True):
+                yield self._name_cell(agent), self._value_cell(agent, own, widths, has_names=False)
 
-    def _widen(self, rows: list[tuple[TableCell, ...]]) -> None:
-        for row in rows:
-            for column, cell in enumerate(row):
-                width = sum([len(text) for text, _ in cell.pieces])
-                self._widths[column] = max(self._widths.get(column, 0), width)
+    def _values(self, agent: Agent, items: Sequence[Item]) -> Values:
+        formatter, state = ValueFormatter.for_agent(self._sim, agent.id), agent.state()
+        values: Values = {}
+        for item in items:
+            if item.is_many and not item.is_summarized:
+                contents = CollectionText(formatter, state[item.attribute], formatter.format_of(item.attribute))
+                values[item.name] = cache(contents.fit)
+            elif item.parts and not item.is_summarized:  # a record
+                values[item.name] = partial(shorten, formatter.text(state[item.attribute]))
+            else:
+                values[item.name] = partial(shorten, item.text)
+        return values
+
+    def _name_cell(self, agent: Agent) -> TableCell:
+        return TableCell(key=agent.name, agent=agent.id, health=self._sim.health(agent.id))
+
+    def _value_cell(self, agent: Agent, values: Values, widths: dict[str, int], *, has_names: bool) -> TableCell:
+        """Return one cell with the `values` in columns of `widths`, because each role has columns of its own."""
+        tone: Tone = "plain" if self._sim.lifecycle.is_alive(agent.id) else "dim"
+        pieces: list[tuple[str, Tone]] = []
+        for name, width in widths.items():
+            label = f"{name} " if has_names else ""
+            room = max(1, width - len(label))
+            pieces += [(label, "dim"), ((values[name](room) if name in values else "").ljust(room + GAP), tone)]
+        pieces[-1] = pieces[-1][0].rstrip(), tone
+        return TableCell(tuple(pieces))
 
     def _note_changes(self, agent: Agent) -> None:
         if agent.name not in self._initial:
@@ -94,5 +134,25 @@ class AttributeTable:
         return {name: value_item(formatter, name, value) for name, value in shown}
 
 
-def _clip(text: str) -> str:
-    return text if len(text) <= MAX_CELL_WIDTH else f"{text[: MAX_CELL_WIDTH - 1]}…"
+def _wrap(wanted: dict[str, int], room: int) -> list[dict[str, int]]:
+    """Divide the columns, which want the widths `wanted`, into rows of `room` characters."""
+    rows: list[dict[str, int]] = []
+    free = 0
+    for name, width in wanted.items():
+        needed = min(width, WRAP_WIDTH)
+        if needed > free or not rows:
+            rows.append({})
+            free = room
+        rows[-1][name] = width
+        free -= needed + GAP
+    return rows
+
+
+def _share(wanted: dict[str, int], room: int) -> dict[str, int]:
+    """Return the widths of the columns in `room` characters. The wide ones share what the narrow ones leave."""
+    widths = dict(wanted)
+    room += GAP
+    for position, name in enumerate(sorted(wanted, key=wanted.__getitem__)):
+        widths[name] = min(wanted[name], max(MIN_COLUMN_WIDTH, room // (len(wanted) - position) - GAP))
+        room -= widths[name] + GAP
+    return widths

@@ -23,6 +23,7 @@ from engine.topology.connectivity import reachability
 from engine.views.attribute_table import AttributeTable
 from engine.views.causes import causes_of
 from engine.views.counterexample import counterexample_view, find_operation
+from engine.views.default_diagram import default_diagram
 from engine.views.details import detail_of
 from engine.views.drops import without_past_drops
 from engine.views.events import (
@@ -65,7 +66,7 @@ from engine.views.state import state_of
 from engine.views.summaries import Summary
 from engine.views.timers import format_timer
 from engine.views.tone import Health, Tone
-from engine.views.traffic import in_flight, kinds_of, latest_messages, spacetime
+from engine.views.traffic import in_flight, kinds_of, latest_messages
 from engine.views.values import ValueFormatter
 from engine.views.versions import with_version_column
 from engine.views.without_theory import metrics_without_theory, stage_without_theory
@@ -284,7 +285,7 @@ class Framer:
             view = self._scenario_stage()
         except SCENARIO_ERRORS:  # the main view reports the error itself
             view = StageView("", ())
-        parts = (spacetime(self.sim),) if view is None else view.parts
+        parts = (default_diagram(self.sim),) if view is None else view.parts
         candidates = [part for part in parts if part.has_item(key)] or parts
         target_part = next((part for part in candidates if part.is_traceable), None)
         if operation := find_operation(self.sim, key):
@@ -324,9 +325,10 @@ class Framer:
 
         If the Agents pane has columns for them, or there are none, the description and the experiments replace them.
         """
-        scenario, diagram = self.sim.scenario, spacetime(self.sim)
-        if table := None if scenario.columns else self._attributes.build():
-            return StageView(scenario.title, (diagram, table), draws_messages=True)
+        scenario = self.sim.scenario
+        diagram = default_diagram(self.sim, {cause.number for cause in self.causes if cause.number})
+        if table := None if scenario.columns else self._attributes.build(self.main_view_size[0]):
+            return StageView(scenario.title, (replace(diagram, is_compact=True), table), draws_messages=True)
         texts = (declared_by(scenario).description, *scenario.sources)
         lines: list[tuple[str, Tone]] = [(text, "plain") for text in texts if text]
         lines += [(f"Try: {experiment.title}. {experiment.watch}", "accent") for experiment in scenario.experiments]

@@ -155,13 +155,27 @@ def spacetime(
     leads; by default agents show their role selectors. A silence longer than half of `window` µs is marked; the default
     window is about eight message delays.
     """
-    present = sim.present()
-    lanes = present if lanes is None else lanes
+    lanes = sim.present() if lanes is None else lanes
     kinds = kinds or kinds_of(sim)
-    window = window or round(max(MIN_WINDOW_S, WINDOW_DELAYS * sim.params.latency) * SECOND)
     lane_ids = frozenset(lanes)
     moving = [one for one in in_flight(sim, MAX_IN_FLIGHT) if one.source in lane_ids and one.target in lane_ids]
     passages = [*_latest_between(sim, lane_ids, {one.kind for one in kinds if one.quiet}), *moving]
+    return build_diagram(sim, lanes, passages, kinds, marks=marks, notes=notes, window=window)
+
+
+def build_diagram(
+    sim: Simulation,
+    lanes: Sequence[int],
+    passages: Sequence[Passage],
+    kinds: Sequence[MessageKind],
+    *,
+    marks: Mapping[str, tuple[str, Tone]] | None = None,
+    notes: Mapping[int, tuple[str, Tone, bool]] | None = None,
+    window: int = 0,
+) -> SpaceTime:
+    """Return the sequence diagram of `passages`, which are in the order of arrival. See `spacetime` for the rest."""
+    present, lane_ids = sim.present(), frozenset(lanes)
+    window = window or round(max(MIN_WINDOW_S, WINDOW_DELAYS * sim.params.latency) * SECOND)
     since = passages[0].due if passages else 0  # older messages are incomplete
     groups: dict[int, int] = {}
     if sim.network.cuts:

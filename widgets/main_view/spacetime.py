@@ -8,38 +8,51 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from itertools import accumulate
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
 
 from engine.views.main_view import FALSE_MESSAGE, SpaceTime, TimeLane
 from engine.views.passages import DROPPED, Passage
 from engine.views.tone import Health
-from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST, OMITTED, PAST_DROP
+from widgets.kit.glyphs import CROWN, EVENT, HEALTH, HEALTH_TONE, LOST, OMITTED, PAST_DROP
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.routing import Point, Route, draw_lines
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, format_seconds
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.numbering import put_numbers
+from widgets.main_view.pictures import indent, join_vertically, used_height
 from widgets.main_view.renderer import (
+    MIN_PRIMARY_HEIGHT,
     Height,
+    Parts,
     Primary,
     Renderer,
     Room,
     Width,
 )
-from widgets.main_view.spacetime_columns import ARROW_WIDTH, FAULTS, DiagramStep, visible_steps
+from widgets.main_view.spacetime_columns import ARROW_WIDTH, FAULTS, REPEATS, DiagramStep, visible_steps
 from widgets.main_view.spacetime_lanes import Track, Tracks, arrange
+from widgets.main_view.spacetime_work import WORK, TimeAxis, draw_bars, label_bars, place_bars
 from widgets.main_view.versions import tag_ink
 from widgets.traffic.flows import Flow
+
+if TYPE_CHECKING:
+    from widgets.main_view.layout import StageLayout
 
 MIN_WIDTH = 40
 _MIN_LANES = 5  # a layout that makes room for a secondary diagram gives it this many lanes, or all of them
 _MIN_READABLE_LANES = 4  # three agents and the lane that the others share
 _MIN_HEIGHT_BELOW = 7
+_RESERVED_FOR_DEPARTED = 2  # rows of a compact diagram for the lanes of agents that have left
 FRAME_ROWS = 3  # the title, the labels and the time axis
 SENDER = "●"
 DELIVERED = "▶"
 IN_FLIGHT = "▷"
 _LANE = "┈"
+_LEFT = EVENT["leave"]
+_RUNNING_WORK_WIDTH = 8  # columns that the messages leave to work in progress
 _PARTITION = " partition"
 _FIRST_LANE_ROW = 2
 _MAX_NAME_WIDTH = 12
@@ -66,14 +79,18 @@ def natural_height(part: SpaceTime) -> int:
 
 
 def owner_of(part: SpaceTime, key: str) -> int | None:
-    """Return the id of the sender of the message `key`, or None."""
-    return next((passage.source for passage in part.passages if f"message {passage.number}" == key), None)
+    """Return the id of the sender of the message `key`, or None if there is none or it has left."""
+    sender = next((passage.source for passage in part.passages if f"message {passage.number}" == key), None)
+    return None if any(lane.id == sender and lane.left >= 0 for lane in part.lanes) else sender
 
 
 def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the diagram in `height` lines of `width` cells."""
     if height - FRAME_ROWS < 2 or width < MIN_WIDTH or not part.lanes:
         return Picture(Sheet(width, height).lines(), [])
+    if any(lane.left >= 0 for lane in part.lanes):
+        # Lay it out with a row for every lane, because messages within a shared row would take no room.
+        part = _Painter(part, width, FRAME_ROWS + len(part.lanes) + 1, viewport).without_lanes_out_of_view()
     return _Painter(part, width, height, viewport).paint()
 
 
@@ -88,10 +105,15 @@ class _Painter:
         self.left = 3 + min(_MAX_NAME_WIDTH, max(2, *[cells(_track_name(track)) for track in self.tracks.shown]))
         has_notes = width >= _MIN_WIDTH_FOR_NOTES and any(lane.note for lane in part.lanes)
         self.right = width - (_MAX_NOTE_WIDTH + 1 if has_notes else 0)
-        steps = visible_steps(part, self.row_of, self.right - self.left)
+        reserved = _RUNNING_WORK_WIDTH if any(not span.index for span in part.work) else 0
+        steps = visible_steps(part, self.row_of, self.right - self.left - reserved)
         starts = accumulate([step.width for step in steps], initial=self.left)
         self.steps = list(zip(starts, steps, strict=False))
         self.end = self.left + sum([step.width for step in steps])
+        work_since = min([span.start for span in part.work], default=part.now)
+        self.axis = TimeAxis(self.steps, self.left, self.right, part.now, work_since)
+        own_rows = {track.lane.id: _FIRST_LANE_ROW + track.row for track in self.tracks.shown if track.lane}
+        self.bars = place_bars(part.work, self.axis, own_rows)
         self.tones = {kind.kind: "plain" if kind.tone == "dim" else kind.tone for kind in part.kinds}
         drawn = {message.number for step in steps for flow in step.flows for message in flow.messages}
         self.tags = {number: tag for number, tag in part.tags if number in drawn}
@@ -102,24 +124,57 @@ class _Painter:
         self.hotspots: dict[Point, Passage] = {}
         self.numbers: list[tuple[int, int, int]] = []
 
+    def without_lanes_out_of_view(self) -> SpaceTime:
+        """Return the diagram without the agents that have left and have no message or work in view."""
+        part = self.part
+        drawn = [message for _, step in self.steps for flow in step.flows for message in flow.messages]
+        in_view = {
+            *[one.source for one in drawn],
+            *[one.target for one in drawn],
+            *[one.span.agent for one in self.bars],
+        }
+        gone = {lane.id for lane in part.lanes if lane.left >= 0} - in_view
+        if len(gone) in (0, len(part.lanes)):
+            return part
+        # What precedes their last messages and work must go too, or it would move into view with gaps.
+        times = [one.sent for one in part.passages if one.source in gone or one.target in gone]
+        last = max([*times, *[span.end for span in part.work if span.agent in gone]], default=-1)
+        numbers = {message.number for message in drawn}
+        return replace(
+            part,
+            lanes=tuple([lane for lane in part.lanes if lane.id not in gone]),
+            passages=tuple([one for one in part.passages if one.sent > last or one.number in numbers]),
+            marks=tuple([mark for mark in part.marks if mark.time > last]),
+            work=tuple([bar.span for bar in self.bars]),
+        )
+
     def paint(self) -> Picture:
         self._draw_title()
         self._draw_partition()
         for track in self.tracks.shown:
             self._draw_lane(track)
+        draw_bars(self.sheet, self.bars)
         for x, step in self.steps:
             self._draw_step(x, step)
+        label_bars(self.sheet, self.bars)
         self._draw_axis()
         put_numbers(self.sheet, self.numbers)
         return Picture(self.sheet.lines(), self._hotspots())
 
     def _draw_title(self) -> None:
         part = self.part
-        sample = f" ({len(part.lanes)} of {part.agents:,} agents)" if len(part.lanes) < part.agents else ""
+        present = sum([lane.left < 0 for lane in part.lanes])
+        sample = f" ({present} of {part.agents:,} agents)" if present < part.agents else ""
         marks = {mark.glyph: mark for mark in part.marks if mark.meaning and mark.meaning not in FAULTS}
         entries = [LegendEntry(glyph, mark.tone, mark.meaning) for glyph, mark in sorted(marks.items())]
         if any(message.is_past for _, step in self.steps for flow in step.flows for message in flow.messages):
             entries.insert(0, LegendEntry(PAST_DROP, "dim", "before repair"))
+        if present < len(part.lanes):
+            entries.insert(0, LegendEntry(_LEFT, "dim", "left"))
+        if self.bars:
+            entries.insert(0, LegendEntry(WORK, "dim", "work"))
+        if any(step.is_fold for _, step in self.steps):
+            entries.insert(0, LegendEntry(f"{REPEATS}N", "plain", "messages in all"))
         if self.tracks.gap is not None:
             entries.insert(0, LegendEntry("╱", "bad", "partition"))
         put_title(self.sheet, f"{part.title}{sample}", [*_tag_legend(set(self.tags.values())), *_LEGEND, *entries])
@@ -148,18 +203,29 @@ class _Painter:
                     sheet.put(x, y, "╌" * step.width, "bad~2")
             if lane.down >= 0:
                 sheet.put(self.end, y, "╌" * (self.right - self.end), "bad~2")
-        if lane.health != Health.UP:
+        self._draw_lifetime(lane, y)
+        if lane.left >= 0:
+            sheet.put(0, y, _LEFT, "dim")
+        elif lane.health != Health.UP:
             sheet.put(0, y, HEALTH[lane.health], f"{HEALTH_TONE[lane.health]}!")
         elif lane.leads:
             sheet.put(0, y, CROWN, "warn!")
-        ink = "bad!" if lane.down >= 0 else f"@{lane.id}!"
+        ink = "dim" if lane.left >= 0 else "bad!" if lane.down >= 0 else f"@{lane.id}!"
         sheet.put(2, y, name, "chosen!" if lane.name == self.viewport.selected else ink)
         sheet.put(self.right + 1, y, clip(clean(lane.note), _MAX_NOTE_WIDTH), lane.tone)
 
+    def _draw_lifetime(self, lane: TimeLane, y: int) -> None:
+        """Erase the lane before the agent joined, and after it left."""
+        if lane.joined >= 0:
+            self.sheet.put(self.left, y, " " * (self.axis.column_at(lane.joined) - self.left))
+        if lane.left >= 0:
+            x = min(self.axis.column_at(lane.left + 1), self.right)
+            self.sheet.put(x, y, " " * (self.right - x))
+
     def _draw_step(self, x: int, step: DiagramStep) -> None:
         sheet = self.sheet
-        if step.is_silence:
-            sheet.put(x, 1, step.label, "dim")
+        if step.is_period:
+            sheet.put(x, 1, step.label, "plain" if step.is_fold else "dim")
             sheet.set_background(x, _FIRST_LANE_ROW, step.width - 1, self.axis_row - _FIRST_LANE_ROW, "plain~4")
             return
         for mark in step.marks:
@@ -215,7 +281,7 @@ class _Painter:
         next_free = self.left
         for x, step in self.steps:
             label = f"┴{format_seconds(step.time, 3 if self.part.now < 100_000_000 else 2)}s"
-            if step.label and not step.is_silence and next_free <= x <= last - len(label):
+            if step.label and not step.is_period and next_free <= x <= last - len(label):
                 sheet.put(x, y, label, "dim")
                 next_free = x + max(len(label) + 2, (last - self.left) // _MAX_TICKS)
 
@@ -225,7 +291,7 @@ class _Painter:
         agents = [
             Hotspot(_FIRST_LANE_ROW + row, 2, min(self.left - 3, cells(clean(lane.name))), lane.name)
             for row, lane, _ in self.tracks.shown
-            if lane is not None
+            if lane is not None and lane.left < 0
         ]
         return [*messages[::-1], *agents]
 
@@ -274,6 +340,23 @@ def _room_below(part: SpaceTime, room: Room) -> int:
     return min(room.share, max(_MIN_HEIGHT_BELOW, room.height - natural_height(part)))
 
 
+def _arrange_compactly(layout: StageLayout, part: SpaceTime, others: Parts, height: int) -> Picture | None:
+    """Give the only part below a compact diagram the rows that the lanes can spare, even if they are very few."""
+    if not part.is_compact or len(others) != 1 or layout.shows_details:
+        return None
+    present = sum([lane.left < 0 for lane in part.lanes])
+    lanes = min(len(part.lanes), present + _RESERVED_FOR_DEPARTED) + (part.cut >= 0)
+    share = min(2 * height // 5, height - MIN_PRIMARY_HEIGHT)
+    spare = min(height // 2, height - FRAME_ROWS - max(2, lanes))
+    rows = min(layout.rules(others[0]).height.preferred(others[0]), max(share, spare))
+    if rows < 1:
+        return None
+    above = indent(layout.draw(part, layout.width, height - rows, 0))
+    used = used_height(above)
+    below = indent(layout.draw(others[0], layout.width, height - used, 1))
+    return join_vertically(above._replace(lines=above.lines[:used]), below)
+
+
 RENDERER = Renderer(
     SpaceTime,
     draw,
@@ -284,6 +367,6 @@ RENDERER = Renderer(
         readable=_readable_height,
         stretches=True,
     ),
-    primary=Primary(spans_width=True, room_below=_room_below, ends_with_axis=True),
+    primary=Primary(arrange=_arrange_compactly, spans_width=True, room_below=_room_below, ends_with_axis=True),
     owner_of=owner_of,
 )

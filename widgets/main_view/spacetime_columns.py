@@ -7,9 +7,9 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from engine.base.duration import brief_duration
-from engine.views.main_view import SpaceTime, TimeMark
+from engine.views.main_view import Fold, SpaceTime, TimeMark
 from engine.views.passages import Passage
-from widgets.kit.text import cells, clean, clip
+from widgets.kit.text import cells, clean, clip, format_count
 from widgets.traffic.flows import Flow, Phase, group_into_phases
 
 ARROW_WIDTH = 3  # a column each for the tails, the trunk and the heads
@@ -17,21 +17,25 @@ _MARK_WIDTH = 2
 FAULTS = frozenset({"crash", "restart"})
 """The marks that are labelled above the lanes, like messages."""
 _MAX_LABEL_WIDTH = 25
+REPEATS = "×"
+_WORK_WIDTH = 14  # of a silence in which an agent works, so that its bar can have a label
 _MAX_EMPTY_FRACTION = 0.3  # of the width, so that the diagram scrolls less often
 
 
 class DiagramStep(NamedTuple):
-    """A section of the diagram: the arrows of a phase, a column of marks, or, with neither, a silence."""
+    """A section of the diagram: the arrows of a phase, a column of marks, or, with neither, a period."""
 
     time: int
     width: int
     label: str = ""
     flows: tuple[Flow, ...] = ()
     marks: tuple[TimeMark, ...] = ()
+    since: int = 0  # the start of a period, which ends at `time`
+    is_fold: bool = False
 
     @property
-    def is_silence(self) -> bool:
-        """Whether nothing was sent for a long time."""
+    def is_period(self) -> bool:
+        """Whether it is a fold, or a long time in which nothing was sent."""
         return not (self.flows or self.marks)
 
 
@@ -40,17 +44,21 @@ def visible_steps(part: SpaceTime, row_of: Mapping[int, int], width: int) -> lis
     phases = group_into_phases(_drawn_messages(part, row_of))
     marks = _marks_by_slot(part, phases, row_of)
     tags = dict(part.tags)
+    folds = _drawn_folds(part.folds, phases)
+    counts = {number: count for fold in folds for number, count in fold.counts}
     steps: list[DiagramStep] = []
-    busy_until = phases[0].sent if phases else part.now
+    busy_until = min([one.start for one in (*part.work, *folds)] + [phases[0].sent if phases else part.now])
     for slot in range(len(phases) + 1):
         steps += _mark_steps(marks.get(slot, ()), steps[-1].time if steps else 0)
         if slot == len(phases):
             break
         phase = phases[slot]
-        if phase.sent - busy_until > part.window // 2:
-            label = f"+{brief_duration(phase.sent - busy_until)}"
-            steps.append(DiagramStep(phase.sent, len(label) + 1, label))
-        steps.append(_phase_step(phase, width, tags, part.label_gap))
+        while folds and folds[0].start < phase.sent:
+            fold = folds.pop(0)
+            steps += [*_silence_steps(part, busy_until, fold.start), _fold_step(fold, phase.sent)]
+            busy_until = max(busy_until, fold.end)
+        steps += _silence_steps(part, busy_until, phase.sent)
+        steps.append(_phase_step(phase, width, tags, counts, part.label_gap))
         busy_until = max(busy_until, *[message.due for flow in phase.flows for message in flow.messages])
     return _newest_steps_that_fit(steps, width)
 
@@ -66,6 +74,27 @@ def _drawn_messages(part: SpaceTime, row_of: Mapping[int, int]) -> list[Passage]
     return [message for message in messages if message.kind not in quiet] or messages
 
 
+def _drawn_folds(folds: Sequence[Fold], phases: Sequence[Phase]) -> list[Fold]:
+    """Return the folds that have a message among `phases`."""
+    drawn = {message.number for phase in phases for flow in phase.flows for message in flow.messages} if folds else ()
+    return [fold for fold in folds if any(number in drawn for number, _ in fold.counts)]
+
+
+def _fold_step(fold: Fold, until: int) -> DiagramStep:
+    """Return the step for the omitted messages of `fold`. The first message that is drawn was sent at `until` (µs)."""
+    label = f"for {brief_duration(fold.end - fold.start)}:"
+    return DiagramStep(until, len(label) + 1, label, since=fold.start, is_fold=True)
+
+
+def _silence_steps(part: SpaceTime, since: int, until: int) -> list[DiagramStep]:
+    """Return the step for the time from `since` to `until` (µs) without messages, or none if that is short."""
+    if until - since <= part.window // 2:
+        return []
+    label = f"+{brief_duration(until - since)}"
+    has_bar = any(since < span.end <= until and span.end - span.start > part.window // 2 for span in part.work)
+    return [DiagramStep(until, max(len(label) + 1, _WORK_WIDTH if has_bar else 0), label, since=since)]
+
+
 def _split_by_tag(flow: Flow, tags: Mapping[int, str]) -> list[Flow]:
     """Give the messages of each tag an arrow of their own, so that an equivocation does not look like a broadcast."""
     groups: dict[str, list[Passage]] = {}
@@ -74,10 +103,13 @@ def _split_by_tag(flow: Flow, tags: Mapping[int, str]) -> list[Flow]:
     return [Flow.from_messages(messages) for messages in groups.values()]
 
 
-def _phase_step(phase: Phase, width: int, tags: Mapping[int, str], gap: int) -> DiagramStep:
+def _phase_step(phase: Phase, width: int, tags: Mapping[int, str], counts: Mapping[int, int], gap: int) -> DiagramStep:
     flows = tuple([one for flow in phase.flows for one in _split_by_tag(flow, tags)]) if tags else phase.flows
     flows = flows[-max(1, width // ARROW_WIDTH - 2) :]
-    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - gap))
+    numbers = {message.number for flow in flows for message in flow.messages} if counts else set()
+    total = sum([counts.get(number, 1) for number in numbers])
+    suffix = f" {REPEATS}{format_count(total)}" if total > len(numbers) else ""
+    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - gap - len(suffix))) + suffix
     return DiagramStep(phase.sent, max(ARROW_WIDTH * len(flows) + 1, cells(label) + gap), label, flows)
 
 

@@ -15,6 +15,7 @@ def unavailable_actions(
     has_suggestions: bool,
     has_status_event: bool,
     has_control: bool,
+    has_scenario_file: bool,
 ) -> frozenset[str]:
     """Return the ids of the actions that would have no effect on `runs`.
 
@@ -33,6 +34,7 @@ def unavailable_actions(
         "compare": len(history.tree.branches) < 2 and not has_control,
         "end": not history.is_behind,
         "broken": not any(sim.invariant_checker.broken for sim in sims),
+        "reload": not has_scenario_file,
         "cause": not has_status_event,
         **dict.fromkeys(("back", "start", "landmark-before"), not history.sim.events),
         **dict.fromkeys(("tour.on", "tour.back", "tour.leave"), not has_tutorial),

@@ -1,14 +1,17 @@
-"""Saving, exporting, resetting and closing the run of a live screen."""
+"""Saving, exporting, resetting, reloading and closing the run of a live screen."""
 
 from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from pathlib import Path
 
 from msgspec.structs import replace
 
 from app.live.autosave import Autosave
+from app.live.edited_file import EditedFile, load_if_edited
 from app.live.recording import LiveRecording
+from app.live.session import Session
 from app.screens.downloads import send_download
 from app.screens.interfaces import app_services
 from app.screens.live.dialogs.export import create_export_dialog
@@ -17,7 +20,9 @@ from app.screens.live.host import ScreenHost
 from app.screens.live.shown_run import ShownRun
 from app.storage.files import shell_quote
 from app.system.platforms import IS_BROWSER
+from engine.base.errors import SwarmscopeError
 from scenarios.inputs.access import is_visitor
+from scenarios.registry import is_file_name
 
 
 class LifecycleController:
@@ -80,20 +85,70 @@ class LifecycleController:
 
     def _restart_run(self, seed: int | None) -> None:
         driver = self._run.driver
-        session = replace(
-            self._run.session,
-            seed=seed,
-            speed=math.inf if driver.speed is None else driver.speed,
-            paused=driver.paused and not driver.ended,
-            ignores_bookmark=True,
-        )
-        if session.bookmark:  # the replay only led to the step at which the tutorial resumed
+        session = replace(self._session_at_speed(), seed=seed, paused=driver.paused and not driver.ended)
+        # The replay only led to the step at which the tutorial resumed, or to the moment of a reload.
+        if session.bookmark or (session.replay is not None and session.replay.is_of_new_run):
             session = replace(session, bookmark=None, replay=None)
         if session.replay is not None:
-            session = replace(session, replay=replace(session.replay, opens_at_end=False))
+            session = replace(session, replay=replace(session.replay, opens_at_end=False, reloaded_at=None))
         if seed is None:
             session = replace(session, replay=None, file="")
-        app_services(self._host.app).play(session)
+        try:
+            edited = None if session.replay else load_if_edited(session.scenario, type(self._run.scenario))
+            if edited is not None:
+                edited.check_setup(session)
+        except SwarmscopeError as error:
+            self._refuse_edited_file(error)
+            return
+        if edited is None:
+            app_services(self._host.app).play(session)
+        elif self._switch_to(edited, session):
+            self._host.inform(f"Loaded the edited {edited.name}, and reset the run to its start.")
+
+    def _session_at_speed(self) -> Session:
+        speed = self._run.driver.speed
+        return replace(self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True)
+
+    def reload(self) -> None:
+        """Repeat the run up to this moment with the edited scenario file, and report the verdicts that changed."""
+        from app.screens.live.dialogs.reload import ReloadDialog  # imported late, because most runs are never reloaded
+
+        host, run = self._host, self._run
+        if reason := self._reason_not_to_reload():
+            host.refuse(reason)
+            return
+        try:
+            edited = load_if_edited(run.session.scenario, type(run.scenario))
+        except SwarmscopeError as error:
+            self._refuse_edited_file(error)
+            return
+        if edited is None:
+            host.inform(f"{Path(run.session.scenario).name} has not changed since it was loaded.")
+            return
+        session = replace(self._session_at_speed(), seed=run.sim.seed)
+        host.open_dialog(ReloadDialog(run.driver, session, edited, self._switch_to))
+
+    def _reason_not_to_reload(self) -> str:
+        if not is_file_name(self._run.session.scenario):
+            return "This run has no scenario file. Only a scenario file of your own can be edited and reloaded."
+        if IS_BROWSER:
+            return "This page has its own copy of the scenario file. To edit and reload one, use a terminal."
+        if self._host.tutorial is not None:
+            return "The steps of a tutorial depend on its run. Leave the tutorial first, or reset the run."
+        return ""
+
+    def _refuse_edited_file(self, error: SwarmscopeError) -> None:
+        self._host.refuse(f"The edited file was not loaded, and the run is unchanged. {error}", timeout=20)
+
+    def _switch_to(self, edited: EditedFile, session: Session) -> bool:
+        """Close this run while its classes can still be pickled, and play `session` with the edited code."""
+        driver = self._run.driver
+        self.close()
+        driver.paused = True
+        driver.idle_tasks.clear()
+        self._host.app.workers.cancel_group(self._host.app.screen, "driver")
+        edited.install()
+        return app_services(self._host.app).play(session)
 
     def save_tutorial_position(self) -> None:
         """Save the tutorial's position while it is open, because a browser closes a tab without notice."""

@@ -40,7 +40,15 @@ FAULT_ACTIONS: dict[str, type[vocabulary.Command]] = {
 def _refused_actions(source: Source) -> set[str]:
     """Return the ids of the actions that never work in a run of `source`."""
     faults = [action_id for action_id, kind in FAULT_ACTIONS.items() if source.refusal(kind)]
-    return {"over", "new-seed", "next-fault", "manual", *faults, *([] if source.starts_programs else ["stderr"])}
+    return {
+        "over",
+        "reload",
+        "new-seed",
+        "next-fault",
+        "manual",
+        *faults,
+        *([] if source.starts_programs else ["stderr"]),
+    }
 
 
 async def _serve(app: App[Any], live: RealTimeRun) -> None:

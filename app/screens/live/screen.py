@@ -49,6 +49,7 @@ from app.textual_internals import is_output_backlogged
 from engine.base.errors import CommandError
 from engine.simulation import Simulation
 from engine.views.framing import Framer
+from scenarios.registry import is_file_name
 from widgets.agents import AgentsPane
 from widgets.events import EventsPane
 from widgets.header import HeaderBar
@@ -187,6 +188,7 @@ class LiveScreen(SizedScreen):
             has_suggestions=self.suggestions.is_enabled,
             has_status_event=self.renderer.headline.index > 0,
             has_control=bool(self.control.fault),
+            has_scenario_file=is_file_name(self.session.scenario),
         )
 
     # Opening and closing
@@ -681,6 +683,9 @@ class LiveScreen(SizedScreen):
 
     def action_reset(self) -> None:
         self.lifecycle.reset()
+
+    def action_reload(self) -> None:
+        self.lifecycle.reload()
 
     def action_new_seed(self) -> None:
         self.lifecycle.reset_with_new_seed()

@@ -16,6 +16,7 @@ from engine.views.main_view.hash_ring import CopyStatus, HashRing, KeyCopy, Ring
 from engine.views.main_view.lifelines import Lifeline, Lifelines, LifeState, Period, StateSpan
 from engine.views.main_view.messages import (
     FALSE_MESSAGE,
+    Fold,
     Hearing,
     Journey,
     Journeys,
@@ -27,6 +28,7 @@ from engine.views.main_view.messages import (
     Stay,
     TimeLane,
     TimeMark,
+    WorkSpan,
 )
 from engine.views.main_view.order_book import BookOrder, OrderBook, TapeTrade
 from engine.views.main_view.org_chart import OrgChart, OrgMessage, OrgNode
@@ -83,6 +85,7 @@ __all__ = [
     "EntryStatus",
     "FactGraph",
     "FactStatus",
+    "Fold",
     "Gantt",
     "GanttBar",
     "GanttDeadline",
@@ -151,6 +154,7 @@ __all__ = [
     "WaitGraph",
     "WaitNode",
     "Words",
+    "WorkSpan",
     "at_least",
     "walk",
 ]

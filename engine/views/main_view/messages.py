@@ -34,6 +34,8 @@ class TimeLane(Struct, frozen=True):
     down: int = -1  # when the agent went down, in µs; −1 while it is up
     group: int = 0  # the side of a partition that the agent is on
     outages: tuple[tuple[int, int], ...] = ()  # (start, end) of its earlier downtimes, in µs
+    joined: int = -1  # when the agent joined, in µs; −1 if it was there at the start
+    left: int = -1  # when the agent left, in µs; −1 while it is present
 
 
 class TimeMark(Struct, frozen=True):
@@ -44,6 +46,26 @@ class TimeMark(Struct, frozen=True):
     glyph: str
     tone: Tone = "plain"
     meaning: str = ""
+
+
+class WorkSpan(Struct, frozen=True):
+    """A bar on an agent's lane for work from `start` to `end`, in µs. Work in progress ends now."""
+
+    agent: int
+    label: str
+    start: int
+    end: int
+    cause: int = 0  # the index of the event that started it
+    index: int = 0  # of the event that ended it; 0 while it is in progress
+    is_done: bool = False
+
+
+class Fold(Struct, frozen=True):
+    """A period, in µs, in which the same exchanges were repeated. A diagram has only the last of each."""
+
+    start: int
+    end: int
+    counts: tuple[tuple[int, int], ...]  # the number of each message that is drawn, and how many it stands for
 
 
 class MessageKind(Struct, frozen=True):
@@ -73,6 +95,9 @@ class SpaceTime(StagePart, frozen=True):
     agents: int = 0  # the number of agents in the run, which may exceed the number of lanes
     tags: tuple[tuple[int, str], ...] = ()  # (message number, tag) of each false or conflicting message
     label_gap: int = 1  # cells between the labels of messages; long labels need more
+    work: tuple[WorkSpan, ...] = ()
+    folds: tuple[Fold, ...] = ()  # oldest first
+    is_compact: bool = False  # the part below it may have the free rows between its lanes
 
     row_field: ClassVar[str] = "lanes"
     shows_traffic: ClassVar[bool] = True

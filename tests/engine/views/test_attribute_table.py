@@ -1,5 +1,9 @@
 """The table of attributes in the default main view."""
 
+import re
+
+import pytest
+
 from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.scenario import Scenario
@@ -36,12 +40,13 @@ class Lamps(Scenario):
 def table_at(framer, time):
     framer.sim.run(until=time)
     table = framer.stage().parts[1]
-    return [[cell.key or "".join(text for text, _ in cell.pieces).strip() for cell in row] for row in table.rows]
+    lines = ["  ".join([cell.key or "".join(text for text, _ in cell.pieces) for cell in row]) for row in table.rows]
+    return [re.split(" {2,}", line.strip()) for line in lines]
 
 
 def test_an_attribute_has_a_column_from_its_first_change_on():
     framer = Framer(launch(Lamps, {}, 1, record=True))
-    assert table_at(framer, 0.5) == [["lamp"], ["a"], ["b"], ["c"]]
+    assert table_at(framer, 0.5) == [["No attribute of an agent has changed yet."]]
     assert table_at(framer, 1.5) == [
         ["lamp", "is_on", "switched"],
         ["a", "yes", "1"],
@@ -56,3 +61,16 @@ def test_the_first_frame_of_a_late_moment_finds_the_changes_without_touching_the
     created = sim.scenario.created
     assert table_at(Framer(sim), 3.5)[0] == ["lamp", "is_on", "switched"]
     assert sim.scenario.created == created
+
+
+@pytest.mark.parametrize("width", [40, 120])
+def test_a_collection_shows_its_contents_in_the_free_width(width):
+    framer = Framer(launch(Lamps, {}, 1, record=True))
+    framer.main_view_size = width, 20
+    for agent in framer.sim.agents:
+        agent.jobs = {number: "failed" if number == 5 else "done" for number in range(8)}
+        agent.log = list(range(50))
+    rows = table_at(framer, 0.5)
+    assert "jobs 1 × failed (5), 7 × done" in rows[3]
+    assert rows[1][2].startswith("50 entries") and rows[1][2].endswith(", 48, 49") == (width == 120)
+    assert all(len("  ".join(row)) <= width for row in rows)

@@ -1,0 +1,84 @@
+"""Tracks the user's own modules that scenario files import, so that an edited one can be loaded again."""
+
+from __future__ import annotations
+
+import sys
+import sysconfig
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from types import ModuleType
+
+from engine.authoring import SOURCE
+from engine.authoring.members import is_users_module
+
+_LOADED_AT = "__swarmscope_loaded_at__"  # in the module of a scenario file: the wall-clock time in ns
+_STAMP = "__swarmscope_stamp__"  # in a module that a scenario file has imported: the `_stamp` of its file
+_LIBRARY_FOLDERS = frozenset({"site-packages", "dist-packages"})
+
+
+@contextmanager
+def tracking_imports(scenario_module: ModuleType) -> Iterator[None]:
+    """Mark the user's modules that the block imports while it executes `scenario_module`."""
+    vars(scenario_module)[_LOADED_AT] = time.time_ns()
+    before = set(sys.modules)
+    try:
+        yield
+    finally:
+        for name in sys.modules.keys() - before:
+            if (path := _editable_path(name)) is not None:
+                vars(sys.modules[name]).setdefault(_STAMP, _stamp(path))
+
+
+def imported_modules(scenario_module: ModuleType) -> dict[str, ModuleType]:
+    """Return the user's modules that the scenario may depend on, by name.
+
+    Those are the ones that a scenario file imported when it was loaded. A handler may import others, so the modules in
+    and below the folder of the file count too.
+    """
+    folder = Path(scenario_module.__file__ or "").parent
+    return {
+        name: module
+        for name, module in list(sys.modules.items())
+        if (path := _editable_path(name)) is not None and (_STAMP in vars(module) or path.is_relative_to(folder))
+    }
+
+
+def edited_modules(scenario_module: ModuleType) -> list[ModuleType]:
+    """Return those of `imported_modules` whose files have changed or are gone."""
+    edited = []
+    for module in imported_modules(scenario_module).values():
+        if file := getattr(module, "__file__", None):
+            stamp, known = _stamp(Path(file)), vars(module).get(_STAMP)
+            if stamp != known if known else stamp[0] > vars(scenario_module)[_LOADED_AT]:
+                edited.append(module)
+    return edited
+
+
+def _stamp(path: Path) -> tuple[int, int]:
+    """Return the modification time (ns) and the size of a file, or zeros if it cannot be read."""
+    try:
+        status = path.stat()
+    except OSError:
+        return 0, 0
+    return status.st_mtime_ns, status.st_size
+
+
+def _editable_path(name: str) -> Path | None:
+    """Return the source file of the module `name`, or the folder of a namespace package.
+
+    Return None for a scenario file, the main program, Swarmscope, and an installed library.
+    """
+    module = sys.modules.get(name)
+    if type(module) is not ModuleType or name == "__main__" or not is_users_module(name) or SOURCE in vars(module):
+        return None
+    file = vars(module).get("__file__")
+    if file and not file.endswith(".py"):
+        return None
+    location = file or next(iter(vars(module).get("__path__", ())), None)
+    if location is None:
+        return None
+    path = Path(location).absolute()
+    is_library = not _LIBRARY_FOLDERS.isdisjoint(path.parts) or path.is_relative_to(sysconfig.get_path("stdlib"))
+    return None if is_library else path
