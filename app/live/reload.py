@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator
 from functools import partial
+from itertools import chain
 from typing import NamedTuple
 
 from msgspec.structs import replace
@@ -27,6 +28,7 @@ from engine.base.errors import CommandError, ScenarioError
 from engine.base.plural import plural
 from engine.commands.vocabulary import ScheduledCommand
 from engine.history.trace import Noted
+from engine.invariants import RAISED
 from engine.runtime.failures import error_location
 from engine.simulation import Simulation
 from engine.views.formatting import NO_VALUE
@@ -119,6 +121,9 @@ class Reload:
         if len(declared_by(self._edited.kind).side_labels) != len(before.runs):
             raise ScenarioError(f"{self._edited.name} now has another number of sides; reset the run instead")
         after, report = yield from carry_over(before, self._check_edited, "the edited scenario")
+        comparisons = [list(_compare(old, new)) for old, new in zip(before.runs, after.runs, strict=True)]
+        for results in chain.from_iterable(comparisons):
+            _check_invariants(results)
         with self._edited.active():
             runs = [self._with_valid_future(run, side) for side, run in enumerate(after.runs)]
         moment = after.branches[-1].end
@@ -130,7 +135,6 @@ class Reload:
             is_of_new_run=self._is_of_new_run,
         )
         session = replace(self._session, replay=replay, paused=True, file="", found="", tutorial="", bookmark=None)
-        comparisons = [list(_compare(old, new)) for old, new in zip(before.runs, after.runs, strict=True)]
         return Reloaded(
             session,
             ReloadReport(
@@ -210,6 +214,13 @@ def _compare(before: RecordedRun, after: RecordedRun) -> Iterator[ChangedResults
         elif old.end != moment.end:
             number = f"branch {old.number}" if len(before.branches) > 2 else ""
             yield _changed_results(" of ".join(filter(None, [number, before.label])), old, new)
+
+
+def _check_invariants(results: ChangedResults) -> None:
+    """Raise ScenarioError if an invariant raises only since the edit. The engine reports that as a violation."""
+    for name, (_, detail) in results.replayed.invariants.items():
+        if RAISED in detail and RAISED not in results.recorded.invariants[name].detail:
+            raise ScenarioError(f"{name}: {detail[detail.index(RAISED) :]}")
 
 
 def _changed_results(place: str, before: RecordedBranch, after: RecordedBranch) -> ChangedResults:

@@ -8,7 +8,6 @@ from itertools import islice, takewhile
 from msgspec.structs import replace
 
 from engine.history.describe import kind_of
-from engine.history.ring import CAPACITY
 from engine.history.trace import EndedWork
 from engine.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NUMBER, SENT, SOURCE, TARGET, TIME, Kind
@@ -28,6 +27,7 @@ from engine.views.traffic import (
 )
 from engine.views.values import Formatters
 
+MAX_FOLDED_MESSAGES = 1000  # that a diagram with folds covers; each frame compares them all
 MAX_WORK_SPANS = 100  # that have ended
 
 
@@ -37,7 +37,7 @@ def default_diagram(sim: Simulation, traced: Collection[int] = ()) -> SpaceTime:
     quiet = {kind.kind for kind in kinds if kind.quiet}
     messages, folds = _folded_messages(sim, quiet, traced, MAX_MESSAGES)
     if folds:  # they make room for older messages
-        messages, folds = _folded_messages(sim, quiet, traced, CAPACITY)
+        messages, folds = _folded_messages(sim, quiet, traced, MAX_FOLDED_MESSAGES)
     passages = [to_passage(event, index) for index, event in messages]
     work = _work_spans(sim)
     since = min([passage.sent for passage in passages], default=0)

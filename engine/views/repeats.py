@@ -7,7 +7,7 @@ other agents, up to the reply. What the first agent does next starts another exc
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from operator import itemgetter
 from typing import Any
 
@@ -98,40 +98,37 @@ class _Classifier:
     def add(self, exchange: Exchange) -> None:
         """Compare `exchange` with the previous one that had the same first kind of message, or the same timer."""
         contents = [(event[SOURCE], event[TARGET], event[KIND], _content(event[MESSAGE])) for _, event in exchange]
-        keys = self._series_keys(exchange[0][1])
         is_complete = all(map(_INDEX, exchange))
-        series = self._find_series(keys, contents, is_complete)
-        if series is None:
+        keys = []
+        for key in self._series_keys(exchange[0][1]):
+            series, previous = self._latest.get(key, (0, None))
+            if previous is not None and _is_repeat(contents, previous, is_complete):
+                break
+            keys.append(key)
+        else:
+            series, previous = len(self.others), None
             self.changes += [event[CAUSE] for _, event in exchange]
-        if series is not None and is_complete:
+        if previous is not None and is_complete:
             self.repeats.append((series, exchange))
         else:
-            series = len(self.others)
             self.others.append(exchange)
-        if is_complete:
-            for key in keys:
-                self._latest[key] = series, contents
+        for key in keys if is_complete else ():
+            self._latest[key] = series, contents
 
-    def _series_keys(self, first: Event) -> list[Hashable]:
+    def _series_keys(self, first: Event) -> Iterator[Hashable]:
         message = first[MESSAGE]
-        kind = type(message.body if type(message) is Envelope else message)
-        keys: list[Hashable] = [(first[SOURCE], first[TARGET], kind)]
+        yield first[SOURCE], first[TARGET], type(message.body if type(message) is Envelope else message)
         cause = self._trace.raw_event(first[CAUSE])
         if cause is not None and cause[KIND] == Kind.TIMER:
-            keys.append((first[SOURCE], cause[MESSAGE]))
-        return keys
+            yield first[SOURCE], cause[MESSAGE]
 
-    def _find_series(self, keys: list[Hashable], contents: list[Any], is_complete: bool) -> int | None:
-        """Return the series that `contents` repeat, or None. An exchange in progress only has to start like it."""
-        for key in keys:
-            if (latest := self._latest.get(key)) is not None:
-                series, previous = latest
-                try:
-                    if contents == previous if is_complete else contents[0][-1] == previous[0][-1]:
-                        return series
-                except SCENARIO_ERRORS:  # a message may define its own comparison
-                    return None
-        return None
+
+def _is_repeat(contents: list[Any], previous: list[Any], is_complete: bool) -> bool:
+    """Return whether an exchange repeats the `previous` one. One that is in progress only has to start like it."""
+    try:
+        return bool(contents == previous if is_complete else contents[0][-1] == previous[0][-1])
+    except SCENARIO_ERRORS:  # a message may define its own comparison
+        return False
 
 
 def _content(message: Any) -> tuple[Any, ...]:

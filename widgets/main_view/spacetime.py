@@ -88,14 +88,18 @@ def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Pictur
     """Draw the diagram in `height` lines of `width` cells."""
     if height - FRAME_ROWS < 2 or width < MIN_WIDTH or not part.lanes:
         return Picture(Sheet(width, height).lines(), [])
-    if any(lane.left >= 0 for lane in part.lanes):
-        # Lay it out with a row for every lane, because messages within a shared row would take no room.
-        part = _Painter(part, width, FRAME_ROWS + len(part.lanes) + 1, viewport).without_lanes_out_of_view()
-    return _Painter(part, width, height, viewport).paint()
+    if all(lane.left < 0 for lane in part.lanes):
+        return _Painter(part, width, height, viewport).paint()
+    # The steps that fit decide which agents keep their lanes, so choose those with a row for every agent.
+    trial = _Painter(part, width, FRAME_ROWS + len(part.lanes) + 1, viewport)
+    steps = [step for _, step in trial.steps]
+    return _Painter(replace(part, lanes=trial.lanes_in_view()), width, height, viewport, steps).paint()
 
 
 class _Painter:
-    def __init__(self, part: SpaceTime, width: int, height: int, viewport: Viewport) -> None:
+    def __init__(
+        self, part: SpaceTime, width: int, height: int, viewport: Viewport, steps: Sequence[DiagramStep] = ()
+    ) -> None:
         self.part = part
         self.viewport = viewport
         self.sheet = Sheet(width, height)
@@ -106,7 +110,7 @@ class _Painter:
         has_notes = width >= _MIN_WIDTH_FOR_NOTES and any(lane.note for lane in part.lanes)
         self.right = width - (_MAX_NOTE_WIDTH + 1 if has_notes else 0)
         reserved = _RUNNING_WORK_WIDTH if any(not span.index for span in part.work) else 0
-        steps = visible_steps(part, self.row_of, self.right - self.left - reserved)
+        steps = steps or visible_steps(part, self.row_of, self.right - self.left - reserved)
         starts = accumulate([step.width for step in steps], initial=self.left)
         self.steps = list(zip(starts, steps, strict=False))
         self.end = self.left + sum([step.width for step in steps])
@@ -124,29 +128,11 @@ class _Painter:
         self.hotspots: dict[Point, Passage] = {}
         self.numbers: list[tuple[int, int, int]] = []
 
-    def without_lanes_out_of_view(self) -> SpaceTime:
-        """Return the diagram without the agents that have left and have no message or work in view."""
-        part = self.part
+    def lanes_in_view(self) -> tuple[TimeLane, ...]:
+        """Return the lanes without those of the agents that have left and have no message or work in view."""
         drawn = [message for _, step in self.steps for flow in step.flows for message in flow.messages]
-        in_view = {
-            *[one.source for one in drawn],
-            *[one.target for one in drawn],
-            *[one.span.agent for one in self.bars],
-        }
-        gone = {lane.id for lane in part.lanes if lane.left >= 0} - in_view
-        if len(gone) in (0, len(part.lanes)):
-            return part
-        # What precedes their last messages and work must go too, or it would move into view with gaps.
-        times = [one.sent for one in part.passages if one.source in gone or one.target in gone]
-        last = max([*times, *[span.end for span in part.work if span.agent in gone]], default=-1)
-        numbers = {message.number for message in drawn}
-        return replace(
-            part,
-            lanes=tuple([lane for lane in part.lanes if lane.id not in gone]),
-            passages=tuple([one for one in part.passages if one.sent > last or one.number in numbers]),
-            marks=tuple([mark for mark in part.marks if mark.time > last]),
-            work=tuple([bar.span for bar in self.bars]),
-        )
+        agents = {bar.span.agent for bar in self.bars}.union(*[(one.source, one.target) for one in drawn])
+        return tuple([lane for lane in self.part.lanes if lane.left < 0 or lane.id in agents]) or self.part.lanes
 
     def paint(self) -> Picture:
         self._draw_title()
@@ -173,11 +159,12 @@ class _Painter:
             entries.insert(0, LegendEntry(_LEFT, "dim", "left"))
         if self.bars:
             entries.insert(0, LegendEntry(WORK, "dim", "work"))
-        if any(step.is_fold for _, step in self.steps):
-            entries.insert(0, LegendEntry(f"{REPEATS}N", "plain", "messages in all"))
         if self.tracks.gap is not None:
             entries.insert(0, LegendEntry("╱", "bad", "partition"))
-        put_title(self.sheet, f"{part.title}{sample}", [*_tag_legend(set(self.tags.values())), *_LEGEND, *entries])
+        first = _tag_legend(set(self.tags.values()))
+        if part.folds and any(REPEATS in step.label for _, step in self.steps):
+            first.append(LegendEntry(f"{REPEATS}N", "plain", "messages"))
+        put_title(self.sheet, f"{part.title}{sample}", [*first, *_LEGEND, *entries])
 
     def _draw_partition(self) -> None:
         if self.tracks.gap is None:
@@ -228,7 +215,7 @@ class _Painter:
             sheet.put(x, 1, step.label, "plain" if step.is_fold else "dim")
             sheet.set_background(x, _FIRST_LANE_ROW, step.width - 1, self.axis_row - _FIRST_LANE_ROW, "plain~4")
             return
-        for mark in step.marks:
+        for mark in [mark for mark in step.marks if mark.agent in self.row_of]:
             sheet.put(x, 1, step.label, f"{mark.tone}!")
             sheet.put(x, self.row_of[mark.agent], mark.glyph, f"{mark.tone}!")
         for number, flow in enumerate(step.flows):

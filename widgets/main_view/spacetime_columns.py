@@ -47,7 +47,8 @@ def visible_steps(part: SpaceTime, row_of: Mapping[int, int], width: int) -> lis
     folds = _drawn_folds(part.folds, phases)
     counts = {number: count for fold in folds for number, count in fold.counts}
     steps: list[DiagramStep] = []
-    busy_until = min([one.start for one in (*part.work, *folds)] + [phases[0].sent if phases else part.now])
+    starts = [*[span.start for span in part.work], *[fold.start for fold in folds]]
+    busy_until = min([*starts, phases[0].sent if phases else part.now])
     for slot in range(len(phases) + 1):
         steps += _mark_steps(marks.get(slot, ()), steps[-1].time if steps else 0)
         if slot == len(phases):

@@ -134,7 +134,7 @@ def counts(diagram):
 @pytest.mark.parametrize("poller", [Poller, Requester, BusyPoller])
 @pytest.mark.parametrize("script", ["", "at 3s loss 20%\nat 5s loss 0%", "at 4s crash queue\nat 9s restart queue"])
 def test_folded_polling_accounts_for_every_message_with_its_outcome(poller, script, seed):
-    sim = run(polling(poller), 30, script, seed)
+    sim = run(polling(poller), 20, script, seed)
     diagram = default_diagram(sim)
     ended = [(kind_of(event[MESSAGE]), FATES[event[KIND]]) for event in sim.trace.ring if event[KIND] in FATES]
     shown = [(one.kind, one.fate) for one, count in counts(diagram) if one.index for _ in range(count)]
@@ -158,6 +158,13 @@ def test_an_exchange_with_another_reply_is_drawn_alone_and_no_fold_spans_it(poll
     assert count == 1
     assert [count for one, count in counts(diagram) if one.index == job.cause] == [1]
     assert [(fold.end < job.sent, fold.start > job.sent) for fold in diagram.folds] == [(True, False), (False, True)]
+
+
+def test_the_count_of_a_long_fold_is_true_for_the_period_that_it_names():
+    sim = run(polling(), 700)
+    [fold] = default_diagram(sim).folds
+    polls = [event for event in sim.trace.events() if event.message == Poll() and fold.start <= event.sent <= fold.end]
+    assert fold.start > 300 * SECOND and sum(dict(fold.counts).values()) == 2 * len(polls)
 
 
 def test_no_fold_spans_a_fault():
@@ -196,8 +203,15 @@ def test_an_agent_that_has_left_has_a_lane_exactly_while_it_has_something_in_vie
     departed = [line for line in lines if line.startswith(" ▽ ")]
     assert 2 <= len(departed) < len(sim.lifecycle.left)
     assert all("●" in line or "▇" in line for line in departed)
+    assert all("▇●" in line for line in departed[1:] if "●" in line)
     assert sum([line.count("●") for line in departed]) == lines[1].count("Done") == lane(lines, "parent").count("▶")
     assert departed[-1].split()[1] == sim.names[max(sim.lifecycle.left)]
+
+
+def test_more_agents_that_have_left_than_rows_share_a_lane():
+    lines = drawn(run(Spawning, 90), 199, 8)
+    assert sum([line.count("●") for line in lines[2:]]) == lines[1].count("Done") > 5
+    assert any(line.startswith(" ⋯ ") for line in lines)
 
 
 @pytest.mark.parametrize("scenario", [Spawning, polling()])
