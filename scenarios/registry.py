@@ -172,7 +172,7 @@ def _load_module(path: Path, source: bytes) -> ModuleType:
     vars(module)[DECORATED] = []
     sys.modules[name] = module
     try:
-        with tracking_imports(module):
+        with tracking_imports():
             exec(compile(source, str(resolved), "exec", dont_inherit=True), vars(module))
     except BaseException as error:  # everything except Ctrl+C is an error in the user's file, even SystemExit
         del sys.modules[name]

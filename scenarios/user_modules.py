@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 import sysconfig
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -13,15 +12,13 @@ from types import ModuleType
 from engine.authoring import SOURCE
 from engine.authoring.members import is_users_module
 
-_LOADED_AT = "__swarmscope_loaded_at__"  # in the module of a scenario file: the wall-clock time in ns
 _STAMP = "__swarmscope_stamp__"  # in a module that a scenario file has imported: the `_stamp` of its file
 _LIBRARY_FOLDERS = frozenset({"site-packages", "dist-packages"})
 
 
 @contextmanager
-def tracking_imports(scenario_module: ModuleType) -> Iterator[None]:
-    """Mark the user's modules that the block imports while it executes `scenario_module`."""
-    vars(scenario_module)[_LOADED_AT] = time.time_ns()
+def tracking_imports() -> Iterator[None]:
+    """Mark the user's modules that the block imports while it executes a scenario file."""
     before = set(sys.modules)
     try:
         yield
@@ -45,13 +42,16 @@ def imported_modules(scenario_module: ModuleType) -> dict[str, ModuleType]:
     }
 
 
-def edited_modules(scenario_module: ModuleType) -> list[ModuleType]:
-    """Return those of `imported_modules` whose files have changed or are gone."""
+def edited_modules(scenario_module: ModuleType, since: int) -> list[ModuleType]:
+    """Return those of `imported_modules` whose files have changed or are gone.
+
+    A module that a handler imported has changed if its file was modified after `since`, a wall-clock time in ns.
+    """
     edited = []
     for module in imported_modules(scenario_module).values():
         if file := getattr(module, "__file__", None):
             stamp, known = _stamp(Path(file)), vars(module).get(_STAMP)
-            if stamp != known if known else stamp[0] > vars(scenario_module)[_LOADED_AT]:
+            if stamp != known if known else stamp[0] > since:
                 edited.append(module)
     return edited
 

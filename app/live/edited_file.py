@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import importlib
 import sys
+import time
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, ClassVar
 
 from app.recovery.watchdog import raise_if_stuck
 from engine.base.errors import ScenarioError, SwarmscopeError
@@ -33,7 +34,11 @@ class EditedFile:
     `running` is the module of the version that it is to replace.
     """
 
+    running_since: ClassVar[int] = time.time_ns()
+    """When the running version was loaded, in ns. For the first one, it is when the first run was opened."""
+
     def __init__(self, path: Path, source: bytes, running: ModuleType) -> None:
+        self._loaded_at = time.time_ns()
         self.name = path.name
         self._modules: dict[str, ModuleType] = {}
         self._names = {module_name(path, source), *imported_modules(running)}
@@ -70,6 +75,7 @@ class EditedFile:
         """Make the edited version the running one. The other can no longer take or restore a checkpoint."""
         _take_modules(self._names)
         sys.modules.update(self._modules)
+        EditedFile.running_since = self._loaded_at
 
 
 def load_if_edited(scenario: str, kind: type[Scenario]) -> EditedFile | None:
@@ -84,12 +90,8 @@ def load_if_edited(scenario: str, kind: type[Scenario]) -> EditedFile | None:
     running = module_of(path, kind)
     if running is None:
         return None
-    edited = edited_modules(running)
-    if not edited and source == vars(running)[SOURCE]:
+    if source == vars(running)[SOURCE] and not edited_modules(running, EditedFile.running_since):
         return None
-    for module in edited:
-        with suppress(OSError):  # Python would reuse the bytecode after an edit in the same second
-            Path(vars(module).get("__cached__") or "").unlink()
     importlib.invalidate_caches()
     return EditedFile(path, source, running)
 

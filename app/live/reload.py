@@ -26,13 +26,13 @@ from engine.authoring.overrides import declared_by
 from engine.base.duration import brief_duration
 from engine.base.errors import CommandError, ScenarioError
 from engine.base.plural import plural
-from engine.commands.vocabulary import ScheduledCommand
+from engine.commands.vocabulary import ScenarioCommand, ScheduledCommand
 from engine.history.trace import Noted
 from engine.invariants import RAISED
 from engine.runtime.failures import error_location
 from engine.simulation import Simulation
 from engine.views.formatting import NO_VALUE
-from scenarios.launch import launch_side
+from scenarios.launch import read_script
 
 STEP_EVENTS = 128  # between two chances for a key, even if the edited handlers are slow
 
@@ -81,11 +81,11 @@ class Reloaded(NamedTuple):
 
 
 class _EditedCodeFailed(BaseException):
-    """Ends the replay at once. The engine would catch an `Exception`, and go on with the other agents."""
+    """Ends the replay at once. The engine would catch an `Exception`, and continue with the other agents."""
 
 
 class Reload:
-    """One attempt to repeat `runs`, which play `session`, with the `edited` file. It does not change `runs`."""
+    """Repeats `runs`, which play `session`, with the `edited` file. It does not change `runs`."""
 
     def __init__(self, runs: Runs, session: Session, edited: EditedFile) -> None:
         self._session, self._edited = session, edited
@@ -124,8 +124,7 @@ class Reload:
         comparisons = [list(_compare(old, new)) for old, new in zip(before.runs, after.runs, strict=True)]
         for results in chain.from_iterable(comparisons):
             _check_invariants(results)
-        with self._edited.active():
-            runs = [self._with_valid_future(run, side) for side, run in enumerate(after.runs)]
+        runs = [self._with_valid_future(run) for run in after.runs]
         moment = after.branches[-1].end
         replay = Replay(
             after._replace(runs=tuple(runs)),
@@ -177,7 +176,7 @@ class Reload:
             raise ScenarioError(str(failed)) from None
 
     def _check_note(self, sim: Simulation, note: Noted) -> None:
-        """Check an agent's failure at once, because each agent with an endless loop would block the screen anew."""
+        """Check an agent's failure at once, because each agent with an endless loop would block the screen again."""
         if note.kind == "failed":
             raised = sys.exception()  # the engine records the note while it handles the exception
             self._check_failures(sim, "" if raised is None else error_location(raised, only_users=True))
@@ -189,13 +188,14 @@ class Reload:
                 agent, time = failure.agent or "The scenario", brief_duration(failure.time)
                 raise _EditedCodeFailed(f"{agent} failed at {time}: {failure.error}{place if failure.agent else ''}")
 
-    def _with_valid_future(self, run: RecordedRun, side: int) -> RecordedRun:
-        """Return `run` without the branch for the moment, and without the later commands that cannot be scheduled."""
-        sim = launch_side(self._edited.kind, self._recording.params, self._recording.seed, side)
+    def _with_valid_future(self, run: RecordedRun) -> RecordedRun:
+        """Return `run` without the branch for the moment, and without the later commands that no longer parse."""
 
         def is_valid(timed: ScheduledCommand) -> bool:
+            if not isinstance(timed.command, ScenarioCommand):
+                return True
             try:
-                sim.schedule(timed)
+                read_script(str(timed.command), self._edited.kind)
             except CommandError as error:
                 self._warnings.append(f"Skipped “{timed}”: {error.message}")
                 return False

@@ -1,6 +1,8 @@
 """Repeating a run with an edited scenario file."""
 
+import os
 import sys
+import time
 
 import pytest
 
@@ -21,7 +23,8 @@ pytestmark = pytest.mark.integration
 
 
 @pytest.fixture
-def path(tmp_path):
+def path(tmp_path, monkeypatch):
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)  # Python misses an edit in the same second
     yield write_scenario(tmp_path)
     for name, module in list(sys.modules.items()):
         if str(vars(module).get("__file__")).startswith(str(tmp_path)):
@@ -42,7 +45,7 @@ class Run:
 
     def reload(self):
         """Replace the run with that of the edited file, and return the report."""
-        edited = load_if_edited(self.session.scenario, type(self.driver.sim.scenario))
+        edited = load_if_edited(self.session.scenario, type(self.driver.runs.scenario))
         steps = Reload(self.driver.runs, self.session, edited).steps()
         try:
             while True:
@@ -120,6 +123,16 @@ def test_a_command_that_no_longer_applies_is_reported_and_the_others_run(path):
     assert run.driver.sim.commands == OUTAGE.splitlines()
 
 
+def test_a_scenario_command_that_is_gone_is_reported_whether_it_has_run_or_not(path):
+    method = '    @command("skip")\n    def skip(self, sim):\n        "Skip."\n        sim.agents[0].ticket += 5\n\n'
+    edit(path, "liveness, param", "command, liveness, param")
+    edit(path, "    @safety", f"{method}    @safety")
+    run = Run(path, "at 1s skip\nat 9s skip")
+    edit(path, method, "")
+    skipped = [warning.partition(":")[0] for warning in run.reload().warnings]
+    assert skipped == ["Skipped “at 1s skip”", "Skipped “at 9s skip”"]
+
+
 def test_an_added_invariant_is_reported(path):
     run = Run(path)
     edit(
@@ -159,6 +172,17 @@ def test_a_file_with_an_error_leaves_the_run_as_it_was(path, monkeypatch, old, n
     run.go_to(1)
     run.go_to(6)
     assert run.driver.sim.digest == digest
+
+
+def test_a_module_that_only_a_handler_imports_is_loaded_again(path, monkeypatch):
+    monkeypatch.syspath_prepend(path.parent)
+    helper = path.with_name("ticket_step.py")
+    helper.write_text("STEP = 0\n")
+    edit(path, "self.ticket += 1", "import ticket_step; self.ticket += ticket_step.STEP")
+    run = Run(path)
+    edit(helper, "0", "1")
+    os.utime(helper, (time.time() + 1,) * 2)  # the clock of a file system is coarse
+    assert run.reload().changed_verdicts == ["unique at 6s: violated → OK"]
 
 
 def test_an_edited_module_is_loaded_again_and_an_error_in_it_leaves_the_old_classes(path):

@@ -17,7 +17,7 @@ def break_the_server(screen):
 
 
 @pytest.mark.integration
-async def test_reloading_reports_the_changed_verdict_and_a_reset_then_starts_without_the_faults(tmp_path):
+async def test_key_reload_reports_the_changed_verdict_and_a_reset_then_starts_without_the_faults(tmp_path):
     path = write_scenario(tmp_path)
     async with playing(scenario=str(path)) as (screen, pilot):
         app = pilot.app
