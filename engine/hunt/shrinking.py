@@ -5,32 +5,46 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
+from itertools import chain
 
 from msgspec.structs import replace
 
 from engine.authoring.overrides import declared_by
-from engine.base.duration import MILLISECOND, SECOND, ceil_div
+from engine.base.duration import SECOND, ceil_div
 from engine.base.errors import ParameterError
+from engine.hunt.message_faults import (
+    MAX_MESSAGE_FAULTS,
+    STEADY_FAULTS,
+    MessageFault,
+    MessageLog,
+    SteadyFault,
+    fewest_faults,
+    has_message_number,
+    is_on_message,
+)
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.search_space import SearchSpace
+from engine.hunt.shortening import MOVES, TIME_GRIDS_US, bisect_interval
 from engine.hunt.trial import TrialResult
 from engine.hunt.verdicts import Verdicts
 from engine.params import read_params, specs
 
-TIME_GRIDS_US = (SECOND, 100 * MILLISECOND, 10 * MILLISECOND, MILLISECOND)
-"""Times are rounded to the coarsest grid that keeps the violation."""
-
-MAX_TOTAL_EVENTS = 1_000_000
+MAX_TOTAL_EVENTS = 1_000_000  # of the first stage
+MIN_REFINEMENT_EVENTS = 50_000  # the second stage may take this many, or as many as the first took
 _NAME_LIST = re.compile(r"[^\s,]+(?:,[^\s,]+)+")
 
 
 class Shrinker:
     """Minimizes one counterexample while `should_continue()` is true.
 
-    `best` is the shortest one so far. Until `shrink` returns, its liveness violation may be only a suspicion.
+    The first stage removes faults. The second refines those that remain: it shortens outages, and replaces steady loss
+    and duplication with faults of single messages, which can make the script longer.
+
+    `best` is the simplest one so far. Until `shrink` returns, its liveness violation may be only a suspicion.
     """
 
     max_trials = 600
+    max_refinement_trials = 300
     retry_seeds = 24  # for a schedule with one fault removed
 
     def __init__(
@@ -41,35 +55,43 @@ class Shrinker:
         self._violation = counterexample.violation
         self._should_continue = should_continue
         self.best = counterexample
-        self._original = counterexample
+        self._stage_start = counterexample
         self._verdicts = Verdicts(space, should_continue)
         self._confirms_each_step = False
         self.trials = 0
         self._events = 0
+        self._trial_limit, self._event_limit = self.max_trials, MAX_TOTAL_EVENTS
         self._tried: set[tuple[int, tuple[Fault, ...], int, str]] = set()
 
     @property
     def confirmed(self) -> TrialResult:
         """The shortest counterexample so far whose violation is certain."""
-        return self.best if self.best.suspicion is None else self._original
+        return self.best if self.best.suspicion is None else self._stage_start
 
     def shrink(self) -> TrialResult:
-        """Return the shortest counterexample that can be found and confirmed within the limits.
-
-        A follow-up is expensive, so only the last step gets one. If that step has lost the violation, minimization
-        starts again and follows up each step.
-        """
-        self._simplify()
-        if self.best.suspicion is None:
-            return self.best
-        result = self._verdicts.follow_up(self.best)
-        if self._violation.is_same(result.violation):
-            self.best = result
-        else:
-            self.best, self._confirms_each_step, self._events = self._original, True, 0
-            self._tried.clear()
-            self._simplify()
+        """Return the simplest counterexample that can be found and confirmed within the limits."""
+        self._run_stage(self._simplify, self.max_trials, MAX_TOTAL_EVENTS)
+        events = min(MAX_TOTAL_EVENTS, max(MIN_REFINEMENT_EVENTS, self._events))
+        self._run_stage(self._refine, self.max_refinement_trials, events)
         return self.best
+
+    def _run_stage(self, stage: Callable[[], None], trials: int, events: int) -> None:
+        """Call `stage` with a budget of `trials` and `events`, and confirm its result.
+
+        A follow-up is expensive, so only the last step gets one. If that step has lost the violation, the stage starts
+        again and follows up each step.
+        """
+        self._stage_start = self.best
+        self._trial_limit, self._event_limit = self.trials + trials, self._events + events
+        stage()
+        if self.best.suspicion is None:
+            return
+        if confirmed := self._confirm(self.best):
+            self.best = confirmed
+        else:
+            self.best, self._confirms_each_step, self._event_limit = self._stage_start, True, self._events + events
+            self._tried.clear()
+            stage()
 
     def _simplify(self) -> None:
         """Apply all simplifications until none helps or a limit is reached."""
@@ -86,41 +108,75 @@ class Shrinker:
             if previous == self.best.schedule:
                 self._drop_fault_with_other_seeds()
 
+    def _refine(self) -> None:
+        """Shorten the outages and name the messages. That can make further faults unnecessary."""
+        self._shorten_outages()
+        for steady in STEADY_FAULTS:
+            if any(steady.setting.match(fault.text) for fault in self._faults):
+                self._replace_steady_fault(steady)
+        if self.best is not self._stage_start:
+            self._drop_faults()
+            self._simplify_repair_time()
+        if any(map(has_message_number, self._faults)) and self._has_budget():
+            self._simplify_each_fault(self._message_log(self.best).named)
+        self._simplify_each_fault(_rounded_faults)
+
     def _has_budget(self) -> bool:
-        return self.trials < self.max_trials and self._events < MAX_TOTAL_EVENTS and bool(self._should_continue())
+        return self.trials < self._trial_limit and self._events < self._event_limit and bool(self._should_continue())
 
     def _try_schedule(self, schedule: Schedule, *, must_be_shorter: bool = False, may_delay: bool = True) -> bool:
         """Run `schedule`. If it causes the same violation and its script is no longer, keep it and return True.
 
         Without `may_delay`, a script of the same length must not cause the violation later.
         """
+        result = self._run_once(schedule)
+        max_length = len(self.best.script) - 1 if must_be_shorter else len(self.best.script)
+        if result is None or len(result.script) > max_length or _waiting_steps(result) > _waiting_steps(self.best):
+            return False
+        if not may_delay and len(result.script) == len(self.best.script) and _time_of(result) > _time_of(self.best):
+            return False
+        return self._accept(result)
+
+    def _run_once(self, schedule: Schedule) -> TrialResult | None:
+        """Run `schedule` like `_run`, unless it has run before or the budget is used up."""
         key = (schedule.seed, schedule.faults, schedule.repair_at, repr(schedule.params))
         if key in self._tried or not self._has_budget():
-            return False
+            return None
         self._tried.add(key)
+        return self._run(schedule)
+
+    def _run(self, schedule: Schedule) -> TrialResult | None:
+        """Run `schedule`, and return the result if it has the same violation, or the suspicion of it."""
         self.trials += 1
         try:
             setup = self._space.setup(schedule.params)
             if not setup.has_enough_agents and self._space.setup(self.best.schedule.params).has_enough_agents:
-                return False  # even a correct protocol fails with too few agents
+                return None  # even a correct protocol fails with too few agents
             result = setup.run(schedule)
         except ParameterError:  # too few agents for the other parameters
-            return False
+            return None
         self._events += result.events
         result = replace(result, violation=result.violation or result.suspicion)
-        max_length = len(self.best.script) - 1 if must_be_shorter else len(self.best.script)
-        if not self._violation.is_same(result.violation) or len(result.script) > max_length:
-            return False
-        if not may_delay and len(result.script) == len(self.best.script) and _time_of(result) > _time_of(self.best):
-            return False
-        if self._confirms_each_step and result.suspicion is not None:
-            events_before = self._verdicts.events
-            result = self._verdicts.follow_up(result)
-            self._events += self._verdicts.events - events_before
-            if not self._violation.is_same(result.violation):
-                return False
-        self.best = result
-        return True
+        return result if self._violation.is_same(result.violation) else None
+
+    def _confirm(self, result: TrialResult) -> TrialResult | None:
+        """Follow up the suspicion of `result`. Return the outcome if it has the same violation."""
+        events_before = self._verdicts.events
+        result = self._verdicts.follow_up(result)
+        self._events += self._verdicts.events - events_before
+        return result if self._violation.is_same(result.violation) else None
+
+    def _checked(self, result: TrialResult | None) -> TrialResult | None:
+        """Return `result`, after a follow-up if each step needs one."""
+        if result is not None and self._confirms_each_step and result.suspicion is not None:
+            return self._confirm(result)
+        return result
+
+    def _accept(self, result: TrialResult) -> bool:
+        """Make `result` the best counterexample and return True, unless a follow-up refutes it."""
+        checked = self._checked(result)
+        self.best = checked or self.best
+        return checked is not None
 
     def _try_without(self, start: int, count: int) -> bool:
         """Try to remove `count` faults from index `start`. It is no gain if a later repair takes their place."""
@@ -197,6 +253,48 @@ class Shrinker:
             if self._try_schedule(replace(self.best.schedule, repair_at=time)):
                 return
 
+    def _shorten_outages(self) -> None:
+        """Shorten the time between each two consecutive commands, the last two first."""
+        shortest = self._space.setup(self.best.schedule.params).outages.short
+        is_repair_applied = len(self.best.script) > len(self._faults)
+        for index in range(len(self._faults) - (not is_repair_applied), 0, -1):
+            for moves in MOVES:
+                for move in moves(self.best.schedule, index):
+                    bisect_interval(move, shortest, self._try_schedule)
+
+    def _replace_steady_fault(self, steady: SteadyFault) -> None:
+        """Replace `steady` with the faults of the few messages that matter, if there are such."""
+        others = [fault for fault in self._faults if not steady.replaced.match(fault.text)]
+        start = latest = self.best
+
+        def with_message_faults(faults: Sequence[MessageFault]) -> Schedule:
+            return start.schedule.with_faults([*others, *chain.from_iterable(faults)])
+
+        def is_enough(faults: Sequence[MessageFault]) -> bool:
+            nonlocal latest
+            result = self._checked(self._run_once(with_message_faults(faults)))
+            latest = result or latest
+            return result is not None
+
+        if not self._has_budget():
+            return
+        faults = next(filter(is_enough, steady.replacements(self._message_log(start))), None)
+        if faults is None or len(fewest_faults(faults, is_enough)) > MAX_MESSAGE_FAULTS:
+            return
+        if not _waiting_steps(latest):
+            self.best = latest
+            return
+        # Without the other faults, some of the messages are sent later.
+        timed = [(fault,) for fault in self._message_log(latest).timed_script() if is_on_message(fault)]
+        others = [fault for fault in others if not is_on_message(fault)]
+        if (result := self._run(with_message_faults(timed))) and not _waiting_steps(result):
+            self._accept(result)
+
+    def _message_log(self, counterexample: TrialResult) -> MessageLog:
+        log = MessageLog(self._space.start_simulation(counterexample.schedule), counterexample)
+        self._events += log.events
+        return log
+
     def _simplify_settings(self) -> None:
         """Try the hunt's own seed, the base value of each varied parameter, and fewer agents."""
         space = self._space
@@ -230,6 +328,11 @@ class Shrinker:
 def _time_of(counterexample: TrialResult) -> int:
     assert counterexample.violation is not None
     return counterexample.violation.time
+
+
+def _waiting_steps(counterexample: TrialResult) -> int:
+    """Count the commands that had to wait for their message. The script has event numbers in place of their times."""
+    return sum(line.startswith("at event ") for line in counterexample.script)
 
 
 def _narrower_faults(fault: Fault) -> Iterator[Fault]:

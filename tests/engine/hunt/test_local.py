@@ -162,7 +162,7 @@ def test_a_bug_that_needs_a_second_fault_during_the_recovery_is_found_and_minimi
     space = SearchSpace(FragileFailover, {}, faults=("crash", "duplicate"))
     counterexample = next(result for result in local_trials(space, 6) if result.violation)
     first, second = Shrinker(space, counterexample).shrink().script
-    assert first.endswith("crash primary") and " duplicate m" in second
+    assert first.endswith("crash primary") and second.endswith("duplicate claim backup > registry")
 
 
 def test_only_the_named_kinds_of_fault_are_added():

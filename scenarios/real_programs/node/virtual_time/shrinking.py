@@ -23,6 +23,7 @@ class NodeShrinker(Shrinker):
     """A run of a program costs far more than one of a built-in scenario, so this tries fewer of them."""
 
     max_trials = 200
+    max_refinement_trials = 0
     retry_seeds = 3
 
     def _simplify_settings(self) -> None:
