@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from operator import itemgetter
 from typing import NamedTuple
 
 from engine.commands import vocabulary as c
+from engine.hunt.event_faults import round_up
 from engine.hunt.schedule import Fault
+from engine.hunt.search_space import SearchSpace
 from engine.hunt.trial import TrialResult, repair_commands, run_events
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NUMBER, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.matching import pattern_of_message
-from engine.simulation import Simulation
 
 MAX_MESSAGE_FAULTS = 12  # a steady fault that needs more messages is easier to read as it is
 EVENTS_PER_READ = 256  # far fewer than the trace keeps
@@ -25,11 +27,14 @@ MessageFault = tuple[Fault, ...]
 
 
 class MessageLog:
-    """The messages of a counterexample, up to the end of its faults. `sim` is a new simulation that repeats it."""
+    """The messages of a counterexample, up to the end of its faults. It repeats the run to find them."""
 
-    def __init__(self, sim: Simulation, counterexample: TrialResult) -> None:
+    def __init__(self, space: SearchSpace, counterexample: TrialResult) -> None:
         assert counterexample.violation is not None
-        self._sim = sim
+        setup = space.setup(counterexample.schedule.params)
+        short = setup.outages.short
+        self._copy_delays = (short, round_up(short // 4)) if "latency" in setup.kinds else ()
+        self._sim = sim = space.start_simulation(counterexample.schedule)
         self._end = counterexample.violation.time
         for line in counterexample.script:
             sim.schedule(line)
@@ -71,29 +76,29 @@ class MessageLog:
         yield commands
 
     def duplicates(self) -> Iterator[list[MessageFault]]:
-        """Yield two lists with a `duplicate` for each duplicated message. The second also keeps the copies' times.
+        """Yield a list with a `duplicate` for each duplicated message, and then some in which the copies are late.
 
-        The command's copy arrives right after the original, while the network gives a copy its own delay.
+        The command's copy arrives right after the original, while the network gives a copy a delay of its own.
         """
-        commands: list[MessageFault] = []
-        for original, copy in self._duplicated():
-            first = min(original[TIME], copy[TIME])
-            pattern = pattern_of_message(self._sim, original)
-            duplicate = Fault(max(0, first - 1), str(c.DuplicateMatching(pattern)))
-            delivery = Fault(first, str(c.DeliverMatching(pattern, copy[TIME] - first)))
-            if first <= self._end and original[KIND] not in (Kind.LOST, Kind.CUT):
-                commands.append((duplicate,) if original[TIME] == copy[TIME] else (duplicate, delivery))
-        yield [fault[:1] for fault in commands]
-        yield commands
+        patterns = [
+            (max(1, event[TIME]), pattern_of_message(self._sim, event))
+            for event in self._duplicated()
+            if event[TIME] <= self._end and event[KIND] not in (Kind.LOST, Kind.CUT)
+        ]
+        duplicates = [Fault(due - 1, str(c.DuplicateMatching(pattern))) for due, pattern in patterns]
+        yield [(duplicate,) for duplicate in duplicates]
+        for delay in self._copy_delays:
+            deliveries = [Fault(due, str(c.DeliverMatching(pattern, delay))) for due, pattern in patterns]
+            yield list(zip(duplicates, deliveries, strict=True))
 
-    def _duplicated(self) -> Iterator[tuple[Event, Event]]:
-        """Yield each message that has a copy, with that copy."""
+    def _duplicated(self) -> Iterator[Event]:
+        """Yield each message that has a copy."""
         originals: dict[tuple[int, ...], Event] = {}
         for event in self._messages:
             key = event[CAUSE], event[SOURCE], event[TARGET], id(event[MESSAGE])
             original = originals.setdefault(key, event)
             if original is not event and original[KIND] != Kind.HELD:  # a held message arrives again after a thaw
-                yield original, event
+                yield original
 
     def timed_script(self) -> Iterator[Fault]:
         """Yield the commands of the script. One that has waited for its message gets the time just after the send."""
@@ -136,6 +141,20 @@ STEADY_FAULTS = (
 def is_on_message(fault: Fault) -> bool:
     """Return whether `fault` affects a single message."""
     return _ON_MESSAGE.match(fault.text) is not None
+
+
+def has_lone_delivery(faults: Sequence[Fault]) -> bool:
+    """Return whether a `deliver` by kind follows no `duplicate`, so that it delays a message and not its copy."""
+    copies: Counter[str] = Counter()
+    for fault in faults:
+        verb, _, arguments = fault.text.partition(" ")
+        if verb == "duplicate":
+            copies[arguments] += 1
+        elif verb == "deliver" and " > " in arguments:
+            copies[arguments.rpartition(" in ")[0]] -= 1
+            if min(copies.values()) < 0:
+                return True
+    return False
 
 
 def has_message_number(fault: Fault) -> bool:

@@ -19,6 +19,7 @@ from engine.hunt.message_faults import (
     MessageLog,
     SteadyFault,
     fewest_faults,
+    has_lone_delivery,
     has_message_number,
     is_on_message,
 )
@@ -138,9 +139,9 @@ class Shrinker:
         return self._accept(result)
 
     def _run_once(self, schedule: Schedule) -> TrialResult | None:
-        """Run `schedule` like `_run`, unless it has run before or the budget is used up."""
+        """Run `schedule` like `_run`, unless it has run before, has changed a fault's kind or exceeds the budget."""
         key = (schedule.seed, schedule.faults, schedule.repair_at, repr(schedule.params))
-        if key in self._tried or not self._has_budget():
+        if key in self._tried or has_lone_delivery(schedule.faults) or not self._has_budget():
             return None
         self._tried.add(key)
         return self._run(schedule)
@@ -291,7 +292,7 @@ class Shrinker:
             self._accept(result)
 
     def _message_log(self, counterexample: TrialResult) -> MessageLog:
-        log = MessageLog(self._space.start_simulation(counterexample.schedule), counterexample)
+        log = MessageLog(self._space, counterexample)
         self._events += log.events
         return log
 
