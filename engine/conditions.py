@@ -447,7 +447,8 @@ class _Parser:
 
 def selector_problem(sim: Simulation, who: str) -> str:
     """Return the error for an unknown name, or an empty string. Globs and attribute selectors may match later."""
-    words = [*sim.names, *(agent.role for agent in sim.agents), *(title.name for title in sim.declared.titles)]
+    roles = [*(agent.role for agent in sim.agents), *(role.name for role in sim.declared.roles)]  # some join later
+    words = [*sim.names, *roles, *(title.name for title in sim.declared.titles)]
     if who in words or any(char in who for char in "*?[:"):
         return ""
     return f"no agent, role or title is called {who!r:.40}{suggest(who, words)}"

@@ -396,6 +396,16 @@ class Context(compat.DeprecatedContext):
         """
         self._sim.lifecycle.retire(self.id)
 
+    def crash_point(self, name: str) -> None:
+        """Mark a point in a handler at which `crash WHO at NAME`, or a fault search, can crash the agent.
+
+        The messages, notes and writes before the point have then happened, and nothing after it happens, not even in a
+        `finally` block. Without such a crash, the call has no effect.
+        """
+        if type(name) is not str or not name:
+            raise TypeError(f"a crash point needs a name, such as 'after-send', not {name!r:.40}")
+        self._sim.lifecycle.crash_points.reach(self.id, name)
+
     def note(self, note: Note | str | None = None, /, **data: Any) -> None:
         """Record a note in the trace. Invariants, metrics and the Events pane read notes."""
         self._sim.note(self.id, compat.pop_note_argument(data) if note is None else note, data)

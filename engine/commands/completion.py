@@ -10,7 +10,7 @@ from engine.commands.grammar import NO_COMMANDS, command_names, expected_next
 from engine.commands.specs import CommandSpec
 from engine.commands.values import quote
 
-_PENDING_HINTS = ("MESSAGE", "SENDER", "RECEIVER", "TIMER")
+_PENDING_HINTS = ("MESSAGE", "SENDER", "RECEIVER", "TIMER", "POINT")
 _LAST_WORD = re.compile(r"[^\s,|>]*\Z")
 
 
@@ -31,7 +31,7 @@ def complete(
     Roles and the role selectors in `called` come before single agents, and so do globs until a name has been started.
     `condition_words` are the words that can start a condition. `versions` are those of the protocol, and
     `switches` has the choices of each parameter that can be switched. `pending` returns the words for a hint about
-    pending messages or timers: see engine/runtime/pending_words.py.
+    pending messages, timers or crash points: see engine/runtime/pending_words.py.
     """
     word = last_word(text)
     hints = expected_next(text[: len(text) - len(word)], own)

@@ -53,9 +53,10 @@ MAX_PARTITION_SIDES = 1_000  # sides of one partition
 MAX_CONDITION_WORDS = 200  # words of an unquoted condition after `when`
 
 _RATE = re.compile(rf"({NUMBER})(B/s|kB/s|MB/s)")
+_TIME = re.compile(rf"(?:{NUMBER})(?:us|ms|s|m|h)")
 _CONDITION_WORD = re.compile(r'"[^"]*"|[^\s"]+')
 
-_ON_AGENTS = {kind.verb: kind for kind in (c.Crash, c.Restart, c.Freeze, c.Thaw, c.Leave)}
+_ON_AGENTS = {kind.verb: kind for kind in (c.Restart, c.Freeze, c.Thaw, c.Leave)}
 _PROBABILITIES = {kind.verb: kind for kind in (c.SetLoss, c.SetReorder)}
 _MOVED = {
     "complete": "completion",
@@ -189,6 +190,7 @@ class _Parser(MessageParser):
                 self.parse_percentage(self.take_quantity(EXPECTED_PERCENTAGE)), self.parse_links()
             )
         others: dict[str, Callable[[], c.Command]] = {
+            "crash": self.parse_crash,
             "join": self.parse_join,
             "partition": self.parse_partition,
             "heal": c.Heal,
@@ -233,6 +235,22 @@ class _Parser(MessageParser):
         if name == "then":
             return self.peek().text not in command_names(self.own)
         return name != "stop" or self.peek().text not in ("when", "never")
+
+    def parse_crash(self) -> c.Crash | c.CrashAt:
+        who = self.parse_selector()
+        is_random = any(term.count is not None or term.share is not None for term in who.items)
+        following = self.peek() if is_random else self.peek("at")
+        if following.kind != "word" or following.text.lower() != "at":
+            return c.Crash(who)
+        self.pos = following.end
+        expected = "the name of a crash point, or 'never'"
+        point = self.take_word(expected, "POINT", "never")
+        if point.kind == "word" and _TIME.fullmatch(point.text):
+            raise self.error(f"expected the time first, as in 'at {point.text} crash {who}'", following.start)
+        if not point.text:
+            raise self.unexpected_token_error(expected, point)
+        self.refuse_random(who)
+        return c.CrashAt(who, "" if point.kind == "word" and point.text.lower() == "never" else point.text)
 
     def parse_join(self) -> c.Join:
         count, role = 1, ""

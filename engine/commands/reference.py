@@ -16,6 +16,12 @@ class Usage(Struct, frozen=True):
 
 BUILTIN: tuple[Usage, ...] = (
     Usage("crash", "crash WHO", "stop agents immediately; only durable state survives", "crash miner-*"),
+    Usage(
+        "crash",
+        "crash WHO at POINT|never",
+        "crash the first of them that reaches this crash point in a handler; never cancels that",
+        "crash worker at after-send",
+    ),
     Usage("restart", "restart WHO", "restart crashed agents from their durable state", "restart a-01,a-02"),
     Usage("freeze", "freeze WHO", "suspend agents without losing their state", "freeze 2 of miner"),
     Usage("thaw", "thaw WHO", "resume frozen agents", "thaw *"),

@@ -52,6 +52,19 @@ class Crash(_OnAgents, frozen=True):
     verb = "crash"
 
 
+class CrashAt(Struct, frozen=True, tag=True):
+    """Crash the first of the agents that reaches the crash point `point` in a handler. An empty one cancels that."""
+
+    who: Selector
+    point: str
+
+    def __str__(self) -> str:
+        point = quote(self.point)
+        if point == self.point and (point.lower() == "never" or not point[:1].isalpha()):  # a keyword, or like a time
+            point = f'"{point}"'
+        return f"crash {self.who} at {point if self.point else 'never'}"
+
+
 class Restart(_OnAgents, frozen=True):
     """Start crashed agents again from their durable state."""
 
@@ -174,7 +187,7 @@ class Heal(Struct, frozen=True, tag=True):
 
 
 class Cancel(Struct, frozen=True, tag=True):
-    """Cancel all scheduled commands and waiting steps."""
+    """Cancel all scheduled commands, waiting steps and crashes that wait for a crash point."""
 
     def __str__(self) -> str:
         return "cancel"
@@ -460,6 +473,7 @@ class ScenarioCommand(Struct, frozen=True, tag=True):
 
 Command: TypeAlias = (
     Crash
+    | CrashAt
     | Restart
     | Freeze
     | Thaw

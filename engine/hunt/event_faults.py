@@ -10,8 +10,8 @@ from itertools import islice, takewhile
 from typing import NamedTuple
 
 from engine.base.duration import MILLISECOND, ceil_div, format_duration
-from engine.commands.values import quote
-from engine.commands.vocabulary import Heal, OneWay, Partition
+from engine.commands.values import Selector, SelectorTerm, quote
+from engine.commands.vocabulary import CrashAt, Heal, OneWay, Partition
 from engine.history.describe import kind_of
 from engine.history.trace import Noted
 from engine.hunt.schedule import Fault
@@ -120,6 +120,17 @@ class EventFaults:
             yield _crash(sim, agent, sim.now, 0)
             yield _crash(sim, agent, sim.now, self.outages.long)
 
+    def inside_last_event(self, sim: Simulation, start: int) -> Iterator[EventFault]:
+        """Yield two crashes at each crash point that the latest event passed. They are injected before that event.
+
+        `start` is the time (µs) of the event before it.
+        """
+        if "crash" not in self.actions or sim.now >= fault_deadline(sim):
+            return
+        for (agent, point), index in sim.lifecycle.crash_points.passed.items():
+            if index == sim.events and may_crash(sim, agent):
+                yield from (_crash_at(sim, agent, point, start, length) for length in (0, self.outages.long))
+
     def before_next_event(self, sim: Simulation) -> Iterator[EventFault]:
         """Yield the faults of the message that is about to arrive, and the outages of its sender and its receiver."""
         event = next_event(sim)
@@ -168,8 +179,25 @@ def _crash(sim: Simulation, agent: int, start: int, length: int) -> EventFault:
     """Return a crash that lasts until `length` after `start` (µs). No event may be due before `start`."""
     name = sim.names[agent]
     commands = Fault(sim.now, f"crash {quote(name)}"), Fault(start + length, f"restart {quote(name)}")
+    return EventFault(sim.events, commands, start + length, _describe_crash(name, start, length))
+
+
+def _crash_at(sim: Simulation, agent: int, point: str, start: int, length: int) -> EventFault:
+    """Return a crash for `length` µs at a `point` of the latest event. Its first command is given at `start` (µs)."""
+    name = sim.names[agent]
+    who = Selector((SelectorTerm(name),))
+    end = sim.now + max(1, length)  # a command runs before the events of its time
+    commands = (
+        Fault(start, str(CrashAt(who, point))),
+        Fault(sim.now + 1, str(CrashAt(who, ""))),  # a further fault may keep the agent from reaching the point
+        Fault(end, f"restart {who}"),
+    )
+    return EventFault(sim.events - 1, commands, end, _describe_crash(f"{name} at {quote(point)}", sim.now, length))
+
+
+def _describe_crash(target: str, start: int, length: int) -> str:
     outage = f"for {format_duration(length)}" if length else "and restart it at once"
-    return EventFault(sim.events, commands, start + length, f"at {format_duration(start)}, crash {name} {outage}")
+    return f"at {format_duration(start)}, crash {target} {outage}"
 
 
 def _isolation(sim: Simulation, agent: int, start: int, length: int) -> EventFault:

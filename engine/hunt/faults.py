@@ -10,11 +10,11 @@ from engine.authoring.overrides import declared_by
 from engine.base.duration import MILLISECOND, format_duration
 from engine.base.errors import ScenarioError
 from engine.base.streams import Stream
-from engine.commands.grammar import parse
+from engine.commands.grammar import parse, parse_selector
 from engine.commands.specs import ArgSpec, CommandSpec
 from engine.commands.values import Selector, quote
-from engine.commands.vocabulary import ScenarioCommand
-from engine.hunt.event_faults import round_up
+from engine.commands.vocabulary import CrashAt, ScenarioCommand
+from engine.hunt.event_faults import SHORT_OUTAGE_DELAYS, round_up
 from engine.hunt.mutations import random_mutations
 from engine.hunt.schedule import Fault
 from engine.hunt.survey import MAX_DURATION_UNITS, Survey
@@ -38,6 +38,7 @@ WINDOW_CHANCE = 0.3  # that it is about as long as the window, so that the other
 WINDOW_SCALES = 4  # of such durations; each is half as long as the previous one
 FROM_THE_START_CHANCE = 0.25  # of a fault of the network
 FOLLOW_CHANCE = 0.3  # that a fault begins just after an earlier one has begun or ended
+CRASH_POINT_CHANCE = 0.5  # that a crash falls inside a handler, if the scenario marks crash points
 USED_LINK_CHANCE = 0.8  # that a link carries messages without faults; the others may be used in a recovery
 
 
@@ -258,6 +259,21 @@ def _agent_fault_generator(start: str, end: str) -> KindGenerator:
     return generate
 
 
+def _generate_crash(generator: FaultGenerator, at: int) -> Iterator[Fault]:
+    """Crash agents between two events, or one agent at a crash point, usually near a time at which it passed there."""
+    stream, survey = generator.stream, generator.survey
+    if not (survey.crash_sites and stream.chance(CRASH_POINT_CHANCE)):
+        yield from _agent_fault_generator("crash {}", "restart {}")(generator, at)
+        return
+    site = stream.choice(stream.choice(survey.crash_sites))
+    expected = at
+    if site.time is not None and stream.chance(0.7):
+        margin = SHORT_OUTAGE_DELAYS * survey.message_delay  # the trial has another seed
+        at, expected = max(0, site.time - margin), site.time + margin
+    yield Fault(at, str(CrashAt(parse_selector(site.who), site.point)))
+    yield Fault(generator.choose_end_time(expected), f"restart {site.who}")
+
+
 def _generate_partition(generator: FaultGenerator, at: int) -> Iterator[Fault]:
     stream = generator.stream
     left, right = generator.choose_link() if stream.chance(0.25) else generator.choose_partition_sides()
@@ -361,7 +377,7 @@ def vary_example(
 
 
 _GENERATORS: dict[str, KindGenerator] = {
-    "crash": _agent_fault_generator("crash {}", "restart {}"),
+    "crash": _generate_crash,
     "freeze": _agent_fault_generator("freeze {}", "thaw {}"),
     "partition": _generate_partition,
     "loss": _link_fault_generator(("loss 10%", "loss 50%", "loss 100%"), "loss 0%"),

@@ -17,7 +17,7 @@ TIME_GRIDS_US = (SECOND, 100 * MILLISECOND, 10 * MILLISECOND, MILLISECOND)
 """Times are rounded to the coarsest grid that keeps the violation."""
 
 PRECISION = 8  # a bisection ends when the longest length that fails is within this fraction of the best one
-_REPAIR = re.compile(r"heal|(restart|thaw) .*|\w+ (0%|default)( .*)?|\w+ .* (1x|honest|\+0s|\+0%)")
+_REPAIR = re.compile(r"heal|(restart|thaw) .*|\w+ (0%|default)( .*)?|\w+ .* (1x|honest|at never|\+0s|\+0%)")
 
 
 class Move(NamedTuple):

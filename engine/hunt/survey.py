@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 
 from msgspec import Struct
 
 from engine.authoring.overrides import declared_by
+from engine.authoring.source import crash_points_in_class
 from engine.authoring.validation import errors_attributed_to
 from engine.base.duration import MILLISECOND, NEVER, SECOND, seconds
 from engine.base.errors import CommandError, ScenarioError
@@ -17,6 +18,7 @@ from engine.commands.values import quote
 from engine.history.describe import kind_of, kind_of_type
 from engine.hunt.event_faults import DELIVERIES
 from engine.hunt.trial import fault_deadline, is_target
+from engine.hunt.variants import is_exempt
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
 from engine.simulation import Simulation
 
@@ -34,6 +36,14 @@ FieldPath = tuple[str, ...]
 MessageSchema = tuple[str, Mapping[FieldPath, str]]
 """A message kind, and the type name of each of its fields."""
 _SchemasByRole = dict[str, dict[str, dict[FieldPath, str]]]
+
+
+class CrashSite(NamedTuple):
+    """A crash point, a selector of agents that may reach it, and the time (µs) at which one did, if that is known."""
+
+    who: str
+    point: str
+    time: int | None = None
 
 
 class Survey(Struct, frozen=True):
@@ -72,6 +82,10 @@ class Survey(Struct, frozen=True):
     """The number of events after which a trial is abandoned."""
     title_errors: tuple[str, ...]
     """A message for each title whose condition raises an exception even without faults."""
+    roles: frozenset[str] = frozenset()
+    """The roles of all agents, including those that joined during the survey run."""
+    crash_sites: tuple[tuple[CrashSite, ...], ...] = ()
+    """The sites at which a crash may fall inside a handler, for each role and crash point."""
 
 
 def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool) -> Survey:
@@ -89,7 +103,8 @@ def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool
         for mode in sim.scenario.misbehaviours
     }
     deadline = fault_deadline(sim)
-    timeouts = _run_start(sim)
+    passes: list[tuple[int, str, int]] = []
+    timeouts = _run_start(sim, passes)
     is_whole_run = deadline != NEVER or sim.events < SURVEY_EVENTS
     if deadline == NEVER:
         window = time_unit = max(sim.now, MILLISECOND)
@@ -132,6 +147,8 @@ def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool
         liveness_timeout=liveness_timeout,
         max_events=max(MIN_TRIAL_EVENT_LIMIT, max_events),
         title_errors=tuple(_title_errors(sim)),
+        roles=frozenset(sim.lifecycle.roles),
+        crash_sites=_crash_sites(sim, passes),
     )
 
 
@@ -140,15 +157,38 @@ def distinct_timeouts(lengths: Iterable[int]) -> tuple[int, ...]:
     return tuple({length.bit_length(): length for length in sorted(lengths) if length}.values())
 
 
-def _run_start(sim: Simulation) -> tuple[int, ...]:
-    """Run the first events of `sim`, and return its timeouts. Most are cancelled, so the trace does not have them."""
+def _run_start(sim: Simulation, passes: list[tuple[int, str, int]]) -> tuple[int, ...]:
+    """Run the first events of `sim`, and return its timeouts. Most are cancelled, so the trace does not have them.
+
+    Add the agent, the point and the time to `passes` whenever an agent passes a crash point.
+    """
     longest: dict[Hashable, int] = {}  # by the timer's name, because a random length is often much shorter
     sim.stop_at(events=SURVEY_EVENTS)
     while sim.advance(1):
+        passes += [(*key, sim.now) for key, index in sim.lifecycle.crash_points.passed.items() if index == sim.events]
         for agent in sim.agents:
             for name, timer in agent.ctx.timers.items():
                 longest[name] = max(longest.get(name, 0), timer[TIME] - timer[SENT])
     return distinct_timeouts(longest.values())
+
+
+def _crash_sites(sim: Simulation, passes: Iterable[tuple[int, str, int]]) -> tuple[tuple[CrashSite, ...], ...]:
+    """Return the sites of `passes`, and one for each role and point, which a recovery or a later event may reach."""
+    roles = sim.lifecycle.roles
+    kinds = {role.name: role.kind for role in sim.declared.roles} | dict(zip(roles, map(type, sim.agents), strict=True))
+    marked = {(role, point) for role, kind in kinds.items() for point in crash_points_in_class(kind)}
+    marked |= {(roles[agent], point) for agent, point in sim.lifecycle.crash_points.passed}
+    sites = {(role, point): [CrashSite(f"role:{quote(role)}", point)] for role, point in sorted(marked)}
+    for agent, point, time in passes:
+        of_role = sites[roles[agent], point]
+        who = of_role[0].who if agent in sim.lifecycle.joined else quote(sim.names[agent])
+        of_role.append(CrashSite(who, point, time))
+    targets = sim.declared.hunt_roles or kinds
+    return tuple(
+        tuple(of_role)
+        for (role, _), of_role in sites.items()
+        if role in targets and not is_exempt(sim.scenario, role, "crash")
+    )
 
 
 def _used_links(sim: Simulation) -> tuple[tuple[str, str], ...]:

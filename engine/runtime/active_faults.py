@@ -24,6 +24,7 @@ def built_in_faults(sim: Simulation) -> Iterator[Hashable]:
     """Yield a value for each active fault of the network or an agent. It holds the fault's setting and value."""
     network = sim.network
     yield from network.cuts
+    yield from map(str, sim.lifecycle.crash_points.waiting)
     for pair, link in ((None, network.default_link), *network.links.items()):
         yield from [(pair, *setting) for setting in _faulty_settings(link, network.configured)]
     for agent in map(sim.agents.__getitem__, sim.present()):

@@ -85,6 +85,8 @@ class CommandExecutor:
                 self._run_scenario_command(command)
             case c.Crash(who):
                 self._execute_crash(who)
+            case c.CrashAt():
+                lifecycle.crash_points.execute(command)
             case c.Restart(who):
                 self._apply_to_each_agent(who, lifecycle.restart, lifecycle.is_down, "restart", include_all=True)
             case c.Freeze(who):
@@ -109,6 +111,7 @@ class CommandExecutor:
                     self._sim.note(None, "heal", {})
             case c.Cancel():
                 self._sim.cancel_pending()
+                lifecycle.crash_points.waiting.clear()
             case c.Reseed(seed):
                 reseed(self._sim, seed)
             case c.SetLatency(latency, links):

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Protocol
 
@@ -42,6 +43,22 @@ class FinishedCheckError(ScenarioError):
     """The scenario's `finished` method raised. The agent that handled the last event is not to blame."""
 
 
+def _run_stoppable(sim: Simulation, agent: int, handler: Callable[..., None], *arguments: Any) -> None:
+    """Call a `handler` of `agent`, and crash the agent if the handler is stopped at a crash point."""
+    if point := sim.lifecycle.crash_points.run_handler(agent, handler, *arguments):
+        sim.lifecycle.crash(agent, point)
+
+
+class _StoppableHandlers:
+    """The agents' message handlers by id, while a crash waits for its crash point."""
+
+    def __init__(self, sim: Simulation) -> None:
+        self._sim = sim
+
+    def __getitem__(self, agent: int) -> Callable[[int, Any], None]:
+        return partial(_run_stoppable, self._sim, agent, self._sim.handlers[agent])
+
+
 class EventLoop:
     """Runs the events of one simulation, and keeps its digest and its livelock detector."""
 
@@ -76,8 +93,8 @@ class EventLoop:
         """
         if self._is_busy:
             raise StateError(
-                "scenario code cannot run, command or restore its own simulation; use ctx in an agent, sim.lifecycle "
-                "and sim.network in a scenario, or an experiment's script"
+                "scenario code cannot run, command or restore its own simulation; use self.ctx in an agent, and give "
+                "commands in a script file or an experiment's script"
             )
 
     def run(self, until: int, last_index: int, should_stop: StopCheck | None) -> bool:
@@ -142,8 +159,10 @@ class EventLoop:
         calendar = sim.calendar
         ring = sim.trace.ring
         slots = ring.slots
-        handlers = sim.handlers
+        handlers: Sequence[Callable[[int, Any], None]] | _StoppableHandlers = sim.handlers
         handlers_by_kind = self._handlers_by_kind
+        if sim.lifecycle.crash_points.waiting:  # only a command adds one, so no event needs this test
+            handlers, handlers_by_kind = _StoppableHandlers(sim), [self._on_stoppable_event] * len(Kind)
         pending = self.digest.pending
         pack = RECORD.pack if self.with_digest else None
         invariants = sim.invariant_checker
@@ -191,6 +210,9 @@ class EventLoop:
             if is_stopped:
                 return True
         return False
+
+    def _on_stoppable_event(self, event: Event) -> None:
+        _run_stoppable(self._sim, event[TARGET], self._handlers_by_kind[event[KIND]], event)
 
     def _on_envelope(self, event: Event) -> None:
         target = event[TARGET]

@@ -23,6 +23,7 @@ from engine.base.errors import ScenarioError, StateError
 from engine.base.streams import Stream
 from engine.context import Context
 from engine.misbehaviour import Acknowledgement, Misbehaviour, WakeTimer, overridden_hooks
+from engine.runtime.crash_points import CrashPoints
 from engine.runtime.envelope import Envelope
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.runtime.failures import SCENARIO_ERRORS, format_error
@@ -58,6 +59,7 @@ class Lifecycle:
         self._to_start: set[int] = set()  # agents whose start event is pending
         self.interceptors: dict[int, Misbehaviour] = {}  # id → the misbehaviour that intercepts the agent's messages
         self.misbehaved: set[int] = set()  # agents that were ever Byzantine
+        self.crash_points = CrashPoints(sim)
         self.max_down: Mapping[str, int] = {}
         """The most agents of a role ("" for any role) that `crash` may leave down at once. Only a search sets it."""
 
@@ -167,18 +169,25 @@ class Lifecycle:
         sim.topology.leave(agent)
         sim.note(agent, "leave", {})
 
-    def crash(self, agent: int) -> None:
-        """Stop `agent` immediately. Its volatile state can be inspected until a restart discards it."""
-        if self.health[agent] in DOWN:
-            return
-        self._sim.invariant_checker.before_crash(agent)
+    def crash(self, agent: int, point: str = "") -> None:
+        """Stop `agent` immediately. Its volatile state can be inspected until a restart discards it.
+
+        `point` is the crash point at which its handler was stopped, if any.
+        """
+        if self.health[agent] not in DOWN:
+            self._sim.invariant_checker.before_crash(agent)
+            self._take_down(agent, point)
+
+    def _take_down(self, agent: int, point: str) -> None:
         self._sim.guarded(agent, self._sim.agent(agent).on_crash)
         if self.health[agent] in DOWN:  # on_crash raised
             return
         self._stop_agent(agent)
         self.health[agent] = Health.CRASHED
         self._sim.fault_effects.add("crash")
-        self._sim.note(agent, "crash", {})
+        if point:
+            self._sim.fault_effects.add(f"crash at {point}")
+        self._sim.note(agent, "crash", {"point": point} if point else {})
 
     def fail(self, agent: int, error: BaseException) -> None:
         """Mark `agent` as failed because its code raised `error`, and note the traceback."""
@@ -213,7 +222,14 @@ class Lifecycle:
         self._mark_up(agent)
         sim.note(agent, "restart", {})
         self.record_activity(agent)
-        sim.guarded(agent, old.on_restart)
+        try:
+            point = self.crash_points.run_handler(agent, old.on_restart)
+        except SCENARIO_ERRORS as error:
+            self.fail(agent, error)
+        else:
+            if point:
+                self._take_down(agent, point)  # a durability invariant still expects the facts of the earlier crash
+                return
         sim.invariant_checker.after_restart(agent)
         if interceptor := self.interceptors.get(agent):
             sim.guarded(agent, lambda: self.hooks(interceptor, "begins").begins(old))
@@ -473,11 +489,14 @@ class Lifecycle:
         return self.health[agent] in DOWN
 
     def exceeds_max_down(self, crashing: Sequence[int]) -> bool:
-        """Return whether a crash of the agents `crashing` would exceed a limit of `max_down`."""
+        """Return whether a crash of the agents `crashing` would exceed a limit of `max_down`.
+
+        Each crash that waits for a crash point counts as one more agent.
+        """
         for role, limit in self.max_down.items():
             down = {*crashing, *filter(self.is_down, self._sim.present())}
             counted = {agent for agent in down if role in ("", self.roles[agent])}
-            if len(counted) > limit and not counted.isdisjoint(crashing):
+            if len(counted) + len(self.crash_points.waiting) > limit and not counted.isdisjoint(crashing):
                 return True
         return False
 
@@ -496,6 +515,7 @@ class Lifecycle:
             "to start": sorted(self._to_start),
             "interceptors": self.interceptors,
             "misbehaved": sorted(self.misbehaved),
+            "crash points": self.crash_points.state(),
         }
 
     def truncate_agents(self, count: int) -> None:
@@ -513,6 +533,7 @@ class Lifecycle:
         self.joined, self.departures = dict(state["joined"]), dict(state["departures"])
         self.interceptors = state["interceptors"]
         self.misbehaved = set(state["misbehaved"])
+        self.crash_points.load(state["crash points"])
         handlers = self._sim.handlers
         for agent, (health, instance) in enumerate(zip(self.health, self._sim.agents, strict=True)):
             if health is Health.UP:

@@ -1,4 +1,4 @@
-"""The words that complete a command on messages or timers, taken from what is pending."""
+"""The words that complete a command on messages, timers or crash points, taken from what is pending."""
 
 from __future__ import annotations
 
@@ -20,9 +20,11 @@ def pending_words(sim: Simulation, hint: str) -> list[str]:
     """Return the words for a `hint` of the parser. Its lines are a placeholder and the words that have been typed.
 
     `MESSAGE` gets the pending kinds, the protocol's other kinds, and numbers. `SENDER` is followed by a kind,
-    `RECEIVER` by the senders and a kind, and `TIMER` by a selector.
+    `RECEIVER` by the senders and a kind, and `TIMER` by a selector. `POINT` gets the scenario's crash points.
     """
     placeholder, _, typed = hint.partition("\n")
+    if placeholder == "POINT":
+        return list(map(quote, sim.lifecycle.crash_points.names()))
     if placeholder == "TIMER":
         timers = matching.pending_timers(sim, matching.selected_agents(sim, parse_selector(typed)))
         return [quote(matching.pattern_of_timer(sim, event).name) for event in timers]

@@ -20,8 +20,10 @@ _PARTICIPLES = {"drop": "Dropped", "deliver": "Delivering", "duplicate": "Duplic
 
 
 def describe_effect(command: c.Command) -> str:
-    """Describe a step or a change of holds that has just run, for the Events pane. Return "" for other commands."""
+    """Describe a step, a change of holds or a waiting crash, for the Events pane. Return "" for other commands."""
     match command:
+        case c.CrashAt(who, point):
+            return f"{who} will crash at the point “{point}”" if point else f"No crash of {who} waits any longer"
         case c.Hold(target):
             return f"Holding {_describe_target(target)}"
         case c.Unhold(target):
@@ -43,7 +45,7 @@ def _describe_target(target: c.HoldTarget) -> str:
 
 
 def unused_steps(sim: Simulation) -> Iterator[str]:
-    """Yield a warning for each step that still waits, and for each selective hold that has held nothing."""
+    """Yield a warning for each step or crash that still waits, and for each selective hold that has held nothing."""
     steps = sim.steps
     for sequence in steps.in_order():
         timed = steps.turns[sequence].timed
@@ -51,6 +53,7 @@ def unused_steps(sim: Simulation) -> Iterator[str]:
         below = len(steps.followers.get(sequence, ()))
         followers = f", nor did the {plural(below, 'command') if below > 1 else 'command'} after it" if below else ""
         yield f"{where}“{timed.command}” never ran{followers}; {waiting_reason(sim, timed.command)}"
+    yield from sim.lifecycle.crash_points.unused()
     for rule in sim.holds.rules:
         can_be_misspelled = not rule.covers(HoldRule("", is_for_timers=rule.is_for_timers))
         if can_be_misspelled and not (rule.has_held or rule.is_exception):

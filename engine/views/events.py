@@ -125,7 +125,8 @@ def engine_event_line(event: TraceEvent) -> NarrationLine | None:
     tone: Tone = "bad" if event.kind in BAD_NOTES else "plain"
     match event.kind:
         case "crash":
-            text = f"{who} crashed and lost its volatile state."
+            where = f" inside a handler, at the point “{data['point']}”," if data.get("point") else ""
+            text = f"{who} crashed{where} and lost its volatile state."
         case "restart":
             text, tone = f"{who} restarted from its durable state.", "good"
         case "freeze":

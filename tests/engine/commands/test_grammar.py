@@ -566,6 +566,7 @@ BY_TYPE: dict[type, st.SearchStrategy[Any]] = {
         kind: st.builds(kind, micros.map(lambda n: n % 10**15))
         for kind in (c.DropMessage, c.DeliverMessage, c.DuplicateMessage)
     },
+    c.CrashAt: st.builds(c.CrashAt, fixed_selectors, awkward | st.sampled_from(["never", "Never", "5s", ".5s"])),
     c.Stop: st.builds(c.Stop, awkward.map(str.strip)),
     c.Join: st.builds(c.Join, st.integers(1, 10**6), awkward),
     c.Partition: st.lists(selectors, min_size=2, max_size=4).map(lambda groups: c.Partition(tuple(groups))),
