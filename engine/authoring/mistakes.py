@@ -243,6 +243,7 @@ def _unused_definitions(kind: type[Scenario], classes: tuple[type, ...]) -> tupl
     for one in dict.fromkeys((*classes, *in_file)):
         misspelt = dict(_misspelt_members(one))
         warnings += [f"{one.__name__}.{name} has no effect; did you mean {meant}?" for name, meant in misspelt.items()]
+        warnings += _hooks_with_wrong_parameters(one)
         warnings += [
             f"{one.__name__}.{name} is never called; {_NO_SUCH_HOOK}"
             for name in _unknown_hooks(one)
@@ -271,6 +272,36 @@ def _declared_method_warnings(kind: type[Scenario]) -> Iterator[str]:
         is_check = [one.name for one in parameters_of(method)] in _CHECK_PARAMETERS
         if is_check and not is_declared(method) and not specs and not _is_used(name, kind):
             yield f"{label} is never called; to make it an invariant, add @safety(SomeNote)"
+
+
+def _hooks_with_wrong_parameters(kind: type) -> Iterator[str]:
+    """Yield a warning for each original hook, and each message handler, of `kind` that cannot take its arguments.
+
+    A later hook with other parameters is no override, and `override_warnings` reports it.
+    """
+    if not issubclass(kind, Agent) and not _is_scenario(kind):
+        return
+    members = base_members(kind)
+    handlers = _visible_handlers(kind) if issubclass(kind, Agent) else set()
+    for name, method in author_definitions(kind).items():
+        if function_of(method) is None or is_declared(method) or (name in handlers and can_take(method, 2)):
+            continue
+        if name in members and members[name].is_original and members[name].is_method:
+            expected = [one.name for one in parameters_of(members[name].default)]
+        elif name in handlers and name not in members and not _is_used(name, kind):
+            expected = ["sender", "message"]
+        else:
+            continue
+        if not can_take(method, len(expected)):
+            yield f"{kind.__name__}.{name} has the wrong parameters; write {name}({', '.join(['self', *expected])})"
+
+
+def _visible_handlers(kind: type[Agent]) -> set[str]:
+    """Return the handlers' names for the message classes that the modules of `kind` and its bases define or import."""
+    values = [one for base in kind.__mro__[: kind.__mro__.index(Agent)] for one in _namespace(base).values()]
+    values += [one for module in filter(inspect.ismodule, values) for one in vars(module).values()]
+    classes = [one for one in values if isinstance(one, type)]
+    return {handler_of(one) for one in classes if issubclass(one, Message) or one.__module__ == kind.__module__}
 
 
 def _defective_invariants(kind: type[Scenario]) -> Iterator[str]:

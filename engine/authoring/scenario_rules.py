@@ -26,16 +26,7 @@ if TYPE_CHECKING:
 
 def ignore_invalid_declarations(kind: type[Scenario]) -> None:
     """Make Swarmscope ignore each attribute of the author's class `kind` that fails its condition."""
-    _ignore(kind, _invalid_declarations(kind))
-
-
-def ignore_unknown_roles(kind: type[Scenario], roles: Collection[str]) -> None:
-    """Make Swarmscope ignore each attribute of the author's class `kind` that should name one of `roles`."""
-    _ignore(kind, _unknown_roles(kind, roles))
-
-
-def _ignore(kind: type[Scenario], reasons: Iterator[tuple[str, str]]) -> None:
-    for name, reason in () if is_built_in(kind.__module__) else reasons:
+    for name, reason in () if is_built_in(kind.__module__) else _invalid_declarations(kind):
         owner = next(base for base in kind.__mro__ if name in vars(base))
         if name not in collisions_of(kind) and not is_built_in(owner.__module__):
             ignore_definition(kind, name, reason)

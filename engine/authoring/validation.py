@@ -20,7 +20,6 @@ from engine.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
 from engine.authoring.members import original_members
 from engine.authoring.mistakes import check_declared_names, check_handlers, check_methods, override_warnings
 from engine.authoring.overrides import declared_by, effective_definition, member_in
-from engine.authoring.scenario_rules import ignore_unknown_roles
 from engine.authoring.source import may_mention
 from engine.base.errors import CommandError, ParameterError, ScenarioError, SwarmscopeError
 from engine.base.streams import Stream
@@ -80,8 +79,6 @@ def check_population(scenario: Scenario) -> list[tuple[str, str]]:
         raise ScenarioError(". ".join([problem, *override_warnings(scenario)]))
     for name, role in pairs:
         check_name(scenario, name, role)
-    if not declared_by(scenario).roles:  # only a run shows which roles there are
-        ignore_unknown_roles(type(scenario), sorted({role for _, role in pairs}))
     return [(name, role) for name, role in pairs]
 
 

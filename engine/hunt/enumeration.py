@@ -238,11 +238,13 @@ class Enumeration:
         limit = NEVER if self.options.faults_until is None else self.options.faults_until
         while self._has_next_event(sim, settling_time) and _next_time(sim) <= limit:
             faults += self.faults.before_next_event(sim)
-            if faults:
-                yield Batch(path, tuple(faults))
-            events = sim.events
+            events, now = sim.events, sim.now
             with suppress(CommandError):
                 sim.step()
+            if sim.events > events:
+                faults += self.faults.inside_last_event(sim, now)
+            if faults:
+                yield Batch(path, tuple(faults))
             faults = list(self.faults.after_last_event(sim)) if sim.events > events else []
         if faults:
             yield Batch(path, tuple(faults))
@@ -252,7 +254,8 @@ class Enumeration:
     def run_without_faults(self) -> RunOutcome:
         """Execute the run that has only the commands of the script."""
         self._go_to((), self.first_event)
-        return self._finish(())
+        outcome = self._finish(())
+        return outcome._replace(evidence=outcome.evidence + Evidence(obstacle=self.space.obstacle))
 
     def run_batch(self, batch: Batch) -> list[RunOutcome]:
         """Execute the runs of `batch`, up to the first that violates an invariant."""

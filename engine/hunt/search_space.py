@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import cached_property, partial
 from typing import Any
@@ -20,7 +20,7 @@ from engine.hunt.later_run import LaterRun
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.survey import SURVEY_EVENTS, Survey, take_survey
 from engine.hunt.trial import TrialOptions, TrialResult, new_simulation, run_trial, run_until
-from engine.hunt.validation import check_declarations, resolve_aliases
+from engine.hunt.validation import check_declarations, check_name, resolve_aliases
 from engine.hunt.variants import Variants
 from engine.params import read_params
 from engine.protocols.bounded import Recent
@@ -85,6 +85,8 @@ class SearchSpace:
         self._sim: Simulation | None = None
         with guard(self.progress):
             self.base = self._base_setup()
+            self.obstacle = self._missing_role_problem()
+            """Why the search cannot pass, and what to change, or an empty string."""
         if byzantine:
             limit = max(len(self.base.survey.agents.get(role, ())) for role in self.base.max_byzantine)
             if byzantine > limit:
@@ -104,6 +106,36 @@ class SearchSpace:
                 if (setup := self.setup(params)).has_enough_agents:
                     return setup
         return self.setup({**suggested, **self.fixed_params})
+
+    def _missing_role_problem(self) -> str:
+        """Describe a role that the fault model names, but no searched run has. Only runs show undeclared roles.
+
+        Raises ScenarioError if that leaves no agent to aim faults at.
+        """
+        declared, base = declared_by(self.scenario), self.base
+        if declared.roles:
+            return ""
+        for role in () if base.survey.agents else declared.hunt_roles:
+            check_name(role, sorted(base.survey.roles), f"{self.scenario.name}: hunt_roles has the unknown role")
+        named = dict.fromkeys(declared.hunt_roles, "hunt_roles")
+        if BYZANTINE in base.kinds:
+            named |= {role: "max_byzantine" for role in declared.max_byzantine if base.max_byzantine[role]}
+        for role, member in named.items():
+            if not any(role in setup.survey.roles for setup in self._typical_setups()):
+                option = ", or add --byzantine 0" if member == "max_byzantine" else ""
+                problem = f"{member} names the role {role!r}, which no searched run has"
+                return f"{problem}; correct it, or change the parameters with -p{option}"
+        return ""
+
+    def _typical_setups(self) -> Iterator[TrialSetup]:
+        """Yield the base setup, the one of full size, and one for each value of each varied parameter."""
+        varied = [{name: value} for name, values in self.variants.choices.items() for value in values]
+        for params in (self.base.params, self.fixed_params, *({**self.base.params, **one} for one in varied)):
+            try:
+                setup = self.setup(params)
+            except ParameterError:
+                continue
+            yield setup
 
     def setup(self, params: Mapping[str, Any]) -> TrialSetup:
         """Return the setup for `params`, surveying it on first use. Raises ParameterError if they are invalid."""

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from engine.authoring.overrides import declared_by
 from engine.base.errors import ParameterError
 from engine.base.streams import Stream
+from engine.evidence import Evidence
 from engine.hunt.chains import FaultChain
 from engine.hunt.late_messages import LateMessageProbe
 from engine.hunt.local import LocalSearch, can_run_locally
@@ -43,7 +44,8 @@ def run_plan(space: SearchSpace, plan: TrialPlan) -> list[TrialResult]:
     series = LOCAL if plan.strategy == LOCAL else "chain" if plan.strategy in CHAIN_STRATEGIES else "hunt"
     stream = Stream(space.seed, f"{series}/{plan.number}")
     results = _STRATEGIES[plan.strategy](_setup_for(space, plan), plan, stream)
-    return [replace(result, strategy=plan.strategy) for result in results]
+    obstacle = Evidence(obstacle=space.obstacle)
+    return [replace(result, strategy=plan.strategy, evidence=result.evidence + obstacle) for result in results]
 
 
 def _setup_for(space: SearchSpace, plan: TrialPlan) -> TrialSetup:

@@ -377,3 +377,48 @@ def test_a_search_names_the_misbehaviours_that_it_never_tries(write, limits, opt
 def test_a_search_refuses_a_fraction_of_byzantine_agents(write):
     with pytest.raises(ScenarioError, match=r"max_byzantine has 0\.5 for 'source'; use an integer"):
         SearchSpace(load_file(write("max_byzantine = {'source': 0.5}")), {}, 0)
+
+
+@pytest.mark.parametrize(
+    ("part", "lines", "signature"),
+    [
+        ("agent", "def on_no_reply(self, to, message): pass", "on_no_reply(self, correlation, to, message)"),
+        ("agent", "def on_reply(self, sender, message): pass", "on_reply(self, correlation, sender, message)"),
+        ("agent", "def on_request(self, sender, message): pass", "on_request(self, sender, message, request)"),
+        ("agent", "def on_topic(self, sender, message): pass", "on_topic(self, topic, sender, message)"),
+        ("agent", "def on_timer(self): pass", "on_timer(self, name)"),
+        ("agent", "def on_restart(self, params): pass", "on_restart(self)"),
+        ("scenario", "def next_name(self, role): return role", "next_name(self, role, number)"),
+    ],
+)
+def test_a_hook_with_the_wrong_parameters_gets_a_warning_and_the_file_runs(write, part, lines, signature):
+    path = write(**{part: lines})
+    (warning,) = declaration_warnings(load_file(path))
+    assert warning.endswith(f"has the wrong parameters; write {signature}")
+    assert not run(path).failures
+
+
+def test_a_message_handler_with_the_wrong_parameters_gets_a_warning(write):
+    (warning,) = declaration_warnings(load_file(write(agent="def on_write(self, write): pass")))
+    assert warning == "Replica.on_write has the wrong parameters; write on_write(self, sender, message)"
+
+
+@pytest.mark.parametrize(
+    "lines", ["def on_reply(self, *arguments): pass", "def on_timer(self, name=None, extra=0): pass"]
+)
+def test_a_hook_that_accepts_its_arguments_gets_no_warning(write, lines):
+    assert not declaration_warnings(load_file(write(agent=lines)))
+
+
+def test_a_hook_that_handles_a_message_class_of_its_name_gets_no_warning(write):
+    path = write(agent="def on_reply(self, sender, message): pass")
+    path.write_text(path.read_text("utf-8") + "\nclass Reply(Message):\n    pass\n", "utf-8")
+    assert not declaration_warnings(load_file(path))
+
+
+@pytest.mark.parametrize(
+    ("name", "is_used"), [("'horizon'", False), ("'max_byzantin'", True), ("self.name", True), ("*('a', 1)", True)]
+)
+def test_getattr_with_a_literal_name_uses_only_that_attribute(write, name, is_used):
+    path = write(f"max_byzantin = {{'source': 1}} / def unused(self): return getattr(self, {name})")
+    assert ("did you mean max_byzantine?" not in message(path)) == is_used
