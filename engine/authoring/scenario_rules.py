@@ -32,6 +32,13 @@ def ignore_invalid_declarations(kind: type[Scenario]) -> None:
             ignore_definition(kind, name, reason)
 
 
+def without_member(kind: type[Scenario], name: str, reason: str) -> type[Scenario]:
+    """Return a subclass of the author's class `kind` in which Swarmscope ignores the member `name`."""
+    subclass = type(kind.__name__, (kind,), {"__module__": kind.__module__, "__doc__": kind.__doc__})
+    ignore_definition(subclass, name, reason)
+    return subclass
+
+
 def invalid_computed_goal(scenario: Scenario) -> list[str]:
     """Return the problem of a `goal` that only the instance `scenario` has, if it fails its condition."""
     kind = type(scenario)

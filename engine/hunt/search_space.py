@@ -10,6 +10,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from engine.authoring.overrides import declared_by
+from engine.authoring.scenario_rules import without_member
 from engine.base.duration import MILLISECOND, NEVER
 from engine.base.errors import ParameterError
 from engine.base.streams import Stream
@@ -20,7 +21,7 @@ from engine.hunt.later_run import LaterRun
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.survey import SURVEY_EVENTS, Survey, take_survey
 from engine.hunt.trial import TrialOptions, TrialResult, new_simulation, run_trial, run_until
-from engine.hunt.validation import check_declarations, check_name, resolve_aliases
+from engine.hunt.validation import check_declarations, resolve_aliases
 from engine.hunt.variants import Variants
 from engine.params import read_params
 from engine.protocols.bounded import Recent
@@ -85,6 +86,11 @@ class SearchSpace:
         self._sim: Simulation | None = None
         with guard(self.progress):
             self.base = self._base_setup()
+            if not self.base.survey.agents and not declared_by(scenario).roles:  # `hunt_roles` may be the author's own
+                reason = f"it must name roles, and {next(iter(declared_by(scenario).hunt_roles))!r} is not one"
+                self.scenario = without_member(scenario, "hunt_roles", reason)
+                self._setups = Recent(SETUP_CACHE_SIZE)
+                self.base = self._base_setup()
             self.obstacle = self._missing_role_problem()
             """Why the search cannot pass, and what to change, or an empty string."""
         if byzantine:
@@ -108,15 +114,10 @@ class SearchSpace:
         return self.setup({**suggested, **self.fixed_params})
 
     def _missing_role_problem(self) -> str:
-        """Describe a role that the fault model names, but no searched run has. Only runs show undeclared roles.
-
-        Raises ScenarioError if that leaves no agent to aim faults at.
-        """
+        """Describe a role that the fault model names, but no searched run has. Only runs show undeclared roles."""
         declared, base = declared_by(self.scenario), self.base
         if declared.roles:
             return ""
-        for role in () if base.survey.agents else declared.hunt_roles:
-            check_name(role, sorted(base.survey.roles), f"{self.scenario.name}: hunt_roles has the unknown role")
         named = dict.fromkeys(declared.hunt_roles, "hunt_roles")
         if BYZANTINE in base.kinds:
             named |= {role: "max_byzantine" for role in declared.max_byzantine if base.max_byzantine[role]}

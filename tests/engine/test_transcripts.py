@@ -28,13 +28,14 @@ from engine.views.framing import Framer
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from scenarios.registry import find, names
+from tests.support.crash_points import Payments
 from tests.support.engine import Hive, Theatre
 from tests.support.paths import SCENARIO_TESTS
 
 ENGINE_FILES = {path.stem: path for path in Path(__file__).with_name("transcripts").glob("*.txt")}
 SCENARIO_FILES = {path.parent.name: path for path in SCENARIO_TESTS.glob("*/transcript.txt")}
 FILES = dict(sorted((ENGINE_FILES | SCENARIO_FILES).items()))
-KINDS: dict[str, type[Scenario]] = {kind.name: kind for kind in (Theatre, Hive, *map(find, names()))}
+KINDS: dict[str, type[Scenario]] = {kind.name: kind for kind in (Theatre, Hive, Payments, *map(find, names()))}
 TOLD = 12  # lines of narration that one command shows
 
 

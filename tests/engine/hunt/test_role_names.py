@@ -2,7 +2,6 @@
 
 import pytest
 
-from engine.base.errors import ScenarioError
 from engine.hunt.enumeration import Enumeration, ExhaustiveOptions
 from engine.hunt.search_space import SearchSpace
 from engine.hunt.strategies import TrialPlan, run_plan
@@ -50,9 +49,11 @@ def test_a_search_cannot_pass_if_its_fault_model_names_a_role_that_no_run_has(me
     assert Enumeration(space, ExhaustiveOptions(1)).run_without_faults().evidence.obstacle == space.obstacle
 
 
-def test_a_search_without_any_agent_to_aim_at_is_an_error():
-    with pytest.raises(ScenarioError, match="hunt_roles has the unknown role 'general'; choose from boss, follower"):
-        SearchSpace(greetings(hunt_roles=("general",)), {})
+def test_a_search_ignores_hunt_roles_that_select_no_agent_and_cannot_pass():
+    kind = greetings(hunt_roles=("general",))
+    [result] = run_plan(SearchSpace(kind, {}), TrialPlan("random", 0))
+    assert "ignores Mine.hunt_roles" in result.evidence.obstacle and result.schedule.faults
+    assert not simulate(kind, strict=True).warnings
 
 
 def test_a_role_of_only_some_searched_runs_is_known():
