@@ -125,8 +125,9 @@ def engine_event_line(event: TraceEvent) -> NarrationLine | None:
     tone: Tone = "bad" if event.kind in BAD_NOTES else "plain"
     match event.kind:
         case "crash":
-            where = f" inside a handler, at the point “{data['point']}”," if data.get("point") else ""
-            text = f"{who} crashed{where} and lost its volatile state."
+            text = f"{who} crashed and lost its volatile state."
+            if point := data.get("point"):
+                text = f"{who} crashed inside a handler, at the point “{point}”, and lost its volatile state."
         case "restart":
             text, tone = f"{who} restarted from its durable state.", "good"
         case "freeze":
