@@ -126,6 +126,8 @@ def engine_event_line(event: TraceEvent) -> NarrationLine | None:
     match event.kind:
         case "crash":
             text = f"{who} crashed and lost its volatile state."
+            if point := data.get("point"):
+                text = f"{who} crashed inside a handler, at the point “{point}”, and lost its volatile state."
         case "restart":
             text, tone = f"{who} restarted from its durable state.", "good"
         case "freeze":
