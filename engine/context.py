@@ -361,7 +361,8 @@ class Context(compat.DeprecatedContext):
     def cancel_timer(self, name: Hashable) -> bool:
         """Cancel the timer `name`. Return False if it is not running."""
         event = self.timers.pop(name, None)
-        self.works.pop(name, None)
+        if self.works.pop(name, None) is not None and event is not None and self._sim.record:
+            self._sim.trace.work.add(self.calendar.index, self.calendar.now, event, is_done=False)
         return event is not None and (
             self.calendar.remove(event)
             or self._sim.lifecycle.remove_held_timer(self.id, event)

@@ -248,8 +248,8 @@ class EventLoop:
         name = event[MESSAGE]
         ctx = agent.ctx
         del ctx.timers[name]
-        if ctx.works:
-            ctx.works.pop(name, None)
+        if ctx.works and ctx.works.pop(name, None) is not None and sim.record:
+            sim.trace.work.add(sim.calendar.index, sim.now, event, is_done=True)
         if isinstance(name, Retry):
             sim.messaging.retry(ctx, name.correlation)
         elif sim.lifecycle.misbehaved:
