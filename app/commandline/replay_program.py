@@ -7,9 +7,9 @@ from contextlib import contextmanager
 
 from app.commandline.node_tests import judge
 from app.commandline.options import print_warnings
+from app.real_programs.node.changed_program import check_with_program
 from app.real_programs.node.virtual_time import CHUNK, ProgramUnderTest
 from app.real_programs.virtual.program import recognize_program
-from app.recordings.carry_over import check_with_program
 from app.recordings.check import CheckedRecording
 from app.recordings.recording import Recording, RecordingError
 from app.recordings.replay import start_replay

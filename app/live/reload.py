@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from app.live.edited_file import EditedFile
 from app.live.runs import Runs
 from app.live.session import Replay, Session
-from app.recordings.carry_over import carry_over
+from app.recordings.carry_over import ChangedCode, carry_over, is_same_value
 from app.recordings.check import CheckedRecording, NewReplay, RunReplay, Steps, check_in_steps
 from app.recordings.format import FORMAT
 from app.recordings.in_memory import branch_at_position, recorded_run
@@ -120,7 +120,8 @@ class Reload:
         before = self._recording
         if len(declared_by(self._edited.kind).side_labels) != len(before.runs):
             raise ScenarioError(f"{self._edited.name} now has another number of sides; reset the run instead")
-        after, report = yield from carry_over(before, self._check_edited, "the edited scenario")
+        code = ChangedCode("the edited scenario", is_same_value)
+        after, report = yield from carry_over(before, self._check_edited, code)
         comparisons = [list(_compare(old, new)) for old, new in zip(before.runs, after.runs, strict=True)]
         for results in chain.from_iterable(comparisons):
             _check_invariants(results)

@@ -11,21 +11,25 @@ from typing import Any, NamedTuple
 
 from msgspec.structs import replace
 
-from app.recordings.check import CheckedRecording, NewReplay, Progress, RunReplay, Steps, check_in_steps, run_check
+from app.recordings.check import CheckedRecording, NewReplay, RunReplay, Steps
 from app.recordings.recording import RecordedBranch, Recording
 from engine.base.duration import MILLISECOND, NEVER, format_duration
 from engine.base.errors import CommandError
 from engine.commands.vocabulary import DeliverMessage, DropMessage, DuplicateMessage, EditMessage, ScheduledCommand
 from engine.history.describe import kind_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NUMBER, SENT, SOURCE, TARGET, TIME, Event
-from engine.scenario import Scenario
 from engine.views.values import SCALARS, record_fields
-from scenarios.real_programs.node.protocol import Packet
 
 MessageCommand = DropMessage | DeliverMessage | DuplicateMessage | EditMessage
 
 MAX_LATENESS = 100 * MILLISECOND  # of a message of the changed program, after the recorded one was due
-_COUNTERS = frozenset({"msg_id", "in_reply_to"})  # fields that change when a program sends other messages
+
+
+class ChangedCode(NamedTuple):
+    """What the warnings call the changed code, and a test whether its message is the same as a recorded one."""
+
+    name: str
+    is_same_message: Callable[[Any, Any], bool]
 
 
 class _Placement(NamedTuple):
@@ -35,17 +39,10 @@ class _Placement(NamedTuple):
     message: Event | None
 
 
-def check_with_program(recording: Recording, kind: type[Scenario], progress: Progress) -> CheckedRecording:
-    """Replay `recording` with the programs of `kind`. The report has a warning for each fault that differs."""
-    with_program = recording._replace(kind=kind)
-    steps = carry_over(recording, lambda new_replay: check_in_steps(with_program, new_replay), "this program")
-    return run_check(steps, recording, progress)
-
-
 def carry_over(
-    recording: Recording, check_new_code: Callable[[NewReplay], Steps[CheckedRecording]], subject: str
+    recording: Recording, check_new_code: Callable[[NewReplay], Steps[CheckedRecording]], code: ChangedCode
 ) -> Steps[CheckedRecording]:
-    """Repeat the commands of `recording` with changed code, which the warnings call `subject`.
+    """Repeat the commands of `recording` with the changed `code`.
 
     `check_new_code` checks the recording with that code, and with the kind of replay that it is given.
     """
@@ -58,7 +55,7 @@ def carry_over(
         yield from original.run()
 
     def carried_replay(changed: Recording, side: int) -> RunReplay:
-        return _CarriedReplay(changed, side, iter(originals[side].placements), subject)
+        return _CarriedReplay(changed, side, iter(originals[side].placements), code)
 
     return (yield from check_new_code(carried_replay))
 
@@ -88,10 +85,10 @@ class _ObservedReplay(RunReplay):
 class _CarriedReplay(RunReplay):
     """Executes each command that has an event or message number at its place among `placements`."""
 
-    def __init__(self, recording: Recording, side: int, placements: Iterator[_Placement], subject: str) -> None:
+    def __init__(self, recording: Recording, side: int, placements: Iterator[_Placement], code: ChangedCode) -> None:
         super().__init__(recording, side)
         self._placements = placements
-        self._subject = subject
+        self._code = code
 
     def _replay_branch(self, recorded: RecordedBranch) -> Steps[RecordedBranch]:
         later = tuple(timed for timed in recorded.later if not _is_numbered(timed))
@@ -115,15 +112,15 @@ class _CarriedReplay(RunReplay):
         limit = min(latest, recorded[TIME] + MAX_LATENESS)
         message = yield from self._run_to_counterpart(recorded, placement.now, limit)
         if message is None:
-            raise CommandError(f"{self._subject} does not send {self._describe(recorded)}")
+            raise CommandError(f"{self._code.name} does not send {self._describe(recorded)}")
         command = replace(command, message=message[NUMBER])
         if isinstance(command, DeliverMessage):
             command = replace(command, delay=max(0, placement.now + command.delay - self._history.sim.now))
         self._history.apply(ScheduledCommand(command), fork=False)
-        if not _is_same_message(message, recorded):
+        if not self._is_same_message(message, recorded):
             self.warnings.append(
                 f"Applied “{timed}” to another message on the same link: "
-                f"{self._subject} does not send {self._describe(recorded)}"
+                f"{self._code.name} does not send {self._describe(recorded)}"
             )
 
     def _run_to_placement(self, placement: _Placement) -> Steps[None]:
@@ -132,7 +129,7 @@ class _CarriedReplay(RunReplay):
         if sim.now < placement.now:
             yield from self._run_until(placement.now - 1, NEVER)
         while (upcoming := next(iter(sim.calendar), None)) is not None and upcoming[TIME] <= placement.now:
-            if placement.message is not None and _is_same_message(upcoming, placement.message):
+            if placement.message is not None and self._is_same_message(upcoming, placement.message):
                 return
             if not (yield from self._step(upcoming)):
                 return
@@ -146,7 +143,7 @@ class _CarriedReplay(RunReplay):
         if sim.now < recorded[SENT]:
             yield from self._run_until(recorded[SENT] - 1, NEVER)
         while (upcoming := next(iter(sim.calendar), None)) is not None:
-            same = [event for event in sim.calendar if _is_same_message(event, recorded)]
+            same = [event for event in sim.calendar if self._is_same_message(event, recorded)]
             nearest = min(same, key=lambda event: abs(event[TIME] - recorded[TIME]), default=None)
             is_due = upcoming[TIME] > now
             if nearest is not None and (is_due or nearest is upcoming):
@@ -163,6 +160,9 @@ class _CarriedReplay(RunReplay):
         yield from self._run_until(upcoming[TIME], events + 1)
         return self._history.sim.events > events
 
+    def _is_same_message(self, event: Event, recorded: Event) -> bool:
+        return _is_on_same_link(event, recorded) and self._code.is_same_message(event[MESSAGE], recorded[MESSAGE])
+
     def _describe(self, message: Event) -> str:
         source, target = (self._history.sim.name_of(message[end]) for end in (SOURCE, TARGET))
         sent = format_duration(message[SENT])
@@ -177,18 +177,7 @@ def _is_on_same_link(event: Event, recorded: Event) -> bool:
     return event[KIND] in IN_FLIGHT and (event[SOURCE], event[TARGET]) == (recorded[SOURCE], recorded[TARGET])
 
 
-def _is_same_message(event: Event, recorded: Event) -> bool:
-    """Return whether `event` is on the link of `recorded`, and has all its fields. It may have further ones."""
-    if not _is_on_same_link(event, recorded):
-        return False
-    packet, recorded_packet = event[MESSAGE], recorded[MESSAGE]
-    if not (isinstance(packet, Packet) and isinstance(recorded_packet, Packet)):
-        return _is_same_value(packet, recorded_packet)
-    body = packet.read_body()
-    return all(body.get(name) == value for name, value in recorded_packet.read_body().items() if name not in _COUNTERS)
-
-
-def _is_same_value(value: Any, recorded: Any) -> bool:
+def is_same_value(value: Any, recorded: Any) -> bool:
     """Return whether `value` equals `recorded`, although each version of a scenario file has classes of its own."""
     if type(value).__name__ != type(recorded).__name__:
         return False
@@ -197,8 +186,8 @@ def _is_same_value(value: Any, recorded: Any) -> bool:
     if isinstance(recorded, (*SCALARS, Set)):
         return bool(value == recorded)
     if isinstance(recorded, Mapping):
-        return _is_same_value(list(value.items()), list(recorded.items()))
+        return is_same_value(list(value.items()), list(recorded.items()))
     if (recorded_fields := record_fields(recorded)) is None:
-        return len(value) == len(recorded) and all(map(_is_same_value, value, recorded))
+        return len(value) == len(recorded) and all(map(is_same_value, value, recorded))
     fields = dict(record_fields(value) or ())
-    return all(_is_same_value(fields[name], one) for name, one in recorded_fields if name in fields)
+    return all(is_same_value(fields[name], one) for name, one in recorded_fields if name in fields)
