@@ -8,9 +8,11 @@ from itertools import chain
 from app.rewinding.fault_replays import FaultReplays
 from app.rewinding.history import History
 from engine.explanation.builder import ViolationReport, explain
+from engine.explanation.reads import recorded_reads
 from engine.explanation.requests import RequestEvidence
 from engine.explanation.run_log import RunLog
 from engine.explanation.symptom import Symptom
+from engine.runtime.events import TARGET
 
 MAX_EVENTS = 100_000  # before the violation; all of them stay in memory
 MAX_REQUEST_EVENTS = 500_000  # a final read can reveal the loss of a test's first request
@@ -42,12 +44,24 @@ class Explainer:
 
     def replay(self) -> Iterator[None]:
         """Replay the run up to the symptom."""
+        copy = None
         while self.sim.events < (target := self._log.next_read):
-            with self._log.step():
-                self._replay.seek_step(index=target)
+            if self._log.records_states and copy is None:
+                copy = self._replay.copy_at_position()
+            self._replay.seek_step(index=target)
+            self._log.read_trace()
             if self.sim.events < target:
                 return
+            if copy is not None:
+                self._record_reads(copy, target)
             yield
+
+    def _record_reads(self, copy: History, index: int) -> None:
+        """Repeat the event `index` in a `copy` of the replay, because recording its reads may change its outcome."""
+        agent = self._log[index][TARGET]
+        with recorded_reads(copy.sim.agents[agent : agent + 1]) as reads:
+            copy.advance(self.sim.now, index - copy.sim.events)
+        self._log.states.reads[index] = reads.get(agent, [])
 
     def replay_without_faults(self) -> Iterator[None]:
         """Replay the run without each fault. `replay` must have finished."""

@@ -9,6 +9,7 @@ from app.rewinding.history import History
 from engine.base.duration import MILLISECOND, SECOND, format_duration
 from engine.commands.vocabulary import ScheduledCommand
 from engine.explanation.run_log import RunLog
+from engine.explanation.sentences import time_of
 from engine.explanation.symptom import is_present
 from engine.runtime.events import KIND, MESSAGE, NUMBER, TIME, Kind
 from engine.runtime.failures import SCENARIO_ERRORS
@@ -60,6 +61,8 @@ class FaultReplays:
         self.remark = " ".join(remarks)
 
     def _describe_success(self) -> str:
+        if cycle := self._log.cycle:
+            return f"satisfies the invariant from {time_of(self._log, cycle[-2])} up to this moment"
         if self._symptom.is_overdue:
             return "satisfies the invariant"
         return f"has no such failure up to {format_duration(min(self._ends) // MILLISECOND * MILLISECOND)}"
@@ -67,7 +70,8 @@ class FaultReplays:
     def _replay(self, omitted: int) -> Generator[None, None, bool | None]:
         """Replay without the command `omitted`. Return whether the symptom appears, or None if that is undecided.
 
-        An overdue invariant must stay pending from the time of the symptom on.
+        An overdue invariant must stay pending from the time of the symptom on. One that keeps failing again must be
+        pending at some time during its last cycle.
         """
         symptom = self._symptom
         last = EVENTS_FACTOR * symptom.index + EXTRA_EVENTS
@@ -75,6 +79,8 @@ class FaultReplays:
             replay = History(self._history.new_simulation(), self._history.clock)
             replay.branch.given += self._inputs(omitted)
             sim = replay.sim
+            if cycle := self._log.cycle:
+                return (yield from self._is_pending_after(replay, self._log[cycle[-2]][TIME], last))
             for end in (symptom.time, max(symptom.time, round(sim.declared.horizon * SECOND))):
                 has_more = True
                 while has_more and sim.events < last:
@@ -91,6 +97,19 @@ class FaultReplays:
         self._ends.append(sim.now)
         return symptom.is_overdue
 
+    def _is_pending_after(self, replay: History, start: int, last: int) -> Generator[None, None, bool | None]:
+        """Return whether the invariant is pending between `start` (µs) and the symptom, or None after event `last`."""
+        for end, events in ((start, STEP_EVENTS), (self._symptom.time, 1)):
+            has_more = True
+            while has_more:
+                if replay.sim.events >= last:
+                    return None
+                if events == 1 and is_present(replay.sim, self._symptom):
+                    return True
+                has_more = replay.advance(end, events) == events
+                yield
+        return False
+
     def _inputs(self, omitted: int) -> Iterator[Input]:
         """Yield the run's other commands at their times. Their event numbers would differ in the replay."""
         time = rank = 0
@@ -101,4 +120,4 @@ class FaultReplays:
             if event[KIND] != Kind.COMMAND or event[NUMBER]:  # a scenario's internal commands have a number
                 rank += 1
             elif index != omitted:
-                yield Input(UNKNOWN, time, ScheduledCommand(event[MESSAGE]), rank)
+                yield Input(UNKNOWN, time, ScheduledCommand(self._log.faults.as_written(index, event[MESSAGE])), rank)

@@ -7,8 +7,9 @@ from itertools import islice
 
 from engine.commands.vocabulary import is_external
 from engine.explanation.run_log import RunLog
-from engine.explanation.sentences import narrate_note
+from engine.explanation.sentences import narrate_note, spawner_of
 from engine.explanation.states import is_equal
+from engine.explanation.subjects import changed_keys
 from engine.history.causes import causal_chain
 from engine.history.labels import label_of
 from engine.history.trace import Noted
@@ -33,14 +34,23 @@ Value = tuple[str, int | str]
 def chain_of(log: RunLog, index: int) -> list[int]:
     """Return the end of the causal chain of the event `index`, without the commands of real programs.
 
-    If the chain is only a timer, it continues with the message whose handler set the timer.
+    The chain continues from the start of an agent to the event that spawned it. It continues from a timer to the start
+    of a spawned agent that set it, and to the message that set it if the chain is only that timer.
     """
     external = log.sim.declared.external_commands
-    events = causal_chain(index, log.find)[-MAX_CHAIN_EVENTS:]
-    chain = [event.index for event in events if not (event.kind == "command" and is_external(event.message, external))]
-    if chain == [index] and log[index][KIND] == Kind.TIMER and log.is_message(log[index][CAUSE]):
-        return [*chain_of(log, log[index][CAUSE]), index]
-    return chain
+    chain: list[int] = []
+    while index and len(chain) < MAX_CHAIN_EVENTS:
+        events = causal_chain(index, log.find)
+        chain[:0] = [one.index for one in events if not (one.kind == "command" and is_external(one.message, external))]
+        index = _earlier_cause(log, events[0].index, is_alone=len(chain) == 1) if events else 0
+    return chain[-MAX_CHAIN_EVENTS:]
+
+
+def _earlier_cause(log: RunLog, root: int, *, is_alone: bool) -> int:
+    cause = log[root][CAUSE]
+    if log[root][KIND] != Kind.TIMER or cause not in log:
+        return spawner_of(log, root)
+    return cause if spawner_of(log, cause) or (is_alone and log.is_message(cause)) else 0
 
 
 def replies_up_to(log: RunLog, index: int, start: int = 0) -> list[int]:
@@ -65,6 +75,8 @@ def ranked_causes(log: RunLog, sides: Sequence[int]) -> Iterator[int]:
     replies = [replies_up_to(log, side)[:-1] for side in sides]
     for side, chain in zip(sides, chains, strict=True):
         yield from [index for index in chain if log.is_message(index)][-1:] or [side]
+    for chain in chains:
+        yield from [spawner for index in chain if (spawner := spawner_of(log, index))][-1:]
     for chain, earlier in zip(chains, replies, strict=True):
         yield from [index for index in (*chain, *earlier) if index in disturbed][-1:]
     if len(sides) > 1:
@@ -126,10 +138,26 @@ def _changing_events(log: RunLog, agent: int, after: int, before: int) -> list[i
 
 
 def state_sources(log: RunLog, index: int) -> list[int]:
-    """Return the last events that changed the variables which the event `index` read, in the order of `variables`."""
+    """Return the last events that changed the variables which the event `index` read, in the order of `variables`.
+
+    If it changed entries of a dict, those entries count rather than the whole dict.
+    """
     states, agent = log.states, log[index][TARGET]
     names = [name for name in states.variables(agent) if name in states.reads.get(index, ())]
-    return list(dict.fromkeys(filter(None, [states.last_change(agent, name, index) for name in names])))
+    own = {
+        one.attribute: set(changed_keys(one)) for one in states.changes(agent, index) or () if type(one.after) is dict
+    }
+
+    def source(name: str) -> int:
+        earlier = (
+            other
+            for other, changes in states.history(agent)
+            for change in changes
+            if other < index and change.attribute == name and own[name].intersection(changed_keys(change))
+        )
+        return (next(earlier, 0) if name in own else 0) or states.last_change(agent, name, index)
+
+    return list(dict.fromkeys(filter(None, map(source, names))))
 
 
 def reorderings(log: RunLog, chain: Sequence[int]) -> Iterator[tuple[int, Event]]:

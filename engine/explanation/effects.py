@@ -1,25 +1,25 @@
-"""Describes what an agent did with an event: its notes, its state and its messages."""
+"""Describes how an event changed its agent: its notes and its state."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterable, Sequence
-
-from msgspec.structs import replace
+from collections.abc import Iterable, Mapping, Sequence
 
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import abbreviate, describe_note, narrate_note
 from engine.explanation.states import AttributeChange, change_of, is_equal
-from engine.history.describe import abbreviate_list
+from engine.explanation.subjects import Subject
+from engine.explanation.values import formatter_for, relevant_items
 from engine.notes import ENGINE_NOTE_KINDS
-from engine.runtime.events import CAUSE, MESSAGE, TARGET
+from engine.runtime.events import MESSAGE, TARGET
 from engine.views.summaries import Summary
-from engine.views.values import ValueFormatter, record_fields
+from engine.views.values import SCALARS, has_display_text, mapping_formats, record_fields
 
-MAX_VALUE_LENGTH = 24
+MAX_VALUE_LENGTH = 44
 MAX_CHANGES_LENGTH = 140  # characters
-MAX_CHANGES_LENGTH_AFTER_NOTE = 60  # a note already says what matters
+MAX_CHANGES_LENGTH_AFTER_NOTE = 80  # a note already says what matters
 MAX_ATTRIBUTES = 3  # up to which unchanged ones are added
 MAX_DEPTH = 3  # of a change within nested values
+MAX_ENTRIES = 4  # of one value that are described one by one
 
 
 def describe_notes(log: RunLog, index: int) -> list[str]:
@@ -31,78 +31,101 @@ def describe_notes(log: RunLog, index: int) -> list[str]:
     return [describe_note(log.sim, note) for note in notes if note in checked or note in narrated[:1]]
 
 
-def describe_handling(log: RunLog, index: int, shown: Collection[int], key: Hashable = None) -> list[str]:
-    """Describe how the event `index` changed its agent, or else the state that the agent kept and what it sent.
+def describe_handling(log: RunLog, index: int, shown: Iterable[int], subjects: Sequence[Subject]) -> list[str]:
+    """Describe how the event `index` changed its agent, and the state that the agent kept.
 
-    `shown` are the other events of the explanation. Of a dict that has the `key`, only that entry is described.
+    `shown` are the other events of the explanation. Of a collection, the entries about `subjects` are described.
     """
     agent = log[index][TARGET]
     changes = log.states.changes(agent, index)
-    if changes is None or (log.is_message(index) and not log.is_delivered(index)):
+    if changes is None:
         return []
-    kept = _kept_attributes(log, index, room=MAX_ATTRIBUTES - len(changes))
-    if changes:
-        texts = [describe_changes(log, agent, index, index, shown), describe_state(log, agent, index, kept, key)]
-        return [f"{label}: {text}" for label, text in zip(("State", "Unchanged"), texts, strict=True) if text]
-    sentences = [f"State unchanged: {describe_state(log, agent, index, kept, key)}"] if kept else []
-    if not any(log.is_message(other) and log[other][CAUSE] == index for other in shown):
-        sentences += _describe_sent(log, index)
-    return sentences
+    if index in log.states.starts:
+        state = log.states.after(agent, index) or {}
+        names = [name for name in log.states.reads.get(index, ()) if isinstance(state.get(name), SCALARS)]
+        names += [name for name, value in state.items() if any(one.is_value(name, value) for one in subjects)]
+        text = describe_state(log, agent, index, list(dict.fromkeys(names))[:MAX_ATTRIBUTES], subjects)
+        return [f"State: {text}"] if text else []
+    kept = describe_state(log, agent, index, _kept_attributes(log, index, MAX_ATTRIBUTES - len(changes)), subjects)
+    if not changes:
+        return [f"State unchanged: {kept}"] if kept else []
+    changed = describe_changes(log, agent, index, index, shown, subjects)
+    if kept and not changed:  # only attributes changed that are usually left out
+        changed = f"{changes[0].attribute} changes"
+    texts = {"State": changed, "Unchanged": kept}
+    return [f"{label}: {text}" for label, text in texts.items() if text]
 
 
 def _kept_attributes(log: RunLog, index: int, room: int) -> list[str]:
     """Return the attributes that the event `index` did not change, but that may have decided its outcome.
 
-    They are those that differ from the message's field of the same name, such as a term. If the event changed nothing
-    or has a note that the invariant checked, variables that it read fill the `room`.
+    They are those that differ from the message's field of the same name, such as a term. If the event changed nothing,
+    has a note that the invariant checked or leads to a stall, variables that it read fill the `room`.
     """
     states, agent = log.states, log[index][TARGET]
     state, changed = states.after(agent, index) or {}, states.changed_attributes(agent, index)
     fields = Summary.of(log.sim, log[index][MESSAGE], agent).field_values() if log.is_message(index) else []
     values = {one.field.path: one.value for one in fields if isinstance(one.value, int | str | tuple)}
     differing = [name for name, value in values.items() if name in state and not is_equal(value, state[name])]
-    is_key_event = not changed or any(note.index == index for note in log.conflict.notes)
+    is_key_event = not changed or log.symptom.is_overdue or any(note.index == index for note in log.conflict.notes)
     variables = states.variables(agent)
     read = [name for name in states.reads.get(index, ()) if is_key_event and name in variables]
     names = [name for name in dict.fromkeys([*differing, *read]) if name not in changed]
     return names[: max(room, 1 if set(differing) - changed else 0)]
 
 
-def _describe_sent(log: RunLog, index: int) -> list[str]:
-    """Describe the first message that the event `index` sent, with all its receivers."""
-    sender, sent = log.sim.name_of(log[index][TARGET]), log.sent_during(index)
-    if not sent:
-        return [f"{sender} sends nothing"]
-    texts = [(Summary.of(log.sim, event[MESSAGE], event[TARGET]).text, event[TARGET]) for event in sent]
-    receivers = sorted({receiver for text, receiver in texts if text == texts[0][0]})
-    return [f"{sender} sends {abbreviate(texts[0][0])} to {abbreviate_list(list(map(log.sim.name_of, receivers)))}"]
-
-
-def describe_changes(log: RunLog, agent: int, first: int, last: int, shown: Iterable[int]) -> str:
+def describe_changes(
+    log: RunLog, agent: int, first: int, last: int, shown: Iterable[int], subjects: Sequence[Subject] = ()
+) -> str:
     """Describe how the events `first` to `last` changed `agent`, as in `leader s1 → none`.
 
-    The attributes that its other `shown` events read or changed come first.
+    The changes of `subjects` come first, and then the attributes that the agent's other `shown` events read or changed.
     """
     states = log.states
     others = [index for index in shown if index != first and log[index][TARGET] == agent]
     read = {name for index in others if index > first for name in states.reads.get(index, ())}
     changed = {name for index in others for name in states.changed_attributes(agent, index)}
     rarity = {name: position for position, name in enumerate(states.variables(agent))}
-    changes = [change for change in states.changes(agent, first, last) or () if change.attribute in rarity]
-    changes.sort(key=lambda one: (one.attribute not in read, one.attribute not in changed, rarity[one.attribute]))
-    texts = list(filter(None, [_describe_change(log, agent, change, change.attribute) for change in changes]))
+
+    def rank(change: AttributeChange) -> tuple[int, ...]:
+        is_relevant = any(subject.is_changed_by(change) for subject in subjects)
+        return not is_relevant, change.attribute not in read, change.attribute not in changed, rarity[change.attribute]
+
+    changes = sorted([one for one in states.changes(agent, first, last) or () if one.attribute in rarity], key=rank)
+    changes = [_with_relevant_items_first(change, subjects) for change in changes]
+    texts = [_describe_change(log, agent, change, change.attribute) for change in changes]
     length = MAX_CHANGES_LENGTH_AFTER_NOTE if describe_notes(log, first) else MAX_CHANGES_LENGTH
     while len(texts) > 1 and len("; ".join(texts)) > length:
         texts.pop()
     return "; ".join(texts)
 
 
+def _with_relevant_items_first(change: AttributeChange, subjects: Sequence[Subject]) -> AttributeChange:
+    """Reorder the entries of a dict, so that an abbreviation keeps those about `subjects`."""
+    before, after = (
+        relevant_items(one, subjects) | one if type(one) is dict else one for one in (change.before, change.after)
+    )
+    return change._replace(before=before, after=after)
+
+
 def _describe_change(log: RunLog, agent: int, change: AttributeChange, path: str, depth: int = 0) -> str:
-    """Describe `change` under the name `path`. If the abbreviated values look alike, describe a part that differs."""
+    """Describe `change` under the name `path`. Of a dict or a record, describe the parts that differ."""
+    if _value_text(log, agent, change.attribute, change.after).endswith("…") and not change.is_partial:
+        change = change_of(change.attribute, change.before, change.after, whole_items=0)
     before, after = (_value_text(log, agent, change.attribute, value) for value in (change.before, change.after))
+    inner = _inner_changes(log, agent, change) if depth < MAX_DEPTH else []
+    is_record = not isinstance(change.after, dict)
+    if inner and not (is_record and has_display_text(type(change.after)) and before != after):
+        is_grouped = len(inner) > 1 and (is_record or depth > 0)
+        paths = [suffix.strip(".[]") if is_grouped else path + suffix for _, suffix in inner]
+        parts = [
+            _describe_change(log, agent, one, at, depth + 1)
+            for (one, _), at in zip(inner, paths[:MAX_ENTRIES], strict=False)
+        ]
+        parts += [f"{len(inner) - MAX_ENTRIES:,} more"] if len(inner) > MAX_ENTRIES else []
+        return f"{path} ({', '.join(parts)})" if is_grouped else ", ".join(parts)
     if before == after:
-        inner = _inner_change(change) if depth < MAX_DEPTH else None
-        return _describe_change(log, agent, inner[0], path + inner[1], depth + 1) if inner else ""
+        return f"{path} changes"
     if change.is_partial and not any(is_equal(old, new) for old in change.before for new in change.after):
         parts = [f"loses {before}" if change.before else "", f"gains {after}" if change.after else ""]
         return f"{path} {' and '.join(filter(None, parts))}"
@@ -111,30 +134,50 @@ def _describe_change(log: RunLog, agent: int, change: AttributeChange, path: str
     return f"{path} {before} → {after}"
 
 
-def _inner_change(change: AttributeChange) -> tuple[AttributeChange, str] | None:
-    """Return the first changed entry of a dict or field of a record, and the suffix that selects it."""
-    is_dict = isinstance(change.before, dict) and isinstance(change.after, dict)
+def _inner_changes(log: RunLog, agent: int, change: AttributeChange) -> list[tuple[AttributeChange, str]]:
+    """Return the changed entries of a dict or fields of a record, each with the suffix that selects it.
+
+    The result is empty unless both values have the same keys.
+    """
+    if type(change.before) is not type(change.after) or isinstance(change.after, SCALARS):
+        return []
+    is_dict = isinstance(change.after, dict)
     before, after = (one if is_dict else dict(record_fields(one) or ()) for one in (change.before, change.after))
-    for key in before:
-        if key in after and not is_equal(before[key], after[key]):
-            inner = change_of(change.attribute if is_dict else key, before[key], after[key])
-            return inner, f"[{key}]" if is_dict else f".{key}"
-    return None
+    keys = [key for key in before if not is_equal(before[key], after[key])] if before.keys() == after.keys() else []
+    if is_dict:
+        name = change.attribute
+        return [(change_of(name, before[key], after[key]), _key_text(log, agent, name, key)) for key in keys]
+    return [(change_of(key, before[key], after[key]), f".{key}") for key in keys]
 
 
-def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], key: Hashable = None) -> str:
-    """Describe the attributes `names` of `agent` after the event `index`, and of a dict only its entry for `key`."""
+def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], subjects: Sequence[Subject]) -> str:
+    """Describe the attributes `names` of `agent` after the event `index`.
+
+    Of a collection that has entries about `subjects` and others, describe only the former.
+    """
     state = log.states.after(agent, index) or {}
     texts = []
     for name in filter(state.__contains__, names):
         value = state[name]
-        if isinstance(value, dict) and key in value and len(value) > 1:
-            texts.append(f"{name} includes {_value_text(log, agent, name, {key: value[key]})}")
+        relevant = relevant_items(value, subjects)
+        whole = _value_text(log, agent, name, value)
+        is_whole_shown = not whole.endswith(("…", " more]"))
+        if not relevant or len(relevant) == len(value) or (is_whole_shown and not isinstance(value, Mapping)):
+            texts.append(f"{name} {whole}")
         else:
-            texts.append(f"{name} {_value_text(log, agent, name, value)}")
+            texts.append(f"{name} includes {_value_text(log, agent, name, relevant, 2 * MAX_VALUE_LENGTH)}")
     return "; ".join(texts)
 
 
-def _value_text(log: RunLog, agent: int, name: str, value: object) -> str:
-    formatter = replace(ValueFormatter.for_agent(log.sim, agent), is_compact=True)
-    return abbreviate(formatter.text(value, formatter.format_of(name)), MAX_VALUE_LENGTH)
+def _key_text(log: RunLog, agent: int, name: str, key: object) -> str:
+    formatter = formatter_for(log, agent)
+    text = formatter.text(key, mapping_formats({key: True}, formatter.format_of(name))[1])
+    return text if text.startswith("[") and isinstance(key, tuple) else f"[{text}]"
+
+
+def _value_text(log: RunLog, agent: int, name: str, value: object, length: int = MAX_VALUE_LENGTH) -> str:
+    formatter = formatter_for(log, agent, is_state=True)
+    format = formatter.format_of(name)
+    if not isinstance(value, Mapping):  # the value of an entry has the second half of a format such as `agent: time`
+        format = format.rpartition(":")[2].strip()
+    return abbreviate(formatter.text(value, format), length)

@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from engine.base.duration import NEVER
 from engine.commands import vocabulary as c
+from engine.commands.grammar import parse
 from engine.commands.values import TimerPattern
 from engine.history.trace import Noted
 from engine.runtime.control import HONEST
@@ -51,8 +52,12 @@ class FaultLog:
         self._sim = sim
         self.commands: dict[int, c.Command] = {}
         """The user's commands by event index, except those that only end a fault."""
+        self.texts: dict[int, str] = {}
+        """The script line of each of the user's commands. It may name a message that the command has by number."""
         self.agents: dict[int, set[int]] = {}
         """The agents that each event crashed, froze, slowed or otherwise changed."""
+        self.interruptions: dict[int, str] = {}
+        """The events whose handler a crash stopped, each with its crash point."""
         self.disturbances: dict[int, Disturbance] = {}
         self._periods: dict[int, list[_Period]] = {}  # by start
         self._partitions: list[_Period] = []
@@ -61,19 +66,54 @@ class FaultLog:
         self._message_faults: dict[int, int] = {}  # message number → the index of its command
         self._copies: dict[_Identity, int] = {}  # the fault that may deliver each message again
         self._queued: dict[_Identity, int] = {}  # the freeze that holds each message
+        self._point_commands: dict[int, int] = {}  # by interrupted event
         self._latest_hold = 0  # the index of the latest `hold` command
         self._links = sim.network.links
         self._last_noted = 0
+        self._earlier_commands = len(sim.user_commands)
         self._settings = self._link_settings()
         self._max_delay = quantiles(sim.network.configured.latency)[-1]
 
     def end_of(self, fault: int) -> int | None:
         """Return the index of the event that ended all of `fault`, or None."""
-        end = max((period.end for period in self._periods.get(fault, ())), default=NEVER)
+        end = max((period.end for period in self._periods.get(self.interrupted_by(fault) or fault, ())), default=NEVER)
         return None if end == NEVER else end
+
+    def interrupted_by(self, fault: int) -> int:
+        """Return the event whose handler the command `fault` stopped at a crash point, or 0."""
+        return next((index for index in self.interruptions if self._command_of(index) == fault), 0)
+
+    def _command_of(self, start: int) -> int:
+        """Return the command that caused the fault which began during the event `start`."""
+        if start not in self.interruptions:
+            return start
+        if start not in self._point_commands:  # a note arrives before the commands that precede it
+            used = set(map(self._command_of, [one for one in self.interruptions if one < start]))
+            waiting = [index for index in self.commands if index < start and index not in used]
+            matching = [one for one in waiting if getattr(self.commands[one], "point", "") == self.interruptions[start]]
+            self._point_commands[start] = max(matching, default=0)
+        return self._point_commands[start]
+
+    def crashes_by(self, fault: int) -> list[tuple[int, int, int]]:
+        """Return each agent that `fault` crashed, with the events of its crash and of its restart, or else 0."""
+        return [
+            (agent, period.start, 0 if period.end == NEVER else period.end)
+            for (kind, agent), periods in self._agent_faults.items()
+            for period in periods
+            if kind == "crash" and self._command_of(period.start) == fault
+        ]
 
     def is_network_fault(self, fault: int) -> bool:
         return isinstance(self.commands[fault], (c.Partition, c.OneWay, *_LINK_COMMANDS, *_MESSAGE_COMMANDS))
+
+    def is_message_fault(self, fault: int) -> bool:
+        """Return whether `fault` is a command for a single message."""
+        return isinstance(self.commands.get(fault), _MESSAGE_COMMANDS)
+
+    def as_written(self, index: int, command: c.Command) -> c.Command:
+        """Return the `command` of the event `index`, with the kind and the link of its message if the user named them."""
+        timed = parse(self.texts[index], {}) if self.is_message_fault(index) else None
+        return command if timed is None else timed.command
 
     # The start and the end of faults
 
@@ -94,6 +134,8 @@ class FaultLog:
             if note.kind not in _ENDS and note.data.get("mode") != HONEST and note.data.get("factor") != 1:
                 periods.append(self._start(note.index))
                 self.agents.setdefault(note.index, set()).add(note.agent)
+            if note.kind == "crash" and (point := note.data.get("point")):
+                self.interruptions[note.index] = point
 
     def _link_settings(self) -> dict[tuple[int, int] | None, Link]:
         network = self._sim.network
@@ -120,19 +162,20 @@ class FaultLog:
         is_internal = bool(event[NUMBER])
         if is_internal or c.is_external(command, self._sim.declared.external_commands):
             return
+        self.texts[index] = self._sim.user_commands[self._earlier_commands + len(self.texts)]
         if isinstance(command, _MESSAGE_COMMANDS):
             self._message_faults[command.message] = index
         elif isinstance(command, c.Hold) and not isinstance(command.target, TimerPattern):
             self._latest_hold = index
         may_be_repair = isinstance(command, (c.Heal, c.Restart, c.Thaw, c.Cancel, c.Byzantine, c.Slow, *_LINK_COMMANDS))
-        if index in self._periods or not may_be_repair:
+        if (index in self._periods and index not in self.interruptions) or not may_be_repair:
             self.commands[index] = command
 
     # Their effects on messages
 
     def on_message(self, index: int, event: Event) -> None:
         if disturbance := self._disturbance(index, event):
-            verb, fault = disturbance
+            verb, fault = disturbance[0], self._command_of(disturbance[1])
             self.disturbances[index] = Disturbance(verb, fault if fault in self.commands else 0)
 
     def _disturbance(self, index: int, event: Event) -> tuple[Verb, int] | None:
@@ -163,10 +206,9 @@ class FaultLog:
 
     def _blocking_partition(self, index: int, event: Event) -> int:
         """Return the first partition that separated the two agents while the message was in flight."""
-        for period in self._partitions:
-            if period.start < index and event[CAUSE] < period.end and period.value.blocks(event[SOURCE], event[TARGET]):
-                return period.start
-        return 0
+        active = [period for period in self._partitions if period.start < index and event[CAUSE] < period.end]
+        blocking = (period.start for period in active if period.value.blocks(event[SOURCE], event[TARGET]))
+        return next(blocking, active[0].start if len(active) == 1 else 0)  # a cut lacks the agents that joined later
 
     def _delaying_fault(self, event: Event) -> int:
         slowed = self._agent_fault(event[SOURCE], event[CAUSE], "slowed")

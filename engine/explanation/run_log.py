@@ -5,15 +5,17 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict, deque
 from collections.abc import Iterator
-from contextlib import contextmanager
+from functools import cached_property
 from itertools import takewhile
 
 from engine.checkers.operations import Operation
+from engine.explanation.clock_values import ClockValues
 from engine.explanation.conflict import Conflict
 from engine.explanation.faults import FaultLog
-from engine.explanation.reads import recorded_reads
+from engine.explanation.progress import Progress
 from engine.explanation.states import StateLog
 from engine.explanation.symptom import Symptom
+from engine.explanation.timers import TimerLog
 from engine.history.labels import label_of
 from engine.history.trace import Noted, TraceEvent
 from engine.notes import Quiet
@@ -23,13 +25,13 @@ from engine.simulation import Simulation
 MAX_SEARCHED_MESSAGES = 20_000  # in one search by content
 MAX_CAUSED_MESSAGES = 200  # for one event; some protocols answer every message forever
 MAX_STATE_EVENTS = 4_000  # before the symptom; recording the agents makes an event many times as expensive
-MAX_OVERDUE_STATE_EVENTS = 20_000  # progress stops long before an invariant is overdue
+MAX_OVERDUE_STATE_EVENTS = 30_000  # progress stops long before an invariant is overdue
 MAX_STATE_AGENTS = 500
 STEP_EVENTS = 128  # the run keeps at least this many recent operations
 
 
 class RunLog:
-    """Records `sim` from its current position up to `symptom`. Advance it within `step`.
+    """Records `sim` from its current position up to `symptom`. Call `read_trace` after each step.
 
     Of the notes that the trace omits, it keeps those that the violated invariant checks, and the `extra_kinds`.
     """
@@ -45,6 +47,8 @@ class RunLog:
         self.notes: list[Noted] = []
         self.faults = FaultLog(sim)
         self.states = StateLog()
+        self.timers = TimerLog()
+        self.progress = Progress(sim, symptom)
         self.conflict = Conflict(sim, symptom, self.states)
         self.operations: dict[int, Operation] = {}
         """The client operations by number, in the order of their starts."""
@@ -53,10 +57,13 @@ class RunLog:
         self._quiet_kinds = self.checked_kinds | extra_kinds
         self._events: list[Event] = []
         self._effects: defaultdict[int, list[int]] = defaultdict(list)
+        self._sent: defaultdict[int, list[Event]] = defaultdict(list)  # by cause
         self._inferred_requests: dict[int, int] = {}  # by reply
+        self._clocks: dict[int, set[int]] = {}  # the readings of the agents' clocks during each event
         has_states = len(sim.agents) <= MAX_STATE_AGENTS and not sim.declared.external_commands
         state_events = MAX_OVERDUE_STATE_EVENTS if symptom.is_overdue else MAX_STATE_EVENTS
-        self._states_start = max(sim.events, symptom.index - state_events) if has_states else symptom.index + 1
+        self.states_start = max(sim.events, symptom.index - state_events) if has_states else symptom.index + 1
+        """The event after which the agents' attributes and timers are recorded."""
         sim.note_listeners.append(self._on_note)
         self.read_trace()
 
@@ -64,20 +71,32 @@ class RunLog:
     def next_read(self) -> int:
         """The last event that may run before the next call of `read_trace`."""
         events = self.sim.events
-        return min(self.symptom.index, events + STEP_EVENTS, max(events + 1, self._states_start))
+        return min(self.symptom.index, events + STEP_EVENTS, max(events + 1, self.states_start))
 
-    @contextmanager
-    def step(self) -> Iterator[None]:
-        """Record the events that the block runs, which must not pass `next_read`."""
-        if self.sim.events < self._states_start:
-            yield
-            self.read_trace()
-            return
-        with recorded_reads() as reads:
-            yield
-        self.read_trace()
-        if (index := self.sim.events) in self:
-            self.states.reads[index] = reads.get(self[index][TARGET], [])
+    @property
+    def records_states(self) -> bool:
+        """Whether the next event is close enough to the symptom for its changes to be recorded."""
+        return self.sim.events >= self.states_start
+
+    @cached_property
+    def times(self) -> frozenset[int]:
+        """The integers in states and messages that seem to be times (µs). The replay must be over."""
+        values = ClockValues()
+        for index, clocks in self._clocks.items():
+            agents = self.faults.agents.get(index, ()) if self[index][TARGET] == NOBODY else [self[index][TARGET]]
+            changes = [change for agent in agents for change in self.states.changes(agent, index) or ()]
+            produced = [(change.attribute, change.after) for change in changes]
+            produced += [("", event[MESSAGE]) for event in self.sent_during(index)]
+            produced += [pair for note in self.notes_of(index) for pair in note.data.items()]
+            received = self[index][MESSAGE] if self.is_message(index) else None
+            values.observe(self[index][TARGET], clocks, received, produced)
+        return values.times()
+
+    @property
+    def cycle(self) -> list[int]:
+        """The events since the last command after which the invariant failed again, if that goes on. Else none."""
+        after = max(self.faults.texts, default=0)
+        return self.progress.repeated_failures(after, self.symptom.time) if self.symptom.is_overdue else []
 
     def _on_note(self, note: Noted) -> None:
         self.faults.on_note(note)
@@ -91,6 +110,8 @@ class RunLog:
         known = self.skipped + len(self._events)
         for index, event in enumerate(self.sim.trace.ring.after(known), known + 1):
             self._events.append(event)
+            if _was_sent(event):
+                self._sent[event[CAUSE]].append(event)
             if _is_message(event):
                 self.links[event[SOURCE], event[TARGET]].append(index)
                 self.faults.on_message(index, event)
@@ -102,18 +123,23 @@ class RunLog:
             self._effects[event[CAUSE]].append(index)
         new = takewhile(lambda one: one.number not in self.operations, reversed(self.sim.operations.recent))
         self.operations |= {one.number: one for one in reversed(list(new))}
-        if self.sim.events >= self._states_start:
+        if self.records_states:
             self._record_states()
 
     def _record_states(self) -> None:
-        """Record the agents that the latest event may have changed."""
+        """Record the agents that the latest event may have changed or added."""
         index, agents = self.sim.events, self.sim.agents
-        if index > self._states_start and self[index][KIND] != Kind.COMMAND:
-            agents = agents[self[index][TARGET] :][:1]  # none, if a message was sent to an invalid id
+        if index > self.states_start and self[index][KIND] != Kind.COMMAND:
+            target = agents[self[index][TARGET] :][:1]  # none, if a message was sent to an invalid id
+            agents = [*target, *map(agents.__getitem__, self.spawned_by(index))]
         if index in self and self[index][KIND] == Kind.START and self[index][MESSAGE] is None:  # not an upgrade
             self.states.starts.add(index)
-        self.states.record(index, agents, min(self.symptom.index - index, MAX_STATE_EVENTS))
+        has_changed = self.states.record(index, agents, min(self.symptom.index - index, MAX_STATE_EVENTS))
+        self.timers.record(index, agents)
+        if index == self.states_start or has_changed or self.notes_of(index):
+            self.progress.record()
         if index in self:
+            self._clocks[index] = {reading for agent in agents for reading in (agent.ctx.now, agent.ctx.steady)}
             self.conflict.after_event(self[index])
 
     def _infer_request(self, index: int) -> None:
@@ -152,6 +178,10 @@ class RunLog:
     def is_delivered(self, index: int) -> bool:
         return self[index][KIND] in (Kind.DELIVER, Kind.ENVELOPE)
 
+    def is_idle(self, index: int) -> bool:
+        """Return whether the event `index` is known to have left the attributes of its agent unchanged."""
+        return index in self and self.states.changes(self[index][TARGET], index) == []
+
     def link_of(self, index: int) -> tuple[int, int]:
         """Return the sender and the receiver of the message `index`."""
         event = self[index]
@@ -164,10 +194,21 @@ class RunLog:
             cause = self[cause][CAUSE]
         return cause if self.is_message(cause) and self.link_of(cause) == self.link_of(index)[::-1] else 0
 
+    def spawned_by(self, index: int) -> list[int]:
+        """Return the agents that the event `index` added."""
+        return [note.agent for note in self.notes_of(index) if note.kind == "join"]
+
     def sent_during(self, index: int) -> list[Event]:
         """Return the messages that the event `index` sent, including those that are still in flight."""
-        events = [*self._events[index - self.skipped :], *self.sim.calendar]
-        return [event for event in events if event[CAUSE] == index and (event[KIND] < Kind.HELD or _is_message(event))]
+        return [*self._sent.get(index, ()), *self._in_flight.get(index, ())]
+
+    @cached_property
+    def _in_flight(self) -> dict[int, list[Event]]:
+        """The messages in flight by their cause. The replay must be over."""
+        messages: dict[int, list[Event]] = {}
+        for event in filter(_was_sent, self.sim.calendar):
+            messages.setdefault(event[CAUSE], []).append(event)
+        return messages
 
     def last_delivery_to(self, agents: set[int]) -> int:
         """Return the last message that one of `agents` received, or 0."""
@@ -210,6 +251,11 @@ class RunLog:
 def _continues_its_cause(event: Event) -> bool:
     """Return whether `event` is a step of a real program between its input and its output."""
     return event[KIND] == Kind.COMMAND or type(event[MESSAGE]) is Continuation
+
+
+def _was_sent(event: Event) -> bool:
+    """Return whether `event` is a message, also one that an agent sent to itself."""
+    return event[KIND] < Kind.HELD or _is_message(event)
 
 
 def _is_message(event: Event) -> bool:

@@ -8,18 +8,20 @@ from contextlib import suppress
 from engine.base.duration import brief_duration, seconds
 from engine.commands import vocabulary as c
 from engine.explanation.run_log import RunLog
+from engine.explanation.values import formatter_for
 from engine.history.causes import describe_cause
 from engine.history.describe import abbreviate_list, plural
 from engine.history.labels import event_label
 from engine.history.trace import Noted
-from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
+from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 from engine.views.events import scenario_event_line
 from engine.views.log import format_event
 from engine.views.summaries import Summary
+from engine.views.timers import format_timer
 
-MAX_CONTENT_LENGTH = 44  # characters of a message
+MAX_CONTENT_LENGTH = 56  # characters of a message
 MAX_NOTE_LENGTH = 100
 
 
@@ -37,7 +39,17 @@ def time_of(log: RunLog, index: int) -> str:
 
 def content_of(log: RunLog, index: int) -> str:
     """Return the type and the fields of the message `index`."""
-    return Summary.of(log.sim, log[index][MESSAGE], log[index][TARGET]).text
+    return describe_message(log, log[index])
+
+
+def describe_message(log: RunLog, message: Event) -> str:
+    """Return the type and the fields of `message`, which may still be in flight."""
+    return Summary(message[MESSAGE], formatter_for(log, message[TARGET])).text
+
+
+def describe_timer(log: RunLog, timer: Event) -> str:
+    """Return the name of `timer` in quotes."""
+    return f"“{abbreviate(format_timer(formatter_for(log, timer[TARGET]), timer[MESSAGE]))}”"
 
 
 def narrate_note(sim: Simulation, note: Noted) -> str:
@@ -59,10 +71,16 @@ def describe_fault(log: RunLog, fault: int) -> str:
     """Return the command `fault`, the agents that it selected, and its end."""
     faults = log.faults
     is_fault = fault in faults.agents or faults.is_network_fault(fault)
-    text = f"{'Fault' if is_fault else 'Command'}: {faults.commands[fault]}"
+    text = f"{'Fault' if is_fault else 'Command'}: {faults.as_written(fault, faults.commands[fault])}"
     names = [log.sim.names[agent] for agent in sorted(faults.agents.get(fault, ()))]
     if not all(name in text for name in names):
         text += f" ({abbreviate_list(names)})"
+    if event := faults.interrupted_by(fault):
+        name = log.sim.names[faults.crashes_by(fault)[0][0]]
+        text = (
+            f"Fault: {name} crashes at the point “{faults.interruptions[event]}”, before the rest of the handler runs"
+        )
+        return f"{text}, and restarts at {time_of(log, end)}" if (end := faults.end_of(fault)) else text
     end = faults.end_of(fault)
     if end is None:
         return text
@@ -76,6 +94,8 @@ def describe_event(log: RunLog, index: int) -> str:
     event = log.sim.trace.describe(index, log[index])
     if event.kind == "command":
         return f"Command: {event.summary}"
+    if parent := spawner_of(log, index):
+        return f"{event.agent} starts, spawned by {log.sim.name_of(log[parent][TARGET])}"
     if not log.is_message(index):
         return describe_cause(event, log.find, message=abbreviate(format_event(log.sim, event)))
     content = abbreviate(content_of(log, index))
@@ -91,6 +111,13 @@ def describe_event(log: RunLog, index: int) -> str:
     if disturbance.verb == "duplicated":
         return f"{received} a second time"
     return f"{received}, {disturbance.verb} {_reason(log, index)}"
+
+
+def spawner_of(log: RunLog, index: int) -> int:
+    """Return the event of another agent that spawned the agent which the event `index` starts, or 0."""
+    cause = log[index][CAUSE]
+    is_spawned = log[index][KIND] == Kind.START and cause in log and log[index][TARGET] in log.spawned_by(cause)
+    return cause if is_spawned and log[cause][TARGET] != NOBODY else 0
 
 
 def describe_replies(log: RunLog, replies: Sequence[int]) -> str:
@@ -124,10 +151,12 @@ def _reason(log: RunLog, index: int) -> str:
     if not fault:
         reasons = {Kind.CUT: "by a partition", Kind.LOST: "by message loss", Kind.HELD: f"while {receiver} is frozen"}
         return reasons.get(Kind(log[index][KIND]), "on arrival")
-    if isinstance(commands[fault], c.Crash):
+    if log.faults.crashes_by(fault):
         return f"because {receiver} is down"
     name = _fault_name(commands[fault])
-    is_ambiguous = sum(_fault_name(command) == name for command in commands.values()) > 1
+    is_ambiguous = not log.faults.is_message_fault(fault) and sum(
+        _fault_name(command) == name for command in commands.values()
+    ) > 1
     return f"by the {name} at {time_of(log, fault)}" if is_ambiguous else f"by the {name}"
 
 

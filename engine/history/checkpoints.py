@@ -104,7 +104,8 @@ def gc_paused() -> Iterator[None]:
     because it also ages real garbage and delays the next collection, so that many small runs would never be freed.
     """
     enabled, before = gc.isenabled(), gc.get_count()[0]
-    gc.disable()
+    if enabled:  # otherwise another thread may have paused it, and may be about to resume it
+        gc.disable()
     try:
         yield
     finally:

@@ -1,0 +1,142 @@
+"""Adds the faults to an explanation, with examples of their effects."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Mapping, Sequence
+
+from engine.commands.vocabulary import Byzantine
+from engine.explanation.actions import describe_recovery
+from engine.explanation.causes import message_values
+from engine.explanation.draft import Draft
+from engine.explanation.effects import describe_changes
+from engine.explanation.sentences import describe_event, describe_fault
+from engine.explanation.subjects import is_about
+from engine.history.describe import plural
+
+MAX_FAULTS = 3
+MAX_MESSAGE_FAULTS = 6
+MAX_EXAMPLES = 2
+MAX_SEARCHED_EXAMPLES = 1_000
+MAX_CRASHED_AGENTS = 2  # of one command, whose losses are described
+
+
+class FaultSummary:
+    """`needed` says, by event index, whether the faults were needed."""
+
+    def __init__(self, draft: Draft, needed: Mapping[int, bool]) -> None:
+        self._draft = draft
+        self._log = draft.log
+        self._faults = draft.log.faults
+        self._needed = needed
+        self._affected: dict[int, list[int]] = {}  # the messages, by fault
+        for index, disturbance in self._faults.disturbances.items():
+            self._affected.setdefault(disturbance.fault, []).append(index)
+
+    def add(self) -> None:
+        """Add the faults that affected the messages in the summary, and the most relevant other ones."""
+        draft, log, faults, affected = self._draft, self._log, self._faults, self._affected
+        singles = [fault for fault in affected if faults.is_message_fault(fault)]
+        self._add_single_messages(singles)
+        direct = self._direct_faults() - set(singles)
+        others = self._other_faults([fault for fault in faults.commands if fault not in singles], direct, affected)
+        unexplained = [fault for fault in (*others, 0) if fault in affected and fault not in direct]
+        unexplained = [fault for fault in unexplained if self._needed.get(fault, True)]
+        start = min(draft.summary, default=0)
+        concurrent = [fault for fault in unexplained if affected[fault][-1] > start]
+        for fault in (concurrent if concurrent or direct else unexplained)[:MAX_EXAMPLES]:
+            self._add_example(affected[fault], start)
+        shown = {*others, *self._direct_faults()} - {0}
+        draft.details |= {fault: self._describe(fault) for fault in faults.commands}
+        for fault in shown:
+            if fault in singles:  # the sentence about its message says all
+                message = next(index for index in affected[fault] if index in draft.shown_disturbances)
+                draft.summary[message][0] += self._verdict(fault)
+            elif event := faults.interrupted_by(fault):
+                draft.add_step(event)
+                draft.endings[event] = draft.details.pop(fault)
+            else:
+                notes = [text for text in draft.summary.get(fault, ()) if text != describe_event(log, fault)]
+                draft.summary[fault] = [draft.details[fault], *notes]
+        if omitted := len(faults.commands) - len(shown):
+            draft.remarks.append(f"The summary omits {plural(omitted, 'other command')}.")
+        elif not (faults.commands or affected or log.skipped):
+            draft.remarks.append("No fault was injected.")
+
+    def _direct_faults(self) -> set[int]:
+        return {self._faults.disturbances[index].fault for index in self._draft.shown_disturbances}
+
+    def _add_single_messages(self, faults: Sequence[int]) -> None:
+        """Add the messages that `faults` named, except those that are known not to matter. Prefer different types."""
+        log, draft = self._log, self._draft
+        messages = [self._affected[fault][0] for fault in faults if self._needed.get(fault, True)]
+        labels = [log.label_of(index) for index in messages]
+        ranks = {index: labels[position + 1 :].count(labels[position]) for position, index in enumerate(messages)}
+        room = MAX_MESSAGE_FAULTS - sum(index in draft.summary for index in messages)
+        ranked = sorted([index for index in reversed(messages) if index not in draft.summary], key=ranks.__getitem__)
+        for index in ranked[: max(0, room)]:
+            if log.is_delivered(index):
+                draft.add_step(index)
+            elif ranks[index]:
+                draft.add_event(index)
+            else:
+                draft.add_disturbed(index)
+
+    def _verdict(self, fault: int) -> str:
+        return {None: "", True: " (needed)", False: " (not needed)"}[self._needed.get(fault)]
+
+    def _describe(self, fault: int) -> str:
+        """Return the command `fault`, whether it was needed, and what the involved agents lost if it is a crash."""
+        draft, log = self._draft, self._log
+        sentences = [describe_fault(log, fault) + self._verdict(fault)]
+        losses = {}
+        for agent, crash, restart in self._faults.crashes_by(fault):
+            first = crash if crash == fault else crash + 1  # the handler's own changes are not losses
+            changes = describe_changes(log, agent, first, restart, draft.summary, draft.subjects) if restart else ""
+            state = [f"State of {log.sim.names[agent]}: {changes}"] if changes else []
+            losses[agent] = [*state, *describe_recovery(log, agent, crash, restart)]
+        agents = sorted(filter(losses.__getitem__, losses), key=lambda agent: (agent not in draft.agents, agent))
+        for position, agent in enumerate(agents[:MAX_CRASHED_AGENTS]):
+            if position == 0 or (agent in draft.agents and log.symptom.is_overdue):
+                sentences += losses[agent]
+        return ". ".join(sentences)
+
+    def _other_faults(self, commands: Sequence[int], direct: set[int], with_effects: Container[int]) -> list[int]:
+        """Return the `commands` to show besides the `direct` ones, newest first. A short script is shown whole."""
+        faults = self._faults
+        others = [fault for fault in reversed(commands) if fault not in direct]
+        if len(commands) <= MAX_FAULTS:
+            return others
+        needed = [fault for fault in others if self._needed.get(fault)]
+        others = [fault for fault in others if self._needed.get(fault, True)]
+        relevant = [
+            fault
+            for fault in others
+            if self._draft.agents & faults.agents.get(faults.interrupted_by(fault) or fault, set())
+            or isinstance(faults.commands[fault], Byzantine)
+        ]
+        if not direct:
+            relevant += [fault for fault in others if fault in with_effects or fault in faults.agents]
+        return list(dict.fromkeys([*needed, *relevant]))[: max(1, len(needed), MAX_FAULTS - len(direct))]
+
+    def _add_example(self, affected: Sequence[int], start: int) -> None:
+        """Add a message that a fault `affected`, if possible about the subject and soon after the event `start`."""
+        draft, log, disturbances = self._draft, self._log, self._faults.disturbances
+        candidates = [index for index in affected if index > start] or affected[::-1]
+        involved = [index for index in candidates if not draft.agents or draft.agents.intersection(log.link_of(index))]
+        recent = [one for one in involved[:MAX_SEARCHED_EXAMPLES] if not (log.is_delivered(one) and log.is_idle(one))]
+        if not recent:
+            return
+        example = max(recent, key=self._relevance)
+        is_crash = self._faults.crashes_by(disturbances[example].fault)
+        if is_crash and draft.subjects and not any(self._relevance(example)):
+            return  # any crash drops some messages
+        if log.is_delivered(example):
+            draft.add_step(example)
+        else:
+            draft.add_disturbed(example)
+        if others := sum(disturbances[index] == disturbances[example] for index in affected) - 1:
+            draft.summary[example][0] += f", like {plural(others, 'other message')}"
+
+    def _relevance(self, index: int) -> tuple[int, ...]:
+        draft, log = self._draft, self._log
+        return is_about(log, log[index], draft.subjects), len(draft.values & message_values(log, index))
