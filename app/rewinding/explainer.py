@@ -11,10 +11,11 @@ from engine.explanation.builder import ViolationReport, explain
 from engine.explanation.reads import recorded_reads
 from engine.explanation.requests import RequestEvidence
 from engine.explanation.run_log import RunLog
-from engine.explanation.symptom import Symptom
+from engine.explanation.symptom import Symptom, is_present
 from engine.runtime.events import TARGET
 
 MAX_EVENTS = 100_000  # before the violation; all of them stay in memory
+MAX_CYCLE_EVENTS = 5_000
 MAX_REQUEST_EVENTS = 500_000  # a final read can reveal the loss of a test's first request
 
 
@@ -54,6 +55,22 @@ class Explainer:
                 return
             if copy is not None:
                 self._record_reads(copy, target)
+            yield
+        yield from self._look_for_cycle()
+
+    def _look_for_cycle(self) -> Iterator[None]:
+        """If the invariant has failed again several times, continue a copy of the run to see whether that goes on."""
+        progress, last_command = self._log.progress, max(self._log.faults.texts, default=0)
+        deadline = progress.recurrence_deadline(last_command)
+        if deadline <= self.symptom.time:
+            return
+        copy = self._replay.copy_at_position()
+        for _ in range(MAX_CYCLE_EVENTS):
+            if not is_present(copy.sim, self.symptom):
+                progress.confirm_cycle(last_command)
+                return
+            if not copy.advance(deadline, 1):
+                return
             yield
 
     def _record_reads(self, copy: History, index: int) -> None:

@@ -61,7 +61,7 @@ class FaultReplays:
         self.remark = " ".join(remarks)
 
     def _describe_success(self) -> str:
-        if cycle := self._log.cycle:
+        if cycle := self._log.progress.cycle:
             return f"satisfies the invariant from {time_of(self._log, cycle[-2])} up to this moment"
         if self._symptom.is_overdue:
             return "satisfies the invariant"
@@ -79,7 +79,7 @@ class FaultReplays:
             replay = History(self._history.new_simulation(), self._history.clock)
             replay.branch.given += self._inputs(omitted)
             sim = replay.sim
-            if cycle := self._log.cycle:
+            if cycle := self._log.progress.cycle:
                 return (yield from self._is_pending_after(replay, self._log[cycle[-2]][TIME], last))
             for end in (symptom.time, max(symptom.time, round(sim.declared.horizon * SECOND))):
                 has_more = True

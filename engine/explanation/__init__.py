@@ -1,8 +1,13 @@
-"""Explains a violation from the facts of a replay. No module reads the text that describes the violation.
+"""Explains a violation from the facts of a replay.
 
-`run_log.py`, `faults.py`, `states.py` and `reads.py` record the replay. The evidence is client requests (`requests.py`,
-`operations.py`), the events that the invariant found to conflict (`conflict.py`) and their causes (`causes.py`), or the
-agents that make no progress (`stall.py`). `builder.py` selects the events, and `sentences.py` and `effects.py` describe
-them. The selection is a heuristic, so a sentence states only what happened. Only a replay without a fault can show that
-the fault was needed.
+| Step | Modules |
+|---|---|
+| Record the replay | `run_log`, with `faults`, `states`, `timers`, `reads`, `progress` and `clock_values` |
+| Find the evidence | client `requests` and `operations`, a `conflict` and its `causes`, or the `pending` entries |
+| Follow one item | `subjects` and `story` |
+| Select the events | `builder`, `stall` and `fault_summary`, which fill a `draft` |
+| Describe them | `sentences`, `effects`, `actions` and `values` |
+
+The selection is a heuristic, so a sentence states only what happened. Only a replay without a fault can show that the
+fault was needed.
 """

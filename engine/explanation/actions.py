@@ -1,4 +1,4 @@
-"""Describes what an agent did during an event: the messages that it sent, its timers, and the agents that it spawned."""
+"""Describes what an agent did during an event: its messages, its timers, and the agents that it spawned."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def describe_actions(log: RunLog, index: int, shown: Collection[int], subjects: 
     agent = log[index][TARGET]
     is_whole = log.is_idle(index) or log.symptom.is_overdue
     effects = [log[other] for other in shown if log[other][CAUSE] == index]
-    following = [log[other] for other in sorted(shown) if other > index][:1]
+    following = [log[other] for other in sorted(shown) if other > index and index not in log.faults.interruptions][:1]
     sent = log.sent_during(index)
     ranks = {id(one): (one not in effects, not is_about(log, one, subjects)) for one in sent}
     messages = [one for one in sent if one not in following and (is_whole or not all(ranks[id(one)]))]

@@ -13,7 +13,7 @@ from engine.explanation.fault_summary import FaultSummary
 from engine.explanation.operations import checked_operations
 from engine.explanation.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
 from engine.explanation.run_log import RunLog
-from engine.explanation.sentences import abbreviate, describe_message, describe_note, time_of
+from engine.explanation.sentences import abbreviate, describe_message, describe_note, narrate_note, time_of
 from engine.explanation.stall import add_stall
 from engine.explanation.story import story_of
 from engine.explanation.subjects import COLLECTIONS, violated_subject
@@ -25,7 +25,9 @@ MAX_REQUESTS = 6
 MAX_OVERTAKEN = 2
 MAX_SIDES = 3
 MAX_CAUSES = 8  # including the sides
-MAX_STORY_EVENTS = 5  # which may exceed `MAX_CAUSES` by half their number
+MAX_STORY_EVENTS = 5  # that changed the subject of the violation
+MAX_NARRATED = 2  # of those, for their sentence in the Events pane
+MAX_CAUSES_WITH_STORY = 10
 MAX_EVENTS_WITH_CONTEXT = 10
 
 
@@ -182,9 +184,9 @@ class _Builder:
         chain = causes.chain_of(log, index) if len(sides) == 1 else []
         overtaken = dict(islice(causes.reorderings(log, chain), MAX_OVERTAKEN))
         events = list(dict.fromkeys([*sides, *checked, *overtaken, *causes.ranked_causes(log, sides)]))
-        story = self._story(set(events[: MAX_CAUSES - MAX_STORY_EVENTS // 2]))
+        story = self._story(set(events[: MAX_CAUSES_WITH_STORY - MAX_STORY_EVENTS]))
         draft.add_details([*events, *story, *[cause for side in sides for cause in causes.chain_of(log, side)]])
-        for event in (*events[: MAX_CAUSES - len(story) // 2], *story):
+        for event in (*events[: min(MAX_CAUSES, MAX_CAUSES_WITH_STORY - len(story))], *story):
             draft.add_step(event)
             if event in overtaken:
                 content = abbreviate(describe_message(log, overtaken[event]))
@@ -198,7 +200,7 @@ class _Builder:
     def _story(self, known: set[int]) -> list[int]:
         """Return other events than the `known` ones that changed entries about the subject of the violation.
 
-        Duplicates come first, and then a message that was lost.
+        They are at the agents of the `known` events. A duplicate, a lost message and notable events come first.
         """
         if not self._draft.subjects:
             return []
@@ -212,6 +214,10 @@ class _Builder:
         disturbed = filter(self._disturbances.__contains__, reversed(story.everything))
         duplicates = [one for one in disturbed if self._disturbances[one].verb == "duplicated" and not log.is_idle(one)]
         violator = log[self._symptom.index][TARGET]
-        changes = sorted(filter(changes_entry, story.changes), key=lambda index: log[index][TARGET] != violator)
-        events = dict.fromkeys([*duplicates[:1], *story.lost[:1], *changes])
+        agents = {log[index][TARGET] for index in known}
+        changes = [index for index in story.changes if log[index][TARGET] in agents and changes_entry(index)]
+        changes.sort(key=lambda index: log[index][TARGET] != violator)
+        narrated = [one for one in story.changes if any(narrate_note(log.sim, note) for note in log.notes_of(one))]
+        narrated = [index for index in narrated if index not in known]
+        events = dict.fromkeys([*duplicates[:1], *story.lost[:1], *narrated[:MAX_NARRATED], *changes])
         return [index for index in events if index not in known][:MAX_STORY_EVENTS]

@@ -1,7 +1,7 @@
 """Recognizes the integers in states and messages that are times, although no `display` says so.
 
-An agent computes a deadline by adding a round duration to its clock, or to a time that it has stored or received. The result has
-the same microseconds as that time, which another number has only by a chance of 1 in 1,000.
+An agent computes a deadline by adding a round duration to its clock, or to a time that it has stored or received. The
+result has the same microseconds as that time, which another number has only by a chance of 1 in 1,000.
 """
 
 from __future__ import annotations

@@ -119,10 +119,10 @@ class Draft:
 
     def _sentences(self, index: int) -> list[str]:
         log, sentences = self.log, list(self.summary[index])
-        if index in self.handled and log[index][KIND] in _HANDLED_KINDS:
-            if log.states.changes(log[index][TARGET], index) is not None:
-                sentences += describe_handling(log, index, self.summary, self.subjects)
-                sentences += describe_actions(log, index, self.summary, self.subjects)
+        is_handled = index in self.handled and log[index][KIND] in _HANDLED_KINDS
+        if is_handled and log.states.changes(log[index][TARGET], index) is not None:
+            sentences += describe_handling(log, index, self.summary, self.subjects)
+            sentences += describe_actions(log, index, self.summary, self.subjects)
         return [*sentences, self.endings[index]] if index in self.endings else sentences
 
     def _in_order(self, texts: dict[int, str]) -> tuple[ExplainedEvent, ...]:

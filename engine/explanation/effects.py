@@ -3,23 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import accumulate
 
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import abbreviate, describe_note, narrate_note
 from engine.explanation.states import AttributeChange, change_of, is_equal
-from engine.explanation.subjects import Subject
+from engine.explanation.subjects import Subject, parts_of
 from engine.explanation.values import formatter_for, relevant_items
+from engine.history.describe import abbreviate_list
 from engine.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import MESSAGE, TARGET
 from engine.views.summaries import Summary
-from engine.views.values import SCALARS, has_display_text, mapping_formats, record_fields
+from engine.views.values import SCALARS, mapping_formats, record_fields
 
 MAX_VALUE_LENGTH = 44
 MAX_CHANGES_LENGTH = 140  # characters
 MAX_CHANGES_LENGTH_AFTER_NOTE = 80  # a note already says what matters
 MAX_ATTRIBUTES = 3  # up to which unchanged ones are added
 MAX_DEPTH = 3  # of a change within nested values
-MAX_ENTRIES = 4  # of one value that are described one by one
+MAX_PARTS_LENGTH = 90  # of the changed entries or fields of one value
 
 
 def describe_notes(log: RunLog, index: int) -> list[str]:
@@ -42,13 +44,14 @@ def describe_handling(log: RunLog, index: int, shown: Iterable[int], subjects: S
         return []
     if index in log.states.starts:
         state = log.states.after(agent, index) or {}
-        names = [name for name in log.states.reads.get(index, ()) if isinstance(state.get(name), SCALARS)]
-        names += [name for name, value in state.items() if any(one.is_value(name, value) for one in subjects)]
+        names = [name for name, value in state.items() if any(one.is_value(name, value) for one in subjects)]
+        names += [name for name in log.states.reads.get(index, ()) if isinstance(state.get(name), int)]
         text = describe_state(log, agent, index, list(dict.fromkeys(names))[:MAX_ATTRIBUTES], subjects)
         return [f"State: {text}"] if text else []
     kept = describe_state(log, agent, index, _kept_attributes(log, index, MAX_ATTRIBUTES - len(changes)), subjects)
     if not changes:
-        return [f"State unchanged: {kept}"] if kept else []
+        is_expected = index in log.faults.interruptions or (log.is_message(index) and not log.sent_during(index))
+        return [f"State unchanged: {kept}"] if kept else ["State unchanged"] if is_expected else []
     changed = describe_changes(log, agent, index, index, shown, subjects)
     if kept and not changed:  # only attributes changed that are usually left out
         changed = f"{changes[0].attribute} changes"
@@ -115,15 +118,15 @@ def _describe_change(log: RunLog, agent: int, change: AttributeChange, path: str
     before, after = (_value_text(log, agent, change.attribute, value) for value in (change.before, change.after))
     inner = _inner_changes(log, agent, change) if depth < MAX_DEPTH else []
     is_record = not isinstance(change.after, dict)
-    if inner and not (is_record and has_display_text(type(change.after)) and before != after):
-        is_grouped = len(inner) > 1 and (is_record or depth > 0)
-        paths = [suffix.strip(".[]") if is_grouped else path + suffix for _, suffix in inner]
+    has_own_text = is_record and before != after and not after.startswith("(")
+    if inner and not has_own_text:
+        if len(inner) == 1 or not (is_record or depth):
+            return _listed([_describe_change(log, agent, one, path + suffix, depth + 1) for one, suffix in inner])
+        names = [suffix.strip(".[]") for _, suffix in inner]
         parts = [
-            _describe_change(log, agent, one, at, depth + 1)
-            for (one, _), at in zip(inner, paths[:MAX_ENTRIES], strict=False)
+            _describe_change(log, agent, one, name, MAX_DEPTH) for (one, _), name in zip(inner, names, strict=True)
         ]
-        parts += [f"{len(inner) - MAX_ENTRIES:,} more"] if len(inner) > MAX_ENTRIES else []
-        return f"{path} ({', '.join(parts)})" if is_grouped else ", ".join(parts)
+        return f"{path} ({_listed(parts)})"
     if before == after:
         return f"{path} changes"
     if change.is_partial and not any(is_equal(old, new) for old in change.before for new in change.after):
@@ -132,6 +135,12 @@ def _describe_change(log: RunLog, agent: int, change: AttributeChange, path: str
     if change.after is None and before.endswith("…"):
         return f"{path} is cleared"
     return f"{path} {before} → {after}"
+
+
+def _listed(parts: Sequence[str]) -> str:
+    """Join the first `parts` of a change, and count the rest."""
+    count = max(1, sum(length <= MAX_PARTS_LENGTH for length in accumulate(len(part) + 2 for part in parts)))
+    return abbreviate_list(parts, count)
 
 
 def _inner_changes(log: RunLog, agent: int, change: AttributeChange) -> list[tuple[AttributeChange, str]]:
@@ -162,11 +171,17 @@ def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], su
         relevant = relevant_items(value, subjects)
         whole = _value_text(log, agent, name, value)
         is_whole_shown = not whole.endswith(("…", " more]"))
-        if not relevant or len(relevant) == len(value) or (is_whole_shown and not isinstance(value, Mapping)):
+        if subjects and relevant == {} and not is_whole_shown and _has_keys_like(value, subjects[0]):
+            texts.append(f"{name} has no entry for {subjects[0]}")
+        elif not relevant or len(relevant) == len(value) or (is_whole_shown and not isinstance(value, Mapping)):
             texts.append(f"{name} {whole}")
         else:
             texts.append(f"{name} includes {_value_text(log, agent, name, relevant, 2 * MAX_VALUE_LENGTH)}")
     return "; ".join(texts)
+
+
+def _has_keys_like(entries: Mapping[object, object], subject: Subject) -> bool:
+    return all([*map(type, parts_of(key))] == [*map(type, subject.parts)] for key in entries)
 
 
 def _key_text(log: RunLog, agent: int, name: str, key: object) -> str:

@@ -9,7 +9,7 @@ from engine.explanation.actions import describe_recovery
 from engine.explanation.causes import message_values
 from engine.explanation.draft import Draft
 from engine.explanation.effects import describe_changes
-from engine.explanation.sentences import describe_event, describe_fault
+from engine.explanation.sentences import content_of, describe_event, describe_fault
 from engine.explanation.subjects import is_about
 from engine.history.describe import plural
 
@@ -39,7 +39,9 @@ class FaultSummary:
         self._add_single_messages(singles)
         direct = self._direct_faults() - set(singles)
         others = self._other_faults([fault for fault in faults.commands if fault not in singles], direct, affected)
-        unexplained = [fault for fault in (*others, 0) if fault in affected and fault not in direct]
+        effective = {faults.disturbances[index].fault for index in draft.shown_disturbances if self._has_effect(index)}
+        candidates = dict.fromkeys([*others, *sorted(direct), 0])
+        unexplained = [fault for fault in candidates if fault in affected and fault not in effective]
         unexplained = [fault for fault in unexplained if self._needed.get(fault, True)]
         start = min(draft.summary, default=0)
         concurrent = [fault for fault in unexplained if affected[fault][-1] > start]
@@ -49,7 +51,7 @@ class FaultSummary:
         draft.details |= {fault: self._describe(fault) for fault in faults.commands}
         for fault in shown:
             if fault in singles:  # the sentence about its message says all
-                message = next(index for index in affected[fault] if index in draft.shown_disturbances)
+                message = next(index for index in draft.shown_disturbances if index in affected[fault])
                 draft.summary[message][0] += self._verdict(fault)
             elif event := faults.interrupted_by(fault):
                 draft.add_step(event)
@@ -62,24 +64,35 @@ class FaultSummary:
         elif not (faults.commands or affected or log.skipped):
             draft.remarks.append("No fault was injected.")
 
+    def _has_effect(self, index: int) -> bool:
+        """Return False for a duplicate that left its receiver unchanged."""
+        return self._faults.disturbances[index].verb != "duplicated" or not self._log.is_idle(index)
+
     def _direct_faults(self) -> set[int]:
         return {self._faults.disturbances[index].fault for index in self._draft.shown_disturbances}
 
     def _add_single_messages(self, faults: Sequence[int]) -> None:
-        """Add the messages that `faults` named, except those that are known not to matter. Prefer different types."""
+        """Add the messages that `faults` named, except those that are known not to matter.
+
+        Of equal messages with the same fate, one stands for all. The last message of each type comes first.
+        """
         log, draft = self._log, self._draft
-        messages = [self._affected[fault][0] for fault in faults if self._needed.get(fault, True)]
-        labels = [log.label_of(index) for index in messages]
-        ranks = {index: labels[position + 1 :].count(labels[position]) for position, index in enumerate(messages)}
-        room = MAX_MESSAGE_FAULTS - sum(index in draft.summary for index in messages)
-        ranked = sorted([index for index in reversed(messages) if index not in draft.summary], key=ranks.__getitem__)
-        for index in ranked[: max(0, room)]:
+        groups: dict[tuple[str, str], list[int]] = {}
+        for index in [self._affected[fault][0] for fault in faults if self._needed.get(fault, True)]:
+            groups.setdefault((content_of(log, index), self._faults.disturbances[index].verb), []).append(index)
+        firsts = [group[0] for group in groups.values() if not any(index in draft.summary for index in group)]
+        labels = list(map(log.label_of, firsts))
+        ranks = {index: labels[position + 1 :].count(labels[position]) for position, index in enumerate(firsts)}
+        room = max(0, MAX_MESSAGE_FAULTS - len(groups) + len(firsts))
+        for index in sorted(firsts, key=lambda index: (ranks[index], -index))[:room]:
             if log.is_delivered(index):
                 draft.add_step(index)
-            elif ranks[index]:
-                draft.add_event(index)
             else:
                 draft.add_disturbed(index)
+        for group in groups.values():
+            hidden = [index for index in group if index not in draft.summary]
+            if hidden and group[0] in draft.summary and len(draft.summary[group[0]]) == 1:
+                draft.endings[group[0]] = f"The same happens to {plural(len(hidden), 'equal message')}"
 
     def _verdict(self, fault: int) -> str:
         return {None: "", True: " (needed)", False: " (not needed)"}[self._needed.get(fault)]
@@ -122,6 +135,8 @@ class FaultSummary:
         """Add a message that a fault `affected`, if possible about the subject and soon after the event `start`."""
         draft, log, disturbances = self._draft, self._log, self._faults.disturbances
         candidates = [index for index in affected if index > start] or affected[::-1]
+        if disturbances[affected[0]].verb == "duplicated":  # the latest ones are the most likely to matter
+            candidates = [index for index in reversed(affected) if index <= max(draft.summary, default=index)]
         involved = [index for index in candidates if not draft.agents or draft.agents.intersection(log.link_of(index))]
         recent = [one for one in involved[:MAX_SEARCHED_EXAMPLES] if not (log.is_delivered(one) and log.is_idle(one))]
         if not recent:

@@ -111,7 +111,7 @@ class FaultLog:
         return isinstance(self.commands.get(fault), _MESSAGE_COMMANDS)
 
     def as_written(self, index: int, command: c.Command) -> c.Command:
-        """Return the `command` of the event `index`, with the kind and the link of its message if the user named them."""
+        """Return the `command` of the event `index`, which names its message by kind if the user did."""
         timed = parse(self.texts[index], {}) if self.is_message_fault(index) else None
         return command if timed is None else timed.command
 

@@ -1,4 +1,4 @@
-"""Follows a liveness invariant through a replay: when it held, and when its description last changed."""
+"""Follows a liveness invariant through a replay: when it held, and when it failed again."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from engine.simulation import Simulation
 
 MAX_AGENTS = 64  # most invariants read every agent
 MIN_FAILURES = 3  # of a cycle
-MAX_STRETCH = 2  # by which the last part of a cycle may be longer than the earlier ones
+MAX_STRETCH = 2  # the factor by which a cycle may be longer than the earlier ones
 
 
 class Progress:
-    """The results of the invariant of `symptom`. It has none unless that is an overdue liveness invariant."""
+    """The results of the invariant of `symptom`. It has none unless that is a liveness invariant."""
 
     def __init__(self, sim: Simulation, symptom: Symptom) -> None:
         self._sim = sim
@@ -26,6 +26,8 @@ class Progress:
         """The events after which the invariant no longer held, with their times (µs)."""
         self.successes: list[int] = []
         """The events after which it held again."""
+        self.cycle: list[int] = []
+        """The failures since the last command, if the invariant keeps holding and failing. Otherwise it is empty."""
 
     def check(self) -> str | None:
         """Return what the invariant lacks now, or None if that is unknown."""
@@ -47,10 +49,16 @@ class Progress:
             self.successes.append(sim.events)
         self._holds = not detail
 
-    def repeated_failures(self, after: int, end: int) -> list[int]:
-        """Return the failures after the event `after` if they continue up to the time `end` (µs), or else none."""
-        failures = [(index, time) for index, time in self.failures if index > after]
-        if len(failures) < MIN_FAILURES:
-            return []
-        longest = max(later - earlier for (_, earlier), (_, later) in pairwise(failures))
-        return [index for index, _ in failures] if end - failures[-1][1] <= MAX_STRETCH * longest else []
+    def recurrence_deadline(self, since: int) -> int:
+        """Return the time (µs) by which the invariant holds again if its failures since the event `since` are a cycle.
+
+        Return 0 if there are too few of them.
+        """
+        times = [time for index, time in self.failures if index >= since]
+        if len(times) < MIN_FAILURES:
+            return 0
+        return times[-1] + MAX_STRETCH * max(later - earlier for earlier, later in pairwise(times))
+
+    def confirm_cycle(self, since: int) -> None:
+        """Record that the invariant holds again after the symptom, as it did after its failures since `since`."""
+        self.cycle = [index for index, _ in self.failures if index >= since]

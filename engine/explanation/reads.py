@@ -49,7 +49,7 @@ def recorded_reads(agents: Iterable[Agent]) -> Iterator[Reads]:
     therefore behave differently, so the result may only guide the selection of facts.
     """
     reads: Reads = {}
-    classes = [(agent, type(agent)) for agent in agents]
+    classes: list[tuple[Agent, Any]] = [(agent, type(agent)) for agent in agents]
     try:
         for agent, kind in classes:
             state = {name: value for name, value in vars(agent).items() if name not in ENGINE_ATTRIBUTES}

@@ -92,12 +92,6 @@ class RunLog:
             values.observe(self[index][TARGET], clocks, received, produced)
         return values.times()
 
-    @property
-    def cycle(self) -> list[int]:
-        """The events since the last command after which the invariant failed again, if that goes on. Else none."""
-        after = max(self.faults.texts, default=0)
-        return self.progress.repeated_failures(after, self.symptom.time) if self.symptom.is_overdue else []
-
     def _on_note(self, note: Noted) -> None:
         self.faults.on_note(note)
         if note.kind in self.checked_kinds:

@@ -154,9 +154,10 @@ def _reason(log: RunLog, index: int) -> str:
     if log.faults.crashes_by(fault):
         return f"because {receiver} is down"
     name = _fault_name(commands[fault])
-    is_ambiguous = not log.faults.is_message_fault(fault) and sum(
-        _fault_name(command) == name for command in commands.values()
-    ) > 1
+    is_ambiguous = (
+        not log.faults.is_message_fault(fault)
+        and sum(_fault_name(command) == name for command in commands.values()) > 1
+    )
     return f"by the {name} at {time_of(log, fault)}" if is_ambiguous else f"by the {name}"
 
 

@@ -30,19 +30,22 @@ MAX_LIKELY_STORY_EVENTS = 6  # if the invariant does not identify the entry
 MIN_STORY_EVENTS = 2  # a shorter story is probably about the wrong entry
 MAX_SECOND_STORY_EVENTS = 2  # a deadlock has two sides
 MAX_AGENTS = 3
+MAX_SEARCHED_AGENTS = 32
+MIN_EVENTS = 5  # of a summary without a story
 MAX_STEPS = 4  # of one agent
 MAX_REPETITIONS = 2  # types of message, for one agent
 MAX_FINAL_ATTRIBUTES = 5
+MAX_FINAL_LENGTH = 240  # characters, after which no other agent's final state is added
 MAX_OTHER_ENTRIES = 3  # of a collection that is shown although none of them is pending
 
 
 def add_stall(draft: Draft) -> None:
     """Add the events that keep the invariant pending, and the final states of the agents that they involve."""
     log = draft.log
-    checked = checked_attributes(log)
-    if failures := log.cycle:
+    if failures := log.progress.cycle:
         _add_cycle(draft, failures)
         return
+    checked = checked_attributes(log)
     entries = pending_entries(log, checked)
     is_certain = bool(entries) and entries[0].evidence != Evidence.LEFT_BEHIND
     limits = (MAX_STORY_EVENTS, MAX_SECOND_STORY_EVENTS) if is_certain else (MAX_LIKELY_STORY_EVENTS,)
@@ -63,11 +66,13 @@ def add_stall(draft: Draft) -> None:
     for agent in agents:
         if (timer := _idle_timer(log, agent)) and len(draft.summary) <= MAX_EVENTS:
             _add_event(draft, timer)
+    _add_last_changes(draft)
     others = [log[index][TARGET] for index in sorted(draft.summary, reverse=True)]
     others = [agent for agent in others if agent not in log.sim.lifecycle.left and log.states.variables(agent)]
     for agent in list(dict.fromkeys([*agents, *others]))[: max(min(len(agents), MAX_AGENTS), 2)]:
         draft.agents.add(agent)
-        draft.remarks.append(_describe_end(draft, agent, checked.get(agent, []), entries))
+        if sum(map(len, draft.remarks)) < MAX_FINAL_LENGTH:
+            draft.remarks += filter(None, [_describe_end(draft, agent, checked.get(agent, []), entries)])
 
 
 def _add_cycle(draft: Draft, failures: Sequence[int]) -> None:
@@ -146,15 +151,17 @@ def _has_successor(draft: Draft, index: int) -> bool:
 
 
 def _stalled_agents(log: RunLog, checked: Reads) -> list[int]:
-    """Return the agents whose `checked` attributes have been unchanged the longest, unless they ran down to nothing."""
+    """Return the agents whose `checked` attributes have been unchanged the longest, if possible not empty ones."""
     states, end = log.states, log.symptom.index
     waiting: dict[int, int] = {}  # the event that last changed a checked attribute
+    finished = set()
     for agent, names in checked.items():
         if names and (state := states.after(agent, end)) is not None:
-            last = max(states.last_change(agent, name, end + 1) for name in names)
-            if not (last and all(_is_empty(state.get(name)) for name in names)):
-                waiting[agent] = last
-    return sorted(waiting, key=waiting.__getitem__)[:MAX_AGENTS]
+            waiting[agent] = max(states.last_change(agent, name, end + 1) for name in names)
+            if waiting[agent] and all(_is_empty(state.get(name)) for name in names):
+                finished.add(agent)
+    agents = [agent for agent in waiting if agent not in finished] or list(waiting)
+    return sorted(agents, key=waiting.__getitem__)[:MAX_AGENTS]
 
 
 def _is_empty(value: object) -> bool:
@@ -173,6 +180,16 @@ def _add_last_steps(draft: Draft, agent: int, checked: list[str], limit: int) ->
         draft.add_step(step)
     if lost := next(filter(None, (_lost_consequence(log, step) for step in steps)), 0):
         _add_event(draft, lost)
+
+
+def _add_last_changes(draft: Draft) -> None:
+    """Fill a short summary with the last event that changed each agent, because one of them dropped the work."""
+    log = draft.log
+    histories = map(log.states.history, log.sim.present()[:MAX_SEARCHED_AGENTS])
+    changes = [index for history in histories for index, _ in history[:1] if _is_handled(log, index)]
+    for index in sorted(changes, reverse=True):
+        if len(draft.summary) < MIN_EVENTS and not draft.subjects:
+            draft.add_step(index)
 
 
 def _ranked_attributes(log: RunLog, agent: int, checked: list[str]) -> list[str]:
@@ -251,7 +268,10 @@ def _add_repetition(draft: Draft, last: int, *, is_known: bool) -> None:
 
 
 def _describe_end(draft: Draft, agent: int, checked: list[str], entries: Sequence[PendingEntry]) -> str:
-    """Return a sentence with the final state and the timers of `agent`, starting with its pending `entries`."""
+    """Return a sentence with the final state and the timers of `agent`, starting with its pending `entries`.
+
+    Return an empty string if nothing relevant is known.
+    """
     log, sim = draft.log, draft.log.sim
     state = log.states.after(agent, log.symptom.index) or {}
     own = [entry for entry in entries if entry.agent == agent]
@@ -264,8 +284,8 @@ def _describe_end(draft: Draft, agent: int, checked: list[str], entries: Sequenc
         names.sort(key=lambda name: name not in checked and not items[name])
     names = list(dict.fromkeys([*[entry.attribute for entry in own], *names]))[:MAX_FINAL_ATTRIBUTES]
     text = describe_state(log, agent, log.symptom.index, names, subjects)
-    if state and missing:
-        text = f"{missing[0].attribute} has no entry for {', '.join(map(str, missing[0].subject.parts))}; {text}"
+    if state and missing and f"{missing[0].attribute} has no entry" not in text:
+        text = f"{missing[0].attribute} has no entry for {missing[0].subject}; {text}"
     status = describe_timers(log, list(sim.agents[agent].ctx.timers.values()))
     if agent in sim.lifecycle.left:
         status = "retired"
@@ -273,8 +293,4 @@ def _describe_end(draft: Draft, agent: int, checked: list[str], entries: Sequenc
         status = "down"
     elif sim.lifecycle.is_frozen(agent):
         status = "frozen"
-    return (
-        f"Final state of {sim.names[agent]} ({status}): {text}."
-        if text
-        else f"Final state of {sim.names[agent]}: {status}."
-    )
+    return f"Final state of {sim.names[agent]} ({status}): {text}." if text else ""

@@ -1,4 +1,4 @@
-"""Ranks the events about one subject: those that changed it, the messages that were lost, and those that were ignored."""
+"""Ranks the events about one subject: its changes, and the messages that were lost or ignored."""
 
 from __future__ import annotations
 

@@ -49,6 +49,9 @@ class Subject(NamedTuple):
     parts: Parts
     names: tuple[frozenset[str], ...]
 
+    def __str__(self) -> str:
+        return ", ".join(map(str, self.parts))
+
     def is_key(self, key: Any) -> bool:
         """Return whether `key` identifies the subject, a part of it, or the whole to which it belongs."""
         parts = parts_of(key)

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import pickle
 import re
 import time
 from pathlib import Path
+from typing import Any
 
 from app.recordings.loader import open_own
 from app.recordings.replay import start_replay
 from app.rewinding.explainer import Explainer
 from app.rewinding.history import History
 from engine.base.duration import SECOND
+from engine.explanation.builder import ViolationReport
+from engine.explanation.states import is_equal
 from engine.explanation.symptom import symptom_of
 from engine.history.labels import label_of
 from scenarios.launch import launch
@@ -40,7 +44,12 @@ def played(scenario, params, seed, script, seconds) -> History:
 
 
 def checked_summary(history: History, invariant: str) -> list[str]:
-    """Return the summary's sentences, after comparing the agents, the type and the fate of each event with the run."""
+    """Return the sentences of the summary of `checked_report`."""
+    return [text for _, text in checked_report(history, invariant).summary]
+
+
+def checked_report(history: History, invariant: str) -> ViolationReport:
+    """Return the explanation, after comparing each event's agents, type, fate and lack of effect with the run."""
     digest = history.sim.digest
     explanation = Explainer(history, symptom_of(history.sim, invariant)).finish()
     assert history.sim.digest == digest
@@ -50,13 +59,22 @@ def checked_summary(history: History, invariant: str) -> list[str]:
         assert (event.time, event.kind, event.summary) == (shown.time, shown.kind, shown.summary)
         assert "root cause" not in text
         if text.startswith("Fault: "):
-            assert event.kind == "command" and text.startswith(f"Fault: {event.message}")
+            command = str(event.message)  # it has a message by number, which the user may have named
+            assert event.kind == "command" and text.startswith(f"Fault: {re.sub(r' m[0-9]+.*', '', command)}")
         elif match := _MISSED.match(text) or _RECEIVED.match(text) or _ANSWERED.match(text):
             stated = match.groupdict()
             assert (stated["sender"], stated["receiver"]) == (event.peer, event.agent), text
             assert stated.get("label") in (None, label_of(event.transmitted)), text
             assert re.match(_FATES[event.kind], stated["fate"]) if "fate" in stated else event.kind == "deliver", text
-    return [text for _, text in explanation.summary]
+    for shown, text in explanation.summary:
+        if "State unchanged" in text:
+            before, after = (_state_at(history, index, shown.agent_id) for index in (shown.index - 1, shown.index))
+            assert all(is_equal(before[name], after[name]) for name in after), text
+    return explanation
+
+
+def _state_at(history: History, index: int, agent: int) -> dict[str, Any]:
+    return pickle.loads(pickle.dumps(history.simulation_at(index).agents[agent].state()))
 
 
 def assert_tells(sentences: list[str], *patterns: str) -> None:

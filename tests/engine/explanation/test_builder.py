@@ -35,7 +35,7 @@ EXPECTED = {
         r"\3 receives accept-proposal .* started task=\2",
         "Fault: freeze m-1",
         r"\3's interim-report task=\2 .* to m-1 is queued by the freeze",
-        r"\2 re-awarded to \1",
+        r".*\2 re-awarded to \1",
         r"\1 receives accept-proposal task=\2",
     ),
     "pow": (

@@ -14,7 +14,7 @@ from tests.engine.explanation.support import Locking
 
 @dataclass
 class Entry:
-    name: str
+    owner: str
     state: str
 
 
@@ -25,7 +25,11 @@ class Entry:
         ([1, 2, 3, 4], [1, 2, 3, 4, 5], "x gains [5]"),
         ({1, 2, 3, 4}, {1, 2, 4}, "x loses [3]"),
         ({1: 5, 2: 6}, {1: 5, 3: 7}, "x loses [2: 6] and gains [3: 7]"),
-        ({1: 5, 2: 6}, {1: 5, 2: 7}, "x [2: 6] → [2: 7]"),
+        ({1: 5, 2: 6}, {1: 5, 2: 7}, "x[2] 6 → 7"),
+        ({(1, 2): "a"}, {(1, 2): "b"}, "x[1, 2] a → b"),
+        ([1, 2, 3, 4, 5, 6], [2, 3, 4, 5, 6], "x loses [1]"),
+        ({1: Entry("t", "open")}, {1: Entry("u", "done")}, "x[1] (owner t → u, state open → done)"),
+        ("x" * 50 + "b", "x" * 50 + "c", "x changes"),
         ({1: Entry("t", "open")}, {1: Entry("t", "done")}, "x[1].state open → done"),
     ],
 )

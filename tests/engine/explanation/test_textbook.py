@@ -32,7 +32,7 @@ def test_a_stall_follows_the_remaining_entry_of_a_dict_and_leaves_out_finished_a
     sentences = explained("outbox:claim-never-expires", "all-published", 0, script, 300)
     assert_tells(
         sentences,
-        r"database receives Commit order=(\S+) .* outbox gains \1",
+        r"database receives Commit order=(\S+) .* outbox none → \1",
         r"relay's Publish order=\1 to consumer is dropped because consumer is down. No retry was found",
         r"database receives Poll .* outbox includes \[\1: .* sends Claimed orders=none to relay",
     )
@@ -61,15 +61,15 @@ def test_a_local_read_shows_the_messages_that_stored_its_result():
 def test_a_missed_write_shows_the_event_that_applied_it():
     assert_tells(
         explained("cache-leases:term-from-reply", "linearizable", 1, "at 2s latency 11s server > c2", 39),
-        "c2 receives Data .* after 11s.* valid_until .* → 45,795,345",
-        r"timer “recall” of server expires.* value 1,008 → 3,007.* leases \[2: 36,839,522\] → none",
+        "c2 receives Data .* after 11s.* valid_until .* → 45.795s",
+        r"timer “recall” of server expires.* value 1,008 → 3,007.* leases \[2: 36.84s\] → none",
     )
 
 
 def test_a_step_shows_the_attribute_that_differs_from_the_field_of_its_message():
     assert_tells(
         explained("snapshots:counts-old-marker", "conservation", 1, "at 19s freeze b2; at 59s thaw b2", 60),
-        r"b1 receives Marker snapshot=1 .* from b2. State: recording \[2\] → none. Unchanged: snapshot 3$",
+        r"b1 receives Marker snapshot=1 .* from b2. State: recording \[2\] → none. Unchanged: snapshot 3\.",
     )
 
 
@@ -92,5 +92,7 @@ def test_a_change_of_a_dict_names_the_lost_entry_and_no_step_is_told_twice():
 def test_a_crash_without_downtime_says_so_and_no_parameter_is_shown_as_state():
     sentences = explained("ricart-agrawala:forgets-number", "exclusion", 0, "at 2s crash n1; at 2s restart *", 3)
     assert_tells(sentences, r"Fault: crash n1, with an immediate restart \(needed\). State of n1: highest 5 → 0")
-    assert_tells(sentences, "n3 receives Request number=1 from n1. State unchanged: number 5; highest 5$")
+    assert_tells(
+        sentences, "n3 receives Request number=1 from n1. State unchanged: number 5; highest 5. n3 sends Reply"
+    )
     assert not any("forgets-number" in text for text in sentences)
