@@ -22,6 +22,7 @@ from importlib import import_module
 from importlib.machinery import ModuleSpec, PathFinder
 from importlib.util import find_spec
 from pathlib import Path
+from threading import RLock
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
@@ -44,6 +45,7 @@ if TYPE_CHECKING:
 
 _ROOT = Path(__file__).resolve().parent
 _PACKAGES = ("app", "engine", "scenarios", "styles", "widgets")
+_FILE_LOCK = RLock()
 
 # engine/api.py lists the other exports.
 _DEFINED_HERE = ("__version__", "hunt", "main", "protocols", "simulate", "sweep")
@@ -230,6 +232,11 @@ def _resolve(
     values = params or {}
     if not isinstance(scenario, type) and is_definition_file(str(scenario)):
         scenario, values = SCENARIO, {**definition_params(str(scenario)), **values}
+    elif not isinstance(scenario, type) and str(scenario).endswith(".py"):
+        from scenarios.registry import find
+
+        with _FILE_LOCK:  # another thread must not find the file's module while it is still being executed
+            find(str(scenario))
     if preset is None:
         return scenario, values
     from scenarios.launch import scenario_class
