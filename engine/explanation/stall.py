@@ -185,10 +185,13 @@ def _add_last_steps(draft: Draft, agent: int, checked: list[str], limit: int) ->
 def _add_last_changes(draft: Draft) -> None:
     """Fill a short summary with the last event that changed each agent, because one of them dropped the work."""
     log = draft.log
-    histories = map(log.states.history, log.sim.present()[:MAX_SEARCHED_AGENTS])
-    changes = [index for history in histories for index, _ in history[:1] if _is_handled(log, index)]
+    states, end = log.states, log.symptom.index + 1
+    changes = [
+        max((states.last_change(agent, name, end) for name in states.variables(agent)), default=0)
+        for agent in log.sim.present()[:MAX_SEARCHED_AGENTS]
+    ]
     for index in sorted(changes, reverse=True):
-        if len(draft.summary) < MIN_EVENTS and not draft.subjects:
+        if len(draft.summary) < MIN_EVENTS and not draft.subjects and _is_handled(log, index):
             draft.add_step(index)
 
 

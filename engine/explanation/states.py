@@ -148,7 +148,8 @@ class StateLog:
 
 def change_of(attribute: str, before: Any, after: Any, whole_items: int = MAX_WHOLE_ITEMS) -> AttributeChange:
     """Return the change of a value. Reduce a dict, and a list or set of more than `whole_items`, to what changed."""
-    if type(before) is not type(after) or not isinstance(before, dict | list | set | deque):
+    is_series = type(before) is tuple is type(after) and len(before) != len(after)  # other tuples are mostly records
+    if type(before) is not type(after) or not (is_series or isinstance(before, dict | list | set | deque)):
         return AttributeChange(attribute, before, after)
     old, new = before, after
     if isinstance(before, dict):
