@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from engine.base.duration import brief_duration
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import abbreviate, describe_message, describe_timer
-from engine.explanation.subjects import Subject, is_about
+from engine.explanation.subjects import TracedSubject, is_about
 from engine.history.describe import abbreviate_list, plural
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.messaging import Retry
@@ -16,7 +16,7 @@ MAX_MESSAGES = 2  # with different contents
 MAX_TIMERS = 2
 
 
-def describe_actions(log: RunLog, index: int, shown: Collection[int], subjects: Sequence[Subject]) -> list[str]:
+def describe_actions(log: RunLog, index: int, shown: Collection[int], subjects: Sequence[TracedSubject]) -> list[str]:
     """Describe the actions of the event `index` in one sentence, or in none if they do not matter.
 
     All of them matter if the event changed nothing or leads to a stall. Otherwise, those matter that are about

@@ -72,6 +72,8 @@ class _Builder:
         self._add_context(requests)
         if not draft.summary:
             draft.add(self._symptom.index, self._symptom.detail)
+        if self._symptom.is_overdue and log.skipped < log.states_start < self._symptom.index:
+            draft.remarks.append(f"Changes of state before {time_of(log, log.states_start)} were not examined.")
         if log.skipped:
             draft.remarks.append(f"Events before {time_of(log, log.skipped + 1)} were not examined.")
         if earlier := log.skipped_commands:

@@ -11,7 +11,7 @@ from engine.explanation.effects import describe_handling, describe_notes
 from engine.explanation.requests import EvidenceRequest, repeats_of
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import describe_event, describe_retries
-from engine.explanation.subjects import Subject, message_fields
+from engine.explanation.subjects import TracedSubject, message_fields
 from engine.history.trace import TraceEvent
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 
@@ -35,7 +35,7 @@ class Draft:
         self.remarks: list[str] = []
         self.agents: set[int] = set()
         """The agents that the evidence involves."""
-        self.subjects: list[Subject] = []
+        self.subjects: list[TracedSubject] = []
         """The items that the symptom is about."""
         self.values: set[Value] = set()
         """The values in the notes of the violation."""

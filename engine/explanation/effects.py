@@ -8,7 +8,7 @@ from itertools import accumulate
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import abbreviate, describe_note, narrate_note
 from engine.explanation.states import AttributeChange, change_of, is_equal
-from engine.explanation.subjects import Subject, parts_of
+from engine.explanation.subjects import TracedSubject, parts_of
 from engine.explanation.values import formatter_for, relevant_items
 from engine.history.describe import abbreviate_list
 from engine.notes import ENGINE_NOTE_KINDS
@@ -33,7 +33,7 @@ def describe_notes(log: RunLog, index: int) -> list[str]:
     return [describe_note(log.sim, note) for note in notes if note in checked or note in narrated[:1]]
 
 
-def describe_handling(log: RunLog, index: int, shown: Iterable[int], subjects: Sequence[Subject]) -> list[str]:
+def describe_handling(log: RunLog, index: int, shown: Iterable[int], subjects: Sequence[TracedSubject]) -> list[str]:
     """Describe how the event `index` changed its agent, and the state that the agent kept.
 
     `shown` are the other events of the explanation. Of a collection, the entries about `subjects` are described.
@@ -78,7 +78,7 @@ def _kept_attributes(log: RunLog, index: int, room: int) -> list[str]:
 
 
 def describe_changes(
-    log: RunLog, agent: int, first: int, last: int, shown: Iterable[int], subjects: Sequence[Subject] = ()
+    log: RunLog, agent: int, first: int, last: int, shown: Iterable[int], subjects: Sequence[TracedSubject] = ()
 ) -> str:
     """Describe how the events `first` to `last` changed `agent`, as in `leader s1 → none`.
 
@@ -103,7 +103,7 @@ def describe_changes(
     return "; ".join(texts)
 
 
-def _with_relevant_items_first(change: AttributeChange, subjects: Sequence[Subject]) -> AttributeChange:
+def _with_relevant_items_first(change: AttributeChange, subjects: Sequence[TracedSubject]) -> AttributeChange:
     """Reorder the entries of a dict, so that an abbreviation keeps those about `subjects`."""
     before, after = (
         relevant_items(one, subjects) | one if type(one) is dict else one for one in (change.before, change.after)
@@ -159,7 +159,7 @@ def _inner_changes(log: RunLog, agent: int, change: AttributeChange) -> list[tup
     return [(change_of(key, before[key], after[key]), f".{key}") for key in keys]
 
 
-def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], subjects: Sequence[Subject]) -> str:
+def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], subjects: Sequence[TracedSubject]) -> str:
     """Describe the attributes `names` of `agent` after the event `index`.
 
     Of a collection that has entries about `subjects` and others, describe only the former.
@@ -180,7 +180,7 @@ def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], su
     return "; ".join(texts)
 
 
-def _has_keys_like(entries: Mapping[object, object], subject: Subject) -> bool:
+def _has_keys_like(entries: Mapping[object, object], subject: TracedSubject) -> bool:
     return all([*map(type, parts_of(key))] == [*map(type, subject.parts)] for key in entries)
 
 

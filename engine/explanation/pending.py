@@ -20,7 +20,7 @@ from engine.explanation.states import is_equal
 from engine.explanation.subjects import (
     COLLECTIONS,
     Parts,
-    Subject,
+    TracedSubject,
     are_alike,
     changed_keys,
     key_names,
@@ -43,7 +43,7 @@ _FINISHED = re.compile(r"^(done|complete|finish|succe|commit|ack|ok$|resolved|cl
 _WORD = re.compile(r"[^\s,;()\[\]'\"]+")
 
 
-class Evidence(IntEnum):
+class PendingEvidence(IntEnum):
     """The reasons to think that an invariant waits for an entry, the strongest first."""
 
     LACKS_LESS = 0  # its description is shorter with another state of the entry
@@ -58,8 +58,8 @@ class PendingEntry(NamedTuple):
 
     agent: int
     attribute: str
-    subject: Subject
-    evidence: Evidence
+    subject: TracedSubject
+    evidence: PendingEvidence
 
 
 def checked_attributes(log: RunLog) -> Reads:
@@ -82,7 +82,7 @@ def pending_entries(log: RunLog, checked: Reads) -> list[PendingEntry]:
     return list(entries.values())
 
 
-def narrowed(log: RunLog, entry: PendingEntry) -> Subject:
+def narrowed(log: RunLog, entry: PendingEntry) -> TracedSubject:
     """Return the part of the subject of `entry` that is left behind, such as one task of a run, or else the subject."""
     own = entry.subject
     parts = [
@@ -94,7 +94,7 @@ def narrowed(log: RunLog, entry: PendingEntry) -> Subject:
     if not parts:
         return own
     part = _furthest_first(log, parts)[0].subject
-    return Subject(part.parts, (*own.names, *part.names[len(own.names) :]))
+    return TracedSubject(part.parts, (*own.names, *part.names[len(own.names) :]))
 
 
 def _furthest_first(log: RunLog, entries: Sequence[PendingEntry]) -> list[PendingEntry]:
@@ -149,13 +149,13 @@ class _Collection:
         for key in keys[:MAX_KEYS]:
             results = [(value, self._check_entry(key, value)) for value in self._other_values(key)]
             if any(self._lacks_less(result) for _, result in results):
-                evidence = Evidence.LACKS_LESS
+                evidence = PendingEvidence.LACKS_LESS
             elif key in named and not any(len(result) > len(detail) for _, result in results):
-                evidence = Evidence.NAMED
+                evidence = PendingEvidence.NAMED
             elif any(len(one) == len(detail) and one != detail and self._is_advance(key, to) for to, one in results):
-                evidence = Evidence.DIFFERS
+                evidence = PendingEvidence.DIFFERS
             elif key in self._keys and self._lacks_less(if_empty) and self._check_only(key) != if_empty:
-                evidence = Evidence.IN_COLLECTION
+                evidence = PendingEvidence.IN_COLLECTION
             else:
                 continue
             yield self._entry(key, evidence, named.get(key, ""))
@@ -166,16 +166,16 @@ class _Collection:
             status = _status(self._value[self._keys[key]]) if self._is_dict else ""
             is_unfinished = not _FINISHED.search(status) if status else self._has_removals
             if is_unfinished and (self._names[0] or isinstance(key[0], str)):
-                yield self._entry(key, Evidence.LEFT_BEHIND)
+                yield self._entry(key, PendingEvidence.LEFT_BEHIND)
 
     @property
     def _is_dict(self) -> bool:
         return isinstance(self._value, Mapping)
 
-    def _entry(self, key: Parts, evidence: Evidence, word: str = "") -> PendingEntry:
+    def _entry(self, key: Parts, evidence: PendingEvidence, word: str = "") -> PendingEntry:
         names = [*self._names, *[frozenset[str]()] * len(key)][: len(key)]
         names[0] = (names[0] | {word} if word else names[0]) or frozenset([self._attribute])
-        return PendingEntry(self._agent, self._attribute, Subject(key, tuple(names)), evidence)
+        return PendingEntry(self._agent, self._attribute, TracedSubject(key, tuple(names)), evidence)
 
     def _named_keys(self, detail: str) -> dict[Parts, str]:
         """Return the keys in `detail`, such as 2 in `run 2`, each with the word before it if it is a number."""

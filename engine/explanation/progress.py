@@ -14,7 +14,7 @@ MIN_FAILURES = 3  # of a cycle
 MAX_STRETCH = 2  # the factor by which a cycle may be longer than the earlier ones
 
 
-class Progress:
+class LivenessLog:
     """The results of the invariant of `symptom`. It has none unless that is a liveness invariant."""
 
     def __init__(self, sim: Simulation, symptom: Symptom) -> None:

@@ -12,7 +12,7 @@ from engine.checkers.operations import Operation
 from engine.explanation.clock_values import ClockValues
 from engine.explanation.conflict import Conflict
 from engine.explanation.faults import FaultLog
-from engine.explanation.progress import Progress
+from engine.explanation.progress import LivenessLog
 from engine.explanation.states import StateLog
 from engine.explanation.symptom import Symptom
 from engine.explanation.timers import TimerLog
@@ -48,7 +48,7 @@ class RunLog:
         self.faults = FaultLog(sim)
         self.states = StateLog()
         self.timers = TimerLog()
-        self.progress = Progress(sim, symptom)
+        self.progress = LivenessLog(sim, symptom)
         self.conflict = Conflict(sim, symptom, self.states)
         self.operations: dict[int, Operation] = {}
         """The client operations by number, in the order of their starts."""

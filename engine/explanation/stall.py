@@ -14,13 +14,13 @@ from engine.explanation.actions import describe_timers
 from engine.explanation.causes import state_sources
 from engine.explanation.draft import Draft
 from engine.explanation.effects import describe_state
-from engine.explanation.pending import Evidence, PendingEntry, checked_attributes, narrowed, pending_entries
+from engine.explanation.pending import PendingEntry, PendingEvidence, checked_attributes, narrowed, pending_entries
 from engine.explanation.reads import Reads
 from engine.explanation.requests import repeats_of
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import describe_retries, time_of
 from engine.explanation.story import repetitions_up_to, story_of
-from engine.explanation.subjects import COLLECTIONS, Subject, is_about
+from engine.explanation.subjects import COLLECTIONS, TracedSubject, is_about
 from engine.explanation.values import relevant_items
 from engine.runtime.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, Kind
 
@@ -47,7 +47,7 @@ def add_stall(draft: Draft) -> None:
         return
     checked = checked_attributes(log)
     entries = pending_entries(log, checked)
-    is_certain = bool(entries) and entries[0].evidence != Evidence.LEFT_BEHIND
+    is_certain = bool(entries) and entries[0].evidence != PendingEvidence.LEFT_BEHIND
     limits = (MAX_STORY_EVENTS, MAX_SECOND_STORY_EVENTS) if is_certain else (MAX_LIKELY_STORY_EVENTS,)
     entries = entries[: len(limits)]
     for entry, limit in zip(entries, limits, strict=False):
@@ -278,7 +278,7 @@ def _describe_end(draft: Draft, agent: int, checked: list[str], entries: Sequenc
     log, sim = draft.log, draft.log.sim
     state = log.states.after(agent, log.symptom.index) or {}
     own = [entry for entry in entries if entry.agent == agent]
-    subjects: list[Subject] = [entry.subject for entry in entries]
+    subjects: list[TracedSubject] = [entry.subject for entry in entries]
     missing = [entry for entry in own if not relevant_items(state.get(entry.attribute), [entry.subject])]
     names = [*checked, *_ranked_attributes(log, agent, checked)]
     if subjects:  # a long collection says nothing about them unless it has one of their entries

@@ -10,14 +10,14 @@ from typing import NamedTuple
 from engine.explanation.requests import repeats_of
 from engine.explanation.run_log import RunLog
 from engine.explanation.states import is_equal
-from engine.explanation.subjects import Subject, events_about
+from engine.explanation.subjects import TracedSubject, events_about
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.views.timers import split_timer_name
 
 MAX_ALIKE = 2  # events of one type that changed an agent
 
 
-class Story(NamedTuple):
+class SubjectStory(NamedTuple):
     """The events about a subject. Each list starts with the latest event of each type."""
 
     changes: list[int]
@@ -29,7 +29,7 @@ class Story(NamedTuple):
     """All events, oldest first."""
 
 
-def story_of(log: RunLog, subject: Subject) -> Story:
+def story_of(log: RunLog, subject: TracedSubject) -> SubjectStory:
     """Return the events about `subject`."""
     events = events_about(log, subject)
     senders = {log[index][CAUSE] for index in events if log.is_message(index)}
@@ -40,7 +40,7 @@ def story_of(log: RunLog, subject: Subject) -> Story:
     last_delivered = {log.label_of(index): index for index in handled if log.is_message(index)}
     lost = [index for index in lost if last_delivered.get(log.label_of(index), 0) < index] or lost[:1]
     changes = [index for index in handled if not log.is_idle(index)]
-    return Story(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1), events)
+    return SubjectStory(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1), events)
 
 
 def _varied(log: RunLog, events: Sequence[int], limit: int) -> list[int]:

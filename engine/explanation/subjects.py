@@ -40,7 +40,7 @@ def are_alike(first: str, second: str) -> bool:
     return shorter == longer or (len(shorter) >= MIN_NAME_LENGTH and shorter in longer)
 
 
-class Subject(NamedTuple):
+class TracedSubject(NamedTuple):
     """An item with the identifier `parts`. `names` has the fields that carry each part, as far as they are known.
 
     A small number can mean many things, so a match only guides the selection of facts.
@@ -108,7 +108,7 @@ def message_fields(log: RunLog, message: Any, receiver: int) -> list[tuple[str, 
     return [] if isinstance(content, SCALARS) else record_fields(content) or []
 
 
-def is_about(log: RunLog, message: Event, subjects: Iterable[Subject]) -> bool:
+def is_about(log: RunLog, message: Event, subjects: Iterable[TracedSubject]) -> bool:
     """Return whether `message` mentions one of `subjects`."""
     fields = message_fields(log, message[MESSAGE], message[TARGET])
     return any(subject.is_in(fields) for subject in subjects)
@@ -147,7 +147,7 @@ def key_names(log: RunLog, agent: int, attribute: str, position: int = 0) -> fro
     return frozenset([name for name, count in reliable.items() if count == best or (count > 2 and not misses[name])])
 
 
-def violated_subject(log: RunLog) -> Subject | None:
+def violated_subject(log: RunLog) -> TracedSubject | None:
     """Return the item in the notes that violate a safety invariant: their leading fields, as far as they agree."""
     notes = log.conflict.notes or [one for one in log.notes_of(log.symptom.index) if one.kind not in ENGINE_NOTE_KINDS]
     if not notes:
@@ -162,10 +162,10 @@ def violated_subject(log: RunLog) -> Subject | None:
     parts = [(name, value) for name, value in shared if any(are_alike(name, field) for field in fields)][:MAX_PARTS]
     if not parts:
         return None
-    return Subject(tuple([value for _, value in parts]), tuple([frozenset([name]) for name, _ in parts]))
+    return TracedSubject(tuple([value for _, value in parts]), tuple([frozenset([name]) for name, _ in parts]))
 
 
-def events_about(log: RunLog, subject: Subject) -> list[int]:
+def events_about(log: RunLog, subject: TracedSubject) -> list[int]:
     """Return the messages and timers that mention `subject`, and the events that changed it, oldest first."""
     found = {
         index

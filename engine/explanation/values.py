@@ -9,7 +9,7 @@ from msgspec.structs import asdict
 
 from engine.display import Format
 from engine.explanation.run_log import RunLog
-from engine.explanation.subjects import COLLECTIONS, Subject
+from engine.explanation.subjects import COLLECTIONS, TracedSubject
 from engine.views.values import MAX_LISTED, ValueFormatter, ordered_items
 
 
@@ -33,7 +33,7 @@ def formatter_for(log: RunLog, agent: int, *, is_state: bool = False) -> ValueFo
     return (_StateFormatter if is_state else _Formatter)(**fields)
 
 
-def relevant_items(value: Any, subjects: Sequence[Subject]) -> Any:
+def relevant_items(value: Any, subjects: Sequence[TracedSubject]) -> Any:
     """Return the entries or items of the collection `value` that are about `subjects`, or None for another value."""
     if isinstance(value, Mapping):
         return {key: one for key, one in value.items() if any(subject.is_entry(key, one) for subject in subjects)}

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.explanation import run_log
 from swarmscope import SECOND, Agent, Message, Role, Scenario, liveness
 from tests.engine.explanation.queues import explained
 from tests.support.explanations import assert_tells, checked_report, played
@@ -112,3 +113,8 @@ def test_a_run_that_is_stuck_after_the_same_failures_is_not_a_cycle():
     sentences = rally(ShortRally)
     assert not any("The invariant" in text for text in sentences)
     assert "Final state of p1 (no timer)" in sentences[-1]
+
+
+def test_an_explanation_says_when_the_last_change_may_be_too_old_to_see(monkeypatch):
+    monkeypatch.setattr(run_log, "MAX_OVERDUE_STATE_EVENTS", 4)
+    assert "Changes of state before 16.510s were not examined." in explained(LOST_RESULT)[-1]
