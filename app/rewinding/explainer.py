@@ -59,7 +59,7 @@ class Explainer:
         yield from self._look_for_cycle()
 
     def _look_for_cycle(self) -> Iterator[None]:
-        """If the invariant has failed again several times, continue a copy of the run to see whether it keeps failing."""
+        """If the invariant has failed several times, continue a copy of the run to see whether it holds again."""
         progress, last_command = self._log.progress, max(self._log.faults.texts, default=0)
         deadline = progress.recurrence_deadline(last_command)
         if deadline <= self.symptom.time:

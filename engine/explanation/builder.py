@@ -8,7 +8,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from engine.explanation import causes
-from engine.explanation.draft import Draft, ExplainedEvent
+from engine.explanation.draft import ExplainedEvent, ReportDraft
 from engine.explanation.fault_summary import FaultSummary
 from engine.explanation.operations import checked_operations
 from engine.explanation.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
@@ -53,7 +53,7 @@ class _Builder:
         self._symptom = log.symptom
         self._needed = needed
         self._disturbances = log.faults.disturbances
-        self._draft = Draft(log)
+        self._draft = ReportDraft(log)
         if not log.symptom.is_overdue:
             self._draft.values = causes.subject_of(log, log.symptom.index)
 

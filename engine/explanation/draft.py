@@ -25,7 +25,7 @@ class ExplainedEvent(NamedTuple):
     text: str
 
 
-class Draft:
+class ReportDraft:
     """The events of the summary and of the details, by index, with their sentences."""
 
     def __init__(self, log: RunLog) -> None:

@@ -7,7 +7,7 @@ from collections.abc import Container, Mapping, Sequence
 from engine.commands.vocabulary import Byzantine
 from engine.explanation.actions import describe_recovery
 from engine.explanation.causes import message_values
-from engine.explanation.draft import Draft
+from engine.explanation.draft import ReportDraft
 from engine.explanation.effects import describe_changes
 from engine.explanation.sentences import content_of, describe_event, describe_fault
 from engine.explanation.subjects import is_about
@@ -23,7 +23,7 @@ MAX_CRASHED_AGENTS = 2  # of one command, whose losses are described
 class FaultSummary:
     """`needed` says, by event index, whether the faults were needed."""
 
-    def __init__(self, draft: Draft, needed: Mapping[int, bool]) -> None:
+    def __init__(self, draft: ReportDraft, needed: Mapping[int, bool]) -> None:
         self._draft = draft
         self._log = draft.log
         self._faults = draft.log.faults

@@ -12,7 +12,7 @@ from itertools import chain, zip_longest
 
 from engine.explanation.actions import describe_timers
 from engine.explanation.causes import state_sources
-from engine.explanation.draft import Draft
+from engine.explanation.draft import ReportDraft
 from engine.explanation.effects import describe_state
 from engine.explanation.pending import PendingEntry, PendingEvidence, checked_attributes, narrowed, pending_entries
 from engine.explanation.reads import Reads
@@ -39,7 +39,7 @@ MAX_FINAL_LENGTH = 240  # characters, after which no other agent's final state i
 MAX_OTHER_ENTRIES = 3  # of a collection that is shown although none of them is pending
 
 
-def add_stall(draft: Draft) -> None:
+def add_stall(draft: ReportDraft) -> None:
     """Add the events that keep the invariant pending, and the final states of the agents that they involve."""
     log = draft.log
     if failures := log.progress.cycle:
@@ -75,7 +75,7 @@ def add_stall(draft: Draft) -> None:
             draft.remarks += filter(None, [_describe_end(draft, agent, checked.get(agent, []), entries)])
 
 
-def _add_cycle(draft: Draft, failures: Sequence[int]) -> None:
+def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
     """Add the events between the last two `failures` of the invariant that changed an agent."""
     log, (start, end) = draft.log, failures[-2:]
     success = next(index for index in log.progress.successes if index > start)
@@ -92,7 +92,7 @@ def _add_cycle(draft: Draft, failures: Sequence[int]) -> None:
     )
 
 
-def _add_story(draft: Draft, entry: PendingEntry, limit: int) -> None:
+def _add_story(draft: ReportDraft, entry: PendingEntry, limit: int) -> None:
     """Add the last change of `entry`, and then in turn what changed its subject, what was lost and what was ignored."""
     log = draft.log
     subject = narrowed(log, entry)
@@ -119,7 +119,7 @@ def _is_handled(log: RunLog, index: int) -> bool:
     return index in log and (log.is_delivered(index) or log[index][KIND] == Kind.TIMER)
 
 
-def _add_event(draft: Draft, index: int) -> None:
+def _add_event(draft: ReportDraft, index: int) -> None:
     """Add the event `index`. Say how often a message came without effect, and what became of a dropped one."""
     log = draft.log
     if index in draft.summary:
@@ -138,7 +138,7 @@ def _add_event(draft: Draft, index: int) -> None:
         draft.summary[index][0] += f", {len(series):,} times since {time_of(log, series[0])}"
 
 
-def _has_successor(draft: Draft, index: int) -> bool:
+def _has_successor(draft: ReportDraft, index: int) -> bool:
     """Return whether the sender of the message `index` later sent one of that type that may be about the same thing."""
     log = draft.log
     links = [link for link in log.links if link[0] == log[index][SOURCE]]
@@ -168,7 +168,7 @@ def _is_empty(value: object) -> bool:
     return value is None or (isinstance(value, int | list | tuple | set | dict) and not value)
 
 
-def _add_last_steps(draft: Draft, agent: int, checked: list[str], limit: int) -> None:
+def _add_last_steps(draft: ReportDraft, agent: int, checked: list[str], limit: int) -> None:
     """Add the last events that changed the attributes of `agent`, and a message that followed from one and was lost."""
     log = draft.log
     first, *rest = _ranked_attributes(log, agent, checked)
@@ -182,7 +182,7 @@ def _add_last_steps(draft: Draft, agent: int, checked: list[str], limit: int) ->
         _add_event(draft, lost)
 
 
-def _add_last_changes(draft: Draft) -> None:
+def _add_last_changes(draft: ReportDraft) -> None:
     """Fill a short summary with the last event that changed each agent, because one of them dropped the work."""
     log = draft.log
     states, end = log.states, log.symptom.index + 1
@@ -218,7 +218,7 @@ def _lost_consequence(log: RunLog, step: int) -> int:
 # Messages that no longer change anything
 
 
-def _repeated_messages(draft: Draft, agent: int) -> Iterator[int]:
+def _repeated_messages(draft: ReportDraft, agent: int) -> Iterator[int]:
     """Yield the last of the most frequent deliveries from or to `agent` that changed nothing, since its last step.
 
     Replies to such messages are left out, and so are messages that stopped early if others continue.
@@ -249,7 +249,7 @@ def _idle_timer(log: RunLog, agent: int) -> int:
     return max((index for index in expiries if not log.sent_during(index)), default=0)
 
 
-def _add_repetition(draft: Draft, last: int, *, is_known: bool) -> None:
+def _add_repetition(draft: ReportDraft, last: int, *, is_known: bool) -> None:
     """Add the `last` of equal messages without effect, where it led, and the cause of its receiver's state.
 
     For a receiver whose steps are known, that is only the last change of a counter or flag which blocks the subject.
@@ -270,7 +270,7 @@ def _add_repetition(draft: Draft, last: int, *, is_known: bool) -> None:
         draft.add_step(index)
 
 
-def _describe_end(draft: Draft, agent: int, checked: list[str], entries: Sequence[PendingEntry]) -> str:
+def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entries: Sequence[PendingEntry]) -> str:
     """Return a sentence with the final state and the timers of `agent`, starting with its pending `entries`.
 
     Return an empty string if nothing relevant is known.
