@@ -11,7 +11,7 @@ from engine.explanation.effects import describe_handling, describe_notes
 from engine.explanation.requests import EvidenceRequest, repeats_of
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import describe_event, describe_retries
-from engine.explanation.subjects import TracedSubject, message_fields
+from engine.explanation.subjects import TracedSubject, message_fields, subjects_at
 from engine.history.trace import TraceEvent
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 
@@ -121,7 +121,7 @@ class ReportDraft:
         log, sentences = self.log, list(self.summary[index])
         is_handled = index in self.handled and log[index][KIND] in _HANDLED_KINDS
         if is_handled and log.states.changes(log[index][TARGET], index) is not None:
-            sentences += describe_handling(log, index, self.summary, self.subjects)
+            sentences += describe_handling(log, index, self.summary, subjects_at(log, index, self.subjects))
             sentences += describe_actions(log, index, self.summary, self.subjects)
         return [*sentences, self.endings[index]] if index in self.endings else sentences
 

@@ -15,6 +15,8 @@ from engine.history.describe import plural
 
 MAX_FAULTS = 3
 MAX_MESSAGE_FAULTS = 6
+MIN_MESSAGE_FAULTS = 2  # that are added to a summary of `MAX_EVENTS` or more
+MAX_EVENTS = 11
 MAX_EXAMPLES = 2
 MAX_SEARCHED_EXAMPLES = 1_000
 MAX_CRASHED_AGENTS = 2  # of one command, whose losses are described
@@ -74,7 +76,8 @@ class FaultSummary:
     def _add_single_messages(self, faults: Sequence[int]) -> None:
         """Add the messages that `faults` named, except those that are known not to matter.
 
-        Of equal messages with the same fate, one stands for all. The last message of each type comes first.
+        Of equal messages with the same fate, one stands for all. Those about the subjects come first, and of each type
+        the last.
         """
         log, draft = self._log, self._draft
         groups: dict[tuple[str, str], list[int]] = {}
@@ -83,10 +86,16 @@ class FaultSummary:
         firsts = [group[0] for group in groups.values() if not any(index in draft.summary for index in group)]
         labels = list(map(log.label_of, firsts))
         ranks = {index: labels[position + 1 :].count(labels[position]) for position, index in enumerate(firsts)}
-        room = max(0, MAX_MESSAGE_FAULTS - len(groups) + len(firsts))
-        for index in sorted(firsts, key=lambda index: (ranks[index], -index))[:room]:
+        is_other = {index: bool(draft.subjects) and not is_about(log, log[index], draft.subjects) for index in firsts}
+        ranked = sorted(firsts, key=lambda index: (is_other[index], ranks[index], -index))
+        room = min(
+            MAX_MESSAGE_FAULTS - len(groups) + len(firsts), max(MIN_MESSAGE_FAULTS, MAX_EVENTS - len(draft.summary))
+        )
+        for index in ranked[: max(0, room)]:
             if log.is_delivered(index):
                 draft.add_step(index)
+            elif is_other[index]:
+                draft.add_event(index)
             else:
                 draft.add_disturbed(index)
         for group in groups.values():

@@ -27,7 +27,7 @@ _Identity = tuple[int, int, int]
 _AGENT_FAULTS = frozenset({"crash", "freeze", "leave", "byzantine", "slowed", "clock"})
 _ENDS = {"restart": "crash", "thaw": "freeze"}
 _LINK_COMMANDS = (c.SetLatency, c.SetLoss, c.SetDuplicate, c.SetReorder, c.SetBandwidth)
-_MESSAGE_COMMANDS = (c.DropMessage, c.DeliverMessage, c.DuplicateMessage, c.EditMessage)
+_MESSAGE_COMMANDS = (c.DropMessage, c.DeliverMessage, c.DeliverMatching, c.DuplicateMessage, c.EditMessage)
 
 
 class Disturbance(NamedTuple):
@@ -64,7 +64,8 @@ class FaultLog:
         self._agent_faults: dict[tuple[str, int], list[_Period]] = {}
         self._link_faults: dict[tuple[str, tuple[int, int] | None], list[_Period]] = {}  # None is every link
         self._message_faults: dict[int, int] = {}  # message number → the index of its command
-        self._copies: dict[_Identity, int] = {}  # the fault that may deliver each message again
+        self._duplications: dict[int, int] = {}  # the same for `duplicate`, which another command may follow
+        self._copies: dict[_Identity, int] = {}  # the delivered messages, with the fault that may deliver each again
         self._queued: dict[_Identity, int] = {}  # the freeze that holds each message
         self._point_commands: dict[int, int] = {}  # by interrupted event
         self._latest_hold = 0  # the index of the latest `hold` command
@@ -125,6 +126,10 @@ class FaultLog:
         self._last_noted = note.index
         if note.kind == "partition" and network.cuts:
             self._partitions.append(self._start(note.index, network.cuts[-1]))
+        elif note.kind == "command-effect":
+            event = self._sim.trace.ring.at(note.index)
+            if event is not None and isinstance(event[MESSAGE], c.DeliverMatching):  # it has no number of its own
+                self._message_faults[next(reversed(self._sim.holds.released))] = note.index
         elif note.kind == "heal":
             _end(self._partitions, note.index)
         elif note.kind in _AGENT_FAULTS or note.kind in _ENDS:
@@ -163,7 +168,9 @@ class FaultLog:
         if is_internal or c.is_external(command, self._sim.declared.external_commands):
             return
         self.texts[index] = self._sim.user_commands[self._earlier_commands + len(self.texts)]
-        if isinstance(command, _MESSAGE_COMMANDS):
+        if isinstance(command, c.DuplicateMessage):
+            self._duplications[command.message] = index
+        elif isinstance(command, c.DropMessage | c.DeliverMessage | c.EditMessage):
             self._message_faults[command.message] = index
         elif isinstance(command, c.Hold) and not isinstance(command.target, TimerPattern):
             self._latest_hold = index
@@ -197,10 +204,11 @@ class FaultLog:
             return "delayed", fault
         if isinstance(own_command, c.EditMessage):
             return "edited", own_fault
-        if fault := self._duplicating_fault(event, own_fault if isinstance(own_command, c.DuplicateMessage) else 0):
+        if fault := self._duplicating_fault(event):
             return "duplicated", fault
         if event[TIME] - event[SENT] > self._max_delay:
-            fault = own_fault if isinstance(own_command, c.DeliverMessage) else self._delaying_fault(event)
+            is_own = isinstance(own_command, c.DeliverMessage | c.DeliverMatching)
+            fault = own_fault if is_own else self._delaying_fault(event)
             return ("delayed", fault) if fault else None
         return None
 
@@ -214,12 +222,13 @@ class FaultLog:
         slowed = self._agent_fault(event[SOURCE], event[CAUSE], "slowed")
         return self._link_fault(event, "latency", "bandwidth", "reorder") or slowed
 
-    def _duplicating_fault(self, event: Event, own_fault: int) -> int:
-        """Return the fault if `event` delivers the second copy of a message."""
+    def _duplicating_fault(self, event: Event) -> int:
+        """Return the fault if `event` delivers the second copy of a message. Either copy may have the old number."""
         key = _identity(event)
+        fault = self._duplications.get(event[NUMBER]) or self._link_fault(event, "duplicate")
         if key in self._copies:
-            return self._copies.pop(key)
-        if fault := own_fault or self._link_fault(event, "duplicate"):
+            return self._copies.pop(key) or self._duplications.get(event[NUMBER], 0)
+        if fault or self._duplications:
             self._copies[key] = fault
         return 0
 

@@ -74,7 +74,10 @@ def pending_entries(log: RunLog, checked: Reads) -> list[PendingEntry]:
     """Return the entries with the strongest evidence, one for each subject."""
     variables = {agent: log.states.variables(agent) for agent in log.sim.present()[:MAX_AGENTS]}
     found = [entry for one in _collections(log, checked) for entry in one.awaited()]
-    found = found or [entry for one in _collections(log, checked | variables) for entry in one.left_behind()]
+    if not found:
+        found = [
+            entry for one in _collections(log, checked | variables) for entry in (*one.named(), *one.left_behind())
+        ]
     best = min((entry.evidence for entry in found), default=None)
     entries: dict[Parts, PendingEntry] = {}
     for entry in _furthest_first(log, [entry for entry in found if entry.evidence == best]):
@@ -159,6 +162,12 @@ class _Collection:
             else:
                 continue
             yield self._entry(key, evidence, named.get(key, ""))
+
+    def named(self) -> Iterator[PendingEntry]:
+        """Yield the present and former entries whose keys the invariant's description has."""
+        for key, word in self._named_keys(self._log.symptom.detail).items():
+            if key in self._keys or key in self._earlier:
+                yield self._entry(key, PendingEvidence.NAMED, word)
 
     def left_behind(self) -> Iterator[PendingEntry]:
         """Yield the entries that seem unfinished. Numeric keys that no message has, such as agent ids, are left out."""

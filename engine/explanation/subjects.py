@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter, deque
-from collections.abc import Iterable, Iterator, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from typing import Any, NamedTuple
 
 from engine.explanation.run_log import RunLog
 from engine.explanation.states import AttributeChange
+from engine.history.trace import Noted
 from engine.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import KIND, MESSAGE, TARGET, Event, Kind
 from engine.views.summaries import Summary
@@ -31,6 +32,8 @@ def parts_of(key: Any) -> Parts:
     if isinstance(key, tuple) and not hasattr(key, "_fields"):
         return tuple([part for part in key if type(part) in (int, str)])
     fields = None if isinstance(key, SCALARS + COLLECTIONS) else record_fields(key)
+    if isinstance(key, Mapping):
+        fields = list(key.items())
     return parts_of(fields[0][1]) if fields and isinstance(fields[0][1], int | str) else ()
 
 
@@ -114,6 +117,16 @@ def is_about(log: RunLog, message: Event, subjects: Iterable[TracedSubject]) -> 
     return any(subject.is_in(fields) for subject in subjects)
 
 
+def subjects_at(log: RunLog, index: int, subjects: Sequence[TracedSubject]) -> Sequence[TracedSubject]:
+    """Return `subjects`, or the other item of the same kind if the message `index` is about that instead."""
+    if not (subjects and log.is_message(index)) or is_about(log, log[index], subjects):
+        return subjects
+    names = subjects[0].names[:1]
+    fields = message_fields(log, log[index][MESSAGE], log[index][TARGET])
+    others = [value for name, value in fields if name in names[0] and type(value) in (int, str)]
+    return [TracedSubject((others[0],), names)] if others else subjects
+
+
 def fields_of(log: RunLog, index: int) -> Iterator[tuple[str, Any]]:
     """Yield the fields of the message that the event `index` received, of its notes and of the messages it sent."""
     for event in (*([log[index]] if log.is_message(index) else []), *log.sent_during(index)):
@@ -157,12 +170,16 @@ def violated_subject(log: RunLog) -> TracedSubject | None:
     shared = [
         (name, value)
         for name, value in notes[0].data.items()
-        if type(value) in (int, str) and all(value in [one for _, one in note.data.items()] for note in notes)
+        if type(value) in (int, str) and all(_has_value(note, value) for note in notes)
     ]
     parts = [(name, value) for name, value in shared if any(are_alike(name, field) for field in fields)][:MAX_PARTS]
     if not parts:
         return None
     return TracedSubject(tuple([value for _, value in parts]), tuple([frozenset([name]) for name, _ in parts]))
+
+
+def _has_value(note: Noted, value: object) -> bool:
+    return any(type(one) is type(value) and one == value for _, one in note.data.items())
 
 
 def events_about(log: RunLog, subject: TracedSubject) -> list[int]:

@@ -120,6 +120,8 @@ class Jobs(Scenario):
     @liveness
     def all_done(self, sim):
         """Every job is eventually done."""
+        if self.params.wording == "counter":
+            return f"{JOBS - sim.agents[1].finished} left" if sim.agents[1].finished < JOBS else ""
         jobs = sim.agents[1].jobs
         left = [job for job in range(1, JOBS + 1) if job not in jobs or jobs[job].status != "done"]
         texts = {

@@ -76,3 +76,17 @@ def test_a_command_for_one_message_affects_only_that_message(command, verb):
     sim.run(until=1)
     log.read_trace()
     assert list(log.faults.disturbances.values()) == [(verb, fault)]
+
+
+@pytest.mark.parametrize(
+    ("script", "endings"),
+    [
+        ("at 0.5s deliver append-entries * > s2 in 200ms", ["delayed by the deliver fault"]),
+        ("at 0.5s duplicate append-entries * > s2; then deliver append-entries * > s2 in 200ms", ["a second time"]),
+    ],
+)
+def test_a_command_that_names_a_message_is_attributed_to_it_and_keeps_that_name(script, endings):
+    log = logged(script)
+    sentences = [describe_event(log, index) for index in log.faults.disturbances]
+    assert len(sentences) == len(endings) and all(map(str.endswith, sentences, endings))
+    assert all(" append-entries " in describe_fault(log, fault) for fault in log.faults.commands)
