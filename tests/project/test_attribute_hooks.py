@@ -10,6 +10,7 @@ import pytest
 import swarmscope
 from app.live.tutorials import placeholders
 from engine.authoring.overrides import declared_by
+from engine.explanation import reads
 from engine.protocols import ledger
 from tests.support.paths import ROOT
 
@@ -17,6 +18,7 @@ OBJECTS = {
     "swarmscope.py": lambda: [swarmscope, swarmscope.protocols],
     "engine/authoring/overrides.py": lambda: [declared_by(type("Own", (swarmscope.Scenario,), {"phases": 3}))],
     "engine/commands/grammar.py": lambda: [import_module("engine.commands.grammar")],
+    "engine/explanation/reads.py": lambda: [reads._RecordedAgent()],
     "engine/views/__init__.py": lambda: [import_module("engine.views")],
     "engine/protocols/ledger.py": lambda: [ledger.LazyLedger({"a": 1})],
     "engine/runtime/meters.py": lambda: [swarmscope.simulate("gossip", events=50).series],

@@ -1,9 +1,12 @@
 """The causes of a violation pass through spawned agents, and include the earlier changes of its subject."""
 
+import pytest
+
 from tests.engine.explanation.queues import explained
 from tests.support.explanations import assert_tells
 
 
+@pytest.mark.integration
 def test_a_violation_of_a_spawned_agent_leads_back_to_the_spawn_and_to_the_earlier_changes_of_its_job():
     assert_tells(
         explained("", "runs-once", 8, bug="adds-twice"),
