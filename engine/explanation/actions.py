@@ -28,9 +28,11 @@ def describe_actions(log: RunLog, index: int, shown: Collection[int], subjects: 
     following = [log[other] for other in sorted(shown) if other > index and index not in log.faults.interruptions][:1]
     sent = log.sent_during(index)
     ranks = {id(one): (one not in effects, not is_about(log, one, subjects)) for one in sent}
-    messages = [one for one in sent if one not in following and (is_whole or not all(ranks[id(one)]))]
-    if any(one in following for one in sent):  # the rest of a broadcast says nothing new
-        messages = [one for one in messages if describe_message(log, one) != describe_message(log, following[0])]
+    messages = [one for one in sent if is_whole or not all(ranks[id(one)])]
+    if following and following[0] in sent:
+        copies = [one for one in sent if describe_message(log, one) == describe_message(log, following[0])]
+        if len(copies) == 1 or not log.symptom.is_overdue:  # in a stall, it matters who else was told
+            messages = [one for one in messages if one not in copies]
 
     def matters(timer: Event) -> bool:
         is_own = log[index][KIND] == Kind.TIMER and timer[MESSAGE] == log[index][MESSAGE]
@@ -39,7 +41,7 @@ def describe_actions(log: RunLog, index: int, shown: Collection[int], subjects: 
         return timer[TARGET] == agent and not is_routine and (is_whole or is_relevant)
 
     stops = {note.kind for note in log.notes_of(index) if note.agent == agent} & {"crash", "failed", "leave"}
-    phrases = _sending(log, sorted(messages, key=lambda one: ranks[id(one)]))
+    phrases = _sending(log, sorted(messages, key=lambda one: ranks[id(one)]), sent)
     if is_whole and not stops and (cancelled := list(filter(matters, log.timers.ended.get(index, ())))):
         phrases.append(f"cancels {describe_timers(log, cancelled)}")
     for timer in list(filter(matters, log.timers.started.get(index, ())))[:MAX_TIMERS]:
@@ -60,7 +62,7 @@ def describe_recovery(log: RunLog, agent: int, crash: int, restart: int) -> list
         sentences.append(f"{name} loses {describe_timers(log, lost)}{renewal}")
     sent = [message for message in log.sent_during(restart) if message[SOURCE] == agent] if restart else []
     is_alone = sum(note.kind == "restart" for note in log.notes_of(restart)) == 1
-    if phrases := _sending(log, sent) + (_spawning(log, restart) if is_alone else []):
+    if phrases := _sending(log, sent, sent) + (_spawning(log, restart) if is_alone else []):
         sentences.append(f"On restart, {name} {_joined(phrases)}")
     return sentences
 
@@ -71,8 +73,8 @@ def describe_timers(log: RunLog, timers: Sequence[Event]) -> str:
     return f"{'timer' if len(timers) == 1 else 'timers'} {names}" if timers else "no timer"
 
 
-def _sending(log: RunLog, messages: Sequence[Event]) -> list[str]:
-    """Return a phrase for each of the first contents among `messages`, with all its receivers."""
+def _sending(log: RunLog, messages: Sequence[Event], sent: Sequence[Event]) -> list[str]:
+    """Return a phrase for each of the first contents among `messages`, which are some of those `sent`."""
     receivers: dict[str, set[int]] = {}
     for message in messages:
         receivers.setdefault(describe_message(log, message), set()).add(message[TARGET])
@@ -82,7 +84,8 @@ def _sending(log: RunLog, messages: Sequence[Event]) -> list[str]:
     ]
     if len(phrases) <= MAX_MESSAGES:
         return phrases
-    return [f"{phrases[0]} (and {plural(sum(map(len, list(receivers.values())[1:])), 'other message')})"]
+    total = len({(describe_message(log, message), message[TARGET]) for message in sent})  # without duplicates
+    return [f"{phrases[0]} (and {plural(total - len(next(iter(receivers.values()))), 'other message')})"]
 
 
 def _spawning(log: RunLog, index: int) -> list[str]:

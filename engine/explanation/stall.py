@@ -24,7 +24,7 @@ from engine.explanation.subjects import COLLECTIONS, TracedSubject, is_about
 from engine.explanation.values import relevant_items
 from engine.runtime.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, Kind
 
-MAX_EVENTS = 10  # after which only the first repetition and the faults are added
+MAX_EVENTS = 10  # after which only the first repeated message and timer and the faults are added
 MAX_STORY_EVENTS = 8
 MAX_LIKELY_STORY_EVENTS = 6  # if the invariant does not identify the entry
 MIN_STORY_EVENTS = 2  # a shorter story is probably about the wrong entry
@@ -64,7 +64,7 @@ def add_stall(draft: ReportDraft) -> None:
         if last not in draft.summary and (len(draft.summary) < MAX_EVENTS or last == repeated[0]):
             _add_repetition(draft, last, is_known=log[last][TARGET] in agents)
     for agent in agents:
-        if (timer := _idle_timer(log, agent)) and len(draft.summary) <= MAX_EVENTS:
+        if (timer := _idle_timer(log, agent)) and (len(draft.summary) <= MAX_EVENTS or agent == agents[0]):
             _add_event(draft, timer)
     _add_last_changes(draft)
     others = [log[index][TARGET] for index in sorted(draft.summary, reverse=True)]

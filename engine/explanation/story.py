@@ -22,7 +22,7 @@ class SubjectStory(NamedTuple):
 
     changes: list[int]
     lost: list[int]
-    """Dropped messages whose content never arrived afterwards, if possible of a type that never did either."""
+    """Dropped messages whose content never arrived later. If possible, nor did any other message of their type."""
     ignored: list[int]
     """Messages and timers that left their agent unchanged."""
     everything: list[int]
@@ -37,8 +37,8 @@ def story_of(log: RunLog, subject: TracedSubject) -> SubjectStory:
     handled = [index for index in events if log.is_delivered(index) or log[index][KIND] == Kind.TIMER]
     ignored = [index for index in handled if log.is_idle(index) and (log.is_message(index) or index not in senders)]
     lost = [one for one in _varied(log, dropped, MAX_ALIKE) if not any(map(log.is_delivered, repeats_of(log, one)))]
-    last_delivered = {log.label_of(index): index for index in handled if log.is_message(index)}
-    lost = [index for index in lost if last_delivered.get(log.label_of(index), 0) < index] or lost[:1]
+    arrivals = {(log.label_of(index), log[index][TARGET]): index for index in handled if log.is_message(index)}
+    lost = [index for index in lost if arrivals.get((log.label_of(index), log[index][TARGET]), 0) < index] or lost[:1]
     changes = [index for index in handled if not log.is_idle(index)]
     return SubjectStory(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1), events)
 

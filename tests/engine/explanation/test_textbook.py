@@ -96,3 +96,12 @@ def test_a_crash_without_downtime_says_so_and_no_parameter_is_shown_as_state():
         sentences, "n3 receives Request number=1 from n1. State unchanged: number 5; highest 5. n3 sends Reply"
     )
     assert not any("forgets-number" in text for text in sentences)
+
+
+def test_a_broadcast_that_reached_the_others_still_shows_the_copy_that_was_lost():
+    assert_tells(
+        explained("presumed-abort:no-inquiry", "all-resolved", 931, "at 0s loss 10%; at 77s loss 0%", 77),
+        "p2 receives Prepare transaction=5 ",
+        "timer “votes” of coordinator expires.* sends Decision transaction=5 outcome=aborted to p1, p2, p3",
+        "coordinator's Decision transaction=5 outcome=aborted to p2 is dropped by the loss fault. No retry was found",
+    )
