@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from engine.base.duration import NEVER
 from engine.commands import vocabulary as c
+from engine.commands.grammar import parse
 from engine.commands.values import TimerPattern
 from engine.history.trace import Noted
 from engine.runtime.control import HONEST
@@ -26,7 +27,7 @@ _Identity = tuple[int, int, int]
 _AGENT_FAULTS = frozenset({"crash", "freeze", "leave", "byzantine", "slowed", "clock"})
 _ENDS = {"restart": "crash", "thaw": "freeze"}
 _LINK_COMMANDS = (c.SetLatency, c.SetLoss, c.SetDuplicate, c.SetReorder, c.SetBandwidth)
-_MESSAGE_COMMANDS = (c.DropMessage, c.DeliverMessage, c.DuplicateMessage, c.EditMessage)
+_MESSAGE_COMMANDS = (c.DropMessage, c.DeliverMessage, c.DeliverMatching, c.DuplicateMessage, c.EditMessage)
 
 
 class Disturbance(NamedTuple):
@@ -51,29 +52,69 @@ class FaultLog:
         self._sim = sim
         self.commands: dict[int, c.Command] = {}
         """The user's commands by event index, except those that only end a fault."""
+        self.texts: dict[int, str] = {}
+        """The script line of each of the user's commands. It may name a message that the command has by number."""
         self.agents: dict[int, set[int]] = {}
         """The agents that each event crashed, froze, slowed or otherwise changed."""
+        self.interruptions: dict[int, str] = {}
+        """The events whose handler a crash stopped, each with its crash point."""
         self.disturbances: dict[int, Disturbance] = {}
         self._periods: dict[int, list[_Period]] = {}  # by start
         self._partitions: list[_Period] = []
         self._agent_faults: dict[tuple[str, int], list[_Period]] = {}
         self._link_faults: dict[tuple[str, tuple[int, int] | None], list[_Period]] = {}  # None is every link
         self._message_faults: dict[int, int] = {}  # message number → the index of its command
-        self._copies: dict[_Identity, int] = {}  # the fault that may deliver each message again
+        self._duplications: dict[int, int] = {}  # the same for `duplicate`, which another command may follow
+        self._copies: dict[_Identity, int] = {}  # the delivered messages, with the fault that may deliver each again
         self._queued: dict[_Identity, int] = {}  # the freeze that holds each message
+        self._point_commands: dict[int, int] = {}  # by interrupted event
         self._latest_hold = 0  # the index of the latest `hold` command
         self._links = sim.network.links
         self._last_noted = 0
+        self._earlier_commands = len(sim.user_commands)
         self._settings = self._link_settings()
         self._max_delay = quantiles(sim.network.configured.latency)[-1]
 
     def end_of(self, fault: int) -> int | None:
         """Return the index of the event that ended all of `fault`, or None."""
-        end = max((period.end for period in self._periods.get(fault, ())), default=NEVER)
+        end = max((period.end for period in self._periods.get(self.interrupted_by(fault) or fault, ())), default=NEVER)
         return None if end == NEVER else end
+
+    def interrupted_by(self, fault: int) -> int:
+        """Return the event whose handler the command `fault` stopped at a crash point, or 0."""
+        return next((index for index in self.interruptions if self._command_of(index) == fault), 0)
+
+    def _command_of(self, start: int) -> int:
+        """Return the command that caused the fault which began during the event `start`."""
+        if start not in self.interruptions:
+            return start
+        if start not in self._point_commands:  # a note arrives before the commands that precede it
+            used = set(map(self._command_of, [one for one in self.interruptions if one < start]))
+            waiting = [index for index in self.commands if index < start and index not in used]
+            matching = [one for one in waiting if _is_crash_at(self.commands[one], self.interruptions[start])]
+            self._point_commands[start] = max(matching, default=0)
+        return self._point_commands[start]
+
+    def crashes_by(self, fault: int) -> list[tuple[int, int, int]]:
+        """Return each agent that `fault` crashed, with the events of its crash and of its restart, or else 0."""
+        return [
+            (agent, period.start, 0 if period.end == NEVER else period.end)
+            for (kind, agent), periods in self._agent_faults.items()
+            for period in periods
+            if kind == "crash" and self._command_of(period.start) == fault
+        ]
 
     def is_network_fault(self, fault: int) -> bool:
         return isinstance(self.commands[fault], (c.Partition, c.OneWay, *_LINK_COMMANDS, *_MESSAGE_COMMANDS))
+
+    def is_message_fault(self, fault: int) -> bool:
+        """Return whether `fault` is a command for a single message."""
+        return isinstance(self.commands.get(fault), _MESSAGE_COMMANDS)
+
+    def as_written(self, index: int, command: c.Command) -> c.Command:
+        """Return the `command` of the event `index`, which names its message by kind if the user did."""
+        timed = parse(self.texts[index], {}) if self.is_message_fault(index) else None
+        return command if timed is None else timed.command
 
     # The start and the end of faults
 
@@ -85,6 +126,10 @@ class FaultLog:
         self._last_noted = note.index
         if note.kind == "partition" and network.cuts:
             self._partitions.append(self._start(note.index, network.cuts[-1]))
+        elif note.kind == "command-effect":
+            event = self._sim.trace.ring.at(note.index)
+            if event is not None and isinstance(event[MESSAGE], c.DeliverMatching):  # it has no number of its own
+                self._message_faults[next(reversed(self._sim.holds.released))] = note.index
         elif note.kind == "heal":
             _end(self._partitions, note.index)
         elif note.kind in _AGENT_FAULTS or note.kind in _ENDS:
@@ -94,6 +139,8 @@ class FaultLog:
             if note.kind not in _ENDS and note.data.get("mode") != HONEST and note.data.get("factor") != 1:
                 periods.append(self._start(note.index))
                 self.agents.setdefault(note.index, set()).add(note.agent)
+            if note.kind == "crash" and (point := note.data.get("point")):
+                self.interruptions[note.index] = point
 
     def _link_settings(self) -> dict[tuple[int, int] | None, Link]:
         network = self._sim.network
@@ -120,19 +167,22 @@ class FaultLog:
         is_internal = bool(event[NUMBER])
         if is_internal or c.is_external(command, self._sim.declared.external_commands):
             return
-        if isinstance(command, _MESSAGE_COMMANDS):
+        self.texts[index] = self._sim.user_commands[self._earlier_commands + len(self.texts)]
+        if isinstance(command, c.DuplicateMessage):
+            self._duplications[command.message] = index
+        elif isinstance(command, c.DropMessage | c.DeliverMessage | c.EditMessage):
             self._message_faults[command.message] = index
         elif isinstance(command, c.Hold) and not isinstance(command.target, TimerPattern):
             self._latest_hold = index
         may_be_repair = isinstance(command, (c.Heal, c.Restart, c.Thaw, c.Cancel, c.Byzantine, c.Slow, *_LINK_COMMANDS))
-        if index in self._periods or not may_be_repair:
+        if (index in self._periods and index not in self.interruptions) or not may_be_repair:
             self.commands[index] = command
 
     # Their effects on messages
 
     def on_message(self, index: int, event: Event) -> None:
         if disturbance := self._disturbance(index, event):
-            verb, fault = disturbance
+            verb, fault = disturbance[0], self._command_of(disturbance[1])
             self.disturbances[index] = Disturbance(verb, fault if fault in self.commands else 0)
 
     def _disturbance(self, index: int, event: Event) -> tuple[Verb, int] | None:
@@ -154,30 +204,31 @@ class FaultLog:
             return "delayed", fault
         if isinstance(own_command, c.EditMessage):
             return "edited", own_fault
-        if fault := self._duplicating_fault(event, own_fault if isinstance(own_command, c.DuplicateMessage) else 0):
+        if fault := self._duplicating_fault(event):
             return "duplicated", fault
         if event[TIME] - event[SENT] > self._max_delay:
-            fault = own_fault if isinstance(own_command, c.DeliverMessage) else self._delaying_fault(event)
+            is_own = isinstance(own_command, c.DeliverMessage | c.DeliverMatching)
+            fault = own_fault if is_own else self._delaying_fault(event)
             return ("delayed", fault) if fault else None
         return None
 
     def _blocking_partition(self, index: int, event: Event) -> int:
         """Return the first partition that separated the two agents while the message was in flight."""
-        for period in self._partitions:
-            if period.start < index and event[CAUSE] < period.end and period.value.blocks(event[SOURCE], event[TARGET]):
-                return period.start
-        return 0
+        active = [period for period in self._partitions if period.start < index and event[CAUSE] < period.end]
+        blocking = (period.start for period in active if period.value.blocks(event[SOURCE], event[TARGET]))
+        return next(blocking, active[0].start if len(active) == 1 else 0)  # a cut lacks the agents that joined later
 
     def _delaying_fault(self, event: Event) -> int:
         slowed = self._agent_fault(event[SOURCE], event[CAUSE], "slowed")
         return self._link_fault(event, "latency", "bandwidth", "reorder") or slowed
 
-    def _duplicating_fault(self, event: Event, own_fault: int) -> int:
-        """Return the fault if `event` delivers the second copy of a message."""
+    def _duplicating_fault(self, event: Event) -> int:
+        """Return the fault if `event` delivers the second copy of a message. Either copy may have the old number."""
         key = _identity(event)
+        fault = self._duplications.get(event[NUMBER]) or self._link_fault(event, "duplicate")
         if key in self._copies:
-            return self._copies.pop(key)
-        if fault := own_fault or self._link_fault(event, "duplicate"):
+            return self._copies.pop(key) or self._duplications.get(event[NUMBER], 0)
+        if fault or self._duplications:
             self._copies[key] = fault
         return 0
 
@@ -205,3 +256,7 @@ def _active_at(index: int, periods: Iterable[_Period]) -> int:
 def _end(periods: Iterable[_Period], index: int) -> None:
     for period in periods:
         period.end = min(period.end, index)
+
+
+def _is_crash_at(command: c.Command, point: str) -> bool:
+    return isinstance(command, c.CrashAt) and command.point == point
