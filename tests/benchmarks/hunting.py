@@ -8,6 +8,7 @@ With `--exhaustive`, it prints the runs and the time of two complete searches. `
 With `--textbook [PROTOCOL[:BUG]…]`, it prints the runs that five searches need for each bug of the tuning half of
 tests/support/textbook. `--set-aside` selects the other half, and `--scale` multiplies the protocols' times.
 `PROTOCOL:none` searches the correct version, in which any violation is false.
+`--modelled` selects the protocols of tests/support/modelled instead.
 """
 
 from __future__ import annotations
@@ -27,6 +28,8 @@ from engine.hunt.shrinking import Shrinker
 from engine.hunt.strategies import STRATEGIES
 from scenarios.registry import find
 from tests.benchmarks.figures import Figure
+from tests.support.modelled import PROTOCOLS as MODELLED
+from tests.support.modelled.bugs import BUGS as MODELLED_BUGS
 from tests.support.paths import ROOT
 from tests.support.planted import SCENARIOS, Planted, planted_in, reported_halves, with_fault
 from tests.support.recovery_witnesses import WITNESSES
@@ -140,17 +143,19 @@ def recovery_table(limit: float = LIMIT_S, without: str = "") -> Iterator[str]:
     yield f"Found {found} of {len(WITNESSES)}."
 
 
-def textbook_targets(names: Sequence[str] = (), set_aside: bool = False) -> list[str]:
+def textbook_targets(names: Sequence[str] = (), set_aside: bool = False, modelled: bool = False) -> list[str]:
     """Return the labels `PROTOCOL:BUG` that `names` select in one half, by default all bugs of that half.
 
-    Raise ValueError for a name that is not in the half.
+    With `modelled`, the modelled protocols replace the half. Raise ValueError for a name that is not in it.
     """
-    half = [protocol for protocol in PROTOCOLS if (protocol in SET_ASIDE) == set_aside]
-    bugs = [bug for bug in BUGS if bug.protocol in half]
+    half = [*MODELLED] if modelled else [protocol for protocol in PROTOCOLS if (protocol in SET_ASIDE) == set_aside]
+    bugs = [bug for bug in BUGS + MODELLED_BUGS if bug.protocol in half]
     correct = [f"{protocol}:none" for protocol in half]
     targets = []
     for name in names or half:
         selected = [name] if name in correct else [bug.label for bug in bugs if name in (bug.protocol, bug.label)]
+        if not selected and modelled:
+            raise ValueError(f"{name} is not a modelled protocol or bug. The protocols are {', '.join(half)}.")
         if not selected:
             raise ValueError(
                 f"{name} is not a protocol or bug of this half, which has {', '.join(half)}. "
@@ -169,7 +174,7 @@ def textbook_table(targets: Sequence[str], scale: float = 1, runs: int = TEXTBOO
         protocol, bug = target.split(":")
         started = time.process_time()
         results = [
-            swarmscope.hunt(PROTOCOLS[protocol], {"bug": bug, "scale": scale}, seed, budget=runs, jobs=1)
+            swarmscope.hunt((PROTOCOLS | MODELLED)[protocol], {"bug": bug, "scale": scale}, seed, budget=runs, jobs=1)
             for seed in range(TABLE_SEEDS)
         ]
         found = [result[0] for result in results if result]
@@ -221,16 +226,17 @@ def main() -> None:
     """Print the table that the command line selects."""
     parser = argparse.ArgumentParser(prog="python -m tests.benchmarks.hunting")
     parser.add_argument("scenarios", nargs="*", metavar="SCENARIO")
-    for table in ("--reported", "--recovery", "--exhaustive", "--textbook", "--set-aside"):
+    for table in ("--reported", "--recovery", "--exhaustive", "--textbook", "--set-aside", "--modelled"):
         parser.add_argument(table, action="store_true")
     parser.add_argument("--without", choices=STRATEGIES, default="")
     parser.add_argument("--scale", type=float, default=1.0)
     options = parser.parse_args()
-    if options.textbook or options.set_aside:
+    if options.textbook or options.set_aside or options.modelled:
         if options.without:
             parser.error("--textbook runs the default search; omit --without")
         try:
-            lines = textbook_table(textbook_targets(options.scenarios, options.set_aside), options.scale)
+            targets = textbook_targets(options.scenarios, options.set_aside, options.modelled)
+            lines = textbook_table(targets, options.scale)
         except ValueError as error:
             parser.error(str(error))
     elif options.scale != 1:

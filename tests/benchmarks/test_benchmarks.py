@@ -269,6 +269,14 @@ def test_the_textbook_protocols_that_are_set_aside_are_searched_only_on_request(
             hunting.textbook_targets([name])
 
 
+def test_the_modelled_protocols_are_searched_only_on_request() -> None:
+    assert hunting.textbook_targets(modelled=True) == [bug.label for bug in hunting.MODELLED_BUGS]
+    with pytest.raises(ValueError, match="not a protocol or bug of this half"):
+        hunting.textbook_targets(["agent-graph"])
+    with pytest.raises(ValueError, match="not a modelled protocol"):
+        hunting.textbook_targets(["lease"], modelled=True)
+
+
 @pytest.mark.integration
 def test_the_table_of_textbook_bugs_counts_a_miss() -> None:
     *_, row, _, total = hunting.textbook_table(["lease:no-fencing"], runs=1)
