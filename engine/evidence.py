@@ -15,12 +15,13 @@ from msgspec.structs import replace
 from engine.authoring.invariant_defects import defect_of
 from engine.authoring.mistakes import verdict_obstacle
 from engine.authoring.validation import errors_attributed_to
-from engine.base.duration import brief_duration, seconds
+from engine.base.duration import NEVER, brief_duration, seconds
 from engine.base.errors import StrictError
 from engine.declarations import InvariantSpec, method_named
 from engine.history.describe import plural
 from engine.invariants import RAISED
 from engine.params import parameter_text, specs
+from engine.runtime.endings import ending_problem
 from engine.work import work_of
 
 if TYPE_CHECKING:
@@ -72,10 +73,18 @@ class SearchEvidence(Struct, frozen=True):
     whole_run_time: int | None
     """The time that the run without faults reached, or None if the search did not include that run."""
     is_whole_run_complete: bool
+    horizon: int = NEVER
+    """That of the run without faults."""
+    is_whole_run_cut: bool = False
+    """Whether the horizon ended that run."""
+    undecided_reason: str = ""
+    """Why that run is undecided, and what to change."""
 
     @property
     def problem(self) -> str:
         """Why the search cannot pass, and what to change, or an empty string."""
+        if self.undecided_reason:
+            return self.undecided_reason
         if self.undecided_run is not None:
             return (
                 f"{plural(self.undecided_runs, 'run')} stayed undecided with {self.undecided_run.text} pending; "
@@ -92,13 +101,19 @@ class SearchEvidence(Struct, frozen=True):
         """Yield a line about the times of the faults, and one about any abandoned runs."""
         if self.median_fault_end is not None and self.last_fault_end is not None:
             median, last = brief_duration(self.median_fault_end), brief_duration(self.last_fault_end)
-            whole_run = ""
-            if self.whole_run_time is not None and self.is_whole_run_complete:
-                whole_run = f"; the whole run without faults lasts {brief_duration(self.whole_run_time)}"
+            whole_run = self._describe_whole_run()
             yield f"Time covered: faults ended by {median} in half of the runs, and by {last} in all{whole_run}"
         if self.abandoned_runs:
             outcome = "" if self.undecided_runs else "; all recovered when continued"
             yield f"Runs abandoned at the event limit: {self.abandoned_runs:,}{outcome}"
+
+    def _describe_whole_run(self) -> str:
+        if self.whole_run_time is None or not self.is_whole_run_complete:
+            return ""
+        if self.is_whole_run_cut:
+            return f"; the horizon cuts the run without faults at {brief_duration(self.horizon)}"
+        beyond = f", past its horizon of {brief_duration(self.horizon)}" if self.whole_run_time > self.horizon else ""
+        return f"; the whole run without faults lasts {brief_duration(self.whole_run_time)}{beyond}"
 
     def as_data(self) -> dict[str, Any]:
         """Return the keys that `--json` adds to the evidence of a search. Times are in seconds."""
@@ -138,6 +153,8 @@ class Evidence(Struct, frozen=True):
     """Set in the result of a fault search."""
     incomplete_operations: int = 0
     """The recorded operations that failed, were abandoned or are still open. It is 0 if metrics count operations."""
+    remark: str = ""
+    """A sentence about the end of a single run that is inconclusive for another reason as well."""
 
     def __add__(self, other: Evidence) -> Evidence:
         invariants = dict(self.invariants)
@@ -249,6 +266,8 @@ class Evidence(Struct, frozen=True):
         yield f"Operations completed: {operations}; messages delivered: {self.messages:,}{runs}"
         commands = f"; scenario commands: {', '.join(sorted(self.commands))}" if self.commands else ""
         yield f"Faults that took effect: {', '.join(sorted(self.faults)) or 'none'}{commands}"
+        if self.remark:
+            yield self.remark
         if self.search:
             yield from self.search.lines()
 
@@ -265,20 +284,18 @@ def undecided_invariants(reports: Iterable[Mapping[str, Any]]) -> dict[str, str]
 def evidence_of_run(sim: Simulation, reports: Sequence[Mapping[str, Any]]) -> Evidence:
     """Return the evidence of `sim` as a test of its own. `reports` is `sim.invariants()`.
 
-    A run that has missed its goal is inconclusive. Only a search continues such a run to confirm a violation. A run
-    that ends with something held, and with a pending liveness invariant or waiting work, is inconclusive too.
+    A run is inconclusive if it ends with a pending liveness invariant, or if continuing it would fail. Only a search
+    reports that as a violation. A run that ends with something held while work waits is inconclusive too.
     """
     evidence = evidence_of(sim, undecided_invariants(reports))
     pending = [one for one in reports if one["kind"] == "liveness" and one["holds"] is False]
     if sim.holds.held and not evidence.obstacle and (missing := _missing_progress(sim, pending)):
         advice = "end the script with 'unhold' to see whether it recovers"
         return replace(evidence, obstacle=f"the run ended with {sim.holds.describe()} held, and {missing}; {advice}")
-    if evidence.inconclusive or not pending or not sim.has_missed_goal:
+    if evidence.has_violation or evidence.obstacle or sim.failures or not (problem := ending_problem(sim)):
         return evidence
-    problem = (
-        f"the run ended before it reached its goal, with {pending[0]['name']} pending ({pending[0]['detail']}); "
-        "it is stuck, or needs a longer --until, or a fault is still active"
-    )
+    if evidence.inconclusive:
+        return replace(evidence, remark=problem[0].upper() + problem[1:])
     return replace(evidence, obstacle=problem)
 
 

@@ -76,6 +76,11 @@ class Work(Struct, frozen=True):
         return f"{plural(count, self.noun)} {self.verb}"
 
 
+def declares_work(sim: Simulation) -> bool:
+    """Return whether a liveness invariant of the scenario has a function that measures its work."""
+    return any(spec.work is not None for spec in sim.scenario.invariants)
+
+
 def work_of(sim: Simulation) -> Work | None:
     """Return the work of `sim` now, or None if its scenario measures none.
 

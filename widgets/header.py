@@ -153,7 +153,7 @@ def _end_state_label(state: HeaderState) -> tuple[str, str]:
     """Return the text and ink for a run with no events left. A partitioned run may continue after it is healed."""
     if state.failed:
         return f"{FINISHED} stopped", "bad!"
-    if state.view.is_partitioned:
+    if state.view.is_partitioned or state.view.stalled_on:
         return f"{FINISHED} idle", "warn!"
     return f"{FINISHED} done", "good!"
 
@@ -164,6 +164,9 @@ def _invariant_status(view: StatusView, included: Sequence[str]) -> Line:
     if view.broken:
         name = f": {clip(clean(view.broken[0]), MAX_NAME_WIDTH)}" if "names" in included else ""
         return [(f"{NO} {word}{len(view.broken)}/{total} VIOLATED{name}", "bad!")]
+    if view.stalled_on:
+        name = f": {clip(clean(view.stalled_on), MAX_NAME_WIDTH)}" if "names" in included else ""
+        return [(f"! STALLED{name}", "warn!")]
     if not total:
         return [("no invariants", "dim")]
     return [(f"{YES} no violation", "good")]  # a liveness invariant is often pending in a healthy run

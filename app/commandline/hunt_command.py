@@ -9,7 +9,7 @@ from typing import Any
 from app.commandline.options import print_warnings
 from app.commandline.search_options import SearchOptions, given_options
 from app.commandline.strict import strict_status
-from app.hunts.counterexample import explain_violation, record_violation
+from app.hunts.counterexample import explain_violation, record_violation, time_to_repeat
 from app.hunts.exhaustive import ExhaustiveHunt, new_hunt
 from app.hunts.fault_model_advice import fault_model_advice
 from app.hunts.input_warnings import hunt_warnings
@@ -29,10 +29,10 @@ from app.storage.files import FileError, shell_quote, unused_file_name
 from app.system.interrupts import defer_signals
 from app.system.platforms import quote_word
 from app.system.worker_pool import available_cores
-from engine.base.duration import SECOND, ceil_div
 from engine.hunt.search_space import SearchSpace
-from engine.hunt.trial import TrialResult, new_simulation
+from engine.hunt.trial import TrialResult
 from engine.params import parameter_text
+from engine.runtime.endings import until_option
 from scenarios.registry import is_file_name
 
 
@@ -98,11 +98,10 @@ class HuntCommand:
 
     def how_to_repeat(self, counterexample: TrialResult) -> str:
         """Return the text that follows the script of `counterexample`."""
-        schedule, violation = counterexample.schedule, counterexample.violation
+        schedule = counterexample.schedule
         options = [f"Options: --seed {schedule.seed}", *self.run_options(schedule.params)]
-        horizon = new_simulation(self._spec.load_scenario(), schedule).declared.horizon
-        if violation is not None and violation.time > horizon * SECOND:  # `run` would end before it
-            options.append(f"--until {ceil_div(violation.time, SECOND)}s")
+        if until := time_to_repeat(counterexample, self._spec):
+            options.append(until_option(until))
         return " ".join(options)
 
     def recording_name(self) -> str:

@@ -138,6 +138,7 @@ def run(
 
         for sim in sims:
             sim.trace_reader = Analyzer(sim)
+    has_own_limit = until is not None or events is not None
     refused: list[CommandError] = []
     narrators: list[Narrator] = []
     if narrate:
@@ -154,7 +155,7 @@ def run(
                 if is_interrupted := _run(sim, until, events, observers, refused if is_comparison else None, advance):
                     break
             if not is_interrupted:
-                if until is None and events is None:
+                if not has_own_limit:
                     is_interrupted = _run_to_common_end(sims, observers, refused)
                 _raise_if_all_sides_refused(refused, sims)
     except KeyboardInterrupt:
@@ -166,6 +167,7 @@ def run(
     print_warnings(warning for sim in sims for warning in sim.warnings)
 
     from app.reports import output
+    from engine.runtime.endings import work_in_flight
 
     outcomes = [output.run_result_data(sim) for sim in sims]
     evidence = [output.run_evidence(sim, outcome) for sim, outcome in zip(sims, outcomes, strict=True)]
@@ -187,7 +189,8 @@ def run(
         for sim, outcome, checked in sides:
             parts.append(output.format_run_result(sim, outcome, reason=reason))
             if not output.has_failed(outcome):
-                parts.append(checked.report())
+                left = "" if has_own_limit or checked.obstacle else work_in_flight(sim)
+                parts.append("\n".join(filter(None, (checked.report(), left))))
         print_text("\n\n".join(parts))
     if any(map(output.has_failed, outcomes)):
         return EXIT_FAILED

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from app.hunts.runner import HuntSpec
 from app.recordings.header import RecordingHeader
 from app.recordings.recorder import Recorder
-from app.recovery.watchdog import raise_if_stuck
+from app.recovery.watchdog import StuckError, raise_if_stuck
 from app.rewinding.explainer import Explainer
 from app.rewinding.history import History
 from app.storage.files import OutputFile
@@ -16,6 +16,7 @@ from engine.explanation.builder import ViolationReport
 from engine.explanation.symptom import symptom_at, symptom_of
 from engine.hunt.trial import TrialResult, Violation
 from engine.params import parameter_text
+from engine.runtime.follow_up import horizon_of
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.launch import launch, read_script
@@ -32,6 +33,27 @@ def replay_to_violation(counterexample: TrialResult, scenario_class: type[Scenar
     with raise_if_stuck(lambda: sim.events):
         sim.run_to(violation.time, violation.event)
     return sim
+
+
+def time_to_repeat(counterexample: TrialResult, spec: HuntSpec) -> int:
+    """Return the time (µs) until which `run` must go to repeat `counterexample`, or 0 if it does so anyway.
+
+    It stops at the goal or the horizon, and judges liveness only there.
+    """
+    violation = counterexample.violation
+    assert violation is not None
+    sim = _start(counterexample, spec).sim
+    horizon = horizon_of(sim)
+    if violation.time > horizon:
+        return violation.time
+    if violation.signature.endswith(StuckError.__name__):  # repeating it would wait for the watchdog
+        return max(1, violation.time)
+    with raise_if_stuck(lambda: sim.events):
+        sim.finish(events=violation.event)
+    if sim.events >= violation.event:
+        return 0
+    is_liveness = any(one.name == violation.invariant and one.kind == "liveness" for one in sim.scenario.invariants)
+    return horizon if is_liveness else max(1, violation.time)
 
 
 def record_violation(

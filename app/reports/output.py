@@ -16,7 +16,7 @@ from app.reports.plaintext import to_json
 from engine.authoring.overrides import declared_by
 from engine.base.duration import format_duration, parse_duration, seconds
 from engine.base.errors import ScenarioError, abbreviate
-from engine.evidence import Evidence, Use, evidence_of_run
+from engine.evidence import Evidence, Use, evidence_of, evidence_of_run, undecided_invariants
 from engine.invariants import RAISED
 from engine.misbehaviour import Misbehaviour
 from engine.params import ParamSpec, find_spec, named_values, read_value, specs
@@ -220,7 +220,7 @@ def format_run_result(sim: Simulation, results: Data, *, with_tables: bool = Tru
         ]
         if len(per_agent) > MAX_ROWS:
             metrics.append((f"{GAP}… {len(per_agent) - MAX_ROWS} more", "", "", ""))
-    unexercised = run_evidence(sim, results).invariants_with(Use.NEVER)
+    unexercised = evidence_of(sim, undecided_invariants(results["invariants"])).invariants_with(Use.NEVER)
     invariants = [_invariant_row(entry, unexercised.get(entry["name"], "")) for entry in results["invariants"]]
     failed = [
         (f"✗ {entry['agent'] or 'the scenario'}", f"event {entry['event']:,}, {entry['time']:g} s", entry["error"])

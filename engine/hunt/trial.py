@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from functools import partial
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -15,6 +16,7 @@ from engine.evidence import Evidence, InvariantUse, Use, evidence_of
 from engine.hunt.down_limits import max_down_by_role
 from engine.hunt.schedule import Fault, Schedule, as_command
 from engine.runtime.events import IN_FLIGHT, KIND, NOBODY, TIME
+from engine.runtime.follow_up import Checks, is_watched, watch
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.topology.placement import scenario_params
@@ -57,6 +59,8 @@ class Violation(Struct, frozen=True):
     detail: str
     signature: str = ""
     """The role and the exception type, which distinguish violations of `NO_CODE_RAISES` from each other."""
+    is_relapse: bool = False
+    """Whether it is the suspicion of a liveness invariant that has failed again after it held."""
 
     def __str__(self) -> str:
         return f"{self.invariant} violated at {format_duration(self.time)} (event {self.event:,}): {self.detail}"
@@ -86,7 +90,7 @@ class TrialResult(Struct, frozen=True):
     evidence: Evidence = Evidence()
     suspicion: Violation | None = None
     """A liveness invariant that was still pending when the trial stopped, until `verdicts.py` decides it. It equals
-    `violation`, unless the trial was abandoned at its event limit."""
+    `violation`, unless the trial was abandoned at its event limit, or it is a relapse."""
 
 
 class TrialOptions(Struct, frozen=True):
@@ -152,14 +156,16 @@ def run_trial(
         schedule = replace(schedule, faults=applied, repair_at=sim.now + 1)
     repairs: tuple[Fault, ...] = ()
     if violation is None:
-        repairs, violation = repair_and_recover(sim, schedule.repair_at, options)
+        repairs, violation = _repair_and_wait(sim, schedule.repair_at, options)
     suspicion = suspicion_of(sim, options, violation)
+    events, coverage, evidence = sim.events, _covered_note_pairs(sim), trial_evidence(sim, options, violation)
+    if not (violation or suspicion) and (late := _late_violation(sim, options)):
+        if late.is_relapse:
+            suspicion = late
+        else:
+            violation, evidence = late, trial_evidence(sim, options, late)
     script = tuple(sim.commands) if violation or suspicion else ()
-    evidence = trial_evidence(sim, options, violation)
-    coverage = _covered_note_pairs(sim)
-    return TrialResult(
-        schedule, sim.events, coverage, repairs, violation, script, evidence=evidence, suspicion=suspicion
-    )
+    return TrialResult(schedule, events, coverage, repairs, violation, script, evidence=evidence, suspicion=suspicion)
 
 
 def suspicion_of(sim: Simulation, options: TrialOptions, violation: Violation | None) -> Violation | None:
@@ -180,6 +186,11 @@ def pending_liveness(sim: Simulation, options: TrialOptions) -> dict[str, str]:
     """Return the detail of each pending liveness invariant that `options` checks, by name."""
     pending = sim.invariant_checker.pending_liveness()
     return {name: detail for name, detail in pending.items() if options.checks_invariant(name)}
+
+
+def checks_of(sim: Simulation, options: TrialOptions) -> Checks:
+    """Return the checks of a follow-up of `sim`, for the invariants that `options` checks."""
+    return Checks(partial(pending_liveness, sim, options), partial(safety_violation, sim, options))
 
 
 def trial_evidence(
@@ -214,6 +225,21 @@ def run_faults(sim: Simulation, faults: Iterable[Fault], end: int, options: Tria
 
 def repair_and_recover(sim: Simulation, at: int, options: TrialOptions) -> tuple[tuple[Fault, ...], Violation | None]:
     """End all active faults at the time `at` (µs), and run on. Return the repairs and the first violation, if any."""
+    repairs, violation = _repair_and_wait(sim, at, options)
+    return repairs, violation or _late_violation(sim, options)
+
+
+def _late_violation(sim: Simulation, options: TrialOptions) -> Violation | None:
+    """Continue a run that has recovered, and return what its remaining messages and timers then violate, if any."""
+    if sim.events > options.max_events or not is_watched(sim):
+        return None
+    events = sim.events
+    if relapse := watch(sim, checks_of(sim, options)):
+        return Violation(*relapse, is_relapse=True)
+    return safety_violation(sim, options) or (history_violation(sim, options) if sim.events > events else None)
+
+
+def _repair_and_wait(sim: Simulation, at: int, options: TrialOptions) -> tuple[tuple[Fault, ...], Violation | None]:
     repairs = tuple(Fault(at, text) for text in repair_commands(sim))
     for repair in repairs:
         schedule_fault(sim, repair)

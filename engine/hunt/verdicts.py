@@ -1,45 +1,52 @@
 """Confirms the verdicts of a search by running: the follow-up of a trial, and the whole run without faults.
 
-A trial is short, so a liveness invariant that is pending at its end is only a suspicion.
+A trial is short, so a liveness invariant that is pending at its end is only a suspicion. `FollowUp` decides it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager, nullcontext
 from statistics import median_high
+from typing import Any
 
 from msgspec.structs import replace
 
-from engine.base.duration import MILLISECOND, NEVER, SECOND, brief_duration
+from engine.base.duration import NEVER, brief_duration
 from engine.base.errors import ParameterError
 from engine.evidence import Evidence, RepeatableRun, SearchEvidence
-from engine.hunt.event_faults import longest_pending_timeout
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.search_space import SearchSpace
 from engine.hunt.trial import (
     TrialOptions,
     TrialResult,
     Violation,
+    checks_of,
     history_violation,
     pending_liveness,
     repair_commands,
     run_events,
     run_until,
+    safety_violation,
     schedule_fault,
     trial_evidence,
 )
 from engine.params import parameter_text
-from engine.runtime.events import IN_FLIGHT, KIND, SENT, TIME
+from engine.runtime.endings import ENDLESS_LOAD_ADVICE
+from engine.runtime.follow_up import (
+    LONG_WATCH_EVENTS,
+    MAX_EVENTS,
+    Baseline,
+    FollowUp,
+    Outcome,
+    Pending,
+    has_own_end,
+    horizon_of,
+    is_watched,
+)
 from engine.simulation import Simulation
 
-MAX_FOLLOW_UP_EVENTS = 500_000
-CHEAP_FOLLOW_UP_EVENTS = 50_000  # a longer follow-up ends as early as its verdict allows
 MAX_UNDECIDED_FOLLOW_UPS = 3  # the search is inconclusive by then, so further runs are only counted
-TIMER_PERIODS = 16  # a cheap follow-up lasts this many times the longest timer, as a protocol may need many rounds
-MIN_TIMER_PERIODS = 2  # for any verdict, unless no event is left
-MAX_EXTENSION = 8  # bounds the follow-up of a run whose timers grow, or whose invariant keeps changing its detail
-CHECKS = 128  # a follow-up checks the invariants after each such fraction of its time so far
 EVENTS_PER_POLL = 20_000  # between two calls of `should_continue`, so a short run always finishes
 
 
@@ -58,15 +65,18 @@ class Verdicts:
         self._guard = guard
         self._space = space
         self._should_continue = should_continue
-        self._next_poll = 0  # an event count of the current run
         self.events = 0
         """The events of all follow-ups."""
         self._abandoned = 0
         self._undecided = 0
         self._undecided_run: RepeatableRun | None = None  # the one with the shortest script
+        self._undecided_reason = ""  # of the run without faults, if it is among them
+        self._baselines: dict[str, Baseline] = {}  # by the parameters
         self._repair_times: list[int] = []  # of the trials with faults
         self._whole_run_time: int | None = None  # how far the run without faults went; None before it starts
         self.is_whole_run_complete = False
+        self._horizon = NEVER  # of the run without faults
+        self._is_whole_run_cut = False
         self._whole_run_evidence = Evidence()
 
     @property
@@ -81,6 +91,9 @@ class Verdicts:
             last_fault_end=max(times, default=None),
             whole_run_time=self._whole_run_time,
             is_whole_run_complete=self.is_whole_run_complete,
+            horizon=self._horizon,
+            is_whole_run_cut=self._is_whole_run_cut,
+            undecided_reason=self._undecided_reason,
         )
         return Evidence(search=search, evaluation_error=self._whole_run_evidence.evaluation_error)
 
@@ -90,7 +103,7 @@ class Verdicts:
             self._repair_times.append(result.schedule.repair_at)
         if result.suspicion is None:
             return result
-        self._abandoned += result.violation is None
+        self._abandoned += result.violation is None and not result.suspicion.is_relapse
         if self._undecided < MAX_UNDECIDED_FOLLOW_UPS and self._space.is_repeatable:
             with self._guard(self._space.progress):
                 result = self.follow_up(result)
@@ -103,17 +116,23 @@ class Verdicts:
         """Repeat the trial `result` from its script, and continue it. If that decides nothing, the suspicion stays."""
         suspicion = result.suspicion
         assert suspicion is not None
+        baseline = self._baseline(result.schedule.params)
         sim = self._space.start_simulation(result.schedule)
         for line in result.script:
             sim.schedule(line)
         run_events(sim, suspicion.event)
-        self._next_poll = sim.events + EVENTS_PER_POLL
         repair_at = result.schedule.repair_at
         if suspicion.time < repair_at - 1:  # the trial reached its event limit before the repairs
             repair_at = suspicion.time + 1
             for text in repair_commands(sim):
                 schedule_fault(sim, Fault(repair_at, text))
-        return self._continue(sim, result, repair_at)
+        pending = Pending(suspicion.invariant, suspicion.event, suspicion.time, suspicion.detail)
+        follow_up = FollowUp(sim, checks_of(sim, self._options()), repair_at, pending, baseline=baseline)
+        outcome = self._finish(sim, follow_up)
+        # Under an endless load, an invariant whose detail keeps changing may always be pending for newer work.
+        if outcome is Outcome.WORKING and sim.declared.is_endless and result.violation is not None:
+            outcome = Outcome.STUCK  # it was pending throughout the trial too
+        return self._with_verdict(sim, result, outcome, follow_up)
 
     def run_without_faults(self, max_events: int = NEVER) -> TrialResult | None:
         """Execute the run of `swarmscope run` with the user's parameters and seed. Return it if it has a violation."""
@@ -128,7 +147,7 @@ class Verdicts:
         except ParameterError:  # the user's parameters may be valid for small runs only
             schedule = Schedule(space.seed, space.base.params)
             sim = self._space.start_simulation(schedule)
-        horizon = round(sim.declared.horizon * SECOND)
+        horizon = horizon_of(sim)
         violation = None
         while not (violation or self.is_whole_run_complete):
             if sim.events and (sim.events >= max_events or not self._should_continue()):
@@ -136,21 +155,64 @@ class Verdicts:
             limit = sim.events + EVENTS_PER_POLL
             violation = run_until(sim, horizon, self._options(limit), to_the_end=True)
             self._whole_run_time, self.is_whole_run_complete = sim.now, sim.events <= limit
+        self._horizon, self._is_whole_run_cut = horizon, not sim.over
         options = self._options()
         violation = violation or history_violation(sim, options)
         self._whole_run_evidence = trial_evidence(sim, options, violation)
         result = TrialResult(schedule, sim.events, {}, violation=violation, evidence=self._whole_run_evidence)
         # An endless run may have unfinished work at every moment, so it cannot show a liveness violation.
-        if violation is None and not sim.declared.is_endless and (pending := pending_liveness(sim, options)):
-            name, detail = next(iter(pending.items()))
-            suspicion = Violation(name, sim.events, sim.now, f"{detail}, at the end of the run")
-            if sim.declared.hunt_window:
-                return replace(result, violation=suspicion, evidence=replace(result.evidence, has_violation=True))
-            self._next_poll = sim.events + EVENTS_PER_POLL
-            result = self._continue(sim, replace(result, suspicion=suspicion), sim.now)
-            if result.suspicion is not None:
-                self._count_undecided(result)
+        if violation is None and not sim.declared.is_endless:
+            result = self._continue_whole_run(sim, result)
         return result if result.violation else None
+
+    def _continue_whole_run(self, sim: Simulation, result: TrialResult) -> TrialResult:
+        """Follow up the run without faults from its goal or its horizon, and return `result` with the verdict."""
+        options = self._options()
+        checks, suspicion = checks_of(sim, options), None
+        for name, detail in pending_liveness(sim, options).items():
+            suspicion = suspicion or Pending(name, sim.events, sim.now, f"{detail}, at the end of the run")
+        if suspicion and sim.declared.hunt_window:
+            violation = Violation(*suspicion)
+            return replace(result, violation=violation, evidence=replace(result.evidence, has_violation=True))
+        is_cut = self._is_whole_run_cut
+        if not suspicion and not is_watched(sim):
+            return result
+        follow_up = FollowUp(sim, checks, sim.now, suspicion, watched_events=LONG_WATCH_EVENTS)
+        outcome = self._finish(sim, follow_up)
+        has_waited = bool(suspicion or follow_up.relapses)
+        if outcome is Outcome.FAILED and is_cut and not has_waited:
+            return result  # the run was complete at its horizon
+        if outcome is Outcome.SETTLED and has_waited:
+            self._whole_run_time, self._is_whole_run_cut = follow_up.settled_at[0], False
+        if outcome is Outcome.RELAPSING:  # without a run that settles, this may be the effect of an endless load
+            outcome = Outcome.UNKNOWN
+        result = self._with_verdict(sim, result, outcome, follow_up)
+        if result.suspicion is not None:
+            self._count_undecided(result)
+            self._undecided_reason = _why_undecided(sim, result.suspicion.invariant, follow_up)
+        return result
+
+    def _baseline(self, params: Mapping[str, Any]) -> Baseline:
+        """Return what the run without faults needs with `params`."""
+        key = repr(params)
+        if key not in self._baselines:
+            self._baselines[key] = self._measure_baseline(Schedule(self._space.seed, params))
+        return self._baselines[key]
+
+    def _measure_baseline(self, schedule: Schedule) -> Baseline:
+        sim = self._space.start_simulation(schedule)
+        if sim.declared.is_endless or sim.declared.hunt_window:
+            return Baseline(0, 0)
+        options = self._options(MAX_EVENTS)
+        if has_own_end(sim):
+            run_until(sim, horizon_of(sim), options, to_the_end=True)
+        follow_up = FollowUp(sim, checks_of(sim, options), sim.now, watched_events=LONG_WATCH_EVENTS)
+        outcome = self._finish(sim, follow_up)
+        if outcome in (Outcome.SETTLED, Outcome.FAILED):
+            return Baseline(*follow_up.settled_at, follow_up.relapses)
+        if outcome is Outcome.STUCK and follow_up.pending is not None:
+            return Baseline(follow_up.pending.time, follow_up.pending.event)
+        return Baseline(0, 0, has_load=True) if follow_up.relapses else Baseline(NEVER, 0)
 
     def _options(self, max_events: int = NEVER) -> TrialOptions:
         return replace(self._space.base.options, max_events=max_events)
@@ -162,108 +224,51 @@ class Verdicts:
             params = {name: str(parameter_text(value)) for name, value in result.schedule.params.items()}
             self._undecided_run = RepeatableRun(result.suspicion.invariant, result.schedule.seed, params, result.script)
 
-    def _continue(self, sim: Simulation, result: TrialResult, repair_at: int) -> TrialResult:
-        """Run `sim` on from the suspicion of `result`, and return `result` with the verdict, if there is one."""
-        assert result.suspicion is not None
-        follow_up = _FollowUp(sim, self._options(), result.suspicion, repair_at)
-        while not follow_up.is_decided and follow_up.has_events_left and self._may_continue(sim):
+    def _finish(self, sim: Simulation, follow_up: FollowUp) -> Outcome:
+        """Advance `follow_up` to its outcome, which is UNKNOWN if the search must stop first."""
+        next_poll = sim.events + EVENTS_PER_POLL
+        while follow_up.outcome is None:
+            if sim.events >= next_poll:
+                next_poll = sim.events + EVENTS_PER_POLL
+                if not self._should_continue():
+                    break
             follow_up.advance()
         self.events += sim.events
-        # Under an endless load, an invariant whose detail keeps changing may always be pending for newer work.
-        may_be_busy = result.violation is None and sim.declared.is_endless and follow_up.is_still_changing
-        if not follow_up.is_decided or may_be_busy:
-            return replace(result, violation=None, script=tuple(sim.commands))
-        violation = follow_up.violation or history_violation(sim, self._options())
+        return follow_up.outcome or Outcome.UNKNOWN
+
+    def _with_verdict(self, sim: Simulation, result: TrialResult, outcome: Outcome, follow_up: FollowUp) -> TrialResult:
+        """Return `result` with the verdict for `outcome`. Without a verdict, it has a suspicion."""
+        options, pending = self._options(), follow_up.pending
+        if outcome in (Outcome.SETTLED, Outcome.LOADED, Outcome.FAILED) or pending is None:
+            violation = safety_violation(sim, options) or history_violation(sim, options)
+        elif outcome in (Outcome.STUCK, Outcome.RELAPSING):
+            violation = Violation(*pending._replace(detail=f"{pending.detail}; {_proof(sim, follow_up)}"))
+        else:
+            suspicion = result.suspicion or Violation(*pending)
+            return replace(result, violation=None, suspicion=suspicion, script=tuple(sim.commands))
         return replace(
             result,
             violation=violation,
             suspicion=None,
             script=tuple(sim.commands) if violation else (),
-            evidence=trial_evidence(sim, self._options(), violation),
+            evidence=trial_evidence(sim, options, violation),
         )
 
-    def _may_continue(self, sim: Simulation) -> bool:
-        if sim.events < self._next_poll:
-            return True
-        self._next_poll = sim.events + EVENTS_PER_POLL
-        return bool(self._should_continue())
+
+def _proof(sim: Simulation, follow_up: FollowUp) -> str:
+    """Return what the follow-up of a violated liveness invariant has seen."""
+    if follow_up.outcome is Outcome.RELAPSING:
+        return f"it keeps failing again after it holds, {follow_up.relapses:,} times by {brief_duration(sim.now)}"
+    return f"still pending at {brief_duration(sim.now)}" if sim.calendar else "no event is left"
 
 
-class _FollowUp:
-    """Continues a run until each pending liveness invariant has held once, or until one is certainly violated.
-
-    It also continues a run that the scenario calls finished, because a scenario may give up just after a repair.
-    """
-
-    def __init__(self, sim: Simulation, options: TrialOptions, suspicion: Violation, repair_at: int) -> None:
-        self._sim = sim
-        self._options = options
-        self._suspicion = suspicion
-        self._start = max(suspicion.time, repair_at)
-        self._horizon = self._start if sim.over else repair_at + round(sim.declared.horizon * SECOND)
-        self._first_event = sim.events
-        self._pending = pending_liveness(sim, options)  # the invariants that were pending at every check
-        self._last_change = suspicion  # the moment since which their details are the same
-        delays = [event[TIME] - event[SENT] for event in sim.calendar if event[KIND] in IN_FLIGHT]
-        self._longest_timer = max([longest_pending_timeout(sim), *delays])  # at any check; a slow message counts too
-        self._required_timer = self._longest_timer  # the same up to the horizon only, because a backoff grows forever
-        self._latest_end = self._start + MAX_EXTENSION * max(
-            self._horizon - self._start, TIMER_PERIODS * self._longest_timer, suspicion.time - repair_at
-        )
-        self.is_decided = not self._pending
-        self.violation: Violation | None = None
-
-    @property
-    def has_events_left(self) -> bool:
-        return self._sim.events - self._first_event < MAX_FOLLOW_UP_EVENTS
-
-    @property
-    def is_still_changing(self) -> bool:
-        """Whether invariants are pending, and their details changed in the second half of the follow-up."""
-        return bool(self._pending) and self._last_change.time - self._start > (self._sim.now - self._start) // 2
-
-    def advance(self) -> None:
-        """Run to the next check, and set `is_decided` and `violation` if it gives a verdict."""
-        sim = self._sim
-        step = max(MILLISECOND, (sim.now - self._start) // CHECKS, self._longest_timer // CHECKS)
-        options = replace(self._options, max_events=sim.events + EVENTS_PER_POLL)
-        before = sim.now, sim.events
-        self.violation = run_until(sim, max(sim.now, self._start) + step, options)
-        pending = {name: detail for name, detail in pending_liveness(sim, options).items() if name in self._pending}
-        if self.violation or not pending:
-            self._pending = {}
-            self.is_decided = True
-            return
-        if pending != self._pending:
-            self._pending = pending
-            name, detail = next(iter(pending.items()))
-            self._last_change = Violation(name, sim.events, sim.now, detail)
-        self._longest_timer = max(self._longest_timer, longest_pending_timeout(sim))
-        if sim.now <= self._horizon:
-            self._required_timer = self._longest_timer
-        has_stopped = (sim.now, sim.events) == before  # the engine ends a run whose time no longer advances
-        if has_stopped or self._has_waited_enough():
-            self.is_decided = True
-            until = f"still pending at {brief_duration(sim.now)}" if sim.calendar else "no event is left"
-            self.violation = replace(self._last_change, detail=f"{self._last_change.detail}; {until}")
-
-    def _has_waited_enough(self) -> bool:
-        """Return whether the run is past its horizon and its timers. A cheap run gets more time than that.
-
-        A run that cannot reach its horizon within the event limit must have stopped changing.
-        """
-        sim = self._sim
-        if not sim.calendar and not sim.pending:
-            return True
-        elapsed, events = sim.now - self._start, sim.events - self._first_event
-        if elapsed <= MIN_TIMER_PERIODS * self._required_timer:
-            return False
-        is_steady = not self.is_still_changing
-        is_settled = is_steady and elapsed >= TIMER_PERIODS * self._longest_timer
-        is_expensive = events >= CHEAP_FOLLOW_UP_EVENTS
-        if sim.now >= self._horizon:
-            return is_settled or is_expensive or sim.now >= self._latest_end
-        if not self.has_events_left:
-            return is_steady
-        is_horizon_too_far = events * (self._horizon - self._start) > elapsed * MAX_FOLLOW_UP_EVENTS
-        return is_settled and is_expensive and is_horizon_too_far
+def _why_undecided(sim: Simulation, invariant: str, follow_up: FollowUp) -> str:
+    """Return why the run without faults has no verdict, and what to change."""
+    horizon = f"its horizon of {brief_duration(horizon_of(sim))}"
+    if follow_up.outcome is Outcome.RELAPSING:
+        return f"without any fault, {invariant} {_proof(sim, follow_up).removeprefix('it ')}; {ENDLESS_LOAD_ADVICE}"
+    state = "was still working" if follow_up.outcome is Outcome.WORKING else "could not be judged"
+    return (
+        f"the run without faults {state} at {brief_duration(sim.now)}, with {invariant} pending, "
+        f"although it was continued past {horizon}; raise horizon, or shorten the run with -p"
+    )

@@ -12,7 +12,7 @@ from engine.history.describe import plural
 from engine.history.key_events import author_name, engine_key_event
 from engine.history.labels import label_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.runtime.stalls import stall_of
+from engine.runtime.stalls import pending_invariants, stall_of, stuck_invariant
 from engine.simulation import IDLE, Simulation
 from engine.views.countdown_text import has_bar
 from engine.views.events import engine_event_line, scenario_event_line
@@ -45,7 +45,7 @@ def headline(
     since = sim.now - round(DISPLAY_TIME_S * (speed or sim.declared.default_speed) * SECOND)
     own = list(sim.declared.headlines(sim) or ())
     general = [one for one in _general_headlines(sim, since) if not (ignore_end and one.rank == ENDED)]
-    stall = [] if end_reason(sim) else list(_stall_headline(sim, own))
+    stall = [] if end_reason(sim) not in ("", IDLE) else list(_stall_headline(sim, own))
     news = list(_key_event_headline(sim, since, 0 if is_playing else sim.events))
     if _has_only_old_violations(sim, since) and not end_reason(sim):
         has_later_fault = _has_command_since_violations(sim) and any(map(_is_warning, (*news, *own)))
@@ -119,22 +119,41 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
     """Yield a headline if the run is stalled. The highest warning among the scenario's `own` follows as its cause.
 
     The cause leaves out its countdown, which would promise an end to the stall. A narrow line omits the waiting work
-    before the cause.
+    before the cause. A pending liveness invariant is named, unless the scenario measures its own work.
     """
-    stall = stall_of(sim)
-    if stall is None:
-        return
-    work, seconds = stall.work, stall.duration / SECOND
-    duration = f"{int(seconds):,} s" if seconds >= WHOLE_SECONDS_FROM else f"{floor(10 * seconds) / 10:.1f} s"
-    brief = f"Stalled: no {work.noun} {work.verb} for {duration}"
-    full = f"{brief}, {work.waiting:,} waiting" if work.waiting else brief
+    stall = None if end_reason(sim) else stall_of(sim)
+    stuck = stuck_invariant(sim)
     cause = max(filter(_is_warning, own), key=attrgetter("rank"), default=None)
     causes = [] if cause is None else [text for text in cause.texts if not has_bar(text)]
-    shortest = f"Stalled for {duration}"
+    if stall is not None:
+        work, duration = stall.work, _format_stall_duration(stall.duration)
+        brief = f"Stalled: no {work.noun} {work.verb} for {duration}"
+        full = f"{brief}, {work.waiting:,} waiting" if work.waiting else brief
+        shortest = f"Stalled for {duration}"
+        invariant = stuck.invariant if stuck else next(iter(pending_invariants(sim)), "")
+        if invariant and not causes:
+            causes = [f"{invariant} is pending"]
+    elif stuck is not None:
+        invariant = stuck.invariant
+        brief = shortest = f"Stalled: {invariant} is pending"
+        if end_reason(sim):
+            full = f"{brief} ({stuck.detail}), and no events are left"
+        else:
+            brief = f"Stalled: {invariant} pending for {_format_stall_duration(sim.now - stuck.time)}"
+            full = f"{brief} ({stuck.detail})"
+    else:
+        return
     explained = [f"{start} · {text}" for text in causes for start in (full, brief)]
     explained += [f"{shortest} · {text}" for text in causes]
-    texts = dict.fromkeys((*explained, full, brief, shortest))
-    yield Headline(tuple(texts), "bad", STALLED, "heal" if sim.network.cuts else "")
+    texts = tuple(dict.fromkeys((*explained, full, brief, shortest)))
+    answer = "heal" if sim.network.cuts else "cause" if invariant else ""
+    index = stuck.event if stuck else sim.events if invariant else 0
+    yield Headline(texts, "bad", STALLED, answer, index, invariant)
+
+
+def _format_stall_duration(duration: int) -> str:
+    seconds = duration / SECOND
+    return f"{int(seconds):,} s" if seconds >= WHOLE_SECONDS_FROM else f"{floor(10 * seconds) / 10:.1f} s"
 
 
 def _key_event_headline(sim: Simulation, since: int, paused_at: int) -> Iterator[Headline]:

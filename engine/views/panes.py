@@ -408,6 +408,7 @@ class StatusView(Struct, frozen=True):
     waiting: tuple[str, ...] = ()  # invariants that are pending or undecided
     over: str = ""  # why the run is over; empty while it continues
     faults: tuple[ActiveFault, ...] = ()
+    stalled_on: str = ""  # the pending liveness invariant that the status line reports
 
     @property
     def is_partitioned(self) -> bool:
@@ -423,6 +424,7 @@ class Headline(Struct, frozen=True):
     rank: int = 40  # the highest rank is shown; ranks above 60 are for errors
     answer: str = ""  # the id of the action to suggest, such as `heal`; `cause` traces the event
     index: int = 0  # of the event at which it became true; 0 if unknown
+    invariant: str = ""  # the pending liveness invariant of a stalled run, which `cause` explains instead
 
 
 class Frame(Struct, frozen=True):

@@ -140,9 +140,13 @@ class CauseController:
         self._run.framer.forget_causes()
 
     def explain_status_line(self, headline: Headline) -> None:
-        """Explain the violation that the status line reports, or list the causes of its event."""
+        """Explain the violation or the stall that the status line reports, or list the causes of its event."""
         run = self._run
-        symptom = symptom_at(run.sim, headline.index) if headline.index else None
+        symptom = None
+        if headline.index and headline.invariant:
+            symptom = symptom_of(run.sim, headline.invariant)
+        elif headline.index:
+            symptom = symptom_at(run.sim, headline.index)
         if symptom is None and headline.rank == BROKEN:
             symptom = symptom_of(run.sim, run.session.found)
         if symptom is not None:

@@ -1,0 +1,97 @@
+"""Describes what the end of a single run has cut off: pending work, or a failure that would have followed."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from engine.base.duration import SECOND, brief_duration, ceil_div
+from engine.base.plural import plural
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, TARGET, TIME, Event, Kind
+from engine.runtime.follow_up import CHEAP_EVENTS, LONG_WATCH_EVENTS, Outcome, horizon_of, is_watched
+from engine.runtime.outlook import Outlook, can_look_ahead, look_ahead
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+ENDLESS_LOAD_ADVICE = "either the protocol never settles, or its load never ends, which is_endless = True declares"
+
+
+def until_option(time: int) -> str:
+    """Return the option that makes a run reach `time` (µs)."""
+    return f"--until {ceil_div(time, SECOND)}s"
+
+
+def work_in_flight(sim: Simulation) -> str:
+    """Return a sentence about what a run that stopped at its goal has left, or an empty string."""
+    if not (sim.calendar and sim.over and is_watched(sim)):
+        return ""
+    counts = Counter([_noun_of(sim, event) for event in sim.calendar])
+    left = ", ".join([plural(count, noun) for noun, count in counts.items()])
+    last = max(event[TIME] for event in sim.calendar)
+    return f"The run stopped at its goal with work in flight ({left}); add {until_option(last)} to continue it"
+
+
+def _noun_of(sim: Simulation, event: Event) -> str:
+    if event[KIND] == Kind.TIMER:
+        return "job" if event[MESSAGE] in sim.agents[event[TARGET]].ctx.works else "timer"
+    return "message" if event[KIND] in IN_FLIGHT else "other event"
+
+
+def ending_problem(sim: Simulation) -> str:
+    """Return why a run without a violation that has reached its end or its horizon is no pass, and what to change."""
+    if sim.declared.is_endless or not (sim.over or sim.now >= horizon_of(sim)):
+        return ""
+    pending = sim.invariant_checker.pending_liveness()
+    if not (is_watched(sim) and can_look_ahead(sim)):
+        return _pending_problem(sim, pending, None) if pending and sim.has_missed_goal else ""
+    if not sim.calendar:
+        return _pending_problem(sim, pending, None) if pending else ""
+    outlook = look_ahead(sim, CHEAP_EVENTS, LONG_WATCH_EVENTS)
+    if pending and not sim.over and (sim.has_missed_goal or outlook.outcome is not Outcome.LOADED):
+        return _pending_problem(sim, pending, outlook)
+    return _later_problem(sim, outlook)
+
+
+def _pending_problem(sim: Simulation, pending: dict[str, str], outlook: Outlook | None) -> str:
+    """Describe a run that ends with `pending` liveness invariants."""
+    name, detail = next(iter(pending.items()))
+    ended = "the run ended before it reached its goal," if sim.has_missed_goal else "the run ended"
+    return f"{ended} with {name} pending ({detail}); {_pending_cause(sim, outlook)}"
+
+
+def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
+    horizon = f"its horizon of {brief_duration(horizon_of(sim))}"
+    if not sim.calendar:
+        return "no event is left, so it is stuck, or a fault is still active"
+    if outlook is None or outlook.outcome in (Outcome.UNKNOWN, Outcome.CHANGING):
+        return f"it reached {horizon}, and is stuck, or needs a longer horizon or --until, or a fault is still active"
+    if outlook.outcome is Outcome.STUCK:
+        return f"it stays pending when continued past {horizon}, so it is stuck, or a fault is still active"
+    if outlook.outcome is Outcome.RELAPSING:
+        return f"it keeps failing again when continued past {horizon}: {ENDLESS_LOAD_ADVICE}"
+    if outlook.outcome is Outcome.FAILED:
+        return f"it reached {horizon}, and {_describe_failure(outlook)}"
+    if outlook.outcome is Outcome.SETTLED:
+        return f"it was still working at {horizon}; raise horizon, or add {until_option(outlook.time)} to finish it"
+    return f"it was still working at {horizon}; raise horizon, or use a longer --until"
+
+
+def _later_problem(sim: Simulation, outlook: Outlook) -> str:
+    """Describe what goes wrong if a run that seems complete is continued, if anything does."""
+    ended = "the run stopped at its goal" if sim.over else f"the run reached its horizon of {brief_duration(horizon_of(sim))}"
+    if outlook.outcome is Outcome.FAILED:
+        return f"{ended} with work in flight, and {_describe_failure(outlook)}" if sim.over else ""
+    pending = outlook.pending
+    if pending is None or outlook.outcome in (Outcome.SETTLED, Outcome.LOADED):
+        return ""
+    if outlook.outcome is Outcome.RELAPSING:
+        return f"{ended}, but {pending.invariant} keeps failing again after that: {ENDLESS_LOAD_ADVICE}"
+    return (
+        f"{ended}, but {pending.invariant} is pending again at {brief_duration(pending.time)} ({pending.detail}); "
+        f"add {until_option(max(pending.time, horizon_of(sim)))} to continue it"
+    )
+
+
+def _describe_failure(outlook: Outlook) -> str:
+    return f"{outlook.failure} at {brief_duration(outlook.time)}; add {until_option(outlook.time)} to see that"

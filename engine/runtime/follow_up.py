@@ -1,0 +1,374 @@
+"""Continues a run to learn whether its liveness invariants come to hold, and keep holding.
+
+The search, the evidence of a single run and the status line all decide in this way whether a run is stuck.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from enum import Enum, auto
+from functools import cached_property
+from typing import TYPE_CHECKING, NamedTuple
+
+from engine import compat
+from engine.authoring.overrides import declared_by
+from engine.base.duration import MILLISECOND, NEVER, SECOND
+from engine.base.errors import CommandError
+from engine.runtime.progress import Novelty, activity_marks, longest_delay, names_used_by, progress_marks
+from engine.scenario import Scenario
+from engine.work import declares_work, work_of
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+MAX_EVENTS = 500_000
+CHEAP_EVENTS = 50_000  # a longer follow-up ends as early as its verdict allows
+TIMER_PERIODS = 16  # a cheap follow-up lasts this many times the longest timer, as a protocol may need many rounds
+MIN_TIMER_PERIODS = 2  # for any verdict, unless no event is left
+MAX_EXTENSION = 8  # bounds the wait of a run whose timers grow, in horizons
+ACTIVE_HORIZONS = 64  # bounds the wait of a run with faults whose state changes without progress
+MAX_HORIZONS = 4096  # bounds any wait
+BASELINE_FACTOR = 4  # a run with faults gets this many times what the run without faults needs
+CHECKS = 128  # a follow-up checks the invariants after each such fraction of its time so far
+SAMPLES = 8  # the same for comparing the agents' state, which costs more
+EVENTS_PER_STEP = 512  # between two checks for a safety violation
+WATCHED_EVENTS = 400  # for which invariants that hold are watched, in a run whose state keeps changing
+LONG_WATCH_EVENTS = 5_000  # the same after a relapse, and for a run that is not one of many
+REPORTED_RELAPSE = 3  # its recording is short, and shows the repetition
+MIN_RELAPSES = 32  # for a verdict
+MAX_RELAPSES = 2_000  # that a finite load may cause after the horizon
+
+
+class Outcome(Enum):
+    """How a follow-up ended."""
+
+    SETTLED = auto()  # the invariants came to hold, and kept holding
+    FAILED = auto()  # a safety invariant was violated, or code raised an exception
+    STUCK = auto()  # an invariant stayed pending
+    RELAPSING = auto()  # an invariant kept failing again after it had held
+    LOADED = auto()  # the same while operations kept completing, so the load has not ended
+    WORKING = auto()  # at the limit, an invariant was pending, and the run still made progress or did work
+    CHANGING = auto()  # at the limit, the state changed, but nothing that the pending invariants read
+    UNKNOWN = auto()  # the limit came too early to tell
+
+
+class Pending(NamedTuple):
+    """A pending liveness `invariant` with its `detail`, after `event` events and at the `time` (µs)."""
+
+    invariant: str
+    event: int
+    time: int
+    detail: str
+
+
+class Baseline(NamedTuple):
+    """What the run without faults needs until it settles or stops changing. `time` (µs) is NEVER if it does neither."""
+
+    time: int
+    events: int
+    relapses: int = 0
+    has_load: bool = False
+    """Whether its invariants keep failing again. That then says nothing about a fault."""
+
+
+class Checks(NamedTuple):
+    """What a follow-up checks: the details of the pending liveness invariants by name, and whether the run failed."""
+
+    pending: Callable[[], dict[str, str]]
+    has_failed: Callable[[], object]
+
+
+def has_own_end(sim: Simulation) -> bool:
+    """Return whether the scenario decides itself when a run is over, and not by a `goal`."""
+    kind = type(sim.scenario)
+    return compat.overrides(kind, "over") or declared_by(kind).finished is not Scenario.finished
+
+
+def is_watched(sim: Simulation) -> bool:
+    """Return whether a run is continued after its liveness invariants hold.
+
+    That is pointless under an endless load, and if the scenario both measures its work and decides when it is over.
+    """
+    declared = sim.declared
+    if declared.is_endless or declared.hunt_window or declared.external_commands:
+        return False
+    return not (has_own_end(sim) and declares_work(sim))
+
+
+def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> Pending | None:
+    """Continue a run whose liveness invariants hold, and return the first one that fails again, if any.
+
+    Stop at a failure, when the run has stopped changing, after `events` events, or after one horizon. Once a scenario
+    has ended a run by its own `finished`, only failures count.
+    """
+    last_event, end = sim.events + events, sim.now + horizon_of(sim)
+    ends_itself = has_own_end(sim)
+    novelty = Novelty()
+    round_end = sim.now + longest_delay(sim)
+    while not checks.has_failed():
+        if (pending := checks.pending()) and not (ends_itself and sim.over):
+            return _first(sim, pending)
+        if sim.events >= last_event or not sim.calendar:
+            break
+        with suppress(CommandError):  # such as the restart of an agent that is already up
+            if not sim.run_to(round_end, 1):
+                if sim.now >= end or not novelty.add(activity_marks(sim)):
+                    break
+                round_end = sim.now + longest_delay(sim)
+    return None
+
+
+class FollowUp:
+    """Continues `sim`, whose faults ended at `repair_at` (µs), until `outcome` is set.
+
+    `suspicion` is the reason, if there is one. A run with faults is judged against the `baseline` of its parameters.
+    A run that the scenario calls finished is continued too, because a scenario may give up just after a repair.
+    """
+
+    def __init__(
+        self,
+        sim: Simulation,
+        checks: Checks,
+        repair_at: int,
+        suspicion: Pending | None = None,
+        *,
+        baseline: Baseline | None = None,
+        max_events: int | None = None,
+        watched_events: int = WATCHED_EVENTS,
+    ) -> None:
+        self._sim = sim
+        self._checks = checks
+        self._baseline = baseline
+        self._start = max(suspicion.time if suspicion else sim.now, repair_at)
+        self._first_event = sim.events
+        self._last_event = sim.events + (max_events or MAX_EVENTS)
+        self._watched_events = watched_events
+        self._is_watched = is_watched(sim) and not (baseline and baseline.has_load)
+        self._done: int | None = None  # the completed work at the latest relapse
+        self._wait: _Wait | None = None
+        self.outcome: Outcome | None = None
+        self.relapses = 0
+        """How often an invariant has failed again."""
+        self.settled_at = sim.now, sim.events
+        """The time (µs) and the event count at which the invariants last came to hold."""
+        self.pending = suspicion
+        """For a run that did not settle, the moment that shows this best. A stuck run no longer changes after it."""
+        if pending := checks.pending():
+            self._begin_wait(suspicion if suspicion and suspicion.invariant in pending else None, repair_at)
+
+    def finish(self) -> Outcome:
+        """Advance to the outcome, and return it."""
+        while self.outcome is None:
+            self.advance()
+        return self.outcome
+
+    def advance(self) -> None:
+        """Run to the next check, and set `outcome` if it gives one."""
+        sim, wait = self._sim, self._wait
+        if wait is None:
+            self._watch()
+            return
+        outcome = wait.advance()
+        if outcome is Outcome.SETTLED:
+            self._wait, self.settled_at = None, (sim.now, sim.events)
+        elif outcome is Outcome.UNKNOWN and self.relapses >= MIN_RELAPSES:
+            self.outcome = self._judge_relapses()
+        elif outcome is not None:
+            self.outcome, self.pending = outcome, wait.last_change
+
+    def _begin_wait(self, suspicion: Pending | None, repair_at: int) -> None:
+        self._wait = _Wait(self._sim, self._checks, suspicion, repair_at, self._baseline, self._last_event)
+
+    def _watch(self) -> None:
+        sim, relapse = self._sim, None
+        if self._is_watched:
+            events = max(self._watched_events, LONG_WATCH_EVENTS if self.relapses else 0)
+            relapse = watch(sim, self._checks, events)
+        if relapse is None:
+            self.outcome = Outcome.FAILED if self._checks.has_failed() else Outcome.SETTLED
+            return
+        self.relapses += 1
+        if self.relapses <= REPORTED_RELAPSE:
+            self.pending = relapse
+        self.outcome = self._judge_relapses()
+        if self.outcome is None:
+            self._begin_wait(relapse, sim.now)
+
+    def _judge_relapses(self) -> Outcome | None:
+        """Return the outcome of a run whose invariant has just failed again, or None if its load may still end."""
+        sim, baseline = self._sim, self._baseline
+        elapsed, is_out_of_events = sim.now - self._start, sim.events >= self._last_event
+        is_expensive = sim.events - self._first_event >= CHEAP_EVENTS
+        if baseline is None:
+            work, done_before = work_of(sim), self._done
+            self._done = work.done if work else 0
+            if done_before is not None and self._done > done_before and sim.now >= horizon_of(sim):
+                return Outcome.LOADED
+            is_long = elapsed >= horizon_of(sim) and (is_expensive or self.relapses >= MAX_RELAPSES)
+            is_relapsing = self.relapses >= MIN_RELAPSES and (is_long or is_out_of_events)
+        else:
+            is_relapsing = (
+                self.relapses >= max(MIN_RELAPSES, BASELINE_FACTOR * baseline.relapses)
+                and elapsed >= BASELINE_FACTOR * baseline.time
+                and (is_expensive or elapsed >= MAX_EXTENSION * horizon_of(sim))
+            )
+        if is_relapsing:
+            return Outcome.RELAPSING
+        return Outcome.UNKNOWN if is_out_of_events else None
+
+
+class _Wait:
+    """Continues a run until each pending liveness invariant has held once, or until waiting longer is pointless.
+
+    The run makes *progress* while the details of these invariants, or the attributes that they read, take new values.
+    It is *active* while any attribute, message or timer does, which a counter of retries also causes.
+    """
+
+    def __init__(
+        self,
+        sim: Simulation,
+        checks: Checks,
+        suspicion: Pending | None,
+        repair_at: int,
+        baseline: Baseline | None,
+        last_event: int,
+    ) -> None:
+        self._sim = sim
+        self._checks = checks
+        self._baseline = baseline
+        self._pending = checks.pending()  # the invariants that were pending at every check
+        suspicion = suspicion or _first(sim, self._pending)
+        self._start = max(suspicion.time, repair_at)
+        self._first_event, self._last_event = sim.events, last_event
+        self._horizon = self._start if sim.over else repair_at + horizon_of(sim)
+        self._longest_timer = longest_delay(sim)  # at any check
+        self._required_timer = self._longest_timer  # the same up to the horizon only, because a backoff grows forever
+        self._patience = max(
+            self._horizon - self._start, TIMER_PERIODS * self._longest_timer, suspicion.time - repair_at, MILLISECOND
+        )
+        self._compares_state = not (sim.declared.is_endless or sim.declared.hunt_window)  # a load always changes it
+        self._progress, self._activity = Novelty(), Novelty()
+        self._progress.add(map(hash, self._pending.items()))
+        self._last_detail = self._last_progress = self._last_activity = suspicion
+        self._next_sample = self._start
+        self._has_sample = False
+        self._quiet_at = self._start  # the time at which the run is at rest, unless it changes again
+        self._last_work = -1  # the latest time at which an agent was seen in `ctx.work`
+
+    @property
+    def last_change(self) -> Pending:
+        """The moment since which the run has not changed, leaving out the changes that never stopped."""
+        changes = (self._last_activity, self._last_progress)
+        return next((change for change in changes if not self._is_recent(change.time)), self._last_detail)
+
+    @cached_property
+    def _names(self) -> frozenset[str]:
+        return names_used_by(self._sim, self._pending)
+
+    def advance(self) -> Outcome | None:
+        """Run to the next check, and return the outcome if it gives one."""
+        sim = self._sim
+        step = max(MILLISECOND, (sim.now - self._start) // CHECKS, self._longest_timer // CHECKS)
+        until = max(max(sim.now, self._start) + step, sim.calendar.earliest if sim.calendar else 0)
+        before = sim.now, sim.events
+        try:  # a run without faults stops at its goal, whose time is reported
+            sim.run_to(until, EVENTS_PER_STEP, to_the_end=self._baseline is None and not sim.over)
+        except CommandError:  # such as the restart of an agent that is already up
+            return None
+        if self._checks.has_failed():
+            return Outcome.FAILED
+        self._pending = {name: detail for name, detail in self._checks.pending().items() if name in self._pending}
+        if not self._pending:
+            return Outcome.SETTLED
+        self._look_for_changes()
+        has_stopped = (sim.now, sim.events) == before  # the engine ends a run whose time no longer advances
+        return Outcome.STUCK if has_stopped or not (sim.calendar or sim.pending) else self._judge()
+
+    def _look_for_changes(self) -> None:
+        sim, now = self._sim, _first(self._sim, self._pending)
+        timer = longest_delay(sim)
+        self._longest_timer = max(self._longest_timer, timer)
+        if sim.now <= self._horizon:
+            self._required_timer = self._longest_timer
+        if self._progress.add(map(hash, self._pending.items())):
+            self._last_detail = self._last_progress = self._last_activity = now
+        if not self._compares_state:
+            return
+        if sim.now >= self._next_sample or not sim.calendar:
+            self._next_sample = sim.now + max(timer, (sim.now - self._start) // SAMPLES)
+            if self._progress.add(progress_marks(sim, self._names)) and self._has_sample:
+                self._last_progress = now
+            if self._activity.add(activity_marks(sim)) and self._has_sample:
+                self._last_activity = now
+            self._has_sample = True
+        if self._last_activity is now:
+            self._quiet_at = sim.now + max(sim.now - self._start, MIN_TIMER_PERIODS * timer)
+        if work := max([length for agent in sim.agents for length in agent.ctx.works.values()], default=0):
+            self._last_work = sim.now
+            self._quiet_at = max(self._quiet_at, self._last_activity.time + TIMER_PERIODS * work)
+
+    def _is_recent(self, time: int) -> bool:
+        """Return whether `time` (µs) is in the second half of the wait."""
+        return time - self._start > (self._sim.now - self._start) // 2
+
+    def _judge(self) -> Outcome | None:
+        sim = self._sim
+        is_out_of_events = sim.events >= self._last_event
+        if sim.now - self._start <= MIN_TIMER_PERIODS * self._required_timer:
+            return Outcome.UNKNOWN if is_out_of_events else None
+        makes_progress = self._is_recent(self._last_progress.time)
+        is_overdue = self._is_overdue(makes_progress)
+        if is_overdue and sim.now >= self._quiet_at:
+            return Outcome.WORKING if makes_progress else Outcome.STUCK
+        if is_out_of_events or (is_overdue and self._has_outlasted_its_allowance(makes_progress)):
+            return self._judge_changing_run(makes_progress, is_overdue)
+        return None
+
+    def _is_overdue(self, makes_progress: bool) -> bool:
+        """Return whether the run is past its horizon. A cheap run gets more time than that.
+
+        A run that cannot reach its horizon within the event limit must have stopped making progress.
+        """
+        sim = self._sim
+        elapsed, events = sim.now - self._start, sim.events - self._first_event
+        is_settled = not makes_progress and elapsed >= TIMER_PERIODS * self._longest_timer
+        is_expensive = events >= CHEAP_EVENTS
+        if sim.now >= self._horizon:
+            return is_settled or is_expensive or elapsed >= MAX_EXTENSION * self._patience
+        if sim.events >= self._last_event:
+            return not makes_progress
+        is_horizon_too_far = events * (self._horizon - self._start) > elapsed * MAX_EVENTS
+        return is_settled and is_expensive and is_horizon_too_far
+
+    def _has_outlasted_its_allowance(self, makes_progress: bool) -> bool:
+        """Return whether an overdue run whose state still changes has been continued for long enough."""
+        baseline = self._baseline
+        elapsed, events = self._sim.now - self._start, self._sim.events - self._first_event
+        if baseline is None:
+            return elapsed >= MAX_HORIZONS * self._patience
+        if baseline.time < NEVER and elapsed < BASELINE_FACTOR * baseline.time:
+            return False
+        horizons = MAX_HORIZONS if makes_progress else ACTIVE_HORIZONS
+        return events >= max(CHEAP_EVENTS, BASELINE_FACTOR * baseline.events) or elapsed >= horizons * self._patience
+
+    def _judge_changing_run(self, makes_progress: bool, is_overdue: bool) -> Outcome:
+        """Return the outcome of a run that is not at rest when the follow-up ends."""
+        elapsed = self._sim.now - self._start
+        if self._baseline is not None:
+            if is_overdue and elapsed >= BASELINE_FACTOR * self._baseline.time:
+                return Outcome.STUCK
+            return Outcome.WORKING if makes_progress else Outcome.CHANGING
+        if makes_progress or self._is_recent(self._last_work):
+            return Outcome.WORKING
+        return Outcome.STUCK if elapsed >= MAX_EXTENSION * horizon_of(self._sim) else Outcome.CHANGING
+
+
+def horizon_of(sim: Simulation) -> int:
+    """Return the horizon of `sim` in µs."""
+    return round(min(sim.declared.horizon * SECOND, NEVER))
+
+
+def _first(sim: Simulation, pending: dict[str, str]) -> Pending:
+    name, detail = next(iter(pending.items()))
+    return Pending(name, sim.events, sim.now, detail)

@@ -1,0 +1,141 @@
+"""Tells a run that makes progress from one that repeats itself, by comparing samples of its state.
+
+A sample is a set of *marks*, each the hash of one value in one place. A run has changed if it has a mark that it has
+not had before, so an agent that only polls, and alternates between a few states, soon stops changing. Marks differ
+between processes, and must never be stored.
+"""
+
+from __future__ import annotations
+
+import pickle
+from collections import deque
+from collections.abc import Collection, Iterable, Iterator
+from enum import Enum
+from types import CodeType, FunctionType
+from typing import TYPE_CHECKING, Any
+
+from engine.agent import ENGINE_ATTRIBUTES, Agent
+from engine.base.streams import Stream
+from engine.context import Context
+from engine.declarations import method_named
+from engine.runtime.events import KIND, MESSAGE, SENT, TARGET, TIME
+from engine.runtime.failures import SCENARIO_ERRORS
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+MAX_DEPTH = 16  # of nested values
+_PLAIN_TYPES = frozenset({type(None), bool, int, float, str, bytes})
+
+
+class Novelty:
+    """The marks that a run has had."""
+
+    def __init__(self) -> None:
+        self._seen: set[int] = set()
+
+    def add(self, marks: Iterable[int]) -> bool:
+        """Remember `marks`, and return whether one of them is new."""
+        count = len(self._seen)
+        self._seen.update(marks)
+        return len(self._seen) > count
+
+
+def longest_delay(sim: Simulation) -> int:
+    """Return the full length (µs) of the longest timer, work or message delay that is running, or 0."""
+    return max([event[TIME] - event[SENT] for event in sim.calendar], default=0)
+
+
+def activity_marks(sim: Simulation) -> Iterator[int]:
+    """Yield a mark for each attribute of each agent, and for each pending message and timer."""
+    hasher = _Hasher()
+    yield from _attribute_marks(sim, hasher)
+    for event in sim.calendar:
+        yield hash((event[TARGET], event[KIND], hasher.hash_of(event[MESSAGE])))
+
+
+def progress_marks(sim: Simulation, names: Collection[str]) -> Iterator[int]:
+    """Yield a mark for each attribute of an agent that is among `names`. See `names_used_by`."""
+    return _attribute_marks(sim, _Hasher(names))
+
+
+def names_used_by(sim: Simulation, invariants: Collection[str]) -> frozenset[str]:
+    """Return the names in the code of `invariants`, and in the functions, methods and properties that it names.
+
+    They include the attributes that the invariants read, such as `jobs`, but not a counter of retries beside them.
+    """
+    classes = [type(sim.scenario), *{type(agent) for agent in sim.agents}]
+    to_visit = [method_named(sim.scenario, one.method) for one in sim.scenario.invariants if one.name in invariants]
+    visited: set[FunctionType] = set()
+    names: set[str] = set()
+    while to_visit:
+        member = to_visit.pop()
+        function = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
+        if isinstance(function, FunctionType) and function not in visited:
+            visited.add(function)
+            for name in _names_in(function.__code__):
+                names.add(name)
+                to_visit += [function.__globals__.get(name), *(getattr(kind, name, None) for kind in classes)]
+    return frozenset(names)
+
+
+def _names_in(code: CodeType) -> Iterator[str]:
+    yield from code.co_names
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _names_in(constant)
+        elif isinstance(constant, str) and constant.isidentifier():  # as in getattr(agent, "jobs")
+            yield constant
+
+
+def _attribute_marks(sim: Simulation, hasher: _Hasher) -> Iterator[int]:
+    for agent in sim.agents:
+        for name, value in vars(agent).items():
+            if name not in ENGINE_ATTRIBUTES and (hasher.names is None or name in hasher.names):
+                yield hash((agent.id, name, hasher.hash_of(value)))
+
+
+class _Hasher:
+    """Hashes mutable values by their content. Of an object that has some of the attributes `names`, only those count.
+
+    A pickle would not do, because equal values can have different pickles.
+    """
+
+    def __init__(self, names: Collection[str] | None = None) -> None:
+        self.names = names
+        self._known: dict[int, tuple[object, int]] = {}  # by `id`; holding the value keeps its id unique
+
+    def hash_of(self, value: Any, depth: int = 0) -> int:
+        if type(value) in _PLAIN_TYPES or isinstance(value, Enum | str | int | type):
+            return hash(value)
+        if depth > MAX_DEPTH or isinstance(value, Agent | Context | Stream):
+            return 0
+        if id(value) not in self._known:
+            self._known[id(value)] = value, 0  # ends a cycle
+            self._known[id(value)] = value, self._hash_content(value, depth + 1)
+        return self._known[id(value)][1]
+
+    def _hash_content(self, value: Any, depth: int) -> int:
+        if isinstance(value, dict):
+            return hash(frozenset(zip(self._items(value, depth), self._items(value.values(), depth), strict=True)))
+        if isinstance(value, set | frozenset):
+            return hash(frozenset(self._items(value, depth)))
+        if isinstance(value, list | tuple | deque):
+            return hash(tuple(self._items(value, depth)))
+        if attributes := _attributes_of(value):
+            named = {name: attributes[name] for name in attributes if self.names and name in self.names}
+            return hash((type(value), self._hash_content(named or attributes, depth)))
+        try:
+            return hash(pickle.dumps(value))
+        except SCENARIO_ERRORS:  # a checkpoint reports such state
+            return 0
+
+    def _items(self, items: Collection[Any], depth: int) -> Iterable[Any]:
+        if _PLAIN_TYPES.issuperset(map(type, items)):
+            return items
+        return [self.hash_of(item, depth) for item in items]
+
+
+def _attributes_of(value: object) -> dict[str, Any]:
+    slots = [name for kind in type(value).__mro__ for name in vars(kind).get("__slots__", ())]
+    return {**{name: getattr(value, name, None) for name in slots}, **getattr(value, "__dict__", {})}
