@@ -30,10 +30,10 @@ class NarratedPlayback:
     """Plays the runs of `driver` at its speed and prints their events, optionally with a `tutorial`.
 
     Playback continues while standard input is open. After that, it ends when the scenario finishes or reaches its
-    horizon, or when the tutorial is complete.
+    horizon, or when the tutorial is complete. The time `until` (µs) replaces the scenario's end and its horizon.
     """
 
-    def __init__(self, driver: Driver, tutorial: Experiment | None = None) -> None:
+    def __init__(self, driver: Driver, tutorial: Experiment | None = None, until: int | None = None) -> None:
         self._driver = driver
         self._runs = driver.runs
         self._input = LineReader()
@@ -45,7 +45,8 @@ class NarratedPlayback:
         self._tutorial = NarratedTutorial(self._runs, tutorial, self._run_typed_command) if tutorial else None
         self._is_terminal = is_terminal(sys.stdin)
         self._lines: deque[str] = deque()  # read, but not yet handled
-        self._horizon = round(declared_by(scenario).horizon * SECOND)
+        self._stops_at_end = until is None
+        self._horizon = round(declared_by(scenario).horizon * SECOND) if until is None else until
         self._pace_origin = (driver.clock(), 0)  # The real and virtual time from which playback is paced.
 
     def play(self) -> None:
@@ -77,11 +78,13 @@ class NarratedPlayback:
 
     @property
     def _is_finished(self) -> bool:
+        if not self._stops_at_end and self._sims[0].now >= self._horizon:
+            return True
         if not self._input.has_ended or self._lines:
             return False
         if self._tutorial:
             return self._tutorial.is_finished
-        return all(sim.over for sim in self._sims) or self._sims[0].now >= self._horizon
+        return (self._stops_at_end and all(sim.over for sim in self._sims)) or self._sims[0].now >= self._horizon
 
     @property
     def _note_count(self) -> int:
@@ -123,14 +126,14 @@ class NarratedPlayback:
         target = (
             NEVER if speed is None else self._pace_origin[1] + int((clock() - self._pace_origin[0]) * speed * SECOND)
         )
-        if self._input.has_ended and not self._tutorial:
+        if not self._stops_at_end or (self._input.has_ended and not self._tutorial):
             target = min(target, self._horizon)
         for _ in range(MAX_EVENTS_PER_POLL):
             if self._print_events():  # the tutorial waits
                 self._pace_origin = clock(), self._sims[0].now
                 return True
             executed = self._runs.history.advance(
-                max(target, now), 1, to_the_end=self._input.has_ended and not self._tutorial
+                max(target, now), 1, to_the_end=self._stops_at_end and self._input.has_ended and not self._tutorial
             )
             self._runs.follow()
             if not executed:

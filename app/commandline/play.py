@@ -22,8 +22,9 @@ from app.commandline.options import (
     viewing_options,
 )
 from app.commandline.screen import require_terminal
-from app.commandline.types import Seed, Speed
+from app.commandline.types import Seed, Speed, VirtualTime
 from app.exercises.names import is_exercise_file
+from engine.base.duration import format_duration
 from engine.base.errors import ScenarioError
 from scenarios.definition_files import is_definition_file
 
@@ -121,9 +122,12 @@ def create_session(
 @click.command()
 @scenario_argument
 @session_options
+@click.option("--until", type=VirtualTime(), metavar="T", help="Pause at this virtual time; with --narrate, end there.")
 @narrate_option
 @viewing_options
-def play(scenario: str, narrate: bool, mouse: bool, read_only: bool, fps: int, **run_options: Any) -> int:
+def play(
+    scenario: str, until: int | None, narrate: bool, mouse: bool, read_only: bool, fps: int, **run_options: Any
+) -> int:
     """Watch a scenario run.
 
     SCENARIO is a name, a Python file, an exercise file, or a Step Functions definition or template, which runs with
@@ -134,8 +138,11 @@ def play(scenario: str, narrate: bool, mouse: bool, read_only: bool, fps: int, *
     With --narrate, events are printed as plain text at playback speed, and commands are read from standard input, one
     per line.
     """
+    from msgspec.structs import replace
+
     from app.live.session import ViewingOptions
     from scenarios.inputs.parameters import setup_warnings
+    from scenarios.launch import read_script
     from scenarios.registry import find
 
     if narrate and run_options["paused"]:
@@ -151,10 +158,13 @@ def play(scenario: str, narrate: bool, mouse: bool, read_only: bool, fps: int, *
 
         print_warnings(setup_warnings(scenario_class, [session.params], session.script))
         NarratedPlayback(
-            start_session(session.with_seed()), find_tutorial(scenario_class, tutorial) if tutorial else None
+            start_session(session.with_seed()), find_tutorial(scenario_class, tutorial) if tutorial else None, until
         ).play()
         return 0
     require_terminal("play")
+    if until is not None:
+        pause = read_script(f"stop when time >= {format_duration(until)}", scenario_class)
+        session = replace(session, script=(*pause, *session.script))
     from app.application import run_app
 
     return run_app(session, ViewingOptions(mouse, read_only, fps))

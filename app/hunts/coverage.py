@@ -78,7 +78,10 @@ def limit_lines(search: ExhaustiveSearch) -> Iterator[str]:
             reason = "the run has too many events, so " if enumeration.options.until is None else ""
             yield f"Liveness and the final checks were left out: {reason}the runs were stopped at {until}"
         elif enumeration.options.until is None:
-            yield f"Liveness was not checked: the runs do not end, and were stopped at {until}; --until sets the time"
+            yield (
+                f"Liveness was not checked: the runs do not end by their horizon, and were stopped at {until}; "
+                "--until sets the time"
+            )
         else:
             yield f"Liveness was not checked: the runs were stopped at {until} (--until)"
     if search.runs_cut_short:

@@ -26,7 +26,8 @@ from engine.views.tone import Health
 if TYPE_CHECKING:
     from engine.declarations import MetricSpec
     from engine.scenario import Scenario
-    from engine.simulation import Simulation
+    from engine.runtime.follow_up import horizon_of
+from engine.simulation import Simulation
 
 Data = dict[str, Any]
 MAX_ROWS = 12  # Longer lists are truncated in text output.
@@ -95,7 +96,7 @@ def end_reason(sim: Simulation) -> str:
     held = sim.holds.describe()
     if held and not sim.calendar:
         return f"no events are left, and {held} {'is' if len(sim.holds.held) == 1 else 'are'} held"
-    return sim.over or "stopped at the time or event limit"
+    return sim.over or f"stopped at the {'horizon' if sim.now == horizon_of(sim) else 'time or event limit'}"
 
 
 def _last_breakpoint_data(sim: Simulation) -> Data | None:

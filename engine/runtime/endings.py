@@ -14,7 +14,7 @@ from engine.runtime.outlook import Outlook, can_look_ahead, look_ahead
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-ENDLESS_LOAD_ADVICE = "either the protocol never settles, or its load never ends, which is_endless = True declares"
+ENDLESS_LOAD_ADVICE = "the protocol does not settle, or its load does not end; for an endless load, set is_endless = True"
 
 
 def until_option(time: int) -> str:
@@ -61,36 +61,40 @@ def _pending_problem(sim: Simulation, pending: dict[str, str], outlook: Outlook 
 
 
 def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
-    horizon = f"its horizon of {brief_duration(horizon_of(sim))}"
+    horizon = _describe_horizon(sim)
     if not sim.calendar:
-        return "no event is left, so it is stuck, or a fault is still active"
+        return "no event is left, so the run is stuck, or a fault is still active"
     if outlook is None or outlook.outcome in (Outcome.UNKNOWN, Outcome.CHANGING):
-        return f"it reached {horizon}, and is stuck, or needs a longer horizon or --until, or a fault is still active"
+        return f"the run reached {horizon}; it is stuck, or needs a longer --until, or a fault is still active"
     if outlook.outcome is Outcome.STUCK:
-        return f"it stays pending when continued past {horizon}, so it is stuck, or a fault is still active"
+        return f"continuing past {horizon} does not help, so the run is stuck, or a fault is still active"
     if outlook.outcome is Outcome.RELAPSING:
-        return f"it keeps failing again when continued past {horizon}: {ENDLESS_LOAD_ADVICE}"
+        return f"the invariant keeps failing again after {horizon}; {ENDLESS_LOAD_ADVICE}"
     if outlook.outcome is Outcome.FAILED:
-        return f"it reached {horizon}, and {_describe_failure(outlook)}"
-    if outlook.outcome is Outcome.SETTLED:
-        return f"it was still working at {horizon}; raise horizon, or add {until_option(outlook.time)} to finish it"
-    return f"it was still working at {horizon}; raise horizon, or use a longer --until"
+        return f"the run reached {horizon}, and {_describe_failure(outlook)}"
+    advice = f"add {until_option(outlook.time)}" if outlook.outcome is Outcome.SETTLED else "use a longer --until"
+    return f"the run was still working at {horizon}; raise horizon, or {advice}"
 
 
 def _later_problem(sim: Simulation, outlook: Outlook) -> str:
     """Describe what goes wrong if a run that seems complete is continued, if anything does."""
-    ended = "the run stopped at its goal" if sim.over else f"the run reached its horizon of {brief_duration(horizon_of(sim))}"
+    ended = "the run stopped at its goal" if sim.over else f"the run reached {_describe_horizon(sim)}"
     if outlook.outcome is Outcome.FAILED:
         return f"{ended} with work in flight, and {_describe_failure(outlook)}" if sim.over else ""
     pending = outlook.pending
     if pending is None or outlook.outcome in (Outcome.SETTLED, Outcome.LOADED):
         return ""
     if outlook.outcome is Outcome.RELAPSING:
-        return f"{ended}, but {pending.invariant} keeps failing again after that: {ENDLESS_LOAD_ADVICE}"
+        return f"{ended}, but {pending.invariant} keeps failing again after that; {ENDLESS_LOAD_ADVICE}"
     return (
         f"{ended}, but {pending.invariant} is pending again at {brief_duration(pending.time)} ({pending.detail}); "
         f"add {until_option(max(pending.time, horizon_of(sim)))} to continue it"
     )
+
+
+def _describe_horizon(sim: Simulation) -> str:
+    horizon = f"the horizon of {brief_duration(horizon_of(sim))}"
+    return horizon if sim.now <= horizon_of(sim) else f"{brief_duration(sim.now)} (after {horizon})"
 
 
 def _describe_failure(outlook: Outlook) -> str:

@@ -5,7 +5,7 @@ The search, the evidence of a single run and the status line all decide in this 
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from enum import Enum, auto
 from functools import cached_property
@@ -15,7 +15,7 @@ from engine import compat
 from engine.authoring.overrides import declared_by
 from engine.base.duration import MILLISECOND, NEVER, SECOND
 from engine.base.errors import CommandError
-from engine.runtime.progress import Novelty, activity_marks, longest_delay, names_used_by, progress_marks
+from engine.runtime.progress import event_marks, longest_delay, names_used_by, state_marks
 from engine.scenario import Scenario
 from engine.work import declares_work, work_of
 
@@ -104,7 +104,7 @@ def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> Pend
     """
     last_event, end = sim.events + events, sim.now + horizon_of(sim)
     ends_itself = has_own_end(sim)
-    novelty = Novelty()
+    seen: set[int] = set()
     round_end = sim.now + longest_delay(sim)
     while not checks.has_failed():
         if (pending := checks.pending()) and not (ends_itself and sim.over):
@@ -113,8 +113,10 @@ def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> Pend
             break
         with suppress(CommandError):  # such as the restart of an agent that is already up
             if not sim.run_to(round_end, 1):
-                if sim.now >= end or not novelty.add(activity_marks(sim)):
+                marks = {*state_marks(sim), *event_marks(sim)}
+                if sim.now >= end or marks <= seen:
                     break
+                seen |= marks
                 round_end = sim.now + longest_delay(sim)
     return None
 
@@ -248,19 +250,21 @@ class _Wait:
             self._horizon - self._start, TIMER_PERIODS * self._longest_timer, suspicion.time - repair_at, MILLISECOND
         )
         self._compares_state = not (sim.declared.is_endless or sim.declared.hunt_window)  # a load always changes it
-        self._progress, self._activity = Novelty(), Novelty()
-        self._progress.add(map(hash, self._pending.items()))
-        self._last_detail = self._last_progress = self._last_activity = suspicion
-        self._next_sample = self._start
-        self._has_sample = False
+        self._suspicion = suspicion
+        self._first_seen = dict.fromkeys(map(hash, self._pending.items()), suspicion)  # by mark
+        self._state: list[int] = []  # the marks of the agents at the latest sample
+        self._last_progress = self._last_activity = self._next_sample = self._start
         self._quiet_at = self._start  # the time at which the run is at rest, unless it changes again
         self._last_work = -1  # the latest time at which an agent was seen in `ctx.work`
 
     @property
     def last_change(self) -> Pending:
-        """The moment since which the run has not changed, leaving out the changes that never stopped."""
-        changes = (self._last_activity, self._last_progress)
-        return next((change for change in changes if not self._is_recent(change.time)), self._last_detail)
+        """The moment at which the run took its present state, leaving out the values that never stopped changing."""
+        moments = [self._first_seen[mark] for mark in (*map(hash, self._pending.items()), *self._state)]
+        if self._sim.now < self._quiet_at:  # a counter under a backoff last changed about halfway
+            limit = self._start + (self._sim.now - self._start) // 4
+            moments = [moment for moment in moments if moment.time <= limit]
+        return max(moments, key=lambda moment: moment.time, default=self._suspicion)
 
     @cached_property
     def _names(self) -> frozenset[str]:
@@ -291,22 +295,30 @@ class _Wait:
         self._longest_timer = max(self._longest_timer, timer)
         if sim.now <= self._horizon:
             self._required_timer = self._longest_timer
-        if self._progress.add(map(hash, self._pending.items())):
-            self._last_detail = self._last_progress = self._last_activity = now
+        is_active = has_progressed = self._remember(map(hash, self._pending.items()), now)
+        if self._compares_state and (sim.now >= self._next_sample or not sim.calendar):
+            moment = now if self._state else self._suspicion  # the first sample only serves for comparison
+            self._next_sample = sim.now + max(timer, (sim.now - self._start) // SAMPLES)
+            self._state = list(state_marks(sim))
+            checked = [hash(("checked", mark)) for mark in state_marks(sim, self._names)]
+            has_progressed |= self._remember(checked, moment) and moment is now
+            is_active |= self._remember([*self._state, *event_marks(sim)], moment) and moment is now
+        if has_progressed:
+            self._last_progress = sim.now
         if not self._compares_state:
             return
-        if sim.now >= self._next_sample or not sim.calendar:
-            self._next_sample = sim.now + max(timer, (sim.now - self._start) // SAMPLES)
-            if self._progress.add(progress_marks(sim, self._names)) and self._has_sample:
-                self._last_progress = now
-            if self._activity.add(activity_marks(sim)) and self._has_sample:
-                self._last_activity = now
-            self._has_sample = True
-        if self._last_activity is now:
+        if is_active:
+            self._last_activity = sim.now
             self._quiet_at = sim.now + max(sim.now - self._start, MIN_TIMER_PERIODS * timer)
         if work := max([length for agent in sim.agents for length in agent.ctx.works.values()], default=0):
             self._last_work = sim.now
-            self._quiet_at = max(self._quiet_at, self._last_activity.time + TIMER_PERIODS * work)
+            self._quiet_at = max(self._quiet_at, self._last_activity + TIMER_PERIODS * work)
+
+    def _remember(self, marks: Iterable[int], moment: Pending) -> bool:
+        """Return whether some of `marks` are new, and remember that they first occurred at `moment`."""
+        new = [mark for mark in marks if mark not in self._first_seen]
+        self._first_seen.update(dict.fromkeys(new, moment))
+        return bool(new)
 
     def _is_recent(self, time: int) -> bool:
         """Return whether `time` (µs) is in the second half of the wait."""
@@ -317,7 +329,7 @@ class _Wait:
         is_out_of_events = sim.events >= self._last_event
         if sim.now - self._start <= MIN_TIMER_PERIODS * self._required_timer:
             return Outcome.UNKNOWN if is_out_of_events else None
-        makes_progress = self._is_recent(self._last_progress.time)
+        makes_progress = self._is_recent(self._last_progress)
         is_overdue = self._is_overdue(makes_progress)
         if is_overdue and sim.now >= self._quiet_at:
             return Outcome.WORKING if makes_progress else Outcome.STUCK

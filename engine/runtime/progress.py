@@ -28,35 +28,25 @@ MAX_DEPTH = 16  # of nested values
 _PLAIN_TYPES = frozenset({type(None), bool, int, float, str, bytes})
 
 
-class Novelty:
-    """The marks that a run has had."""
-
-    def __init__(self) -> None:
-        self._seen: set[int] = set()
-
-    def add(self, marks: Iterable[int]) -> bool:
-        """Remember `marks`, and return whether one of them is new."""
-        count = len(self._seen)
-        self._seen.update(marks)
-        return len(self._seen) > count
-
-
 def longest_delay(sim: Simulation) -> int:
     """Return the full length (µs) of the longest timer, work or message delay that is running, or 0."""
     return max([event[TIME] - event[SENT] for event in sim.calendar], default=0)
 
 
-def activity_marks(sim: Simulation) -> Iterator[int]:
-    """Yield a mark for each attribute of each agent, and for each pending message and timer."""
-    hasher = _Hasher()
-    yield from _attribute_marks(sim, hasher)
+def state_marks(sim: Simulation, names: Collection[str] | None = None) -> Iterator[int]:
+    """Yield a mark for each attribute of each agent, or only for those among `names`. See `names_used_by`."""
+    hasher = _Hasher(names)
+    for agent in sim.agents:
+        for name, value in vars(agent).items():
+            if name not in ENGINE_ATTRIBUTES and (names is None or name in names):
+                yield hash((agent.id, name, hasher.hash_of(value)))
+
+
+def event_marks(sim: Simulation) -> Iterator[int]:
+    """Yield a mark for each message in flight, and for each running timer."""
+    hasher = _Hasher(None)
     for event in sim.calendar:
         yield hash((event[TARGET], event[KIND], hasher.hash_of(event[MESSAGE])))
-
-
-def progress_marks(sim: Simulation, names: Collection[str]) -> Iterator[int]:
-    """Yield a mark for each attribute of an agent that is among `names`. See `names_used_by`."""
-    return _attribute_marks(sim, _Hasher(names))
 
 
 def names_used_by(sim: Simulation, invariants: Collection[str]) -> frozenset[str]:
@@ -88,21 +78,14 @@ def _names_in(code: CodeType) -> Iterator[str]:
             yield constant
 
 
-def _attribute_marks(sim: Simulation, hasher: _Hasher) -> Iterator[int]:
-    for agent in sim.agents:
-        for name, value in vars(agent).items():
-            if name not in ENGINE_ATTRIBUTES and (hasher.names is None or name in hasher.names):
-                yield hash((agent.id, name, hasher.hash_of(value)))
-
-
 class _Hasher:
     """Hashes mutable values by their content. Of an object that has some of the attributes `names`, only those count.
 
     A pickle would not do, because equal values can have different pickles.
     """
 
-    def __init__(self, names: Collection[str] | None = None) -> None:
-        self.names = names
+    def __init__(self, names: Collection[str] | None) -> None:
+        self._names = names
         self._known: dict[int, tuple[object, int]] = {}  # by `id`; holding the value keeps its id unique
 
     def hash_of(self, value: Any, depth: int = 0) -> int:
@@ -123,7 +106,7 @@ class _Hasher:
         if isinstance(value, list | tuple | deque):
             return hash(tuple(self._items(value, depth)))
         if attributes := _attributes_of(value):
-            named = {name: attributes[name] for name in attributes if self.names and name in self.names}
+            named = {name: attributes[name] for name in attributes if self._names and name in self._names}
             return hash((type(value), self._hash_content(named or attributes, depth)))
         try:
             return hash(pickle.dumps(value))

@@ -110,7 +110,8 @@ class FrameRenderer:
                 self._panes.timeline.show(self._odds.add_curve(self._playback.timeline_history.view()))
         frame, errors = self._build(parts)
         if shows_status:
-            self._show_status(frame.status, errors.get("status"))
+            stalled_on = (frame.headline or self.headline).invariant
+            self._show_status(replace(frame.status, stalled_on=stalled_on), errors.get("status"))
         for part in parts:
             widget, show = self._targets[part]
             if part in errors:

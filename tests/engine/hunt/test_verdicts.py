@@ -14,7 +14,9 @@ from engine.hunt import verdicts
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.search_space import SearchSpace
 from engine.hunt.shrinking import Shrinker
+from engine.hunt.trial import run_events
 from engine.hunt.verdicts import Verdicts
+from engine.runtime import follow_up
 from scenarios.registry import find
 from tests.engine.hunt.support import SERVER, Bank, Client, Deposit, ImpatientBank, Server
 
@@ -119,8 +121,8 @@ def test_an_abandoned_run_that_recovers_is_counted():
 
 
 def test_a_livelock_is_a_violation(monkeypatch):
-    monkeypatch.setattr(verdicts, "CHEAP_FOLLOW_UP_EVENTS", 1_000)
-    monkeypatch.setattr(verdicts, "TIMER_PERIODS", 1)
+    monkeypatch.setattr(follow_up, "CHEAP_EVENTS", 1_000)
+    monkeypatch.setattr(follow_up, "TIMER_PERIODS", 1)
     result, _ = decided(bank(server=Spinning), RESTART)
     assert result.violation.invariant == "confirmed" and result.script == ("at 1us crash server", "at 2us restart *")
 
@@ -131,21 +133,25 @@ def test_an_abandoned_run_under_endless_load_is_undecided(monkeypatch):
         """The latest request is answered."""
         return f"request {sim.events} is open"
 
-    monkeypatch.setattr(verdicts, "CHEAP_FOLLOW_UP_EVENTS", 1_000)
+    monkeypatch.setattr(follow_up, "CHEAP_EVENTS", 1_000)
     scenario = bank(retrying_after(MILLISECOND), Spinning, is_endless=True, horizon=0.3, confirmed=confirmed)
     result, evidence = decided(scenario, RESTART)
     assert result.violation is None and evidence.search.undecided_runs == 1
 
 
 def test_a_follow_up_ends_if_virtual_time_stops(monkeypatch):
+    def run_events_and_halt(sim, events):
+        run_events(sim, events)
+        sim.run_to = lambda *arguments, **options: 0
+
     space = SearchSpace(bank(retrying_after(30 * SECOND)), {})
     trial = space.base.run(LOST_REQUEST)
-    monkeypatch.setattr(verdicts, "run_until", lambda sim, until, options: None)
+    monkeypatch.setattr(verdicts, "run_events", run_events_and_halt)
     assert Verdicts(space).decide(trial).violation.invariant == "confirmed"
 
 
 def test_an_undecided_run_makes_the_search_inconclusive_with_any_number_of_jobs(monkeypatch):
-    monkeypatch.setattr(verdicts, "MAX_FOLLOW_UP_EVENTS", 1_000)
+    monkeypatch.setattr(follow_up, "MAX_EVENTS", 1_000)
     spec = HuntSpec("bank", faults=("crash",), scenario_class=bank(retrying_after(SECOND), Spinning))
     reports = []
     for jobs in (1, 2 if workers_can_load(spec.scenario_class) else 1):
