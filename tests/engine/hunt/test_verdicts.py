@@ -19,6 +19,7 @@ from engine.hunt.verdicts import Verdicts
 from engine.runtime import follow_up
 from scenarios.registry import find
 from tests.engine.hunt.support import SERVER, Bank, Client, Deposit, ImpatientBank, Server
+from tests.support.slow_and_stuck import Copy, FlaggedCopy, LateReply, Reconcile
 
 pytestmark = pytest.mark.integration
 
@@ -90,8 +91,18 @@ def test_a_follow_up_goes_to_the_horizon_of_the_run():
         Bank.__init__(self, params)
         self.horizon = 400.0
 
-    assert decided(bank(Counting, __init__=longer), LOST_REQUEST)[0].violation is None
-    assert "still pending at 60" in decided(bank(Counting), LOST_REQUEST)[0].violation.detail
+    class Idling(Client):
+        def on_timer(self, name):
+            if not self.ctx.now:
+                self.ctx.send(SERVER, Deposit())
+            self.ctx.set_timer("retry", SECOND)
+
+    assert "still pending at 40" in decided(bank(Idling, __init__=longer), LOST_REQUEST)[0].violation.detail
+    assert "still pending at 6" in decided(bank(Idling), LOST_REQUEST)[0].violation.detail
+
+
+def test_a_follow_up_goes_past_the_horizon_while_the_state_changes():
+    assert decided(bank(Counting), LOST_REQUEST)[0].violation is None
 
 
 def test_a_follow_up_continues_a_scenario_that_gives_up():
@@ -236,3 +247,34 @@ def test_an_endless_load_is_no_liveness_violation(name, params):
     sim.apply("at 10s loss 100%")
     sim.run(until=300)
     assert sim.invariant_checker.pending_liveness()
+
+
+@pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
+def test_a_run_that_works_past_its_horizon_passes_and_says_how_long_it_lasts(kind):
+    hunt = Hunt(HuntSpec("copy", {"size": 60}, scenario_class=kind), Budget(runs=6), 1, lambda hunt: True)
+    assert hunt.run() is None and not hunt.strict_problem
+    assert "without faults lasts 126s, past its horizon of 60s" in format_no_violation(hunt, "")
+
+
+@pytest.mark.parametrize(
+    ("kind", "reason"), [(FlaggedCopy, "still working .* raise horizon"), (Reconcile, "failing again .* is_endless")]
+)
+def test_a_run_without_faults_that_does_not_end_is_inconclusive(monkeypatch, kind, reason):
+    monkeypatch.setattr(follow_up, "MAX_EVENTS", 2_000)
+    with pytest.raises(StrictError, match=reason):
+        swarmscope.hunt(kind, {"size": 10**8}, budget=2, jobs=1, strict=True)
+
+
+@pytest.mark.parametrize("goal", ["", "converged"])
+@pytest.mark.parametrize("bug", ["none", "restart"])
+def test_an_invariant_that_keeps_failing_again_after_a_repair_is_violated(goal, bug):
+    space = SearchSpace(type("Variant", (Reconcile,), {"goal": goal}), {"bug": bug, "size": 10})
+    trial = space.base.run(Schedule(0, space.base.params, (Fault(3 * SECOND, "crash device"),), 4 * SECOND))
+    result = Verdicts(space).decide(trial)
+    assert trial.suspicion is not None and result.suspicion is None
+    assert ("keeps failing again" in result.violation.detail) if bug == "restart" else result.violation is None
+
+
+def test_an_exhaustive_search_blames_no_fault_for_a_violation_after_the_goal():
+    (found,) = swarmscope.hunt(LateReply, exhaustive=1, jobs=1)
+    assert (found["invariant"], found["script"], found["runs"]) == ("one-outcome", [], 1)
