@@ -21,13 +21,13 @@ from engine.invariants import RAISED
 from engine.misbehaviour import Misbehaviour
 from engine.params import ParamSpec, find_spec, named_values, read_value, specs
 from engine.runtime.failures import Failure
+from engine.runtime.follow_up import horizon_of
 from engine.views.tone import Health
 
 if TYPE_CHECKING:
     from engine.declarations import MetricSpec
     from engine.scenario import Scenario
-    from engine.runtime.follow_up import horizon_of
-from engine.simulation import Simulation
+    from engine.simulation import Simulation
 
 Data = dict[str, Any]
 MAX_ROWS = 12  # Longer lists are truncated in text output.

@@ -156,10 +156,10 @@ def run_trial(
         schedule = replace(schedule, faults=applied, repair_at=sim.now + 1)
     repairs: tuple[Fault, ...] = ()
     if violation is None:
-        repairs, violation = _repair_and_wait(sim, schedule.repair_at, options)
+        repairs, violation = repair_and_recover(sim, schedule.repair_at, options)
     suspicion = suspicion_of(sim, options, violation)
     events, coverage, evidence = sim.events, _covered_note_pairs(sim), trial_evidence(sim, options, violation)
-    if not (violation or suspicion) and (late := _late_violation(sim, options)):
+    if not (violation or suspicion) and (late := late_violation(sim, options)):
         if late.is_relapse:
             suspicion = late
         else:
@@ -225,11 +225,13 @@ def run_faults(sim: Simulation, faults: Iterable[Fault], end: int, options: Tria
 
 def repair_and_recover(sim: Simulation, at: int, options: TrialOptions) -> tuple[tuple[Fault, ...], Violation | None]:
     """End all active faults at the time `at` (µs), and run on. Return the repairs and the first violation, if any."""
-    repairs, violation = _repair_and_wait(sim, at, options)
-    return repairs, violation or _late_violation(sim, options)
+    repairs = tuple(Fault(at, text) for text in repair_commands(sim))
+    for repair in repairs:
+        schedule_fault(sim, repair)
+    return repairs, _run_recovery(sim, at, options) or history_violation(sim, options)
 
 
-def _late_violation(sim: Simulation, options: TrialOptions) -> Violation | None:
+def late_violation(sim: Simulation, options: TrialOptions) -> Violation | None:
     """Continue a run that has recovered, and return what its remaining messages and timers then violate, if any."""
     if sim.events > options.max_events or not is_watched(sim):
         return None
@@ -237,13 +239,6 @@ def _late_violation(sim: Simulation, options: TrialOptions) -> Violation | None:
     if relapse := watch(sim, checks_of(sim, options)):
         return Violation(*relapse, is_relapse=True)
     return safety_violation(sim, options) or (history_violation(sim, options) if sim.events > events else None)
-
-
-def _repair_and_wait(sim: Simulation, at: int, options: TrialOptions) -> tuple[tuple[Fault, ...], Violation | None]:
-    repairs = tuple(Fault(at, text) for text in repair_commands(sim))
-    for repair in repairs:
-        schedule_fault(sim, repair)
-    return repairs, _run_recovery(sim, at, options) or history_violation(sim, options)
 
 
 def repair_commands(sim: Simulation) -> Iterator[str]:

@@ -14,7 +14,7 @@ from engine.runtime.outlook import Outlook, can_look_ahead, look_ahead
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-ENDLESS_LOAD_ADVICE = "the protocol does not settle, or its load does not end; for an endless load, set is_endless = True"
+ENDLESS_LOAD_ADVICE = "the protocol does not settle, or its load is endless and needs is_endless = True"
 
 
 def until_option(time: int) -> str:
@@ -48,9 +48,12 @@ def ending_problem(sim: Simulation) -> str:
     if not sim.calendar:
         return _pending_problem(sim, pending, None) if pending else ""
     outlook = look_ahead(sim, CHEAP_EVENTS, LONG_WATCH_EVENTS)
-    if pending and not sim.over and (sim.has_missed_goal or outlook.outcome is not Outcome.LOADED):
-        return _pending_problem(sim, pending, outlook)
-    return _later_problem(sim, outlook)
+    if not pending:
+        return _later_problem(sim, outlook)
+    if sim.over:  # the scenario's own `finished` has ended it
+        return _pending_problem(sim, pending, outlook) if outlook.outcome is Outcome.STUCK else ""
+    is_under_load = outlook.outcome is Outcome.LOADED and not sim.has_missed_goal
+    return "" if is_under_load else _pending_problem(sim, pending, outlook)
 
 
 def _pending_problem(sim: Simulation, pending: dict[str, str], outlook: Outlook | None) -> str:

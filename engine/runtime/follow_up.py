@@ -37,6 +37,7 @@ WATCHED_EVENTS = 400  # for which invariants that hold are watched, in a run who
 LONG_WATCH_EVENTS = 5_000  # the same after a relapse, and for a run that is not one of many
 REPORTED_RELAPSE = 3  # its recording is short, and shows the repetition
 MIN_RELAPSES = 32  # for a verdict
+MANY_RELAPSES = 256  # after a fault; the follow-up then ends at the horizon
 MAX_RELAPSES = 2_000  # that a finite load may cause after the horizon
 
 
@@ -202,18 +203,20 @@ class FollowUp:
         sim, baseline = self._sim, self._baseline
         elapsed, is_out_of_events = sim.now - self._start, sim.events >= self._last_event
         is_expensive = sim.events - self._first_event >= CHEAP_EVENTS
+        is_past_horizon = elapsed >= horizon_of(sim)
         if baseline is None:
             work, done_before = work_of(sim), self._done
             self._done = work.done if work else 0
             if done_before is not None and self._done > done_before and sim.now >= horizon_of(sim):
                 return Outcome.LOADED
-            is_long = elapsed >= horizon_of(sim) and (is_expensive or self.relapses >= MAX_RELAPSES)
+            is_long = is_past_horizon and (is_expensive or self.relapses >= MAX_RELAPSES)
             is_relapsing = self.relapses >= MIN_RELAPSES and (is_long or is_out_of_events)
         else:
+            is_long = elapsed >= MAX_EXTENSION * horizon_of(sim) or (is_past_horizon and self.relapses >= MANY_RELAPSES)
             is_relapsing = (
                 self.relapses >= max(MIN_RELAPSES, BASELINE_FACTOR * baseline.relapses)
                 and elapsed >= BASELINE_FACTOR * baseline.time
-                and (is_expensive or elapsed >= MAX_EXTENSION * horizon_of(sim))
+                and (is_expensive or is_long)
             )
         if is_relapsing:
             return Outcome.RELAPSING

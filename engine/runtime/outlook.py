@@ -52,7 +52,8 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
 
 def _copy_of(sim: Simulation) -> Simulation:
     twins = () if sim.twins is None else sim.twins.scenarios
-    copy = type(sim)(sim.scenario, sim.seed, record=sim.record, twins=twins, network_graph=sim.network_graph)
+    scenario = type(sim.scenario)(sim.params)
+    copy = type(sim)(scenario, sim.seed, record=sim.record, twins=twins, network_graph=sim.network_graph)
     copy.restore(sim.checkpoint())
     copy.record = False
     copy.cancel_pending()

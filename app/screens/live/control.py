@@ -80,7 +80,7 @@ class ControlController:
             verdicts = controls.verdicts(period)
             if verdicts and (verdict := verdicts[-1]).is_repaired:
                 is_urgent = other.index > verdict.events and (other.rank == NOW or other.rank >= FAILED)
-                if is_urgent or sim.now - verdict.time > display_time:
+                if is_urgent or other.invariant or sim.now - verdict.time > display_time:
                     return None
                 return Headline(describe_at_several_lengths(verdict), tone_of(verdict), NOW, index=period.events + 1)
             if verdicts:  # a later fault has lasted a window, so the earlier verdict would be taken for its cost

@@ -32,7 +32,7 @@ def hunted(capsys, *arguments):
 def test_a_violation_after_the_goal(capsys, monkeypatch):
     file = scenario_file("LateReply", "name = 'mine'")
     options = hunted(capsys, file)
-    assert "the outcome changed" in told(capsys, "run", file, *options, status=1)
+    assert "broken at 2.07" in told(capsys, "run", file, *options, status=1)
     assert "(no faults needed)" in told(capsys, "hunt", file, "--exhaustive", "1", "--jobs", "1", *options, status=1)
     monkeypatch.setattr("sys.stdin", io.StringIO())
     assert "the outcome changed" in told(capsys, "play", file, "--narrate", "--speed", "1000", *options)
@@ -41,10 +41,12 @@ def test_a_violation_after_the_goal(capsys, monkeypatch):
 @pytest.mark.parametrize("goal", ["", "converged"])
 def test_an_invariant_that_keeps_failing_again(capsys, goal):
     file = scenario_file("Reconcile", f"name, goal = 'mine', {goal!r}")
-    options = hunted(capsys, file, "-p", "bug=restart", "--faults", "crash")
-    assert "keeps failing again" in told(capsys, "run", file, "--strict", *options, status=1)
+    options = hunted(capsys, file, "-p", "bug=restart", "-p", "size=0", "--faults", "crash")
+    assert re.search(r"\? Inconclusive: .* keeps failing again", told(capsys, "run", file, *options))
 
 
 def test_run_says_how_to_continue_after_the_goal(capsys):
     file = scenario_file("LateReply", "name = 'mine'")
-    assert "add --until 3s to" in told(capsys, "run", file)
+    assert "is violated at 2.08s; add --until 3s to see that" in told(capsys, "run", file)
+    output = told(capsys, "run", scenario_file("Reconcile", "name, goal = 'mine', 'converged'"))
+    assert output.endswith("to continue it\n")

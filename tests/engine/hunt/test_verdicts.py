@@ -19,7 +19,7 @@ from engine.hunt.verdicts import Verdicts
 from engine.runtime import follow_up
 from scenarios.registry import find
 from tests.engine.hunt.support import SERVER, Bank, Client, Deposit, ImpatientBank, Server
-from tests.support.slow_and_stuck import Copy, FlaggedCopy, LateReply, Reconcile
+from tests.support.slow_and_stuck import Copy, FlaggedCopy, Reconcile
 
 pytestmark = pytest.mark.integration
 
@@ -273,8 +273,3 @@ def test_an_invariant_that_keeps_failing_again_after_a_repair_is_violated(goal, 
     result = Verdicts(space).decide(trial)
     assert trial.suspicion is not None and result.suspicion is None
     assert ("keeps failing again" in result.violation.detail) if bug == "restart" else result.violation is None
-
-
-def test_an_exhaustive_search_blames_no_fault_for_a_violation_after_the_goal():
-    (found,) = swarmscope.hunt(LateReply, exhaustive=1, jobs=1)
-    assert (found["invariant"], found["script"], found["runs"]) == ("one-outcome", [], 1)

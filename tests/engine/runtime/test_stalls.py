@@ -4,8 +4,8 @@ import pytest
 
 from engine.views.headline import headline
 from scenarios.launch import launch
-from tests.support.slow_and_stuck import Copy, FlaggedCopy, Mirror, Origin
 from swarmscope import Role
+from tests.support.slow_and_stuck import Copy, FlaggedCopy, Mirror, Origin
 
 
 def at(sim, seconds):
