@@ -37,8 +37,8 @@ from engine.runtime.follow_up import (
     LONG_WATCH_EVENTS,
     MAX_EVENTS,
     Baseline,
+    Conclusion,
     FollowUp,
-    Outcome,
     Pending,
     has_own_end,
     horizon_of,
@@ -130,8 +130,8 @@ class Verdicts:
         follow_up = FollowUp(sim, checks_of(sim, self._options()), repair_at, pending, baseline=baseline)
         outcome = self._finish(sim, follow_up)
         # Under an endless load, an invariant whose detail keeps changing may always be pending for newer work.
-        if outcome is Outcome.WORKING and sim.declared.is_endless and result.violation is not None:
-            outcome = Outcome.STUCK  # it was pending throughout the trial too
+        if outcome is Conclusion.WORKING and sim.declared.is_endless and result.violation is not None:
+            outcome = Conclusion.STUCK  # it was pending throughout the trial too
         return self._with_verdict(sim, result, outcome, follow_up)
 
     def run_without_faults(self, max_events: int = NEVER) -> TrialResult | None:
@@ -180,12 +180,12 @@ class Verdicts:
         follow_up = FollowUp(sim, checks, sim.now, suspicion, watched_events=LONG_WATCH_EVENTS)
         outcome = self._finish(sim, follow_up)
         has_waited = bool(suspicion or follow_up.relapses)
-        if outcome is Outcome.FAILED and is_cut and not has_waited:
+        if outcome is Conclusion.FAILED and is_cut and not has_waited:
             return result  # the run was complete at its horizon
-        if outcome is Outcome.SETTLED and has_waited:
+        if outcome is Conclusion.SETTLED and has_waited:
             self._whole_run_time, self._is_whole_run_cut = follow_up.settled_at[0], False
-        if outcome is Outcome.RELAPSING:  # without a run that settles, this may be the effect of an endless load
-            outcome = Outcome.UNKNOWN
+        if outcome is Conclusion.RELAPSING:  # without a run that settles, this may be the effect of an endless load
+            outcome = Conclusion.UNKNOWN
         result = self._with_verdict(sim, result, outcome, follow_up)
         if result.suspicion is not None:
             self._count_undecided(result)
@@ -208,9 +208,9 @@ class Verdicts:
             run_until(sim, horizon_of(sim), options, to_the_end=True)
         follow_up = FollowUp(sim, checks_of(sim, options), sim.now, watched_events=LONG_WATCH_EVENTS)
         outcome = self._finish(sim, follow_up)
-        if outcome in (Outcome.SETTLED, Outcome.FAILED):
+        if outcome in (Conclusion.SETTLED, Conclusion.FAILED):
             return Baseline(*follow_up.settled_at, follow_up.relapses)
-        if outcome is Outcome.STUCK and follow_up.pending is not None:
+        if outcome is Conclusion.STUCK and follow_up.pending is not None:
             return Baseline(follow_up.pending.time, follow_up.pending.event)
         return Baseline(0, 0, has_load=True) if follow_up.relapses else Baseline(NEVER, 0)
 
@@ -224,7 +224,7 @@ class Verdicts:
             params = {name: str(parameter_text(value)) for name, value in result.schedule.params.items()}
             self._undecided_run = RepeatableRun(result.suspicion.invariant, result.schedule.seed, params, result.script)
 
-    def _finish(self, sim: Simulation, follow_up: FollowUp) -> Outcome:
+    def _finish(self, sim: Simulation, follow_up: FollowUp) -> Conclusion:
         """Advance `follow_up` to its outcome, which is UNKNOWN if the search must stop first."""
         next_poll = sim.events + EVENTS_PER_POLL
         while follow_up.outcome is None:
@@ -234,14 +234,16 @@ class Verdicts:
                     break
             follow_up.advance()
         self.events += sim.events
-        return follow_up.outcome or Outcome.UNKNOWN
+        return follow_up.outcome or Conclusion.UNKNOWN
 
-    def _with_verdict(self, sim: Simulation, result: TrialResult, outcome: Outcome, follow_up: FollowUp) -> TrialResult:
+    def _with_verdict(
+        self, sim: Simulation, result: TrialResult, outcome: Conclusion, follow_up: FollowUp
+    ) -> TrialResult:
         """Return `result` with the verdict for `outcome`. Without a verdict, it has a suspicion."""
         options, pending = self._options(), follow_up.pending
-        if outcome in (Outcome.SETTLED, Outcome.LOADED, Outcome.FAILED) or pending is None:
+        if outcome in (Conclusion.SETTLED, Conclusion.LOADED, Conclusion.FAILED) or pending is None:
             violation = safety_violation(sim, options) or history_violation(sim, options)
-        elif outcome in (Outcome.STUCK, Outcome.RELAPSING):
+        elif outcome in (Conclusion.STUCK, Conclusion.RELAPSING):
             violation = Violation(*pending._replace(detail=f"{pending.detail}; {_proof(sim, follow_up)}"))
         else:
             suspicion = result.suspicion or Violation(*pending)
@@ -257,7 +259,7 @@ class Verdicts:
 
 def _proof(sim: Simulation, follow_up: FollowUp) -> str:
     """Return what the follow-up of a violated liveness invariant has seen."""
-    if follow_up.outcome is Outcome.RELAPSING:
+    if follow_up.outcome is Conclusion.RELAPSING:
         return f"it keeps failing again after it holds, {follow_up.relapses:,} times by {brief_duration(sim.now)}"
     return f"still pending at {brief_duration(sim.now)}" if sim.calendar else "no event is left"
 
@@ -265,9 +267,9 @@ def _proof(sim: Simulation, follow_up: FollowUp) -> str:
 def _why_undecided(sim: Simulation, invariant: str, follow_up: FollowUp) -> str:
     """Return why the run without faults has no verdict, and what to change."""
     horizon = f"its horizon of {brief_duration(horizon_of(sim))}"
-    if follow_up.outcome is Outcome.RELAPSING:
+    if follow_up.outcome is Conclusion.RELAPSING:
         return f"without any fault, {invariant} {_proof(sim, follow_up).removeprefix('it ')}; {ENDLESS_LOAD_ADVICE}"
-    state = "was still working" if follow_up.outcome is Outcome.WORKING else "could not be judged"
+    state = "was still working" if follow_up.outcome is Conclusion.WORKING else "could not be judged"
     return (
         f"the run without faults {state} at {brief_duration(sim.now)}, with {invariant} pending, "
         f"although it was continued past {horizon}; raise horizon, or shorten the run with -p"

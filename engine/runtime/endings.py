@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from engine.base.duration import SECOND, brief_duration, ceil_div
 from engine.base.plural import plural
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, TARGET, TIME, Event, Kind
-from engine.runtime.follow_up import CHEAP_EVENTS, LONG_WATCH_EVENTS, Outcome, horizon_of, is_watched
+from engine.runtime.follow_up import CHEAP_EVENTS, LONG_WATCH_EVENTS, Conclusion, horizon_of, is_watched
 from engine.runtime.outlook import Outlook, can_look_ahead, look_ahead
 
 if TYPE_CHECKING:
@@ -51,8 +51,8 @@ def ending_problem(sim: Simulation) -> str:
     if not pending:
         return _later_problem(sim, outlook)
     if sim.over:  # the scenario's own `finished` has ended it
-        return _pending_problem(sim, pending, outlook) if outlook.outcome is Outcome.STUCK else ""
-    is_under_load = outlook.outcome is Outcome.LOADED and not sim.has_missed_goal
+        return _pending_problem(sim, pending, outlook) if outlook.outcome is Conclusion.STUCK else ""
+    is_under_load = outlook.outcome is Conclusion.LOADED and not sim.has_missed_goal
     return "" if is_under_load else _pending_problem(sim, pending, outlook)
 
 
@@ -67,27 +67,27 @@ def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
     horizon = _describe_horizon(sim)
     if not sim.calendar:
         return "no event is left, so the run is stuck, or a fault is still active"
-    if outlook is None or outlook.outcome in (Outcome.UNKNOWN, Outcome.CHANGING):
+    if outlook is None or outlook.outcome in (Conclusion.UNKNOWN, Conclusion.CHANGING):
         return f"the run reached {horizon}; it is stuck, or needs a longer --until, or a fault is still active"
-    if outlook.outcome is Outcome.STUCK:
+    if outlook.outcome is Conclusion.STUCK:
         return f"continuing past {horizon} does not help, so the run is stuck, or a fault is still active"
-    if outlook.outcome is Outcome.RELAPSING:
+    if outlook.outcome is Conclusion.RELAPSING:
         return f"the invariant keeps failing again after {horizon}; {ENDLESS_LOAD_ADVICE}"
-    if outlook.outcome is Outcome.FAILED:
+    if outlook.outcome is Conclusion.FAILED:
         return f"the run reached {horizon}, and {_describe_failure(outlook)}"
-    advice = f"add {until_option(outlook.time)}" if outlook.outcome is Outcome.SETTLED else "use a longer --until"
+    advice = f"add {until_option(outlook.time)}" if outlook.outcome is Conclusion.SETTLED else "use a longer --until"
     return f"the run was still working at {horizon}; raise horizon, or {advice}"
 
 
 def _later_problem(sim: Simulation, outlook: Outlook) -> str:
     """Describe what goes wrong if a run that seems complete is continued, if anything does."""
     ended = "the run stopped at its goal" if sim.over else f"the run reached {_describe_horizon(sim)}"
-    if outlook.outcome is Outcome.FAILED:
+    if outlook.outcome is Conclusion.FAILED:
         return f"{ended} with work in flight, and {_describe_failure(outlook)}" if sim.over else ""
     pending = outlook.pending
-    if pending is None or outlook.outcome in (Outcome.SETTLED, Outcome.LOADED):
+    if pending is None or outlook.outcome in (Conclusion.SETTLED, Conclusion.LOADED):
         return ""
-    if outlook.outcome is Outcome.RELAPSING:
+    if outlook.outcome is Conclusion.RELAPSING:
         return f"{ended}, but {pending.invariant} keeps failing again after that; {ENDLESS_LOAD_ADVICE}"
     return (
         f"{ended}, but {pending.invariant} is pending again at {brief_duration(pending.time)} ({pending.detail}); "

@@ -5,18 +5,18 @@ The search, the evidence of a single run and the status line all decide in this 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 from contextlib import suppress
 from enum import Enum, auto
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine import compat
+from engine.authoring.members import base_members
 from engine.authoring.overrides import declared_by
 from engine.base.duration import MILLISECOND, NEVER, SECOND
 from engine.base.errors import CommandError
 from engine.runtime.progress import event_marks, longest_delay, names_used_by, state_marks
-from engine.scenario import Scenario
 from engine.work import declares_work, work_of
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ MANY_RELAPSES = 256  # after a fault; the follow-up then ends at the horizon
 MAX_RELAPSES = 2_000  # that a finite load may cause after the horizon
 
 
-class Outcome(Enum):
+class Conclusion(Enum):
     """How a follow-up ended."""
 
     SETTLED = auto()  # the invariants came to hold, and kept holding
@@ -83,7 +83,7 @@ class Checks(NamedTuple):
 def has_own_end(sim: Simulation) -> bool:
     """Return whether the scenario decides itself when a run is over, and not by a `goal`."""
     kind = type(sim.scenario)
-    return compat.overrides(kind, "over") or declared_by(kind).finished is not Scenario.finished
+    return compat.overrides(kind, "over") or declared_by(kind).finished is not base_members(kind)["finished"].default
 
 
 def is_watched(sim: Simulation) -> bool:
@@ -103,9 +103,9 @@ def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> Pend
     Stop at a failure, when the run has stopped changing, after `events` events, or after one horizon. Once a scenario
     has ended a run by its own `finished`, only failures count.
     """
-    last_event, end = sim.events + events, sim.now + horizon_of(sim)
+    start, last_event = sim.now, sim.events + events
     ends_itself = has_own_end(sim)
-    seen: set[int] = set()
+    seen: set[Hashable] = set()
     round_end = sim.now + longest_delay(sim)
     while not checks.has_failed():
         if (pending := checks.pending()) and not (ends_itself and sim.over):
@@ -115,10 +115,10 @@ def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> Pend
         with suppress(CommandError):  # such as the restart of an agent that is already up
             if not sim.run_to(round_end, 1):
                 marks = {*state_marks(sim), *event_marks(sim)}
-                if sim.now >= end or marks <= seen:
+                if sim.now - start >= horizon_of(sim) or marks <= seen:
                     break
                 seen |= marks
-                round_end = sim.now + longest_delay(sim)
+                round_end = sim.now + max(longest_delay(sim), (sim.now - start) // SAMPLES)
     return None
 
 
@@ -150,7 +150,7 @@ class FollowUp:
         self._is_watched = is_watched(sim) and not (baseline and baseline.has_load)
         self._done: int | None = None  # the completed work at the latest relapse
         self._wait: _Wait | None = None
-        self.outcome: Outcome | None = None
+        self.outcome: Conclusion | None = None
         self.relapses = 0
         """How often an invariant has failed again."""
         self.settled_at = sim.now, sim.events
@@ -160,7 +160,7 @@ class FollowUp:
         if pending := checks.pending():
             self._begin_wait(suspicion if suspicion and suspicion.invariant in pending else None, repair_at)
 
-    def finish(self) -> Outcome:
+    def finish(self) -> Conclusion:
         """Advance to the outcome, and return it."""
         while self.outcome is None:
             self.advance()
@@ -173,15 +173,17 @@ class FollowUp:
             self._watch()
             return
         outcome = wait.advance()
-        if outcome is Outcome.SETTLED:
+        if outcome is Conclusion.SETTLED:
             self._wait, self.settled_at = None, (sim.now, sim.events)
-        elif outcome is Outcome.UNKNOWN and self.relapses >= MIN_RELAPSES:
+        elif outcome is Conclusion.UNKNOWN and self.relapses >= MIN_RELAPSES:
             self.outcome = self._judge_relapses()
         elif outcome is not None:
             self.outcome, self.pending = outcome, wait.last_change
 
     def _begin_wait(self, suspicion: Pending | None, repair_at: int) -> None:
         self._wait = _Wait(self._sim, self._checks, suspicion, repair_at, self._baseline, self._last_event)
+        if self.relapses:
+            self._wait.postpone_sampling()
 
     def _watch(self) -> None:
         sim, relapse = self._sim, None
@@ -189,7 +191,7 @@ class FollowUp:
             events = max(self._watched_events, LONG_WATCH_EVENTS if self.relapses else 0)
             relapse = watch(sim, self._checks, events)
         if relapse is None:
-            self.outcome = Outcome.FAILED if self._checks.has_failed() else Outcome.SETTLED
+            self.outcome = Conclusion.FAILED if self._checks.has_failed() else Conclusion.SETTLED
             return
         self.relapses += 1
         if self.relapses <= REPORTED_RELAPSE:
@@ -198,7 +200,7 @@ class FollowUp:
         if self.outcome is None:
             self._begin_wait(relapse, sim.now)
 
-    def _judge_relapses(self) -> Outcome | None:
+    def _judge_relapses(self) -> Conclusion | None:
         """Return the outcome of a run whose invariant has just failed again, or None if its load may still end."""
         sim, baseline = self._sim, self._baseline
         elapsed, is_out_of_events = sim.now - self._start, sim.events >= self._last_event
@@ -208,7 +210,7 @@ class FollowUp:
             work, done_before = work_of(sim), self._done
             self._done = work.done if work else 0
             if done_before is not None and self._done > done_before and sim.now >= horizon_of(sim):
-                return Outcome.LOADED
+                return Conclusion.LOADED
             is_long = is_past_horizon and (is_expensive or self.relapses >= MAX_RELAPSES)
             is_relapsing = self.relapses >= MIN_RELAPSES and (is_long or is_out_of_events)
         else:
@@ -219,8 +221,8 @@ class FollowUp:
                 and (is_expensive or is_long)
             )
         if is_relapsing:
-            return Outcome.RELAPSING
-        return Outcome.UNKNOWN if is_out_of_events else None
+            return Conclusion.RELAPSING
+        return Conclusion.UNKNOWN if is_out_of_events else None
 
 
 class _Wait:
@@ -254,8 +256,8 @@ class _Wait:
         )
         self._compares_state = not (sim.declared.is_endless or sim.declared.hunt_window)  # a load always changes it
         self._suspicion = suspicion
-        self._first_seen = dict.fromkeys(map(hash, self._pending.items()), suspicion)  # by mark
-        self._state: list[int] = []  # the marks of the agents at the latest sample
+        self._first_seen: dict[Hashable, Pending] = dict.fromkeys(self._pending.items(), suspicion)
+        self._state: list[Hashable] = []  # the marks of the agents at the latest sample
         self._last_progress = self._last_activity = self._next_sample = self._start
         self._quiet_at = self._start  # the time at which the run is at rest, unless it changes again
         self._last_work = -1  # the latest time at which an agent was seen in `ctx.work`
@@ -263,17 +265,21 @@ class _Wait:
     @property
     def last_change(self) -> Pending:
         """The moment at which the run took its present state, leaving out the values that never stopped changing."""
-        moments = [self._first_seen[mark] for mark in (*map(hash, self._pending.items()), *self._state)]
+        moments = [self._first_seen[mark] for mark in (*self._pending.items(), *self._state)]
         if self._sim.now < self._quiet_at:  # a counter under a backoff last changed about halfway
             limit = self._start + (self._sim.now - self._start) // 4
             moments = [moment for moment in moments if moment.time <= limit]
         return max(moments, key=lambda moment: moment.time, default=self._suspicion)
 
+    def postpone_sampling(self) -> None:
+        """Copy no state until the timers have expired, because the wait is likely to be one of many short ones."""
+        self._next_sample = self._start + self._longest_timer
+
     @cached_property
     def _names(self) -> frozenset[str]:
         return names_used_by(self._sim, self._pending)
 
-    def advance(self) -> Outcome | None:
+    def advance(self) -> Conclusion | None:
         """Run to the next check, and return the outcome if it gives one."""
         sim = self._sim
         step = max(MILLISECOND, (sim.now - self._start) // CHECKS, self._longest_timer // CHECKS)
@@ -284,13 +290,13 @@ class _Wait:
         except CommandError:  # such as the restart of an agent that is already up
             return None
         if self._checks.has_failed():
-            return Outcome.FAILED
+            return Conclusion.FAILED
         self._pending = {name: detail for name, detail in self._checks.pending().items() if name in self._pending}
         if not self._pending:
-            return Outcome.SETTLED
+            return Conclusion.SETTLED
         self._look_for_changes()
         has_stopped = (sim.now, sim.events) == before  # the engine ends a run whose time no longer advances
-        return Outcome.STUCK if has_stopped or not (sim.calendar or sim.pending) else self._judge()
+        return Conclusion.STUCK if has_stopped or not (sim.calendar or sim.pending) else self._judge()
 
     def _look_for_changes(self) -> None:
         sim, now = self._sim, _first(self._sim, self._pending)
@@ -298,12 +304,12 @@ class _Wait:
         self._longest_timer = max(self._longest_timer, timer)
         if sim.now <= self._horizon:
             self._required_timer = self._longest_timer
-        is_active = has_progressed = self._remember(map(hash, self._pending.items()), now)
+        is_active = has_progressed = self._remember(self._pending.items(), now)
         if self._compares_state and (sim.now >= self._next_sample or not sim.calendar):
             moment = now if self._state else self._suspicion  # the first sample only serves for comparison
             self._next_sample = sim.now + max(timer, (sim.now - self._start) // SAMPLES)
             self._state = list(state_marks(sim))
-            checked = [hash(("checked", mark)) for mark in state_marks(sim, self._names)]
+            checked = [("checked", mark) for mark in state_marks(sim, self._names)]
             has_progressed |= self._remember(checked, moment) and moment is now
             is_active |= self._remember([*self._state, *event_marks(sim)], moment) and moment is now
         if has_progressed:
@@ -317,7 +323,7 @@ class _Wait:
             self._last_work = sim.now
             self._quiet_at = max(self._quiet_at, self._last_activity + TIMER_PERIODS * work)
 
-    def _remember(self, marks: Iterable[int], moment: Pending) -> bool:
+    def _remember(self, marks: Iterable[Hashable], moment: Pending) -> bool:
         """Return whether some of `marks` are new, and remember that they first occurred at `moment`."""
         new = [mark for mark in marks if mark not in self._first_seen]
         self._first_seen.update(dict.fromkeys(new, moment))
@@ -327,15 +333,15 @@ class _Wait:
         """Return whether `time` (µs) is in the second half of the wait."""
         return time - self._start > (self._sim.now - self._start) // 2
 
-    def _judge(self) -> Outcome | None:
+    def _judge(self) -> Conclusion | None:
         sim = self._sim
         is_out_of_events = sim.events >= self._last_event
         if sim.now - self._start <= MIN_TIMER_PERIODS * self._required_timer:
-            return Outcome.UNKNOWN if is_out_of_events else None
+            return Conclusion.UNKNOWN if is_out_of_events else None
         makes_progress = self._is_recent(self._last_progress)
         is_overdue = self._is_overdue(makes_progress)
         if is_overdue and sim.now >= self._quiet_at:
-            return Outcome.WORKING if makes_progress else Outcome.STUCK
+            return Conclusion.WORKING if makes_progress else Conclusion.STUCK
         if is_out_of_events or (is_overdue and self._has_outlasted_its_allowance(makes_progress)):
             return self._judge_changing_run(makes_progress, is_overdue)
         return None
@@ -367,16 +373,16 @@ class _Wait:
         horizons = MAX_HORIZONS if makes_progress else ACTIVE_HORIZONS
         return events >= max(CHEAP_EVENTS, BASELINE_FACTOR * baseline.events) or elapsed >= horizons * self._patience
 
-    def _judge_changing_run(self, makes_progress: bool, is_overdue: bool) -> Outcome:
+    def _judge_changing_run(self, makes_progress: bool, is_overdue: bool) -> Conclusion:
         """Return the outcome of a run that is not at rest when the follow-up ends."""
         elapsed = self._sim.now - self._start
         if self._baseline is not None:
             if is_overdue and elapsed >= BASELINE_FACTOR * self._baseline.time:
-                return Outcome.STUCK
-            return Outcome.WORKING if makes_progress else Outcome.CHANGING
+                return Conclusion.STUCK
+            return Conclusion.WORKING if makes_progress else Conclusion.CHANGING
         if makes_progress or self._is_recent(self._last_work):
-            return Outcome.WORKING
-        return Outcome.STUCK if elapsed >= MAX_EXTENSION * horizon_of(self._sim) else Outcome.CHANGING
+            return Conclusion.WORKING
+        return Conclusion.STUCK if elapsed >= MAX_EXTENSION * horizon_of(self._sim) else Conclusion.CHANGING
 
 
 def horizon_of(sim: Simulation) -> int:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.errors import SwarmscopeError
 from engine.runtime.failures import SCENARIO_ERRORS
-from engine.runtime.follow_up import Checks, FollowUp, Outcome, Pending
+from engine.runtime.follow_up import Checks, Conclusion, FollowUp, Pending
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 class Outlook(NamedTuple):
     """The `outcome` of a follow-up, and the `time` (µs) at which the run settled, failed or was given up."""
 
-    outcome: Outcome
+    outcome: Conclusion
     time: int
     pending: Pending | None = None
     """See `FollowUp.pending`."""
@@ -43,10 +43,10 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
             follow_up = FollowUp(copy, checks, copy.now, max_events=max_events, watched_events=watched_events)
             outcome = follow_up.finish()
         except (SwarmscopeError, *SCENARIO_ERRORS):  # such as state that cannot be saved
-            return Outlook(Outcome.UNKNOWN, sim.now)
-    if outcome is Outcome.FAILED and (failure := _failure(copy)):
+            return Outlook(Conclusion.UNKNOWN, sim.now)
+    if outcome is Conclusion.FAILED and (failure := _failure(copy)):
         return Outlook(outcome, failure[0], failure=failure[1])
-    time = follow_up.settled_at[0] if outcome is Outcome.SETTLED else copy.now
+    time = follow_up.settled_at[0] if outcome is Conclusion.SETTLED else copy.now
     return Outlook(outcome, time, follow_up.pending)
 
 

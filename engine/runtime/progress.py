@@ -1,15 +1,14 @@
 """Tells a run that makes progress from one that repeats itself, by comparing samples of its state.
 
-A sample is a set of *marks*, each the hash of one value in one place. A run has changed if it has a mark that it has
-not had before, so an agent that only polls, and alternates between a few states, soon stops changing. Marks differ
-between processes, and must never be stored.
+A sample is a set of *marks*, each an immutable copy of one value in one place. A run has changed if it has a mark that
+it has not had before, so an agent that only polls, and alternates between a few states, soon stops changing.
 """
 
 from __future__ import annotations
 
 import pickle
 from collections import deque
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Hashable, Iterable, Iterator
 from enum import Enum
 from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any
@@ -33,20 +32,20 @@ def longest_delay(sim: Simulation) -> int:
     return max([event[TIME] - event[SENT] for event in sim.calendar], default=0)
 
 
-def state_marks(sim: Simulation, names: Collection[str] | None = None) -> Iterator[int]:
+def state_marks(sim: Simulation, names: Collection[str] | None = None) -> Iterator[Hashable]:
     """Yield a mark for each attribute of each agent, or only for those among `names`. See `names_used_by`."""
-    hasher = _Hasher(names)
+    freezer = _Freezer(names)
     for agent in sim.agents:
         for name, value in vars(agent).items():
             if name not in ENGINE_ATTRIBUTES and (names is None or name in names):
-                yield hash((agent.id, name, hasher.hash_of(value)))
+                yield agent.id, name, freezer.freeze(value)
 
 
-def event_marks(sim: Simulation) -> Iterator[int]:
+def event_marks(sim: Simulation) -> Iterator[Hashable]:
     """Yield a mark for each message in flight, and for each running timer."""
-    hasher = _Hasher(None)
+    freezer = _Freezer(None)
     for event in sim.calendar:
-        yield hash((event[TARGET], event[KIND], hasher.hash_of(event[MESSAGE])))
+        yield event[TARGET], event[KIND], freezer.freeze(event[MESSAGE])
 
 
 def names_used_by(sim: Simulation, invariants: Collection[str]) -> frozenset[str]:
@@ -78,45 +77,45 @@ def _names_in(code: CodeType) -> Iterator[str]:
             yield constant
 
 
-class _Hasher:
-    """Hashes mutable values by their content. Of an object that has some of the attributes `names`, only those count.
+class _Freezer:
+    """Makes immutable copies of values. Of an object that has some of the attributes `names`, it copies only those.
 
-    A pickle would not do, because equal values can have different pickles.
+    A pickle is the last resort, because equal values can have different pickles.
     """
 
     def __init__(self, names: Collection[str] | None) -> None:
         self._names = names
-        self._known: dict[int, tuple[object, int]] = {}  # by `id`; holding the value keeps its id unique
+        self._known: dict[int, tuple[object, Hashable]] = {}  # by `id`; holding the value keeps its id unique
 
-    def hash_of(self, value: Any, depth: int = 0) -> int:
+    def freeze(self, value: Any, depth: int = 0) -> Any:
         if type(value) in _PLAIN_TYPES or isinstance(value, Enum | str | int | type):
-            return hash(value)
+            return value
         if depth > MAX_DEPTH or isinstance(value, Agent | Context | Stream):
-            return 0
+            return None
         if id(value) not in self._known:
-            self._known[id(value)] = value, 0  # ends a cycle
-            self._known[id(value)] = value, self._hash_content(value, depth + 1)
+            self._known[id(value)] = value, None  # ends a cycle
+            self._known[id(value)] = value, self._freeze_content(value, depth + 1)
         return self._known[id(value)][1]
 
-    def _hash_content(self, value: Any, depth: int) -> int:
+    def _freeze_content(self, value: Any, depth: int) -> Hashable:
         if isinstance(value, dict):
-            return hash(frozenset(zip(self._items(value, depth), self._items(value.values(), depth), strict=True)))
+            return frozenset(zip(self._items(value, depth), self._items(value.values(), depth), strict=True))
         if isinstance(value, set | frozenset):
-            return hash(frozenset(self._items(value, depth)))
+            return frozenset(self._items(value, depth))
         if isinstance(value, list | tuple | deque):
-            return hash(tuple(self._items(value, depth)))
+            return tuple(self._items(value, depth))
         if attributes := _attributes_of(value):
             named = {name: attributes[name] for name in attributes if self._names and name in self._names}
-            return hash((type(value), self._hash_content(named or attributes, depth)))
+            return type(value), self._freeze_content(named or attributes, depth)
         try:
-            return hash(pickle.dumps(value))
+            return pickle.dumps(value)
         except SCENARIO_ERRORS:  # a checkpoint reports such state
-            return 0
+            return None
 
     def _items(self, items: Collection[Any], depth: int) -> Iterable[Any]:
         if _PLAIN_TYPES.issuperset(map(type, items)):
             return items
-        return [self.hash_of(item, depth) for item in items]
+        return [self.freeze(item, depth) for item in items]
 
 
 def _attributes_of(value: object) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import NEVER, SECOND
-from engine.runtime.follow_up import Outcome, Pending
+from engine.runtime.follow_up import Conclusion, Pending
 from engine.runtime.outlook import can_look_ahead, look_ahead
 from engine.work import Work, declares_work, work_of
 
@@ -148,9 +148,9 @@ def _forecast(sim: Simulation) -> _Forecast:
     forecast: _Forecast | None = sim.view_cache.get(_Forecast, (None, None))[1]
     if forecast is None or forecast.commands != sim.commands or not forecast.start <= sim.now <= forecast.end:
         outcome, end, pending, _ = look_ahead(sim, LOOK_AHEAD_EVENTS)
-        if outcome is not Outcome.SETTLED:
+        if outcome is not Conclusion.SETTLED:
             end *= 2  # looking ahead takes a falling share of a long run
-        stuck = pending if outcome in (Outcome.STUCK, Outcome.CHANGING) else None
+        stuck = pending if outcome in (Conclusion.STUCK, Conclusion.CHANGING) else None
         forecast = _Forecast(list(sim.commands), sim.now, end, stuck)
         sim.view_cache[_Forecast] = None, forecast
     return forecast
