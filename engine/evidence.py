@@ -74,7 +74,7 @@ class SearchEvidence(Struct, frozen=True):
     """The time that the run without faults reached, or None if the search did not include that run."""
     is_whole_run_complete: bool
     horizon: int = NEVER
-    """That of the run without faults."""
+    """The horizon of the run without faults."""
     is_whole_run_cut: bool = False
     """Whether the horizon ended that run."""
     undecided_reason: str = ""

@@ -64,7 +64,7 @@ class Pending(NamedTuple):
 
 
 class Baseline(NamedTuple):
-    """What the run without faults needs until it settles or stops changing. `time` (µs) is NEVER if it does neither."""
+    """The length of the run without faults until it settles or stops changing. Otherwise `time` (µs) is NEVER."""
 
     time: int
     events: int
@@ -74,7 +74,7 @@ class Baseline(NamedTuple):
 
 
 class Checks(NamedTuple):
-    """What a follow-up checks: the details of the pending liveness invariants by name, and whether the run failed."""
+    """The checks of a follow-up: the details of the pending liveness invariants by name, and whether the run failed."""
 
     pending: Callable[[], dict[str, str]]
     has_failed: Callable[[], object]
@@ -266,8 +266,10 @@ class _Wait:
     def last_change(self) -> Pending:
         """The moment at which the run took its present state, leaving out the values that never stopped changing."""
         moments = [self._first_seen[mark] for mark in (*self._pending.items(), *self._state)]
-        if self._sim.now < self._quiet_at:  # a counter under a backoff last changed about halfway
-            limit = self._start + (self._sim.now - self._start) // 4
+        if self._sim.now < self._quiet_at:
+            # A counter under a backoff last changed about halfway. Work takes about as long as in the baseline.
+            span = min((self._sim.now - self._start) // 4, 2 * self._baseline.time if self._baseline else NEVER)
+            limit = max(self._start + span, 0 if self._is_recent(self._last_progress) else self._last_progress)
             moments = [moment for moment in moments if moment.time <= limit]
         return max(moments, key=lambda moment: moment.time, default=self._suspicion)
 

@@ -1,4 +1,4 @@
-"""Finds out how a run would go on without further commands, by following up a copy of it."""
+"""Finds out how a run would continue without further commands, by following up a copy of it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class Outlook(NamedTuple):
     pending: Pending | None = None
     """See `FollowUp.pending`."""
     failure: str = ""
-    """What fails, as in "agreement is violated"."""
+    """The failure, as in "agreement is violated"."""
 
 
 def can_look_ahead(sim: Simulation) -> bool:
