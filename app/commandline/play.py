@@ -122,7 +122,9 @@ def create_session(
 @click.command()
 @scenario_argument
 @session_options
-@click.option("--until", type=VirtualTime(), metavar="T", help="Pause at this virtual time; with --narrate, end there.")
+@click.option(
+    "--until", type=VirtualTime(), metavar="T", help="Pause once this virtual time has passed. --narrate ends there."
+)
 @narrate_option
 @viewing_options
 def play(
