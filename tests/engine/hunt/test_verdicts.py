@@ -14,9 +14,12 @@ from engine.hunt import verdicts
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.search_space import SearchSpace
 from engine.hunt.shrinking import Shrinker
+from engine.hunt.trial import run_events
 from engine.hunt.verdicts import Verdicts
+from engine.runtime import follow_up
 from scenarios.registry import find
 from tests.engine.hunt.support import SERVER, Bank, Client, Deposit, ImpatientBank, Server
+from tests.support.slow_and_stuck import Copy, FlaggedCopy, Reconcile
 
 pytestmark = pytest.mark.integration
 
@@ -88,8 +91,18 @@ def test_a_follow_up_goes_to_the_horizon_of_the_run():
         Bank.__init__(self, params)
         self.horizon = 400.0
 
-    assert decided(bank(Counting, __init__=longer), LOST_REQUEST)[0].violation is None
-    assert "still pending at 60" in decided(bank(Counting), LOST_REQUEST)[0].violation.detail
+    class Idling(Client):
+        def on_timer(self, name):
+            if not self.ctx.now:
+                self.ctx.send(SERVER, Deposit())
+            self.ctx.set_timer("retry", SECOND)
+
+    assert "still pending at 40" in decided(bank(Idling, __init__=longer), LOST_REQUEST)[0].violation.detail
+    assert "still pending at 6" in decided(bank(Idling), LOST_REQUEST)[0].violation.detail
+
+
+def test_a_follow_up_goes_past_the_horizon_while_the_state_changes():
+    assert decided(bank(Counting), LOST_REQUEST)[0].violation is None
 
 
 def test_a_follow_up_continues_a_scenario_that_gives_up():
@@ -119,8 +132,8 @@ def test_an_abandoned_run_that_recovers_is_counted():
 
 
 def test_a_livelock_is_a_violation(monkeypatch):
-    monkeypatch.setattr(verdicts, "CHEAP_FOLLOW_UP_EVENTS", 1_000)
-    monkeypatch.setattr(verdicts, "TIMER_PERIODS", 1)
+    monkeypatch.setattr(follow_up, "CHEAP_EVENTS", 1_000)
+    monkeypatch.setattr(follow_up, "TIMER_PERIODS", 1)
     result, _ = decided(bank(server=Spinning), RESTART)
     assert result.violation.invariant == "confirmed" and result.script == ("at 1us crash server", "at 2us restart *")
 
@@ -131,21 +144,25 @@ def test_an_abandoned_run_under_endless_load_is_undecided(monkeypatch):
         """The latest request is answered."""
         return f"request {sim.events} is open"
 
-    monkeypatch.setattr(verdicts, "CHEAP_FOLLOW_UP_EVENTS", 1_000)
+    monkeypatch.setattr(follow_up, "CHEAP_EVENTS", 1_000)
     scenario = bank(retrying_after(MILLISECOND), Spinning, is_endless=True, horizon=0.3, confirmed=confirmed)
     result, evidence = decided(scenario, RESTART)
     assert result.violation is None and evidence.search.undecided_runs == 1
 
 
 def test_a_follow_up_ends_if_virtual_time_stops(monkeypatch):
+    def run_events_and_halt(sim, events):
+        run_events(sim, events)
+        sim.run_to = lambda *arguments, **options: 0
+
     space = SearchSpace(bank(retrying_after(30 * SECOND)), {})
     trial = space.base.run(LOST_REQUEST)
-    monkeypatch.setattr(verdicts, "run_until", lambda sim, until, options: None)
+    monkeypatch.setattr(verdicts, "run_events", run_events_and_halt)
     assert Verdicts(space).decide(trial).violation.invariant == "confirmed"
 
 
 def test_an_undecided_run_makes_the_search_inconclusive_with_any_number_of_jobs(monkeypatch):
-    monkeypatch.setattr(verdicts, "MAX_FOLLOW_UP_EVENTS", 1_000)
+    monkeypatch.setattr(follow_up, "MAX_EVENTS", 1_000)
     spec = HuntSpec("bank", faults=("crash",), scenario_class=bank(retrying_after(SECOND), Spinning))
     reports = []
     for jobs in (1, 2 if workers_can_load(spec.scenario_class) else 1):
@@ -230,3 +247,29 @@ def test_an_endless_load_is_no_liveness_violation(name, params):
     sim.apply("at 10s loss 100%")
     sim.run(until=300)
     assert sim.invariant_checker.pending_liveness()
+
+
+@pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
+def test_a_run_that_works_past_its_horizon_passes_and_says_how_long_it_lasts(kind):
+    hunt = Hunt(HuntSpec("copy", {"size": 60}, scenario_class=kind), Budget(runs=6), 1, lambda hunt: True)
+    assert hunt.run() is None and not hunt.strict_problem
+    assert "without faults lasts 126s, past its horizon of 60s" in format_no_violation(hunt, "")
+
+
+@pytest.mark.parametrize(
+    ("kind", "reason"), [(FlaggedCopy, "still working .* raise horizon"), (Reconcile, "failing again .* is_endless")]
+)
+def test_a_run_without_faults_that_does_not_end_is_inconclusive(monkeypatch, kind, reason):
+    monkeypatch.setattr(follow_up, "MAX_EVENTS", 2_000)
+    with pytest.raises(StrictError, match=reason):
+        swarmscope.hunt(kind, {"size": 10**8}, budget=2, jobs=1, strict=True)
+
+
+@pytest.mark.parametrize("goal", ["", "converged"])
+@pytest.mark.parametrize("bug", ["none", "restart"])
+def test_an_invariant_that_keeps_failing_again_after_a_repair_is_violated(goal, bug):
+    space = SearchSpace(type("Variant", (Reconcile,), {"goal": goal}), {"bug": bug, "size": 10})
+    trial = space.base.run(Schedule(0, space.base.params, (Fault(3 * SECOND, "crash device"),), 4 * SECOND))
+    result = Verdicts(space).decide(trial)
+    assert trial.suspicion is not None and result.suspicion is None
+    assert ("keeps failing again" in result.violation.detail) if bug == "restart" else result.violation is None
