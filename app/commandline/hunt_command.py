@@ -36,8 +36,15 @@ from engine.runtime.endings import until_option
 from scenarios.registry import is_file_name
 
 
+def _crashed_only_between_handlers(faults: frozenset[str]) -> bool:
+    return "crash" in faults and not any(fault.startswith("crash at ") for fault in faults)
+
+
 class HuntCommand:
     """The search of `swarmscope hunt`. `node --hunt` overrides the methods that follow `run`."""
+
+    has_atomic_handlers = True
+    """Whether the agents are a scenario's own, and not real programs."""
 
     def __init__(self, spec: HuntSpec) -> None:
         self._spec = spec
@@ -61,6 +68,8 @@ class HuntCommand:
         elif counterexample is None or explanation is None:
             advice = self._spec.fault_advice
             hints = [] if advice in search.evidence.inconclusive else [advice[0].upper() + advice[1:]]
+            if self.has_atomic_handlers and _crashed_only_between_handlers(search.evidence.faults):
+                hints.append("No crash fell inside a handler; ctx.crash_point marks the places where one can")
             footer = "\n".join([*self.remarks(), *hints, self._format_search_options(search)])
             print_text(format_no_violation(search, footer))
         else:

@@ -64,6 +64,8 @@ class ClusterHuntCommand(HuntCommand):
 
     clock_options: tuple[str, ...] = ()
 
+    has_atomic_handlers = False
+
     def __init__(self, spec: ClusterHuntSpec, command: Sequence[str]) -> None:
         super().__init__(spec)
         self._calibration = spec.calibration

@@ -30,6 +30,7 @@ from engine.hunt.trial import (
     TrialResult,
     Violation,
     fault_deadline,
+    late_violation,
     new_simulation,
     repair_and_recover,
     run_events,
@@ -196,6 +197,8 @@ class Enumeration:
             is_cut_short = not violation and not sim.over
             violation = violation or repair_and_recover(sim, sim.now + 1, options)[1]
         new_events = sim.events - (path[-1].events if path else self.first_event)
+        if violation is None and self.until is None:
+            violation = late_violation(sim, options)
         evidence = trial_evidence(sim, options, violation, is_stopped=self.until is not None)
         if self.until is None and (suspicion := suspicion_of(sim, options, violation)):
             schedule = replace(self._schedule, repair_at=min(sim.now, self._settling_time(path)))

@@ -247,6 +247,8 @@ def repair_commands(sim: Simulation) -> Iterator[str]:
     network = sim.network
     default_link = network.default_link
     agents = [sim.agents[agent_id] for agent_id in sim.present()]
+    if lifecycle.crash_points.waiting:
+        yield "crash * at never"
     if network.cuts:
         yield "heal"
     for name, neutral_value in (("loss", "0%"), ("duplicate", "0%"), ("reorder", "0%"), ("bandwidth", "off")):

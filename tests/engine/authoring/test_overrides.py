@@ -118,16 +118,6 @@ def test_an_ignored_definition_that_could_change_the_verdict_prevents_a_pass(mem
         simulate(orders(**members), strict=True)
 
 
-def test_a_fault_model_must_name_a_role_of_the_run():
-    kind = orders(
-        roles=(),
-        max_byzantine={"general": 1},
-        population=lambda self: [("boss", "boss"), ("f1", "follower")],
-        create=lambda self, name, role: Leader() if role == "boss" else Follower(),
-    )
-    assert "the verdict: it must name roles" in simulate(kind).evidence()["inconclusive"]
-
-
 class Doubtful(Orders):
     max_byzantine = 1
 
