@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from contextlib import redirect_stderr, redirect_stdout
-from io import StringIO
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.errors import SwarmscopeError
+from engine.base.muted_output import muted_output
 from engine.runtime.failures import SCENARIO_ERRORS
 from engine.runtime.follow_up import Checks, Conclusion, FollowUp, Pending
 
@@ -36,7 +35,7 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
 
     With `watched_events`, invariants that hold are watched for that many events, and a new failure ends the follow-up.
     """
-    with redirect_stdout(StringIO()), redirect_stderr(StringIO()):  # what a handler prints has not happened yet
+    with muted_output():  # what a handler prints has not happened yet
         try:
             copy = _copy_of(sim)
             checks = Checks(copy.invariant_checker.pending_liveness, lambda: watched_events and _failure(copy))
