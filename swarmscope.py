@@ -146,7 +146,7 @@ def sweep(
     """
     _check_not_shadowed(_PACKAGES)
     from app.sweeps.api import sweep as run_sweep
-    from engine.compat import renamed_argument
+    from engine.base.deprecation import renamed_argument
 
     lhs = renamed_argument("sweep", "latin", latin, "lhs", lhs)
     scenario, values = _resolve(scenario, preset, params)
@@ -200,7 +200,7 @@ def hunt(
     from app.hunts.api import exhaustive_options, run_hunt
     from app.hunts.budget import Budget
     from app.hunts.runner import HuntSpec
-    from engine.compat import renamed_argument
+    from engine.base.deprecation import renamed_argument
 
     byzantine = renamed_argument("hunt", "liars", liars, "byzantine", byzantine)
     scenario, values = _resolve(scenario, preset, params)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, cast
 from engine import compat
 from engine.authoring.members import base_members, can_take, function_of
 from engine.authoring.overrides import check_overrides, member_in
+from engine.base import deprecation
 from engine.base.errors import CommunicationError, ScenarioError
 from engine.display import AgentDisplay
 from engine.history.describe import kind_of_type
@@ -56,7 +57,7 @@ class Agent:
         super().__init_subclass__(**kwargs)
         check_overrides(cls)
         for old, new in member_in(cls, "renamed_attributes", {}).items():
-            compat.add_alias(cls, old, new)
+            deprecation.add_alias(cls, old, new)
 
     def __init__(self, params: Any = None) -> None:
         """Set the initial state from the run's `params`. This also runs at each restart."""

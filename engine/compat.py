@@ -7,13 +7,12 @@ their replacements. Code that uses only current names never calls into this modu
 from __future__ import annotations
 
 import sys
-import warnings
 from collections.abc import Hashable, Mapping, Sequence
 from importlib import import_module
 from importlib.machinery import ModuleSpec
-from operator import attrgetter
 from typing import TYPE_CHECKING, Any, cast
 
+from engine.base.deprecation import Renamed, nearest_definition, warn
 from engine.base.errors import CommandError
 
 if TYPE_CHECKING:
@@ -26,66 +25,6 @@ if TYPE_CHECKING:
     from engine.scenario import Scenario
     from engine.simulation import Simulation
     from engine.views.tone import Tone
-
-
-def warn(old: str, new: str, stacklevel: int = 2) -> None:
-    """Warn that `old` is deprecated. `stacklevel` counts from the caller, as in `warnings.warn`."""
-    warnings.warn(f"{old} is deprecated; use {new} instead", DeprecationWarning, stacklevel=stacklevel + 1)
-
-
-class Renamed:
-    """A descriptor that reads an attribute under its new name, on a class or an instance."""
-
-    def __init__(self, owner: str, new: str) -> None:
-        self.owner = owner
-        self.new = new
-
-    def __set_name__(self, kind: type, old: str) -> None:
-        self.old = old
-
-    def __get__(self, instance: object, kind: type) -> Any:
-        value = getattr(kind, self.new, self) if instance is None else getattr(instance, self.new)
-        if value is not self:
-            warn(f"{self.owner}.{self.old}", f"{self.owner}.{self.new}")
-        return value
-
-
-def add_alias(kind: type, old: str, new: str) -> None:
-    """Make the attribute `new` of class `kind` readable under its former name `old`.
-
-    `new` may be a dotted path into a part. Selectors cannot name such a path, so that alias is not deprecated.
-    """
-    part, _, name = new.rpartition(".")
-    if part:
-        setattr(kind, old, property(attrgetter(new), lambda self, value: setattr(attrgetter(part)(self), name, value)))
-        return
-    alias = Renamed(kind.__name__, new)
-    alias.__set_name__(kind, old)
-    setattr(kind, old, alias)
-
-
-def link_aliases(kind: type, aliases: Mapping[str, str]) -> None:
-    """Give the class `kind` each of `aliases` under both its old and its new name, whichever of them it defines.
-
-    Both names then refer to one object, so an override of either one takes effect, and can call `super()`. A value
-    with the old name of a method is the author's own attribute.
-    """
-    for old, new in aliases.items():
-        own = _nearest_definition(kind, old, new)
-        if old not in own:
-            setattr(kind, old, own[new])
-        elif new not in own and callable(getattr(kind, old)) == callable(getattr(kind, new)):
-            setattr(kind, new, own[old])
-
-
-def renamed_argument(function: str, old: str, old_value: Any, new: str, new_value: Any) -> Any:
-    """Return the value of an optional argument of `function` that was passed under its `old` or its `new` name."""
-    if old_value is None:
-        return new_value
-    if new_value is not None:
-        raise TypeError(f"{function}() got both {new}= and its deprecated name {old}=; pass only {new}=")
-    warn(f"{function}({old}=…)", f"{function}({new}=…)", stacklevel=3)
-    return old_value
 
 
 # Modules and view types
@@ -237,9 +176,6 @@ _RENAMED_ATTRIBUTES: dict[str, tuple[str, type | tuple[type, ...]]] = {
 
 _RENAMED_METHODS = {"over": "finished", "perform": "run_command", "node_look": "node_style"}
 
-REPLACEABLE_COMMANDS = frozenset({"fire", "hold", "reseed", "stop", "switch", "then", "unhold", "upgrade", "when"})
-"""Built-in commands that a scenario may define itself, because an earlier release did not have them."""
-
 
 class DeprecatedScenario:
     """The deprecated members of `Scenario`, for both reading and overriding."""
@@ -252,7 +188,7 @@ class DeprecatedScenario:
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
         for old, (new, kind) in _RENAMED_ATTRIBUTES.items():
-            own = _nearest_definition(cls, old, new)
+            own = nearest_definition(cls, old, new)
             if new not in own and isinstance(own.get(old), kind):
                 warn(f"Scenario.{old}", f"Scenario.{new}", stacklevel=3)
                 setattr(cls, new, own[old])
@@ -279,7 +215,7 @@ class DeprecatedScenario:
 
 
 def _declared(scenario: DeprecatedScenario) -> Scenario:
-    from engine.authoring.overrides import declared_by  # `--help` imports this module, and must stay quick
+    from engine.authoring.overrides import declared_by  # keeps `--help` quick
 
     return declared_by(cast("Scenario", scenario))
 
@@ -291,18 +227,13 @@ def warn_of_renamed_methods(kind: type) -> None:
             warn(f"Scenario.{old}()", f"Scenario.{new}()", stacklevel=3)
 
 
-def _nearest_definition(kind: type, old: str, new: str) -> Mapping[str, Any]:
-    """Return the namespace of the first class in the MRO of `kind` that defines `old` or `new`."""
-    return next(vars(base) for base in kind.__mro__ if old in vars(base) or new in vars(base))
-
-
 def overrides(kind: type, old: str) -> bool:
     """Return whether the scenario class `kind` implements a method under its deprecated name `old`."""
-    from engine.authoring.overrides import effective_definition  # `--help` imports this module, and must stay quick
+    from engine.authoring.overrides import effective_definition  # keeps `--help` quick
 
     if effective_definition(kind, old) is vars(DeprecatedScenario)[old]:
         return False
-    return old in _nearest_definition(kind, old, _RENAMED_METHODS[old])
+    return old in nearest_definition(kind, old, _RENAMED_METHODS[old])
 
 
 # Runs

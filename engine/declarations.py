@@ -116,7 +116,7 @@ class InvariantSpec(Struct, frozen=True):
     guarantee: Any = None
     only_if: NoteFilter | None = None
     lists_facts: bool = False
-    work: Callable[[Any], Any] | None = None  # of a liveness invariant: measures its progress; see engine/work.py
+    work: Callable[[Any], Any] | None = None  # of a liveness invariant: measures its progress as `Work`
 
 
 class ObserverSpec(Struct, frozen=True):

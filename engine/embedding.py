@@ -8,16 +8,18 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
 from contextlib import contextmanager
-from typing import Any, Protocol, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar, cast
 
 from msgspec import Struct
 
 from engine.agent import Agent
-from engine.context import Context
 from engine.display import Field, MessageDisplay
 from engine.messages import Wrapped
 from engine.notes import Note
 from engine.protocols.wellformed import Number
+
+if TYPE_CHECKING:
+    from engine.context import Context
 
 A = TypeVar("A", bound=Agent)
 
@@ -123,7 +125,7 @@ def hosting(host: Agent, instance: Instance, number: int, guest: A) -> Iterator[
     context = GuestContext(host.ctx, instance, number)
     guest.id = number
     guest.name = context.name_of(number)
-    guest.ctx = cast(Context, context)
+    guest.ctx = cast("Context", context)
     try:
         yield guest
     finally:

@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
+from engine.authoring.exceptions import RAISED
 from engine.authoring.invariant_defects import defect_of
 from engine.authoring.mistakes import verdict_obstacle
 from engine.authoring.validation import errors_attributed_to
 from engine.base.duration import NEVER, brief_duration, seconds
 from engine.base.errors import StrictError
+from engine.base.plural import plural
 from engine.declarations import InvariantSpec, method_named
-from engine.history.describe import plural
-from engine.invariants import RAISED
 from engine.params import parameter_text, specs
 from engine.runtime.endings import ending_problem
 from engine.work import work_of

@@ -27,7 +27,7 @@ class FaultToTry(Struct, frozen=True):
     """The effect that the user will see. `{target}` stands for the agent that `1 of state:STATE` selects, and
     `{params.NAME}` for the value of a parameter."""
     causes: str = ""
-    """A condition (engine/conditions.py) that becomes true after the command, and not without it. A semicolon
+    """A condition that becomes true after the command, and not without it. A semicolon
     separates conditions that are tested separately. In a side-by-side scenario, `LABEL: ` before one names its side."""
     stops: str = ""
     """A condition that keeps becoming true without the command, and not with it. The syntax is that of `causes`."""

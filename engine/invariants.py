@@ -10,17 +10,17 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct
 
+from engine.authoring.exceptions import SCENARIO_ERRORS, exception_detail
 from engine.base.duration import format_duration
 from engine.declarations import InvariantSpec, NoteFilter, method_named
+from engine.fault_model import unsafe_combinations
 from engine.history.trace import Noted
 from engine.runtime.events import Event
-from engine.runtime.failures import SCENARIO_ERRORS, error_location, format_error
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
-RAISED = "the check raised"  # the prefix of the detail text when an invariant's method raises
 HOLDS = ""  # the usual result of a check; any other object takes the general path, `record_result`
 
 EventCheck = tuple[Callable[..., object], dict[Any, Any], InvariantSpec]
@@ -288,14 +288,7 @@ def _as_facts(result: object) -> list[str]:
     return facts
 
 
-def exception_detail(error: BaseException) -> str:
-    """Return the detail of an invariant whose check raised `error`."""
-    return f"{RAISED} {format_error(error)}{error_location(error, only_users=True)}"
-
-
 def _assumes_bounded_clocks(sim: Simulation) -> bool:
     """Return whether the scenario declares clock skew as `unsafe` with the run's current parameters."""
-    from engine.hunt.variants import unsafe_combinations  # imported late, because most runs do not need it
-
     combinations = unsafe_combinations(type(sim.scenario))
     return any(one.kinds == ("skew",) and one.applies_to(sim.current_params) for one in combinations)

@@ -10,7 +10,6 @@ from msgspec import Struct
 
 from engine.authoring.overrides import check_overrides, declared_by, effective_definition
 from engine.history.describe import help_of, kind_of_type
-from engine.runtime.events import Kind
 
 if TYPE_CHECKING:
     from engine.agent import Agent
@@ -105,7 +104,7 @@ class Misbehaviour(Struct):
 
     def say(self, agent: Agent, to: int, message: Any) -> None:
         """Send an extra `message` from `agent`, bypassing `outgoing`."""
-        world_of(agent).network.transmit(agent.ctx, to, message, Kind.DELIVER)
+        world_of(agent).network.transmit(agent.ctx, to, message)
 
     def wake(self, agent: Agent, delay: int) -> None:
         """Call `on_wake` after `delay` µs. A pending wake-up is replaced."""

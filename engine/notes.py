@@ -11,6 +11,7 @@ from msgspec.structs import asdict
 
 from engine import compat
 from engine.authoring.overrides import checking_overrides, declared_by
+from engine.base import deprecation
 from engine.base.errors import ScenarioError
 from engine.display import NoteDisplay
 from engine.history.describe import kind_of_type
@@ -73,7 +74,7 @@ class Note(Struct, frozen=True):
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
         with checking_overrides(cls, compat.NOTE_ALIASES):
-            compat.link_aliases(cls, compat.NOTE_ALIASES)
+            deprecation.link_aliases(cls, compat.NOTE_ALIASES)
         if kind_of_type(cls) in ENGINE_NOTE_KINDS:
             raise ScenarioError(f"the note name {cls.__name__} is reserved by the engine; rename the class")
 
@@ -122,7 +123,7 @@ class Note(Struct, frozen=True):
         return asdict(self).items()
 
 
-compat.link_aliases(Note, compat.NOTE_ALIASES)
+deprecation.link_aliases(Note, compat.NOTE_ALIASES)
 
 
 class Quiet(Note):

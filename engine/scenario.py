@@ -18,6 +18,7 @@ from engine.authoring.inheritance import (
 )
 from engine.authoring.overrides import checking_overrides, declared_by
 from engine.authoring.scenario_rules import ignore_invalid_declarations
+from engine.base import deprecation
 from engine.base.errors import CommandError
 from engine.commands.specs import CommandSpec
 from engine.compliance.declaration import ProtocolSpec
@@ -32,6 +33,7 @@ from engine.declarations import (
     is_declared,
     method_named,
 )
+from engine.metric_rows import metric_rows
 from engine.misbehaviour import Misbehaviour
 from engine.notes import Note, tone_of
 from engine.params import NetworkParams, SwarmParams
@@ -128,7 +130,7 @@ class Scenario(compat.DeprecatedScenario):
         inherited = {name: listed_or_inherited(cls, name, Scenario) for name in SPEC_TYPES}
         own = own_specs(cls)
         with checking_overrides(cls, compat.SCENARIO_ALIASES, is_declared, has_instance_attributes=True):
-            compat.link_aliases(cls, compat.SCENARIO_ALIASES)
+            deprecation.link_aliases(cls, compat.SCENARIO_ALIASES)
             _set_declarations(cls, inherited, own)
             _set_defaults(cls)
         ignore_invalid_declarations(cls)
@@ -350,8 +352,6 @@ class Scenario(compat.DeprecatedScenario):
 
     def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
         """Return the rows of the Metrics pane. The default combines `measure`, `theories` and the live metrics."""
-        from engine.views.metrics import metric_rows
-
         return metric_rows(sim)
 
     def key_event(self, sim: Simulation, note: Noted) -> KeyEvent | None:
@@ -378,7 +378,7 @@ class Scenario(compat.DeprecatedScenario):
         return NarrationLine(event.time, text, tone_of(note)) if text else None
 
 
-compat.link_aliases(Scenario, compat.SCENARIO_ALIASES)
+deprecation.link_aliases(Scenario, compat.SCENARIO_ALIASES)
 
 
 class LazyMetrics(Mapping[str, Any]):

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from engine import compat
 from engine.agent import Agent
 from engine.analysis.findings import Finding
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.mistakes import run_warnings
 from engine.authoring.overrides import declared_by
 from engine.authoring.validation import (
@@ -24,6 +25,7 @@ from engine.authoring.validation import (
 from engine.base.duration import NEVER, SECOND, format_duration, seconds
 from engine.base.errors import ParameterError, ScenarioError
 from engine.base.numbers import MAX_SEED
+from engine.base.plural import plural
 from engine.checkers.operations import Operations
 from engine.commands.paired_runs import PairedRuns
 from engine.commands.values import Latency
@@ -32,9 +34,7 @@ from engine.declarations import method_named
 from engine.evidence import evidence_of_run
 from engine.history.attachments import Attachments
 from engine.history.call_log import CallLog
-from engine.history.checkpoints import Checkpoint as Checkpoint
-from engine.history.checkpoints import gather_attributes
-from engine.history.describe import plural
+from engine.history.checkpoints import Checkpoint, gather_attributes
 from engine.history.ring import CAPACITY, MASK
 from engine.history.snapshot import Savable, restore, take_checkpoint
 from engine.history.trace import Noted, Trace
@@ -44,9 +44,9 @@ from engine.notes import Note, traits_of
 from engine.runtime.breakpoints import Breakpoints
 from engine.runtime.calendar import Calendar
 from engine.runtime.command_runner import CommandRunner
-from engine.runtime.event_loop import EventLoop, FinishedCheckError, StopCheck, TraceReader
+from engine.runtime.event_loop import IDLE, EventLoop, FinishedCheckError, StopCheck, TraceReader
 from engine.runtime.events import NOBODY, Event, Kind
-from engine.runtime.failures import SCENARIO_ERRORS, Failure, Failures
+from engine.runtime.failures import Failure, Failures
 from engine.runtime.fault_log import FaultPeriodLog
 from engine.runtime.holds import Holds
 from engine.runtime.lifecycle import DOWN, Lifecycle
@@ -66,8 +66,6 @@ from engine.topology.topology import Topology
 from engine.views.tone import Health
 
 A = TypeVar("A", bound=Agent)
-
-IDLE = "no events are left"
 
 
 class Simulation(compat.DeprecatedSimulation):
@@ -107,7 +105,7 @@ class Simulation(compat.DeprecatedSimulation):
         # For each recent `at event` command: its position in `commands`, and the events, time and digest before it.
         self.numbered_commands: list[tuple[int, int, int, str]] = []
         self.note_listeners: list[Callable[[Noted], None]] = []  # outside the run, which they must not change
-        self.disturbed: dict[str, int] = {}  # disturbance (engine/theory.py) → the time of its first occurrence
+        self.disturbed: dict[str, int] = {}  # a disturbance of a `Theory` → the time of its first occurrence
         self.fault_effects: set[str] = set()  # the kinds of fault that have affected a message or an agent
         self.sample_error: BaseException | None = None  # the first exception raised while sampling
         self.restores = 0  # the number of calls to `restore`

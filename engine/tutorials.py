@@ -29,7 +29,7 @@ _ACTIONS_ON_SELECTION = ("crash", "restart", "misbehave")
 class Question(Struct, frozen=True):
     """A prediction that the user makes before a step runs.
 
-    `answers` maps each of two or three answers to a condition (engine/conditions.py). The first answer whose condition
+    `answers` maps each of two or three answers to a condition. The first answer whose condition
     holds at the end of the step is correct.
     """
 
@@ -45,7 +45,7 @@ class Step(Struct, frozen=True):
     says: str = ""
     """The former name of `text`. It keeps this position for programs that pass the text without a keyword."""
     when: str = ""
-    """The condition (engine/conditions.py) that completes the step, or `press ID` with an action id.
+    """The condition that completes the step, or `press ID` with an action id.
     Notes count from the start of the step. Without a condition, the run stays paused until the user continues."""
     seen: str = ""
     """The explanation that appears when the step is complete."""

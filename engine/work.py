@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.errors import ScenarioError
 from engine.base.plural import plural
 from engine.declarations import method_named
-from engine.runtime.failures import SCENARIO_ERRORS
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

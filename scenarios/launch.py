@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.overrides import declared_by
 from engine.authoring.validation import check_metrics, check_scenario
 from engine.base.errors import ScenarioError
 from engine.commands.grammar import parse_script
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.topology.placement import scenario_params

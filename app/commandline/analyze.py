@@ -96,7 +96,7 @@ def _format_result(recording: Recording, label: str, sim: Simulation, findings: 
     from app.recordings.coverage import describe_coverage
     from app.reports.formatting import format_table
     from engine.base.duration import brief_duration
-    from engine.history.describe import plural
+    from engine.base.plural import plural
     from scenarios.common.snapshots.scenario import history_start
 
     title = (

@@ -17,8 +17,8 @@ from app.program import EXIT_USAGE, PROGRAM
 from app.reports import output
 from app.reports.plaintext import print_error, print_text
 from app.storage.files import STDOUT, open_output, shell_quote
+from engine.base.plural import abbreviate_list, plural
 from engine.evidence import Evidence, RepeatableRun
-from engine.history.describe import plural, some
 from engine.params import read_params
 from scenarios.definition_files import SCENARIO, definition_params
 from scenarios.inputs.parameters import input_files
@@ -152,10 +152,16 @@ def _print_verdicts(file: str, verdicts: Sequence[_Verdict]) -> None:
 
 
 def _print_cases(cases: Review) -> None:
-    reached = f"did not reach {some(cases.unreached, MAX_PRINTED_STATES)}" if cases.unreached else "reached every state"
+    reached = (
+        f"did not reach {abbreviate_list(cases.unreached, MAX_PRINTED_STATES)}"
+        if cases.unreached
+        else "reached every state"
+    )
     print_text(f"  {plural(cases.evidence.runs, 'generated case')} {reached}")
     if cases.unknown_shapes:
-        print_text(f"  Results of unknown shape were not checked: {some(cases.unknown_shapes, MAX_PRINTED_STATES)}")
+        print_text(
+            f"  Results of unknown shape were not checked: {abbreviate_list(cases.unknown_shapes, MAX_PRINTED_STATES)}"
+        )
     _print_problems(cases.errors)
 
 

@@ -12,7 +12,7 @@ from app.exercises.trial import Trial, play_exercise
 from app.reports import output
 from app.reports.plaintext import print_text
 from engine.base.duration import brief_duration
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.scenario import Scenario
 from scenarios.presets import with_preset
 

@@ -28,7 +28,7 @@ from app.real_programs.realtime.processes import check_program
 from app.reports.progress import ProgressLine
 from app.system.interrupts import SignalError, defer_signals
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.hunt.trial import TrialResult
 from scenarios.real_programs.node.search import CLOCK_FAULTS
 

@@ -133,7 +133,7 @@ def _print_result(baseline: BaselineRun, search: OddsSearch) -> None:
 
     from app.export.chart_output import print_lines
     from app.hunts.odds import odds_chart
-    from engine.history.describe import plural
+    from engine.base.plural import plural
     from widgets.sweep.chart import draw
 
     width = min(get_terminal_size().columns - 1, MAX_CHART_WIDTH)

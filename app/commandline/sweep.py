@@ -204,7 +204,7 @@ def _write_outputs(results: SweepResults, report: SweepReport | None, *, parquet
     """Write the table. With `report`, also write its chart and list the files."""
     from app.sweeps.folder import RESULTS_FILE, TABLE_FILE
     from app.sweeps.report import write_chart
-    from engine.history.describe import plural
+    from engine.base.plural import plural
 
     folder = results.folder
     folder.write_table(results)

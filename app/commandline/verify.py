@@ -16,11 +16,11 @@ from app.reports.progress import ProgressLine
 from engine.authoring.overrides import declared_by
 from engine.base.duration import brief_duration, format_duration
 from engine.base.errors import abbreviate
+from engine.base.plural import plural
 from engine.base.printable import clean
 from engine.commands.selection import suggest
 from engine.commands.vocabulary import ScenarioCommand, is_external
 from engine.declarations import Experiment
-from engine.history.describe import plural
 from engine.params import read_params
 
 MAX_COMMANDS = 20

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from app.control_run.controls import Controls
 from app.control_run.run import TOO_LARGE, ControlRun
 from app.recovery.watchdog import raise_if_stuck
-from engine.runtime.failures import SCENARIO_ERRORS, format_error
+from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
 from engine.runtime.fault_log import FaultPeriodLog
 from engine.views.formatting import NO_FAULT, NO_VALUE, PENDING, UNKNOWN
 from engine.views.metrics import with_whole_run

@@ -14,11 +14,11 @@ from collections.abc import Sequence
 
 from app.rewinding.branches import UNKNOWN, Input
 from app.rewinding.history import History
+from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
 from engine.base.duration import NEVER
 from engine.base.errors import StateError
+from engine.base.garbage_collection import gc_paused
 from engine.commands.vocabulary import ScheduledCommand
-from engine.history.checkpoints import gc_paused
-from engine.runtime.failures import SCENARIO_ERRORS, format_error
 from engine.runtime.fault_log import FaultPeriod, SharedCommand, SharedMoment, rank_at
 
 CHUNK = 32  # events between two clock checks

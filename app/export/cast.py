@@ -17,8 +17,8 @@ from app.export.headless_app import Animation, Cell, Frame, split_into_cells
 from app.export.request import ExportRequest
 from app.export.time_span import Progress, TimeSpan
 from app.reports.plaintext import to_json
+from engine.base.plural import abbreviate_list
 from engine.base.printable import clean
-from engine.history.describe import abbreviate_list
 from scenarios.common.side_by_side import runs_by_label
 
 START = "\x1b[?25l\x1b[2J"  # Hide the cursor and clear the screen.

@@ -21,10 +21,10 @@ from app.export.request import ExportError, ExportRequest
 from app.export.time_span import Progress, TimeSpan
 from engine.base.duration import format_duration
 from engine.base.errors import CommandError, ParameterError, SwarmscopeError
+from engine.base.plural import plural
 from engine.commands import vocabulary as c
 from engine.commands.grammar import sequence_lines
 from engine.commands.values import MessagePattern
-from engine.history.describe import plural
 from engine.params import all_file_parameters, named_values, parameter_text, read_params, specs
 from engine.runtime.events import KIND, MESSAGE, NUMBER, SOURCE, TARGET, TIME, Kind
 from engine.runtime.matching import pattern_of_message, pending_messages

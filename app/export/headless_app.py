@@ -24,7 +24,7 @@ from app.screens.live.screen import LiveScreen
 from app.textual_internals import render_screen
 from engine.authoring.overrides import declared_by
 from engine.base.duration import SECOND, seconds
-from engine.history.describe import plural
+from engine.base.plural import plural
 from widgets.messages import VIEWS, MessagesPane
 
 Frame = list[Strip]

@@ -13,8 +13,9 @@ from app.export.event_stream import is_message, stream_events
 from app.export.request import ExportRequest
 from app.export.time_span import Progress, TimeSpan
 from app.reports.plaintext import to_json
+from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.history.describe import kind_of, plural
+from engine.history.describe import kind_of
 from engine.history.trace import Noted, Trace
 from engine.runtime.envelope import Envelope
 from engine.runtime.events import KIND, MESSAGE, Event, Kind

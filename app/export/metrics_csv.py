@@ -12,7 +12,7 @@ from app.export.request import ExportRequest
 from app.export.spreadsheet import guard_formula
 from app.export.time_span import Progress, TimeSpan
 from engine.base.duration import seconds
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import runs_by_label
 

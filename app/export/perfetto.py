@@ -13,8 +13,9 @@ from app.export.contents import contents_as_json
 from app.export.event_stream import DELIVERED, is_message, stream_events
 from app.export.request import ExportError, ExportRequest
 from app.export.time_span import Progress, TimeSpan
+from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.history.describe import kind_of, plural
+from engine.history.describe import kind_of
 from engine.history.trace import Noted
 from engine.runtime.events import KIND, MESSAGE, NOBODY, Event, Kind
 from engine.simulation import Simulation

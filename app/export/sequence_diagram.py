@@ -11,11 +11,11 @@ from app.export.time_span import Progress, TimeSpan
 from app.rewinding.explainer import Explainer
 from engine.base.duration import format_duration
 from engine.base.errors import abbreviate
+from engine.base.plural import plural
 from engine.commands.selection import suggest
 from engine.commands.vocabulary import Command, is_external
 from engine.explanation.symptom import violated
 from engine.history.causes import causal_chain, last_change_of_agent
-from engine.history.describe import plural
 from engine.history.trace import Noted, TraceEvent
 from engine.runtime.events import KIND, MESSAGE, NOBODY, Kind
 from engine.simulation import Simulation

@@ -21,8 +21,8 @@ from app.export.request import ExportRequest
 from app.export.time_span import CHUNK_EVENTS, Progress, TimeSpan
 from app.reports.plaintext import to_json
 from engine.base.duration import format_duration, seconds
+from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.history.describe import plural
 from engine.history.trace import Noted, TraceEvent
 from engine.protocols.clocks import VectorClock
 from engine.runtime.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, TIME, Event, Kind

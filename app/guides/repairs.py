@@ -7,10 +7,10 @@ from typing import Any, NamedTuple
 
 from engine.commands import vocabulary as c
 from engine.commands.values import quote
+from engine.runtime.active_faults import NORMAL_SLOWNESS
 from engine.runtime.control import HONEST
 from engine.runtime.lifecycle import DOWN
 from engine.simulation import Simulation
-from engine.views.faults import NORMAL_SLOWNESS
 
 LINK_COMMANDS = {
     "latency": c.SetLatency,

@@ -17,8 +17,8 @@ from app.hunts.runner import HuntSpec
 from app.system.worker_pool import workers_can_load
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import ParameterError, StrictError
+from engine.base.plural import plural
 from engine.evidence import Evidence
-from engine.history.describe import plural
 from engine.hunt.enumeration import ExhaustiveOptions
 from engine.hunt.trial import Violation
 from engine.params import check_count

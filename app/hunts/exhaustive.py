@@ -15,8 +15,8 @@ from app.recovery.watchdog import raise_if_stuck
 from app.system.worker_pool import WorkerPool
 from engine.authoring.overrides import declared_by
 from engine.base.duration import NEVER, format_duration, seconds
+from engine.base.plural import plural
 from engine.evidence import Evidence
-from engine.history.describe import plural
 from engine.hunt.enumeration import Batch, Enumeration, RunOutcome
 from engine.hunt.exhaustive import ExhaustiveSearch, run_batch
 from engine.hunt.trial import TrialResult

@@ -7,10 +7,10 @@ from collections import Counter
 from collections.abc import Iterator
 
 from app.recovery.watchdog import raise_if_stuck
+from engine.fault_model import unsafe_entries
 from engine.history.trace import Noted
 from engine.hunt.search_space import SearchSpace
 from engine.hunt.trial import TrialResult, run_events
-from engine.hunt.variants import unsafe_entries
 
 MEMBERSHIP_FAULTS = ("join", "leave")
 

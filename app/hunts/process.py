@@ -14,10 +14,10 @@ from msgspec import Struct
 
 from app.hunts.budget import Budget
 from app.hunts.runner import Hunt, HuntSpec
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import format_duration
 from engine.base.errors import SwarmscopeError
 from engine.hunt.trial import TrialResult
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.views.hunt import TrialSummary
 
 REPORT_INTERVAL_S = 0.05

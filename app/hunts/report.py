@@ -11,9 +11,9 @@ from app.hunts.runner import Hunt
 from app.program import PROGRAM
 from app.system.platforms import quote_word
 from engine.base.duration import seconds
+from engine.base.plural import plural
 from engine.evidence import RepeatableRun
 from engine.explanation.builder import ViolationReport
-from engine.history.describe import plural
 from engine.hunt.trial import TrialResult
 from widgets.kit.text import clean
 

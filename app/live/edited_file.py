@@ -16,8 +16,8 @@ from types import ModuleType
 from typing import TYPE_CHECKING, ClassVar
 
 from app.recovery.watchdog import raise_if_stuck
+from engine.authoring.exceptions import SCENARIO_ERRORS, error_location, format_error
 from engine.base.errors import ScenarioError, SwarmscopeError
-from engine.runtime.failures import SCENARIO_ERRORS, error_location, format_error
 from scenarios.inputs.text import user_path
 from scenarios.launch import launch_sides
 from scenarios.registry import SOURCE, is_file_name, load_file, module_name, module_of, read_file

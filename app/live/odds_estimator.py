@@ -6,11 +6,11 @@ from collections.abc import Callable, Iterator
 
 from app.hunts.odds import BaselineRun
 from app.rewinding.history import History
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.errors import SwarmscopeError
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.odds.sample_runs import SampleRun
 from engine.odds.search import OddsSearch
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 from engine.views.panes import OddsView
 

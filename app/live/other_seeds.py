@@ -15,12 +15,12 @@ from msgspec.structs import replace
 
 from app.live.seed_rank import describe_rank
 from app.rewinding.history import History, run_safely
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import SECOND, brief_duration
 from engine.base.numbers import MAX_SEED
 from engine.commands.grammar import parse
 from engine.commands.vocabulary import Cancel, ScheduledCommand
 from engine.recent import recent_values
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 from engine.views.formatting import format_metric
 from engine.views.metrics import series_name

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.duration import brief_duration
-from engine.history.describe import plural
+from engine.base.plural import plural
 
 
 def describe_rank(

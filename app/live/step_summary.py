@@ -7,14 +7,14 @@ from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from typing import cast
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import brief_duration
-from engine.history.describe import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, plural
 from engine.history.labels import label_of, note_display_of
 from engine.history.step_filters import messages_of_latest_event
 from engine.history.trace import Noted, TraceEvent
 from engine.notes import Note
 from engine.runtime.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Kind
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.runtime.matching import timer_label
 from engine.simulation import Simulation
 from engine.views.events import engine_event_line, scenario_event_line

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from app.live.driver import Driver
 from app.live.step_summary import step_headline
 from app.rewinding.lookahead import Lookahead
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.history.step_filters import StepFilter
 from engine.runtime.events import TARGET, Event
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.views.panes import Headline, Item
 from engine.views.state import state_of
 

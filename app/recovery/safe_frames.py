@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection
 from typing import Any, NamedTuple
 
 from app.recovery.watchdog import raise_if_stuck
-from engine.runtime.failures import SCENARIO_ERRORS
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.views.exchanges import exchange_matrix
 from engine.views.faults import active_faults
 from engine.views.framing import Framer

@@ -13,11 +13,11 @@ import msgspec
 
 from app.reports.formatting import GAP, MAX_CELL_CHARS, format_page, format_table, wrap_after_prefix
 from app.reports.plaintext import to_json
+from engine.authoring.exceptions import RAISED
 from engine.authoring.overrides import declared_by
 from engine.base.duration import format_duration, parse_duration, seconds
 from engine.base.errors import ScenarioError, abbreviate
 from engine.evidence import Evidence, Use, evidence_of, evidence_of_run, undecided_invariants
-from engine.invariants import RAISED
 from engine.misbehaviour import Misbehaviour
 from engine.params import ParamSpec, find_spec, named_values, read_value, specs
 from engine.runtime.failures import Failure

@@ -16,7 +16,8 @@ from msgspec import Struct
 from app.rewinding.results import BranchResults
 from engine.base.duration import NEVER
 from engine.commands.vocabulary import ScheduledCommand, is_external
-from engine.simulation import Checkpoint, Simulation
+from engine.history.checkpoints import Checkpoint
+from engine.simulation import Simulation
 from engine.views.panes import BranchView, KeyEvent, TimelineView
 
 UNKNOWN = -1

@@ -15,15 +15,17 @@ from msgspec.structs import replace
 from app.recovery.watchdog import raise_if_stuck
 from app.rewinding.branches import UNKNOWN, Branch, BranchTree, DigestMark, Input, Position, SavedCheckpoint
 from app.rewinding.results import BranchResults, collect_results
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
+from engine.base.garbage_collection import gc_paused
 from engine.commands.vocabulary import Cancel, Command, ScheduledCommand, Stop
-from engine.history.checkpoints import Checkpoint, gc_paused
-from engine.history.key_events import GLYPHS, author_name, engine_key_event
+from engine.history.checkpoints import Checkpoint
+from engine.history.key_events import author_name, engine_key_event
 from engine.history.trace import Noted, TraceEvent
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.runtime.fault_log import rank_at
 from engine.simulation import Simulation
+from engine.views.note_glyphs import GLYPHS
 from engine.views.panes import KeyEvent, TimelineView
 
 # The interval between the checkpoints of a running simulation trades its speed against the time of a seek. It favours

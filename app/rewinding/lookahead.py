@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from app.rewinding.history import History
-from engine.history.checkpoints import gc_paused
+from engine.base.garbage_collection import gc_paused
 
 CHUNK = 16  # events between two clock checks
 

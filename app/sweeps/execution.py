@@ -16,8 +16,8 @@ from app.sweeps.cluster import DaskPool
 from app.sweeps.trial import JobRunner, Row
 from app.system.worker_pool import WorkerPool
 from engine.base.duration import SECOND, brief_duration
+from engine.base.plural import plural
 from engine.commands.vocabulary import ScheduledCommand
-from engine.history.describe import plural
 from engine.sweep.limits import check_size
 from engine.sweep.plan import Job, Point, make_plan
 from engine.sweep.ranges import Value

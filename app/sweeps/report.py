@@ -17,8 +17,8 @@ from app.storage.files import open_for_replacement, replace_file, shell_quote
 from app.sweeps.results import SweepResults
 from app.sweeps.trial import Row
 from engine.base.errors import ParameterError
+from engine.base.plural import plural
 from engine.commands.selection import suggest
-from engine.history.describe import plural
 from engine.sweep.charts import build_chart
 from engine.sweep.plan import Job
 from engine.sweep.ranges import format_value

@@ -24,7 +24,7 @@ HEADER = f"# `{PROGRAM} sweep FOLDER` resumes this sweep and shows its results.\
 
 
 class SweepSpec(Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
-    """A scenario, the values of its parameters (engine/sweep/ranges.py), `seeds` seeds starting at `seed`, the number
+    """A scenario, the values of its parameters, `seeds` seeds starting at `seed`, the number
     of points of a Latin hypercube, the end time in seconds, and the text of the script."""
 
     scenario: str

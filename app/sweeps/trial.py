@@ -11,9 +11,9 @@ from msgspec.structs import replace
 
 from app.recovery.watchdog import raise_if_stuck
 from app.reports.output import run_result_data
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.errors import CommandError, ScenarioError
 from engine.evidence import Use, evidence_of
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.sweep.plan import Job, Point
 from engine.sweep.ranges import format_value
 from engine.theory import Theory

@@ -15,8 +15,8 @@ from engine.analysis.findings import Finding
 from engine.analysis.outliers import highest_stretch, rising_share, z_score
 from engine.analysis.window import TracePoint, Window, origin_of
 from engine.base.duration import NEVER, brief_duration, seconds
+from engine.base.plural import abbreviate_list
 from engine.base.quantiles import quantile
-from engine.history.describe import abbreviate_list
 from engine.runtime.events import NUMBER, SENT, SOURCE, TARGET, TIME, Event
 
 if TYPE_CHECKING:

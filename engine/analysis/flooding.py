@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING
 from engine.analysis.detector import Report, TraceDetector
 from engine.analysis.findings import Finding
 from engine.analysis.window import TracePoint, Window, origin_of
-from engine.history.describe import kind_of, plural
+from engine.base.plural import plural
+from engine.history.describe import kind_of
 from engine.runtime.events import CAUSE, MESSAGE, TARGET, Event
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from engine.analysis.detector import Report, TraceDetector
 from engine.analysis.window import CUT, LOST, START, TIMER, TracePoint, Window, origin_of
-from engine.history.describe import abbreviate_list
+from engine.base.plural import abbreviate_list
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event
 
 if TYPE_CHECKING:

@@ -10,10 +10,10 @@ from msgspec import to_builtins
 from engine.analysis.detector import Report, TraceDetector
 from engine.analysis.findings import Finding, Observations, Recommendation
 from engine.analysis.window import LOST, Window
+from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
 from engine.base.quantiles import quantile
 from engine.params import read_params
 from engine.runtime.events import KIND
-from engine.runtime.failures import SCENARIO_ERRORS, format_error
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -13,7 +13,7 @@ from engine.analysis.unfinished import UnfinishedRequests
 from engine.analysis.window import TracePoint, Window, origin_of, timer_kind
 from engine.analysis.work import MIN_COMPARED, SLOW_RATIO, Activity
 from engine.base.duration import brief_duration, seconds
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.runtime.events import MESSAGE, SENT, TARGET, TIME, Event
 
 if TYPE_CHECKING:

@@ -14,8 +14,8 @@ from engine.analysis.findings import Finding
 from engine.analysis.outliers import z_score
 from engine.analysis.window import LOST, TIMER, TracePoint, Window, origin_of, timer_kind
 from engine.base.duration import NEVER, brief_duration, seconds
+from engine.base.plural import abbreviate_list
 from engine.base.quantiles import quantile
-from engine.history.describe import abbreviate_list
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event
 
 if TYPE_CHECKING:

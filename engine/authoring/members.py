@@ -26,7 +26,8 @@ ORIGINAL_MEMBERS = {
     "engine.messages.Wrapped": "content",
     "engine.misbehaviour.Misbehaviour": "help name",
     "engine.notes.Note": "get items keys landmark mark marks mood says sentence tells tone",
-    "engine.params.NetworkParams": "degree latency latency_model loss topology",  # `degree` has its own rule
+    # `degree` has its own rule.
+    "engine.params.NetworkParams": "degree latency latency_model loss topology",
     "engine.protocols.workload.LoadParams": (
         "arrival_rate arrivals horizon loop period spike_every spike_factor spike_length swing think trace users"
     ),

@@ -22,6 +22,7 @@ from engine.agent import (
     missing_handler_error,
     waiting_handler_error,
 )
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.inheritance import SPEC_TYPES
 from engine.authoring.invariant_defects import defect_of
 from engine.authoring.members import (
@@ -53,7 +54,6 @@ from engine.declarations import (
 )
 from engine.messages import Message
 from engine.misbehaviour import HOOKS, Misbehaviour, overridden_hooks
-from engine.runtime.failures import SCENARIO_ERRORS
 
 if TYPE_CHECKING:
     from engine.scenario import Scenario

@@ -9,7 +9,7 @@ import ast
 import inspect
 import sys
 import warnings
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import lru_cache
 from types import FunctionType, ModuleType
 
@@ -17,7 +17,7 @@ from msgspec import Struct
 
 from engine.authoring import SOURCE
 from engine.authoring.members import is_users_module
-from engine.history.checkpoints import gc_paused
+from engine.base.garbage_collection import gc_paused
 
 
 def definition_of(function: FunctionType) -> ast.FunctionDef | None:
@@ -43,7 +43,7 @@ def may_use(kind: type, name: str, *, as_timer: bool = False) -> bool:
 
     A `getattr` in those classes may read it, unless it names another attribute. With `as_timer`, so may a string.
     """
-    bases = _users_bases(kind)
+    bases = users_bases(kind)
     classes = {base.__name__ for base in bases}
     for module in {base.__module__ for base in bases}:
         if (nodes := syntax_nodes(sys.modules.get(module))) is None:
@@ -54,42 +54,14 @@ def may_use(kind: type, name: str, *, as_timer: bool = False) -> bool:
                     return True
                 case ast.Constant(value=str(text)) if as_timer and text.replace(" ", "_") == name:
                     return True
-                case ast.ClassDef() if node.name in classes and {name, None} & set(_names_given(node, "getattr", 1)):
+                case ast.ClassDef() if node.name in classes and {name, None} & set(
+                    literal_arguments(node, "getattr", 1)
+                ):
                     return True
     return False
 
 
-def crash_points_in_class(kind: type) -> set[str]:
-    """Return the crash points that the methods of the class `kind` mark with a literal name."""
-    return {
-        point
-        for base in _users_bases(kind)
-        for node in syntax_nodes(sys.modules.get(base.__module__)) or ()
-        if isinstance(node, ast.ClassDef) and node.name == base.__name__
-        for point in _names_given(node, "crash_point", 0)
-        if point
-    }
-
-
-def crash_points_in_modules(kinds: Iterable[type]) -> set[str]:
-    """Return the crash points with a literal name in the author's modules that define the classes `kinds`."""
-    trees = [nodes[0] for module in _users_modules(kinds) if (nodes := syntax_nodes(module))]
-    return {point for tree in trees for point in _names_given(tree, "crash_point", 0) if point}
-
-
-def has_only_literal_crash_points(kinds: Iterable[type]) -> bool:
-    """Return whether `crash_points_in_modules` is complete: no name is computed, and no other module can mark one."""
-    modules = _users_modules(kinds)
-    for module in modules:
-        if (nodes := syntax_nodes(module)) is None or None in _names_given(nodes[0], "crash_point", 0):
-            return False
-        imported = {inspect.getmodule(one) for one in vars(module).values() if callable(one) or inspect.ismodule(one)}
-        if any(one is not None and is_users_module(one.__name__) for one in imported - modules):
-            return False
-    return True
-
-
-def _names_given(tree: ast.AST, function: str, position: int) -> Iterator[str | None]:
+def literal_arguments(tree: ast.AST, function: str, position: int) -> Iterator[str | None]:
     """Yield the literal string at `position` in each call of `function` in `tree`, and None for any other use."""
     literals = {
         node.func: argument.value
@@ -104,12 +76,8 @@ def _names_given(tree: ast.AST, function: str, position: int) -> Iterator[str | 
                 yield literals.get(node)
 
 
-def _users_bases(kind: type) -> list[type]:
+def users_bases(kind: type) -> list[type]:
     return [base for base in kind.__mro__ if is_users_module(base.__module__) and base not in Struct.__mro__]
-
-
-def _users_modules(kinds: Iterable[type]) -> set[ModuleType | None]:
-    return {sys.modules.get(base.__module__) for kind in kinds for base in _users_bases(kind)}
 
 
 @lru_cache(maxsize=16)

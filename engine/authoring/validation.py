@@ -1,43 +1,30 @@
-"""Validation of scenarios and agents, with an error message for each mistake that an author can make.
+"""Validation of scenarios, with an error message for each mistake that an author can make.
 
-If an agent overwrote an attribute that the engine owns, a checkpoint would lose it and a restart would fail. A name
-with special characters would break commands. These checks run when a scenario and its agents are created, and again at
-each checkpoint.
+These checks run when a scenario is created. engine/runtime/agent_checks.py checks its agents.
 """
 
 from __future__ import annotations
 
-import pickle
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from functools import cache, cached_property, lru_cache
-from inspect import get_annotations, isfunction
+from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import fields
 
-from engine.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
-from engine.authoring.members import original_members
-from engine.authoring.mistakes import check_declared_names, check_handlers, check_methods, override_warnings
+from engine.authoring.exceptions import SCENARIO_ERRORS, error_location, format_error
+from engine.authoring.mistakes import check_declared_names, check_methods, override_warnings
 from engine.authoring.overrides import declared_by, effective_definition, member_in
-from engine.authoring.source import may_mention
 from engine.base.errors import CommandError, ParameterError, ScenarioError, SwarmscopeError
-from engine.base.streams import Stream
+from engine.commands.grammar import parse_script
 from engine.commands.selection import suggest
 from engine.declarations import method_named
 from engine.params import NetworkParams, read_params, specs
-from engine.runtime.failures import SCENARIO_ERRORS, error_location, format_error
-from engine.tampering import misbehaviour_of
 from engine.tutorials import Question, Step
 
 if TYPE_CHECKING:
     from engine.scenario import Scenario
 
-RESERVED = ENGINE_ATTRIBUTES | (original_members(Agent) - {"mode"})
-"""The attribute names that an agent must not use, because the engine sets or calls them.
-
-The engine reads the later members of `Agent` from the class, so an agent may have attributes with their names.
-"""
 
 LOOKS = ("", "agents", "messages", "stage", "metrics", "story")
 """The panes that a tutorial step can point to."""
@@ -105,168 +92,7 @@ def describe_scenario_error(scenario: Scenario | type[Scenario], what: str, erro
     return f"{scenario.name}: {what} raised {format_error(error)}{error_location(error)}"
 
 
-# Agents
-
-
-def check_new_agent(scenario: Scenario, agent: object, id: int, name: str, role: str) -> bool:
-    """Raise ScenarioError unless `agent` is a new agent that uses no reserved attribute.
-
-    Only the first agent of each class and role is inspected fully. Return True if `agent` was that one.
-    """
-    if not isinstance(agent, Agent):
-        raise ScenarioError(f"{scenario.name}: create() must return an Agent; it returned {agent!r:.80} for {name!r}")
-    if isinstance(getattr(agent, "ctx", None), _context_class()):
-        raise ScenarioError(
-            f"{scenario.name}: create() returned the same agent twice; it must make a new one each time"
-        )
-    if (type(agent), role) in _VALID_AGENTS:
-        return False
-    kind = type(agent)
-    from_engine = {"id": id, "name": name, "role": role, "mode": "honest"}
-    harmless = {key for key, value in from_engine.items() if getattr(agent, key, None) == value}
-    check_agent_class(kind, harmless)
-    _check_attributes(scenario, agent, [key for key in vars(agent) if key not in harmless])
-    known = [*vars(agent), *(one for base in _own_bases(kind) for one in get_annotations(base))]
-    for durable in kind.durable:
-        if durable in RESERVED:
-            raise ScenarioError(
-                f"{_agent_label(scenario, agent)} names {durable!r} as durable, which the engine keeps anyway"
-            )
-        if durable not in known and not hasattr(kind, durable) and not _is_mentioned(kind, durable):
-            hint = suggest(durable, known) or "; set it in __init__"
-            raise ScenarioError(
-                f"{_agent_label(scenario, agent)} names {durable!r} as durable, but has no such attribute{hint}"
-            )
-    check_state(scenario, agent, name)
-    _VALID_AGENTS.add((type(agent), role))
-    return True
-
-
-def _is_mentioned(kind: type[Agent], attribute: str) -> bool:
-    """Return whether a method of the class `kind` may mention `attribute`, which it may create after `__init__`."""
-    return any(
-        may_mention(one, attribute) for base in _own_bases(kind) for one in vars(base).values() if isfunction(one)
-    )
-
-
-_VALID_AGENTS: set[tuple[type[Agent], str]] = set()  # agent classes and roles that have passed validation
-
-
-def check_engine_attributes(scenario: Scenario, agent: Agent, id: int, name: str, role: str) -> None:
-    """Raise ScenarioError if `agent` has overwritten an attribute or a method that the engine owns."""
-    for method in _ENGINE_METHODS:
-        if getattr(getattr(agent, method), "__self__", None) is not agent:
-            _check_attributes(scenario, agent, [method])
-    if agent.durable is not type(agent).durable:
-        _check_attributes(scenario, agent, ["durable"])
-    if not isinstance(agent.ctx, _context_class()):
-        _check_attributes(scenario, agent, ["ctx"])
-    if not isinstance(agent.rng, Stream):
-        _check_attributes(scenario, agent, ["rng"])
-    for attribute, expected in (("id", id), ("name", name), ("role", role)):
-        if getattr(agent, attribute) != expected:
-            _check_attributes(scenario, agent, [attribute])
-    if agent.mode != "honest" and misbehaviour_of(agent.mode, scenario.misbehaviours) is None:
-        _check_attributes(scenario, agent, ["mode"])
-
-
-_ENGINE_METHODS = sorted((HANDLERS & RESERVED) | {"state"})
-
-
-@cache
-def _context_class() -> type[Any]:
-    from engine.context import Context  # imported late, to avoid an import cycle
-
-    return Context
-
-
-def _check_attributes(scenario: Scenario, agent: Agent, names: Iterable[str]) -> None:
-    for name in names:
-        if name in RESERVED or name == "mode":
-            use = "calls" if name in HANDLERS or name == "state" else "uses itself"
-            raise ScenarioError(
-                f"{_agent_label(scenario, agent)} sets self.{name}, which the engine {use}; call it something else, "
-                f"such as self.own_{name}"
-            )
-
-
-def _agent_label(scenario: Scenario, agent: Agent) -> str:
-    return f"{scenario.name}: {type(agent).__name__}"
-
-
-def check_agent_class(kind: type[Agent], harmless: Collection[str] = ()) -> None:
-    """Raise ScenarioError if the agent class `kind` uses a reserved name, or hides its state from checkpoints.
-
-    The `harmless` names already have the value that the engine assigns.
-    """
-    if kind in _VALID_CLASSES:
-        return
-    for base in _own_bases(kind):
-        own = vars(base)
-        for name in own:
-            if (name in ENGINE_ATTRIBUTES or name in ("mode", "state")) and name not in harmless:
-                raise ScenarioError(
-                    f"{base.__name__} defines {name!r}, which the engine sets or calls for every agent; "
-                    f"call it something else, such as own_{name}"
-                )
-            if name in HANDLERS & RESERVED and not callable(own[name]):
-                raise ScenarioError(f"{base.__name__}.{name} is {own[name]!r:.40}; it must be a method")
-        if any(not slot.startswith("__") for slot in _declared_slots(own)):
-            raise ScenarioError(f"{base.__name__} has __slots__, which checkpoints do not see; leave them out")
-    if isinstance(kind.durable, str) or not all(isinstance(one, str) for one in kind.durable):
-        raise ScenarioError(
-            f"{kind.__name__}.durable is {kind.durable!r:.60}; it must be a tuple of names, such as ('number',)"
-        )
-    check_handlers(kind)
-    _VALID_CLASSES.add(kind)
-
-
 _VALID_CLASSES: set[type[Any]] = set()  # classes that have passed validation
-
-
-def _own_bases(kind: type[Agent]) -> tuple[type[Any], ...]:
-    """Return the classes in the MRO of `kind` that precede `Agent`."""
-    return kind.__mro__[: kind.__mro__.index(Agent)]
-
-
-def _declared_slots(own: Mapping[str, Any]) -> Iterable[str]:
-    slots = own.get("__slots__", ())
-    return (slots,) if isinstance(slots, str) else slots
-
-
-def check_state(scenario: Scenario, agent: Agent, name: str) -> None:
-    """Raise ScenarioError, naming the attribute, if the state of `agent` cannot be pickled."""
-    for attribute, value in vars(agent).items():
-        if attribute not in ENGINE_ATTRIBUTES and (problem := _pickle_error(value)):
-            raise ScenarioError(
-                f"{_agent_label(scenario, agent)} {name!r} has a value in self.{attribute} that cannot be saved "
-                f"({problem}); an agent's state must be plain data"
-            )
-
-
-def check_payloads(scenario: Scenario, payloads: Iterable[tuple[str, str, Any]]) -> None:
-    """Raise ScenarioError if a message, a note or a timer name cannot be pickled.
-
-    Each of `payloads` is an agent's name, a label such as `a message`, and the value.
-    """
-    for name, what, value in payloads:
-        if problem := _pickle_error(value):
-            raise ScenarioError(
-                f"{scenario.name}: {what} of {name or 'the scenario'} contains a value that cannot be saved "
-                f"({problem}); it must be plain data"
-            )
-
-
-def _pickle_error(value: Any) -> str:
-    """Return why `value` cannot be pickled, or an empty string if it can."""
-    try:
-        pickle.dumps(value, protocol=pickle.HIGHEST_PROTOCOL)
-    except Exception as error:
-        return format_error(error)
-    return ""
-
-
-# Scenarios
 
 
 def check_scenario(kind: type[Scenario]) -> None:
@@ -389,8 +215,6 @@ def check_presets(kind: type[Scenario]) -> None:
 
 def check_experiments(kind: type[Scenario]) -> None:
     """Raise ScenarioError if the parameters, the script or a step of an experiment are invalid."""
-    from engine.commands.grammar import parse_script
-
     commands = {spec.name: spec for spec in kind.commands}
     for experiment in kind.experiments:
         where = f"the experiment {experiment.name!r}"

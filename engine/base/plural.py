@@ -1,6 +1,8 @@
-"""Counts with their nouns."""
+"""Counts with their nouns, and lists that count the rest."""
 
 from __future__ import annotations
+
+from collections.abc import Sequence
 
 
 def plural(number: int, noun: str) -> str:
@@ -8,3 +10,9 @@ def plural(number: int, noun: str) -> str:
     if number != 1:
         noun = f"{noun[:-1]}ies" if noun.endswith("y") and noun[-2:-1] not in "aeiou" else f"{noun}s"
     return f"{number:,} {noun}"
+
+
+def abbreviate_list(names: Sequence[str], limit: int = 3) -> str:
+    """List the first `limit` of `names` and count the rest: `r0, r1, r2 and 4 more`."""
+    more = f" and {len(names) - limit:,} more" if len(names) > limit else ""
+    return ", ".join(names[:limit]) + more

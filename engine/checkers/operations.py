@@ -21,10 +21,9 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from msgspec import Struct
 
+from engine.authoring.exceptions import SCENARIO_ERRORS, exception_detail
 from engine.base.errors import ScenarioError
 from engine.checkers.models import UNKNOWN, UnknownOperationError, check_operation_name
-from engine.invariants import exception_detail
-from engine.runtime.failures import SCENARIO_ERRORS
 
 if TYPE_CHECKING:
     from engine.checkers.checker import Anomaly, Checker

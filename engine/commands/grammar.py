@@ -10,20 +10,17 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from importlib import import_module
 from itertools import takewhile
 from types import MappingProxyType
-from typing import Any
 
 from msgspec.structs import replace
 
-from engine import compat
 from engine.base.errors import CommandError, FileError
 from engine.base.lines import split_lines
 from engine.base.numbers import NUMBER
 from engine.commands import vocabulary as c
 from engine.commands.message_parser import MessageParser
-from engine.commands.reference import BUILTIN
+from engine.commands.reference import BUILTIN, REPLACEABLE_COMMANDS
 from engine.commands.scanner import Token
 from engine.commands.selection import suggest
 from engine.commands.specs import ArgKind, ArgSpec, CommandSpec
@@ -58,12 +55,6 @@ _CONDITION_WORD = re.compile(r'"[^"]*"|[^\s"]+')
 
 _ON_AGENTS = {kind.verb: kind for kind in (c.Restart, c.Freeze, c.Thaw, c.Leave)}
 _PROBABILITIES = {kind.verb: kind for kind in (c.SetLoss, c.SetReorder)}
-_MOVED = {
-    "complete": "completion",
-    "last_word": "completion",
-    "MAX_DEPTH": "scanner",
-    "MAX_SELECTOR_TERMS": "value_parser",
-}
 
 
 def parse(text: str, own: Mapping[str, CommandSpec] = NO_COMMANDS, *, typed: bool = False) -> c.ScheduledCommand | None:
@@ -131,13 +122,6 @@ def expected_next(text: str, own: Mapping[str, CommandSpec] = NO_COMMANDS) -> li
 def command_names(own: Mapping[str, CommandSpec]) -> list[str]:
     """Return the names of the built-in commands, followed by the scenario's `own`."""
     return list(dict.fromkeys([*(usage.name for usage in BUILTIN), *own]))
-
-
-def __getattr__(name: str) -> Any:
-    """Keep the names that have moved importable from this module."""
-    if name in _MOVED:
-        return getattr(import_module(f"engine.commands.{_MOVED[name]}"), name)
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
 
 
 class _Parser(MessageParser):
@@ -230,7 +214,7 @@ class _Parser(MessageParser):
 
         `stop when`, `stop never` and `then COMMAND` stay, because recordings contain them.
         """
-        if name not in self.own or name not in compat.REPLACEABLE_COMMANDS:
+        if name not in self.own or name not in REPLACEABLE_COMMANDS:
             return False
         if name == "then":
             return self.peek().text not in command_names(self.own)

@@ -170,3 +170,7 @@ AMOUNTS: tuple[Usage, ...] = (
     Usage("value", "VALUE", "a word, a number, or JSON without spaces outside quotes", 'edit m7 text="two words"'),
 )
 """The forms of values."""
+
+
+REPLACEABLE_COMMANDS = frozenset({"fire", "hold", "reseed", "stop", "switch", "then", "unhold", "upgrade", "when"})
+"""Built-in commands that a scenario may define itself, because an earlier release did not have them."""

@@ -7,9 +7,8 @@ from typing import Literal
 
 from msgspec import Struct
 
-from engine import compat
 from engine.base.errors import ScenarioError
-from engine.commands.reference import BUILTIN
+from engine.commands.reference import BUILTIN, REPLACEABLE_COMMANDS
 from engine.commands.values import BARE_WORD
 
 ArgKind = Literal["who", "agent", "word", "text", "int", "number", "duration", "factor"]
@@ -59,7 +58,7 @@ class CommandSpec(Struct, frozen=True):
     def __post_init__(self) -> None:
         if not BARE_WORD.fullmatch(self.name):
             raise ScenarioError(f"{self.name!r} cannot name a command; use letters, digits, '-' and '_'")
-        if self.name in {"at", *(usage.name for usage in BUILTIN)} - compat.REPLACEABLE_COMMANDS:
+        if self.name in {"at", *(usage.name for usage in BUILTIN)} - REPLACEABLE_COMMANDS:
             raise ScenarioError(f"the command {self.name!r} is built in; a scenario's own needs another name")
         for arg, following in zip(self.args, self.args[1:], strict=False):
             if arg.kind == "text" or (arg.optional and not following.optional):

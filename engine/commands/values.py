@@ -65,7 +65,7 @@ class SelectorTerm(Struct, frozen=True):
 
 
 class Selector(Struct, frozen=True, tag=True):
-    """A set of agents (WHO): the union of its terms. `engine.commands.selection.resolve_selector` turns it into ids."""
+    """A set of agents (WHO): the union of its terms. `selection.resolve_selector` turns it into ids."""
 
     items: tuple[SelectorTerm, ...]
 

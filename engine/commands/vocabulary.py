@@ -1,6 +1,6 @@
 """The command types: plain data for everything that a key, a script or a recording can do to a run.
 
-`str(command)` is the canonical text, which `engine.commands.grammar.parse` reads back as an equal value. msgspec can
+`str(command)` is the canonical text, which `grammar.parse` reads back as an equal value. msgspec can
 encode `Command` and `ScheduledCommand` as JSON. Times are integer microseconds, probabilities and clock rates parts per
 million, factors thousandths, and rates bytes per second, so nothing is rounded between text and data.
 """
@@ -203,7 +203,7 @@ class Reseed(Struct, frozen=True, tag=True):
 
 
 class Stop(Struct, frozen=True, tag=True):
-    """Set a breakpoint for `condition` (engine/conditions.py), or clear all breakpoints if it is empty.
+    """Set a breakpoint for `condition`, or clear all breakpoints if it is empty.
 
     It is not an event and does not change the run.
     """
@@ -405,7 +405,7 @@ class Fire(Struct, frozen=True, tag=True):
 
 
 class When(Struct, frozen=True, tag=True):
-    """Execute `command` once `condition` (engine/conditions.py) is true."""
+    """Execute `command` once `condition` is true."""
 
     condition: str
     command: Command

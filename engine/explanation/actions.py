@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from engine.base.duration import brief_duration
+from engine.base.plural import abbreviate_list, plural
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import abbreviate, describe_message, describe_timer
 from engine.explanation.subjects import TracedSubject, is_about
-from engine.history.describe import abbreviate_list, plural
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.messaging import Retry
 

@@ -7,6 +7,7 @@ from functools import partial
 from itertools import islice
 from typing import NamedTuple
 
+from engine.base.plural import plural
 from engine.explanation import causes
 from engine.explanation.draft import ExplainedEvent, ReportDraft
 from engine.explanation.fault_summary import FaultSummary
@@ -17,7 +18,6 @@ from engine.explanation.sentences import abbreviate, describe_message, describe_
 from engine.explanation.stall import add_stall
 from engine.explanation.story import story_of
 from engine.explanation.subjects import COLLECTIONS, violated_subject
-from engine.history.describe import plural
 from engine.runtime.events import SOURCE, TARGET, TIME
 
 # The limits of a summary, which should fit on a small screen

@@ -12,12 +12,12 @@ from functools import partial
 from typing import Any
 
 from engine.agent import ENGINE_ATTRIBUTES, Agent
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.declarations import InvariantSpec, method_named
 from engine.explanation.states import StateLog, Versions
 from engine.explanation.symptom import Symptom
 from engine.history.trace import Noted
 from engine.runtime.events import TARGET, Event
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 
 MAX_TESTED_AGENTS = 32  # those that changed last

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import accumulate
 
+from engine.base.plural import abbreviate_list
 from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import abbreviate, describe_note, narrate_note
 from engine.explanation.states import AttributeChange, change_of, is_equal
 from engine.explanation.subjects import TracedSubject, parts_of
 from engine.explanation.values import formatter_for, relevant_items
-from engine.history.describe import abbreviate_list
 from engine.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import MESSAGE, TARGET
 from engine.views.summaries import Summary

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
 
+from engine.base.plural import plural
 from engine.commands.vocabulary import Byzantine
 from engine.explanation.actions import describe_recovery
 from engine.explanation.causes import message_values
@@ -11,7 +12,6 @@ from engine.explanation.draft import ReportDraft
 from engine.explanation.effects import describe_changes
 from engine.explanation.sentences import content_of, describe_event, describe_fault
 from engine.explanation.subjects import is_about
-from engine.history.describe import plural
 
 MAX_FAULTS = 3
 MAX_MESSAGE_FAULTS = 6

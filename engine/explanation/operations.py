@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import NEVER, seconds
 from engine.checkers.checker import check_history
 from engine.checkers.guarantees import Guarantee
@@ -16,7 +17,6 @@ from engine.explanation.run_log import RunLog
 from engine.explanation.sentences import describe_replies
 from engine.explanation.symptom import anomaly_of
 from engine.runtime.events import CAUSE, TARGET
-from engine.runtime.failures import SCENARIO_ERRORS
 
 MAX_OMITTED_UPDATES = 8  # that are tried one at a time; each needs a check of the whole history
 MAX_CHECKED_OPERATIONS = 500

@@ -14,6 +14,7 @@ from enum import Enum, IntEnum
 from itertools import islice
 from typing import Any, NamedTuple
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.explanation.reads import Reads, recorded_reads
 from engine.explanation.run_log import RunLog
 from engine.explanation.states import is_equal
@@ -28,7 +29,6 @@ from engine.explanation.subjects import (
     parts_of,
 )
 from engine.runtime.events import MESSAGE, TARGET
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.views.values import SCALARS, ordered_items, record_fields
 
 MAX_AGENTS = 32

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from itertools import pairwise
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.declarations import method_named
 from engine.explanation.symptom import Symptom
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 
 MAX_AGENTS = 64  # most invariants read every agent

@@ -5,16 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import brief_duration, seconds
+from engine.base.plural import abbreviate_list, plural
 from engine.commands import vocabulary as c
 from engine.explanation.run_log import RunLog
 from engine.explanation.values import formatter_for
 from engine.history.causes import describe_cause
-from engine.history.describe import abbreviate_list, plural
-from engine.history.labels import event_label
-from engine.history.trace import Noted
+from engine.history.trace import Noted, event_label
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, TIME, Event, Kind
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 from engine.views.events import scenario_event_line
 from engine.views.log import format_event

@@ -10,9 +10,9 @@ from itertools import takewhile
 from typing import Any, NamedTuple
 
 from engine.agent import ENGINE_ATTRIBUTES, Agent
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import NEVER
 from engine.history.checkpoints import pickle_state
-from engine.runtime.failures import SCENARIO_ERRORS
 
 MAX_BYTES = 10_000_000  # that the versions of one value may need; a larger value is recorded for fewer events
 MAX_WHOLE_ITEMS = 3  # of a list or a set whose change is described in full

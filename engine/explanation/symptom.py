@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.checkers.checker import Anomaly
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.simulation import Simulation
 
 

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from engine.base.duration import brief_duration
-from engine.history.labels import event_label
-from engine.history.trace import Noted, Trace, TraceEvent
+from engine.history.trace import Noted, Trace, TraceEvent, event_label
 from engine.runtime.events import KIND, NOBODY, NUMBER, TARGET, Continuation, Kind
 from engine.views.passages import Fate
 from engine.views.sequence import describe_fate

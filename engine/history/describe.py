@@ -1,15 +1,13 @@
-"""Short descriptions of messages of any type, and small text helpers."""
+"""The kinds and the short descriptions of messages of any type."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from functools import lru_cache
 from typing import Any
 
 from msgspec import Struct
 
 from engine.base.errors import abbreviate
-from engine.base.plural import plural as plural
 from engine.messages import Wrapped
 from engine.runtime.envelope import Envelope
 
@@ -106,13 +104,3 @@ def _summarize_value(value: Any) -> str:
         own = (getattr(value, name, None) for name in NAMES)
         return next((name for name in own if isinstance(name, str)), "") or summary_of(value, 40)
     return str(value)
-
-
-def abbreviate_list(names: Sequence[str], limit: int = 3) -> str:
-    """List the first `limit` of `names` and count the rest: `r0, r1, r2 and 4 more`."""
-    more = f" and {len(names) - limit:,} more" if len(names) > limit else ""
-    return ", ".join(names[:limit]) + more
-
-
-# Former name
-some = abbreviate_list

@@ -5,31 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from engine.history.trace import Noted
+from engine.views.note_glyphs import GLYPHS
 from engine.views.panes import KeyEvent
-from engine.views.tone import Tone
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-GLYPHS: dict[str, tuple[str, Tone]] = {
-    "crash": ("✕", "bad"),
-    "restart": ("●", "good"),
-    "freeze": ("◐", "warn"),
-    "thaw": ("●", "good"),
-    "join": ("◌", "accent"),
-    "leave": ("▽", "plain"),
-    "failed": ("✗", "bad"),
-    "standstill": ("✗", "bad"),
-    "byzantine": ("☠", "bad"),
-    "slowed": ("◐", "warn"),
-    "clock": ("◷", "warn"),
-    "partition": ("✂", "warn"),
-    "heal": ("○", "good"),
-    "link": ("≈", "accent"),
-    "broken": ("✗", "bad"),
-    "command-warning": ("!", "warn"),
-}
-"""The glyph and tone of each engine note. `refused` is not a key event, because it changes nothing."""
 
 LABELS = {
     "standstill": "livelock",

@@ -7,9 +7,7 @@ from typing import Any
 
 from engine.display import Field, MessageDisplay, NoteDisplay
 from engine.history.describe import kind_of, kind_of_type
-from engine.history.trace import TraceEvent
 from engine.messages import Wrapped
-from engine.notes import Note
 from engine.runtime.envelope import ENVELOPE_DISPLAYS, Envelope
 
 
@@ -75,11 +73,6 @@ def _cached_note_display(kind: type[Any]) -> NoteDisplay:
 def note_display_of(kind: Any) -> NoteDisplay:
     """Return the declaration of the note class `kind`, with its label and everything that it inherits."""
     return _cached_note_display(kind)
-
-
-def event_label(event: TraceEvent) -> str:
-    """Return the label of the note that `event` records, or the kind of any other event."""
-    return note_display_of(type(event.message)).label if event.note and isinstance(event.message, Note) else event.kind
 
 
 @lru_cache(maxsize=1024)

@@ -9,17 +9,17 @@ from collections.abc import Iterator
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Protocol
 
-from engine.authoring.validation import check_payloads, check_state
 from engine.base.errors import StateError, SwarmscopeError
+from engine.base.garbage_collection import gc_paused
 from engine.history.checkpoints import (
     Checkpoint,
     gather_attributes,
-    gc_paused,
     pickle_state,
     restore_attributes,
     to_columns,
     to_rows,
 )
+from engine.runtime.agent_checks import check_payloads, check_state
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from engine.runtime.reseeding import set_stream_seed
 

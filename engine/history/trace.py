@@ -13,6 +13,7 @@ from msgspec.structs import astuple
 from typing_extensions import TypeVar
 
 from engine.history.describe import kind_of, summary_of
+from engine.history.labels import note_display_of
 from engine.history.ring import CAPACITY, Page, RingBuffer
 from engine.notes import Note, agent_id_fields
 from engine.runtime.envelope import Envelope
@@ -27,7 +28,7 @@ NoteT = TypeVar("NoteT", covariant=True, default=Any)
 class Noted(Struct, Generic[NoteT], frozen=True, gc=False):
     """A note that an agent or the engine recorded during the event `index`.
 
-    `serial` numbers the notes of a run. `engine.notes.ENGINE_NOTE_KINDS` lists the engine's own kinds. Write
+    `serial` numbers the notes of a run. `ENGINE_NOTE_KINDS` lists the engine's own kinds. Write
     `Noted[Won]` to let a type checker see the fields of `data`.
     """
 
@@ -287,3 +288,8 @@ class Trace:
         self.ring.load(events)
         self.notes.load(notes)
         self.work.load(work)
+
+
+def event_label(event: TraceEvent) -> str:
+    """Return the label of the note that `event` records, or the kind of any other event."""
+    return note_display_of(type(event.message)).label if event.note and isinstance(event.message, Note) else event.kind

@@ -13,6 +13,7 @@ from engine.base.duration import NEVER, SECOND, format_duration
 from engine.base.errors import CommandError, ParameterError, SwarmscopeError
 from engine.commands.vocabulary import ScheduledCommand
 from engine.evidence import Evidence
+from engine.history.checkpoints import Checkpoint
 from engine.hunt.event_faults import (
     EVENT_FAULT_KINDS,
     EventFault,
@@ -40,7 +41,7 @@ from engine.hunt.trial import (
     trial_evidence,
 )
 from engine.runtime.events import KIND, NUMBER, TIME, Kind
-from engine.simulation import Checkpoint, Simulation
+from engine.simulation import Simulation
 
 MAX_FAULTS = 20  # far more than any search can complete
 MAX_RUN_EVENTS = 200_000  # of the script, or of the run without faults up to `until`

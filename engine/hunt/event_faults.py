@@ -12,11 +12,11 @@ from typing import NamedTuple
 from engine.base.duration import MILLISECOND, ceil_div, format_duration
 from engine.commands.values import Selector, SelectorTerm, quote
 from engine.commands.vocabulary import CrashAt, Heal, OneWay, Partition
+from engine.fault_model import is_exempt
 from engine.history.describe import kind_of
 from engine.history.trace import Noted
 from engine.hunt.schedule import Fault
 from engine.hunt.trial import fault_deadline, is_target
-from engine.hunt.variants import is_exempt
 from engine.runtime.events import KIND, MESSAGE, NUMBER, SENT, SOURCE, TARGET, TIME, Event, Kind
 from engine.simulation import Simulation
 from engine.topology.connectivity import Cut

@@ -14,11 +14,11 @@ from engine.commands.grammar import parse, parse_selector
 from engine.commands.specs import ArgSpec, CommandSpec
 from engine.commands.values import Selector, quote
 from engine.commands.vocabulary import CrashAt, ScenarioCommand
+from engine.fault_model import is_exempt
 from engine.hunt.event_faults import SHORT_OUTAGE_DELAYS, round_up
 from engine.hunt.mutations import random_mutations
 from engine.hunt.schedule import Fault
 from engine.hunt.survey import MAX_DURATION_UNITS, Survey
-from engine.hunt.variants import is_exempt
 from engine.scenario import Scenario
 
 SCENARIO_COMMANDS = "commands"

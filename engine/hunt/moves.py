@@ -12,10 +12,10 @@ from engine.base.errors import ScenarioError
 from engine.commands.specs import CommandSpec
 from engine.commands.values import Selector, quote
 from engine.declarations import Title
+from engine.fault_model import is_exempt
 from engine.hunt.faults import FaultGenerator, example_arguments, vary_example
 from engine.hunt.schedule import Fault
 from engine.hunt.trial import is_target, repair_commands
-from engine.hunt.variants import is_exempt
 from engine.simulation import Simulation
 
 DURATION_SCALES = 4  # each scale is half as long as the previous one

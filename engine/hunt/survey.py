@@ -10,15 +10,15 @@ from typing import Any, NamedTuple
 from msgspec import Struct
 
 from engine.authoring.overrides import declared_by
-from engine.authoring.source import crash_points_in_class
 from engine.authoring.validation import errors_attributed_to
 from engine.base.duration import MILLISECOND, NEVER, SECOND, seconds
 from engine.base.errors import CommandError, ScenarioError
 from engine.commands.values import quote
+from engine.fault_model import is_exempt
 from engine.history.describe import kind_of, kind_of_type
 from engine.hunt.event_faults import DELIVERIES
 from engine.hunt.trial import fault_deadline, is_target
-from engine.hunt.variants import is_exempt
+from engine.runtime.crash_point_names import crash_points_in_class
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
 from engine.simulation import Simulation
 

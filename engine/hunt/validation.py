@@ -7,9 +7,9 @@ from collections.abc import Iterable, Sequence
 from engine.authoring.overrides import declared_by
 from engine.base.errors import ParameterError, ScenarioError
 from engine.commands.selection import suggest
+from engine.fault_model import ROLE_PREFIX, has_role, unsafe_faults
 from engine.hunt.down_limits import declared_limits
 from engine.hunt.faults import AGENT_KINDS, KINDS
-from engine.hunt.variants import ROLE_PREFIX, has_role, unsafe_faults
 from engine.params import find_spec
 from engine.scenario import Scenario
 

@@ -9,7 +9,7 @@ from zlib import crc32
 
 from msgspec import Struct, field, json
 
-from engine import compat
+from engine.base import deprecation
 from engine.display import Formatter
 
 
@@ -36,11 +36,11 @@ class Log(Struct):
     entries: list[Entry] = field(default_factory=list)
     last: int = 0  # the highest index; 0 if the log never had an entry
 
-    add = compat.Renamed("Log", "append")
-    begin_after = compat.Renamed("Log", "reset")
-    cut = compat.Renamed("Log", "truncate")
-    forget = compat.Renamed("Log", "compact")
-    not_after = compat.Renamed("Log", "last_possible_match")
+    add = deprecation.Renamed("Log", "append")
+    begin_after = deprecation.Renamed("Log", "reset")
+    cut = deprecation.Renamed("Log", "truncate")
+    forget = deprecation.Renamed("Log", "compact")
+    not_after = deprecation.Renamed("Log", "last_possible_match")
 
     def __len__(self) -> int:
         return len(self.entries)
@@ -62,7 +62,7 @@ class Log(Struct):
 
     def since(self, index: int, most: int) -> tuple[Entry, ...]:
         """Deprecated name of `entries_from`."""
-        compat.warn("Log.since", "Log.entries_from")
+        deprecation.warn("Log.since", "Log.entries_from")
         return self.entries_from(index, most)
 
     def last_possible_match(self, index: int, term: int) -> int:

@@ -7,7 +7,7 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from engine import compat
+from engine.base import deprecation
 from engine.checkers.models import Register
 from engine.display import Formatter
 
@@ -49,7 +49,7 @@ class Store(Struct):
     values: dict[str, Outcome] = field(default_factory=dict)
     sessions: dict[int, tuple[int, Outcome]] = field(default_factory=dict)  # the last serial number and its outcome
 
-    carry_out = compat.Renamed("Store", "apply")
+    carry_out = deprecation.Renamed("Store", "apply")
 
     def read(self, key: str) -> Outcome:
         """Return the value and version of `key`."""

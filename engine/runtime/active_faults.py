@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from engine.commands import vocabulary as c
 from engine.runtime.control import HONEST
 from engine.runtime.network import Link
-from engine.views.faults import NORMAL_SLOWNESS
 from engine.views.tone import Health
 
 if TYPE_CHECKING:
@@ -52,3 +51,6 @@ def is_offered_as_fault(sim: Simulation, command: c.Command) -> bool:
     if guide is None or not isinstance(command, c.ScenarioCommand):
         return False
     return any("\n" not in fault.command and fault.command.split()[:1] == [command.name] for fault in guide.faults)
+
+
+NORMAL_SLOWNESS = 1000

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
 from engine.authoring.overrides import declared_by
 from engine.base.duration import format_duration
 from engine.base.errors import CommandError, ScenarioError, SwarmscopeError
@@ -18,7 +19,6 @@ from engine.commands.selection import REST, AgentDirectory, Sampler, resolve_sel
 from engine.commands.values import PERCENT, LinkSelector, Selector
 from engine.misbehaviour import Dictated, Misbehaviour
 from engine.runtime.events import KIND, MESSAGE, NOBODY, TIME, Kind
-from engine.runtime.failures import SCENARIO_ERRORS, format_error
 from engine.runtime.message_control import MessageControl
 from engine.runtime.reseeding import reseed
 from engine.tampering import misbehaviour_of

@@ -10,16 +10,16 @@ import pickle
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
-from engine.authoring.source import crash_points_in_modules, has_only_literal_crash_points
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.errors import CommandError, abbreviate
+from engine.base.plural import abbreviate_list
 from engine.commands.selection import REST, suggest
 from engine.commands.values import Selector
 from engine.commands.vocabulary import CrashAt
 from engine.context import Context
 from engine.history.checkpoints import pickle_state
-from engine.history.describe import abbreviate_list
+from engine.runtime.crash_point_names import crash_points_in_modules, has_only_literal_crash_points
 from engine.runtime.events import NOBODY
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.runtime.matching import check_selector, selected_agents
 
 if TYPE_CHECKING:

@@ -8,14 +8,16 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Protocol
 
-from engine.authoring.validation import describe_scenario_error
+from engine.authoring.exceptions import SCENARIO_ERRORS
+from engine.authoring.validation import (
+    describe_scenario_error,
+)
 from engine.base.duration import NEVER
 from engine.base.errors import CommunicationError, ScenarioError, StateError
 from engine.history.digest import BLOCK, RECORD, Digest
 from engine.history.ring import MASK
 from engine.invariants import HOLDS
 from engine.runtime.events import KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.runtime.livelock import LivelockDetector
 from engine.runtime.messaging import Retry
 
@@ -23,6 +25,8 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 _CUT = int(Kind.CUT)  # enum lookups are slow
+
+IDLE = "no events are left"  # why a run is over that did not finish
 
 StopCheck = Callable[[Event], object]
 """A function that is called after each event. A true result stops the loop."""

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from msgspec import Struct
 
 from engine.base.duration import brief_duration
+from engine.base.plural import plural
 from engine.commands.values import ANY_KIND
-from engine.history.describe import plural
 from engine.history.labels import fold_name
 from engine.history.ring import CAPACITY
 from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, SOURCE, TARGET, TIME, Event, Kind

@@ -247,7 +247,7 @@ class Network:
             number = self.transmit(ctx, to, replacement, kind)
         return number
 
-    def transmit(self, ctx: Context, to: int, message: Any, kind: Kind, word: int | None = None) -> int:
+    def transmit(self, ctx: Context, to: int, message: Any, kind: Kind = Kind.DELIVER, word: int | None = None) -> int:
         """Schedule the delivery of `message` under all link rules, bypassing any misbehaviour. Return its number."""
         sim = self._sim
         calendar = sim.calendar

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.errors import SwarmscopeError
 from engine.base.muted_output import muted_output
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.runtime.follow_up import Checks, Conclusion, FollowUp, Pending
 
 if TYPE_CHECKING:

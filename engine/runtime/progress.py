@@ -14,11 +14,11 @@ from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any
 
 from engine.agent import ENGINE_ATTRIBUTES, Agent
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.streams import Stream
 from engine.context import Context
 from engine.declarations import method_named
 from engine.runtime.events import KIND, MESSAGE, SENT, TARGET, TIME
-from engine.runtime.failures import SCENARIO_ERRORS
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.overrides import declared_by
 from engine.base.duration import NEVER
 from engine.recent import Ratio, recent_values
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.runtime.stalls import next_reading_time, take_reading
 from engine.scenario import LazyMetrics
 

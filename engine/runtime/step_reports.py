@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from engine.base.plural import abbreviate_list, plural
 from engine.commands import vocabulary as c
 from engine.commands.values import ANY_KIND, MessagePattern, TimerPattern
-from engine.history.describe import abbreviate_list, plural
 from engine.runtime import matching
 from engine.runtime.holds import HoldRule
 

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.overrides import declared_by
 from engine.authoring.validation import describe_scenario_error
 from engine.base.errors import CommandError, SwarmscopeError, abbreviate
 from engine.notes import Note
 from engine.params import find_spec, match_name, read_value
 from engine.runtime.events import NOBODY
-from engine.runtime.failures import SCENARIO_ERRORS
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

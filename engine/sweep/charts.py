@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from math import isqrt
 from statistics import fmean
 
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.sweep.ranges import Axis, format_value
 from engine.sweep.samples import MAX_COMPARED_VALUES, PointSummary, Samples
 from engine.views.sweep import ChartPoint, HeatMap, SweepChart, SweepCurve, SweepHistogram, SweepPlot

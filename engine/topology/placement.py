@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from engine.authoring.overrides import declared_by
 from engine.authoring.validation import check_population, errors_attributed_to
 from engine.base.errors import ParameterError, ScenarioError
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.params import ParamSpec, find_spec, named_values, read_params, specs
 from engine.topology.from_file import FileTopology, NetworkGraph, read_graph
 from engine.topology.topology import Topology, make_topology

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
+from typing import TYPE_CHECKING
 
 from engine.agent import Agent
-from engine.runtime.failures import SCENARIO_ERRORS
-from engine.simulation import Simulation
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.views.collection_text import CollectionText, shorten
 from engine.views.main_view import TableCell, TextTable
 from engine.views.panes import Item
 from engine.views.state import state_of, value_item
 from engine.views.tone import Tone
 from engine.views.values import ValueFormatter, is_shown
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MAX_AGENTS = 24
 DEFAULT_WIDTH = 120  # of a main view whose size is unknown

@@ -7,14 +7,17 @@ If the main view knows more than the events do, such as which block builds on wh
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from engine.history.causes import Find, causal_chain, first_event_about, last_change_of_agent
 from engine.history.labels import label_of
 from engine.history.trace import Noted, TraceEvent
 from engine.runtime.events import NOBODY, TARGET, TIME
-from engine.simulation import Simulation
 from engine.views.main_view import StagePart
 from engine.views.passages import Cause
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MAX_STEPS = 9  # steps in a trace, so that each is numbered with one digit
 

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from engine.base.duration import brief_duration
 from engine.checkers.checker import Anomaly
 from engine.checkers.operations import Operation
-from engine.simulation import Simulation
 from engine.views.main_view import Lifeline, Lifelines, LifeState, StateSpan, Words
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MARGIN = 1.2  # the axis moves in steps, which must not cut the first bar off
 LEGEND = (LifeState("▂", "completed", "accent"), LifeState("░", "no reply", "warn"), LifeState("▆", "violation", "bad"))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from itertools import islice, takewhile
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -11,7 +12,6 @@ from engine.history.describe import kind_of
 from engine.history.trace import EndedWork
 from engine.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NUMBER, SENT, SOURCE, TARGET, TIME, Kind
-from engine.simulation import Simulation
 from engine.views.main_view import Fold, SpaceTime, TimeLane, WorkSpan
 from engine.views.repeats import Action, fold_repeats
 from engine.views.timers import format_timer
@@ -26,6 +26,9 @@ from engine.views.traffic import (
     to_passage,
 )
 from engine.views.values import Formatters
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MAX_FOLDED_MESSAGES = 1000  # that a diagram with folds covers; each frame compares them all
 MAX_WORK_SPANS = 100  # that have ended

@@ -9,12 +9,11 @@ from __future__ import annotations
 import pickle
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence, Set
 from difflib import SequenceMatcher
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import spaced_duration
-from engine.history.describe import abbreviate_list
+from engine.base.plural import abbreviate_list
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NUMBER, TARGET, TIME, Event
-from engine.simulation import Simulation
 from engine.views.panes import Effects, StateChange
 from engine.views.state import declared_values
 from engine.views.summaries import Summary
@@ -28,6 +27,9 @@ from engine.views.values import (
     ordered_items,
     record_fields,
 )
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MAX_CHANGES = 6  # that are listed for one attribute
 MAX_SHORT_TUPLE = 4  # items of a tuple that is compared as one value

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from msgspec.structs import replace
 
+from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
 from engine.authoring.overrides import declared_by
 from engine.base.duration import brief_duration
 from engine.commands.values import PERCENT
 from engine.history.trace import Trace, TraceEvent
 from engine.notes import ENGINE_NOTE_KINDS, Note
-from engine.runtime.failures import SCENARIO_ERRORS, format_error
 from engine.views.panes import KeyEvent, NarrationLine
 from engine.views.tone import Tone
 

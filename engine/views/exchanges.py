@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from functools import cache
 from itertools import islice
+from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Kind
-from engine.simulation import Simulation
 from engine.views.drops import Repairs
 from engine.views.panes import CallsView, Layout
 from engine.views.traffic import to_passage
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 WINDOW_S = 6  # real seconds at the default speed for which an exchange stays visible
 MAX_IN_FLIGHT = 400  # messages in flight that are examined

@@ -7,12 +7,13 @@ from collections.abc import Iterator
 from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
+from engine.base.plural import plural
 from engine.base.printable import clean
 from engine.commands import vocabulary as c
-from engine.history.describe import plural
-from engine.history.key_events import GLYPHS
+from engine.runtime.active_faults import NORMAL_SLOWNESS
 from engine.runtime.control import HONEST
 from engine.views.memoize import memoize
+from engine.views.note_glyphs import GLYPHS
 from engine.views.panes import HOLD_GLYPH, PARTITION, ActiveFault
 from engine.views.tone import Health
 
@@ -21,7 +22,6 @@ if TYPE_CHECKING:
 
 MAX_LISTED_SIDES = 4
 MAX_LISTED_HOLDS = 2
-NORMAL_SLOWNESS = 1000
 LINK_GLYPH, CLOCK_GLYPH = GLYPHS["link"][0], GLYPHS["clock"][0]
 
 _AGENT_FAULTS = {

@@ -7,18 +7,17 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from functools import cached_property
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.overrides import declared_by
 from engine.base.duration import SECOND
 from engine.history.causes import Find
 from engine.history.trace import TraceEvent
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.scenario import Scenario
-from engine.simulation import Simulation
 from engine.topology.connectivity import reachability
 from engine.views.attribute_table import AttributeTable
 from engine.views.causes import causes_of
@@ -70,6 +69,9 @@ from engine.views.traffic import in_flight, kinds_of, latest_messages
 from engine.views.values import ValueFormatter
 from engine.views.versions import with_version_column
 from engine.views.without_theory import metrics_without_theory, stage_without_theory
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 ENDED_MESSAGES = 240  # delivered or dropped messages in one network view
 SHOWN_MESSAGES = 400  # moving messages in one drawing

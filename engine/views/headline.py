@@ -6,20 +6,24 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import floor
 from operator import attrgetter
+from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.history.key_events import author_name, engine_key_event
 from engine.history.labels import label_of
+from engine.runtime.event_loop import IDLE
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.stalls import pending_invariants, stall_of, stuck_invariant
-from engine.simulation import IDLE, Simulation
 from engine.views.countdown_text import has_bar
 from engine.views.events import engine_event_line, scenario_event_line
 from engine.views.memoize import memoize, state_cache_key
 from engine.views.panes import Headline, NarrationLine
 from engine.views.versions import version_headlines
 from engine.work import work_of
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 BROKEN, FAILED, STALLED, NOW, ENDED, NEWS, QUIET = 100, 90, 80, 70, 60, 30, 0
 """The ranks of the headlines that every scenario has. A scenario's own ranks lie between these."""

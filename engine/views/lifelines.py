@@ -5,13 +5,16 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from engine.simulation import Simulation
 from engine.views.faults import side_labels
 from engine.views.main_view import Lifeline, Lifelines, LifeState, Period, StateSpan
 from engine.views.tone import Health, Tone
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 _EQUAL_RUN = re.compile(rb"([^\0])\1*", re.DOTALL)  # consecutive samples with the same non-zero state
 

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import overload
+from typing import TYPE_CHECKING, overload
 
 from msgspec.structs import replace
 
 from engine.history.describe import kind_of
-from engine.history.labels import event_label
-from engine.history.trace import Noted, TraceEvent
+from engine.history.trace import Noted, TraceEvent, event_label
 from engine.notes import Note
 from engine.runtime.events import Event
-from engine.simulation import Simulation
 from engine.views.events import BAD_NOTES, describe_clock
 from engine.views.note_summaries import note_fields
 from engine.views.panes import LogLine
@@ -20,6 +18,9 @@ from engine.views.summaries import Summary
 from engine.views.timers import format_timer
 from engine.views.tone import Tone
 from engine.views.values import ValueFormatter
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 _LOST_KINDS = frozenset({"lost", "cut", "dropped"})
 

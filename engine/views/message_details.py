@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from itertools import islice
+from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, spaced_duration
 from engine.history.describe import kind_of
 from engine.history.labels import display_of, is_declared
 from engine.runtime.envelope import ENVELOPE_DISPLAYS, Envelope
 from engine.runtime.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, Event, Kind
-from engine.simulation import Simulation
 from engine.views.panes import Item, MessageDetails
 from engine.views.summaries import FieldValue, Summary
 from engine.views.tone import Tone
 from engine.views.values import SCALARS, ordered_items, record_fields
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MAX_ITEMS = 8  # that are listed below a field that counts them
 

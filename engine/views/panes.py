@@ -14,8 +14,7 @@ from msgspec import Struct
 from engine.base.duration import seconds
 from engine.views.formatting import NO_FAULT, WHOLE_RUN, WITHOUT
 from engine.views.main_view import MessageKind, StageView
-from engine.views.passages import Cause, Fate, Lane, Passage
-from engine.views.summaries import Summary
+from engine.views.passages import Cause, Fate, Lane, MessageSummary, Passage
 from engine.views.tone import Health, Tone
 
 HOLD_GLYPH = "▷"
@@ -178,7 +177,7 @@ class MovingMessage(Struct, frozen=True):
     number: int
     source: int
     target: int
-    summary: Summary
+    summary: MessageSummary
     sent: int
     due: int
     lost: bool = False  # whether it will be lost or blocked
@@ -192,7 +191,7 @@ class PendingItem(Struct, frozen=True):
     sender: str
     label: str
     timer_name: str  # as in commands
-    summary: Summary | None
+    summary: MessageSummary | None
     due: int
     cause: int  # the index of the event that sent or set it
     is_held: bool  # whether it is held, or will be when it is due
@@ -508,7 +507,7 @@ class SequenceArrow(Struct, frozen=True):
     sender: str
     receiver: str
     label: str
-    summary: Summary
+    summary: MessageSummary
     sent: int
     cause: int | None  # the event during which it was sent
     fate: Fate = "arrived"

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import Literal, Protocol
 
 from msgspec import Struct
 
-from engine.views.summaries import Summary
 from engine.views.tone import Tone
 
 Fate = Literal["arrived", "moving", "held", "lost", "cut", "dropped"]
@@ -15,6 +14,22 @@ receiver.
 """
 DROPPED = frozenset({"lost", "cut", "dropped"})
 """The fates of a message that its receiver never handles."""
+
+
+class MessageSummary(Protocol):
+    """A message as a label and a list of fields, which are formatted only when a pane draws them."""
+
+    @property
+    def label(self) -> str: ...
+
+    @property
+    def short_label(self) -> str: ...
+
+    @property
+    def fields(self) -> tuple[str, ...]: ...
+
+    @property
+    def text(self) -> str: ...
 
 
 class Passage(Struct, frozen=True):
@@ -30,7 +45,7 @@ class Passage(Struct, frozen=True):
     cause: int = 0  # the event during which it was sent
     number: int = 0  # identifies it in commands
     label: str = ""  # the name to display; by default its kind
-    summary: Summary | None = None  # for a view that also shows its fields
+    summary: MessageSummary | None = None  # for a view that also shows its fields
     is_past: bool = False  # it was dropped by a fault that has ended
 
 

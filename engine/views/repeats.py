@@ -11,10 +11,10 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from operator import itemgetter
 from typing import Any
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.history.trace import Trace
 from engine.runtime.envelope import Envelope
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NUMBER, SENT, SOURCE, TARGET, Event, Kind
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.views.main_view import Fold
 
 MIN_REPEATS = 3  # of one exchange; folding fewer saves no space

@@ -6,18 +6,20 @@ The chain has a second branch only if agreement is violated.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 
 from msgspec import Struct
 
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.protocols.ledger import account_of
 from engine.protocols.quorums import highest_reached_by_quorum
 from engine.protocols.replicated import GENESIS, Batch, Executed, Request, short_digest
-from engine.simulation import Simulation
 from engine.views.main_view import Chain, ChainBlock, Tip, Words
 from engine.views.tone import Tone
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 SHOWN_HEIGHTS = 400
 SHOWN_TRANSFERS = 12

@@ -6,17 +6,20 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from heapq import nsmallest
 from itertools import islice
+from typing import TYPE_CHECKING
 
-from engine.history.labels import event_label, label_of
+from engine.history.labels import label_of
 from engine.history.ring import CAPACITY
-from engine.history.trace import Noted, Trace, TraceEvent
+from engine.history.trace import Noted, Trace, TraceEvent, event_label
 from engine.runtime.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, Event, Kind
-from engine.simulation import Simulation
 from engine.views.log import format_event
 from engine.views.panes import SequenceArrow, SequenceItem, SequenceLane, SequenceMark, SequenceView
 from engine.views.passages import Fate
 from engine.views.summaries import Summary
 from engine.views.tone import Tone
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 ITEMS = 400  # events and notes in one view
 MAX_IN_FLIGHT = 12  # messages in flight in one view

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence, Set
 from itertools import islice
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
 from engine.agent import Agent
+from engine.base.plural import plural
 from engine.display import AgentDisplay, Field
-from engine.history.describe import kind_of_type, plural
-from engine.simulation import Simulation
+from engine.history.describe import kind_of_type
 from engine.views.panes import Item
 from engine.views.values import (
     MAX_LISTED,
@@ -26,6 +26,9 @@ from engine.views.values import (
     own_text,
     record_fields,
 )
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 MAX_DEPTH = 6  # levels of nesting that are expanded
 MAX_ENTRIES = 40  # the newest entries shown of a top-level collection

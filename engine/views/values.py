@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 from msgspec.structs import replace
 
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.members import can_take
 from engine.authoring.overrides import member_in
 from engine.base.duration import NEVER, SECOND, brief_duration, spaced_duration
@@ -23,7 +24,6 @@ from engine.messages import Wrapped
 from engine.notes import agent_id_fields
 from engine.params import NetworkParams
 from engine.protocols.quorums import Votes
-from engine.runtime.failures import SCENARIO_ERRORS
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

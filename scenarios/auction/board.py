@@ -9,7 +9,7 @@ from functools import partial
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND, seconds
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.main_view import BidStatus, Board, BoardBid, BoardTask
 from engine.views.tone import Tone

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.countdowns import status_texts
 from engine.views.panes import Headline

@@ -7,8 +7,8 @@ from typing import Any
 
 from engine.agent import Agent
 from engine.base.duration import brief_duration
+from engine.base.plural import abbreviate_list
 from engine.declarations import durability, liveness, one_of, safety
-from engine.history.describe import abbreviate_list
 from engine.history.trace import Noted
 from engine.invariants import NOT_CHECKED
 from engine.scenario import Scenario

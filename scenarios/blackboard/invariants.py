@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from engine.agent import Agent
+from engine.base.plural import plural
 from engine.declarations import durability, liveness, one_of, safety
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.scenario import Scenario
 from engine.simulation import Simulation

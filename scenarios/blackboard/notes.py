@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from engine.base.plural import plural
 from engine.display import Field, Formatter, NoteDisplay
-from engine.history.describe import plural
 from engine.notes import AgentId, Note
 
 

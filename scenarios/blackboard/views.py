@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.agent import Agent
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.formatting import format_percent
 from engine.views.main_view import BarRow, Bars, Blackboard, BlackboardEntry, EntryStatus, StageView, Words

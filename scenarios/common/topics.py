@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 from msgspec import Struct
 
 from engine.agent import Agent
+from engine.base.plural import plural
 from engine.context import Context
 from engine.display import AgentDisplay, Field, Formatter, MessageDisplay
-from engine.history.describe import plural
 from engine.history.labels import label_of
 from engine.messages import Message, Wrapped
 from engine.simulation import Simulation

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.base.errors import CommandError, abbreviate
 from engine.base.numbers import read_integer
+from engine.base.plural import plural
 from engine.declarations import arg, command
-from engine.history.describe import plural
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.crdt.cluster import replica_of

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.main_view import Convergence, ConvergenceMerge, ConvergenceRow, StageView, Words, at_least
 from engine.views.panes import AgentRow, Headline

@@ -12,7 +12,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Sequence
 from typing import cast
 
-from engine.history.describe import abbreviate_list
+from engine.base.plural import abbreviate_list
 from engine.simulation import Simulation
 from scenarios.generals.general import COMMANDER, General, Status
 from scenarios.generals.notes import Verdict

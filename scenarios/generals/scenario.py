@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.duration import seconds
+from engine.base.plural import abbreviate_list
 from engine.base.streams import Stream
 from engine.declarations import Role, Title, arg, command, hears, liveness, metric, safety
-from engine.history.describe import abbreviate_list
 from engine.history.trace import Noted
 from engine.invariants import NOT_CHECKED, Unpromised
 from engine.partitions import ProposedPartition, first_half

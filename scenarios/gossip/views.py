@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration
-from engine.history.describe import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.topology.connectivity import reachability
 from engine.views.main_view import (

@@ -8,8 +8,8 @@ from typing import Any, ClassVar, cast
 from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ParameterError
+from engine.base.plural import plural
 from engine.declarations import Title, arg, command, counter, hears, metric, sees
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, first_half, running
 from engine.recent import Ratio

@@ -7,7 +7,7 @@ from itertools import islice
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.simulation import Simulation
 from engine.views.countdowns import status_texts

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
+from engine.base.plural import abbreviate_list
 from engine.embedding import GuestTimer
-from engine.history.describe import abbreviate_list
 from engine.runtime.stalls import stall_of
 from engine.simulation import Simulation
 from engine.views.countdowns import soonest, status_texts, timer_countdown

@@ -3,7 +3,7 @@
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.main_view import Curve, MatrixCell, Plot, Poll, Polls, StageView, Words, at_least
 from scenarios.hybrid.cluster import canonical_node, nodes, proven_offences

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import plural, some
+from engine.base.plural import abbreviate_list, plural
 from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, SOURCE, TARGET, TIME, Event
 from engine.simulation import Simulation
 from engine.views.details import message_lines
@@ -148,7 +148,9 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((f"{tools} · {brief}", brief), "bad", REPEATED_RANK)
     if waiting := client_of(sim).workload.waiting:
         brief = f"{plural(sum(waiting.values()), 'task')} waiting"
-        yield Headline((f"{brief} for an available agent with {some(list(waiting))}", brief), "warn", WAITING_RANK)
+        yield Headline(
+            (f"{brief} for an available agent with {abbreviate_list(list(waiting))}", brief), "warn", WAITING_RANK
+        )
     if not sim.lifecycle.is_up(client_of(sim).id):
         brief = "the client is not running"
         yield Headline((f"{brief}: agents finish their tasks and get no new ones", brief), "warn", WAITING_RANK + 1)

@@ -7,8 +7,8 @@ from itertools import pairwise
 from typing import Any
 
 from engine.agent import Agent
+from engine.base.plural import plural
 from engine.declarations import durability, liveness, one_of, safety
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.protocols.bounded import Recent
 from engine.scenario import Scenario

@@ -9,9 +9,9 @@ from msgspec.structs import replace
 
 from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
+from engine.base.plural import abbreviate_list
 from engine.commands.selection import suggest
 from engine.declarations import Role, arg, command, one_of
-from engine.history.describe import abbreviate_list
 from engine.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
 from engine.simulation import Simulation

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.main_view import FactGraph, FactStatus, GraphFact, StageView, Words
 from engine.views.memoize import memoize

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
 from engine.views.panes import AgentRow, Headline

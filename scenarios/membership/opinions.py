@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.countdown_text import format_remaining
 from engine.views.countdowns import timer_countdown

@@ -7,8 +7,8 @@ from itertools import islice
 from math import ceil
 
 from engine.agent import Agent
+from engine.base.plural import plural
 from engine.declarations import one_of
-from engine.history.describe import plural
 from engine.simulation import Simulation
 from engine.views.main_view import Matrix, MatrixCell, StageView, TableCell, TextTable, Words
 from engine.views.panes import AgentRow, Headline

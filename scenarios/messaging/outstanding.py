@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.history.trace import Noted
 from scenarios.messaging import messages, notes
 from scenarios.messaging.broker import Broker

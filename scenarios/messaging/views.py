@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from engine.agent import Agent
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.views.main_view import Matrix, MatrixCell, Pool, PoolWorker, StageView, Words, at_least
 from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of

@@ -9,7 +9,7 @@ from string import ascii_uppercase
 
 from engine.base.errors import abbreviate
 from engine.base.numbers import read_number
-from engine.history.describe import plural, some
+from engine.base.plural import abbreviate_list, plural
 
 UNIT = 1000
 MAX_UNITS = 1_000_000
@@ -75,7 +75,8 @@ def parse_vector(text: str, resources: Sequence[str]) -> dict[str, int]:
         example = "/".join(["1", *["0"] * (len(resources) - 1)])
         raise ValueError(
             f"{abbreviate(text.strip())!r} has {plural(len(parts), 'amount')}, but capacity has "
-            f"{plural(len(resources), 'resource')} ({some(resources)}); write one for each, as in {abbreviate(example)}"
+            f"{plural(len(resources), 'resource')} ({abbreviate_list(resources)}); "
+            f"write one for each, as in {abbreviate(example)}"
         )
     return {resource: amount for resource, part in zip(resources, parts, strict=True) if (amount := parse_amount(part))}
 

@@ -10,7 +10,7 @@ from engine.agent import Agent
 from engine.base.duration import SECOND, seconds
 from engine.base.errors import ParameterError, abbreviate
 from engine.base.numbers import read_float
-from engine.history.describe import plural
+from engine.base.plural import plural
 from scenarios.common.tasks import Task, read_tasks
 from scenarios.negotiation.amounts import (
     MAX_RESOURCES,

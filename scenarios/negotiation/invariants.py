@@ -7,8 +7,8 @@ from typing import Any
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
+from engine.base.plural import abbreviate_list, plural
 from engine.declarations import durability, liveness, one_of, safety
-from engine.history.describe import plural, some
 from engine.history.trace import Noted
 from engine.invariants import NOT_CHECKED
 from engine.simulation import Simulation
@@ -72,7 +72,7 @@ class NegotiationInvariants(NegotiationMetrics):
         in_use = sum([held[user.id] for user in users])
         if in_use <= capacity:
             return ""
-        names = some([user.name for user in users])
+        names = abbreviate_list([user.name for user in users])
         return f"{names} hold {format_amount(in_use)} of {resource}, whose capacity is {format_amount(capacity)}"
 
     @safety(notes.Acquired)
@@ -85,7 +85,7 @@ class NegotiationInvariants(NegotiationMetrics):
         holders = [session for session in banker.table.sessions.values() if session.held]
         can_finish = {session.process for session in completion_order(banker.table.free, holders)}
         stuck = [sim.names[session.process] for session in holders if session.process not in can_finish]
-        return f"the state is unsafe: {some(stuck)} may never be able to finish" if stuck else ""
+        return f"the state is unsafe: {abbreviate_list(stuck)} may never be able to finish" if stuck else ""
 
     @safety(notes.Agreed, notes.Confirmed)
     def same_division(
@@ -140,7 +140,7 @@ class NegotiationInvariants(NegotiationMetrics):
     def deadlocks_end(self, sim: Simulation) -> str:
         """every deadlock is eventually broken"""
         members = [sim.names[process] for knot in current_deadlocks(sim) for process in sorted(knot)]
-        return f"{some(members)} are deadlocked" if members else ""
+        return f"{abbreviate_list(members)} are deadlocked" if members else ""
 
     @liveness(work=measure_work)
     def jobs_finish(self, sim: Simulation) -> str:
@@ -152,10 +152,10 @@ class NegotiationInvariants(NegotiationMetrics):
             limit = OVERDUE_FACTOR * (params.agents * params.hold + params.lease) * SECOND
             started_at = sim.meters.tables.get("job started at", {})
             overdue = [one.name for one in sim.alive(Process) if one.job and sim.now - started_at[one.id][0] > limit]
-            return f"overdue jobs at {some(overdue)}" if overdue else ""
+            return f"overdue jobs at {abbreviate_list(overdue)}" if overdue else ""
         unfinished = [process.name for process in sim.alive(Process) if process.has_work]
         done = plural(sim.meters.value("finished"), "job")
-        return f"unfinished jobs at {some(unfinished)}, with {done} done" if unfinished else ""
+        return f"unfinished jobs at {abbreviate_list(unfinished)}, with {done} done" if unfinished else ""
 
     @liveness
     def bargainers_agree(self, sim: Simulation) -> str:

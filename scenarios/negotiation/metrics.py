@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from math import fsum
 
 from engine.base.duration import seconds
+from engine.base.plural import abbreviate_list
 from engine.declarations import counter, hears, metric, percentile
-from engine.history.describe import some
 from engine.history.trace import Noted
 from engine.scenario import Scenario
 from engine.simulation import Simulation
@@ -87,7 +87,10 @@ class NegotiationMetrics(Scenario):
         known = sim.meters.tables.setdefault("deadlocks", {})
         if known.get(members[0].id) != identity:
             known[members[0].id] = identity
-            sim.note(None, notes.Deadlock(len(members), some([member.name for member in members], MAX_NAMED_MEMBERS)))
+            sim.note(
+                None,
+                notes.Deadlock(len(members), abbreviate_list([member.name for member in members], MAX_NAMED_MEMBERS)),
+            )
 
     # Observers of bargainers
 

@@ -9,7 +9,7 @@ from typing import Annotated, Literal, Self
 
 from msgspec.structs import replace
 
-from engine.history.describe import some
+from engine.base.plural import abbreviate_list
 from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.params import param
 from scenarios.common.tasks import TaskParams, read_tasks
@@ -140,7 +140,7 @@ class NegotiationParams(TaskParams, frozen=True, kw_only=True):
         with suppress(ValueError):  # The run reports an invalid capacity.
             unused = [name for name in parse_capacity(self.capacity) if name.lower() not in needed]
             if unused and self.capacity != DEFAULT_CAPACITY:
-                yield f"capacity lists {some(unused)}, which no task in {self.tasks} needs"
+                yield f"capacity lists {abbreviate_list(unused)}, which no task in {self.tasks} needs"
         if not needed:
             yield f"tasks={self.tasks}: no task needs a resource; name the resources in a capabilities column"
         if any(task.dependencies for task in tasks):

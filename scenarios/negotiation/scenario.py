@@ -8,8 +8,8 @@ from typing import Any, ClassVar
 from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
+from engine.base.plural import abbreviate_list
 from engine.declarations import Title, arg, command
-from engine.history.describe import abbreviate_list
 from engine.partitions import ProposedPartition, first_half, running
 from engine.simulation import Simulation
 from engine.theory import Theory

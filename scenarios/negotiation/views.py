@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from itertools import islice
 
 from engine.base.duration import brief_duration
-from engine.history.describe import plural, some
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.main_view import (
     Allocation,
@@ -155,7 +155,7 @@ def _allocation_row(sim: Simulation, resource: str, owner_id: int) -> Allocation
         holders=tuple(holders),
         used=used / capacity,
         text=f"{format_amount(used)}/{format_amount(capacity)}",
-        queue=some(queue, MAX_QUEUE_NAMES),
+        queue=abbreviate_list(queue, MAX_QUEUE_NAMES),
     )
 
 
@@ -187,7 +187,7 @@ def _banker_table(sim: Simulation, configuration: Configuration) -> Words:
     widths = [max(map(len, column)) for column in zip(*[cells for cells, _ in rows], strict=True)]
     lines = [("  ".join(map(str.ljust, cells, widths)).rstrip(), tone) for cells, tone in rows]
     if order := [sim.names[session.process] for session in completion_order(table.free, sessions)]:
-        lines.append((f"safe order: {some(order, MAX_QUEUE_NAMES)}", "good"))
+        lines.append((f"safe order: {abbreviate_list(order, MAX_QUEUE_NAMES)}", "good"))
     return Words("The banker's state", tuple(lines))
 
 
@@ -203,7 +203,7 @@ def process_detail(sim: Simulation, process: Process) -> Words:
             lines.append((f"holds {format_amounts(holding.amounts)}, lease valid for {remaining}", "plain"))
     if process.pending is not None:
         holders = list(dict.fromkeys([sim.names[holder.process] for _, holder in awaited(sim, process)]))
-        cause = f", held by {some(holders)}" if holders else ""
+        cause = f", held by {abbreviate_list(holders)}" if holders else ""
         lines.append((f"waits for {format_amounts(process.pending.amounts)}{cause}", "warn"))
     if 0 < process.speed < 1:
         lines.append((f"has {process.speed:.0%} of what it asked for", "plain"))
@@ -226,7 +226,7 @@ def owner_detail(sim: Simulation, owner: Owner) -> Words:
 def headlines(sim: Simulation, configuration: Configuration) -> Iterator[Headline]:
     """Yield the status lines for a deadlock, for a dead holder or owner, and for the ordinary state."""
     for knot in current_deadlocks(sim)[:1]:
-        brief = f"deadlock: {some([sim.names[process] for process in sorted(knot)], 5)}"
+        brief = f"deadlock: {abbreviate_list([sim.names[process] for process in sorted(knot)], 5)}"
         outlook = "a probe will find it" if configuration.params.policy == "detect" else "no owner will break it"
         yield Headline((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)
     for owner, session in islice(_dead_holders(sim), 1):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.countdowns import soonest, status_texts, timer_countdown
 from engine.views.main_view import Wait

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.scenario import LazyMetrics
 
 if TYPE_CHECKING:

@@ -9,6 +9,7 @@ from engine.agent import Agent
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import seconds
 from engine.base.errors import CommandError
+from engine.base.plural import abbreviate_list
 from engine.declarations import (
     Role,
     Title,
@@ -24,7 +25,6 @@ from engine.declarations import (
     safety,
     sees,
 )
-from engine.history.describe import abbreviate_list
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, running_agents
 from engine.recent import Ratio

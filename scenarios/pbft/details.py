@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.protocols.replicated import Batch, Executed
 from engine.simulation import Simulation
 from engine.views.details import detail_of

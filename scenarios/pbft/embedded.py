@@ -36,7 +36,7 @@ def embedded_params(size: int, *, timeout: float, latency: float) -> EmbeddedPar
 
 
 class EmbeddedReplica(Replica):
-    """A replica that runs as a guest (engine/embedding.py). Its host reads the ordered batches from `chain`."""
+    """A replica that runs as a guest of another agent. Its host reads the ordered batches from `chain`."""
 
     def on_message(self, sender: int, message: Any) -> None:
         if isinstance(message, Authenticated):  # a host forwards any payload

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from engine.base.plural import plural
-from engine.history.describe import abbreviate_list
+from engine.base.plural import abbreviate_list, plural
 from engine.runtime.control import HONEST
 from engine.runtime.stalls import stall_of
 from engine.simulation import Simulation

@@ -8,10 +8,10 @@ from typing import Any
 from msgspec import Struct
 
 from engine.agent import Agent
+from engine.base.plural import abbreviate_list
 from engine.checkers.accounts import Account
 from engine.checkers.guarantees import linearizable
 from engine.declarations import durability, hears, liveness, one_of, safety
-from engine.history.describe import abbreviate_list
 from engine.history.trace import Noted
 from engine.invariants import NOT_CHECKED
 from engine.protocols.bounded import Recent

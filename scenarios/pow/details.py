@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.protocols.ledger import account_of
 from engine.simulation import Simulation
 from engine.views.main_view import (

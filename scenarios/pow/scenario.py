@@ -15,9 +15,10 @@ from typing import Any, ClassVar, cast
 
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import CommandError, ParameterError
+from engine.base.plural import plural
 from engine.commands.values import MILLION
 from engine.declarations import arg, command
-from engine.history.describe import help_of, kind_of_type, plural
+from engine.history.describe import help_of, kind_of_type
 from engine.misbehaviour import Misbehaviour
 from engine.partitions import ProposedPartition
 from engine.protocols.ledger import account_of

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.protocols.ledger import Ledger
 from scenarios.pow.chain import BLOCK_REWARD, BlockRecord, Header, short_id
 from scenarios.pow.messages import MAX_HEADERS

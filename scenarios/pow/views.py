@@ -10,7 +10,7 @@ from itertools import pairwise
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.theory import broken_premise
 from engine.views.faults import side_labels

@@ -8,9 +8,9 @@ from typing import Any
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
+from engine.base.plural import abbreviate_list, plural
 from engine.checkers.guarantees import linearizable, monotonic_reads, read_your_writes
 from engine.declarations import durability, liveness, safety
-from engine.history.describe import abbreviate_list, plural
 from engine.history.trace import Noted
 from engine.invariants import NOT_CHECKED, Unpromised
 from engine.simulation import Simulation

@@ -8,8 +8,8 @@ from typing import Any, ClassVar
 from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
+from engine.base.plural import plural
 from engine.declarations import Role, arg, command, one_of
-from engine.history.describe import plural
 from engine.partitions import ProposedPartition, first_half, running_agents
 from engine.simulation import Simulation
 from engine.theory import Theory

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from engine.base.duration import brief_duration
-from engine.history.describe import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.formatting import format_percent
 from engine.views.main_view import CopyStatus, HashRing, KeyCopy, RingKey, RingNode, StageView, Words

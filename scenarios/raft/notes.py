@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from engine.base.plural import plural
 from engine.display import Field, NoteDisplay
-from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.note_fields import REASON
 

@@ -11,9 +11,9 @@ from typing import Annotated, Any, ClassVar
 from engine.agent import Agent
 from engine.base.duration import SECOND, seconds
 from engine.base.errors import CommandError
+from engine.base.plural import abbreviate_list
 from engine.declarations import arg, command, hears, live_metric, liveness, metric, one_of
 from engine.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
-from engine.history.describe import abbreviate_list
 from engine.history.trace import Noted
 from engine.ignored_params import Ignored
 from engine.messages import Message

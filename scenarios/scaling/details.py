@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import brief_duration
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.formatting import format_decimal
 from engine.views.main_view import Words

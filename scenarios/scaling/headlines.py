@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.base.plural import plural
-from engine.history.describe import abbreviate_list
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.countdowns import status_texts, timer_countdown
 from engine.views.main_view import Wait

@@ -9,8 +9,8 @@ from functools import partial
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND, ceil_div, format_duration
+from engine.base.plural import plural
 from engine.display import AgentDisplay, Field
-from engine.history.describe import plural
 from scenarios.scaling import notes, policies, reasons
 from scenarios.scaling.dispatcher import Dispatcher
 from scenarios.scaling.forecast import Forecast

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine.base.duration import SECOND, format_duration
+from engine.base.plural import plural
 from engine.display import Field, Formatter, NoteDisplay
-from engine.history.describe import plural
 from engine.notes import Note, Quiet
 from engine.views.formatting import format_decimal
 from scenarios.common.note_fields import REASON

@@ -7,7 +7,7 @@ from fractions import Fraction
 from functools import partial
 from math import floor
 
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.views.formatting import format_decimal
 from scenarios.scaling.policies import size_for_rate
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.scenario import LazyMetrics
 from scenarios.scaling import cluster
 

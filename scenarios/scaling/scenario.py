@@ -16,9 +16,9 @@ from engine.agent import Agent
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ParameterError
+from engine.base.plural import plural
 from engine.base.streams import Stream
 from engine.declarations import arg, command, counter, hears, live_metric, metric, percentile
-from engine.history.describe import plural
 from engine.history.trace import Noted, TraceEvent
 from engine.partitions import ProposedPartition, running_agents
 from engine.protocols.workload import Load, Task

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.formatting import format_decimal
 from engine.views.lifelines import lifelines, with_faults

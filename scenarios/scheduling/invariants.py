@@ -7,8 +7,8 @@ from typing import Any
 
 from engine.agent import Agent
 from engine.base.duration import SECOND, format_duration
+from engine.base.plural import plural
 from engine.declarations import durability, liveness, safety
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.invariants import NOT_CHECKED
 from engine.protocols.sequences import Numbers

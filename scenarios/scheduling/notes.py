@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine.base.duration import brief_duration
+from engine.base.plural import plural
 from engine.display import Field, NoteDisplay
-from engine.history.describe import plural
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 

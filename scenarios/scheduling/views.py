@@ -7,7 +7,7 @@ from heapq import nsmallest
 
 from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.countdowns import status_texts
 from engine.views.formatting import format_decimal, format_percent

@@ -7,8 +7,8 @@ from typing import Literal
 
 from msgspec import Struct
 
+from engine.base.plural import plural
 from engine.display import Field, Formatter, MessageDisplay
-from engine.history.describe import plural
 from engine.messages import Message
 from engine.notes import AgentId
 from scenarios.security.crypto.macaroons import Macaroon

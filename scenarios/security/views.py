@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from engine.agent import Agent
 from engine.base.duration import seconds
+from engine.base.plural import plural
 from engine.declarations import one_of
-from engine.history.describe import plural
 from engine.simulation import Simulation
 from engine.views.main_view import Matrix, MatrixCell, StageView, Tree, TreeNode, Words, at_least
 from engine.views.panes import AgentRow, Headline

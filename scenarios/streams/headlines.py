@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.history.describe import plural, some
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.countdowns import status_texts
 from engine.views.main_view import Wait
@@ -42,7 +42,9 @@ def _broker_headlines(sim: Simulation) -> Iterator[Headline]:
     states = controller.metadata.partitions
     if offline := [partition for partition, state in states.items() if state.leader == NO_LEADER]:
         brief = f"{plural(len(offline), 'partition')} offline"
-        yield Headline((f"{brief}: no in-sync replica is available for {some(offline)}", brief), "bad", OFFLINE_RANK)
+        yield Headline(
+            (f"{brief}: no in-sync replica is available for {abbreviate_list(offline)}", brief), "bad", OFFLINE_RANK
+        )
     for leader in sorted({state.leader for state in states.values()} - {NO_LEADER}):
         ticks = controller.silent_ticks.get(leader, 0)
         if problem := _silence(sim, leader, ticks):
@@ -58,7 +60,7 @@ def _group_headlines(sim: Simulation) -> Iterator[Headline]:
     if group.is_rebalancing:
         brief, _ = group_status(sim)
         awaited = [sim.names[consumer] for consumer, member in group.members.items() if not member.has_joined]
-        full = f"{brief}; waiting for {some(awaited)}" if awaited else brief
+        full = f"{brief}; waiting for {abbreviate_list(awaited)}" if awaited else brief
         yield Headline((full, brief), "warn", REBALANCE_RANK)
     for consumer, member in group.members.items():
         name, ticks = sim.names[consumer], member.silent_ticks

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from engine.base.plural import plural
 from engine.display import Field, Formatter, MessageDisplay
-from engine.history.describe import plural
 from engine.messages import Message
 from scenarios.streams.records import Batch, Position, Record
 

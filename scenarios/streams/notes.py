@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from engine.base.plural import abbreviate_list, plural
 from engine.display import Field, NoteDisplay
-from engine.history.describe import plural, some
 from engine.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.streams.messages import Produce
@@ -18,7 +18,7 @@ class _AboutPartitions:
 
     @property
     def listed(self) -> str:
-        return some(self.partitions)
+        return abbreviate_list(self.partitions)
 
 
 # Producing

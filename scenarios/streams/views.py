@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.lifelines import lifelines
 from engine.views.main_view import (

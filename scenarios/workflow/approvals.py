@@ -7,7 +7,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.base.duration import SECOND
-from engine.history.describe import plural
+from engine.base.plural import plural
 from scenarios.workflow import messages, notes
 from scenarios.workflow.asl.errors import RUNTIME
 from scenarios.workflow.asl.execution import TaskRequest

@@ -6,9 +6,9 @@ import json
 from collections.abc import Sequence
 
 from engine.base.errors import CommandError, abbreviate
+from engine.base.plural import abbreviate_list
 from engine.commands.specs import ArgSpec
 from engine.declarations import arg, command
-from engine.history.describe import some
 from engine.simulation import Simulation
 from scenarios.workflow.asl.compiler import definition_from_text
 from scenarios.workflow.asl.execution import Execution, TaskRequest, execution_name, execution_of
@@ -58,7 +58,7 @@ class WorkflowCommands(WorkflowInvariants):
         service_of(sim).redefine(orchestrator.data, map(execution_of, obstacles))
         for reason, names in by_reason.items():
             each = "" if len(names) == 1 else "for each, "
-            sim.warn(f"{some(names, 10)} cannot move to {definition.name}: {each}{reason}")
+            sim.warn(f"{abbreviate_list(names, 10)} cannot move to {definition.name}: {each}{reason}")
 
     @command("cancel-execution e-1", id=arg("word", "an execution, such as e-1"))
     def cancel_execution(self, sim: Simulation, id: str) -> None:
@@ -99,7 +99,7 @@ def _running_execution(orchestrator: Orchestrator, text: str) -> int:
     if number in orchestrator.running:
         return number
     running = [execution.name for execution in orchestrator.running.values()]
-    hint = f"running: {some(running, 5)}" if running else "no execution is running"
+    hint = f"running: {abbreviate_list(running, 5)}" if running else "no execution is running"
     if 0 < number <= orchestrator.started:
         raise CommandError(f"{execution_name(number)} has already ended; {hint}")
     raise CommandError(f"there is no execution {abbreviate(text)!r}; {hint}")
@@ -116,7 +116,9 @@ def _waiting_task(orchestrator: Orchestrator, token: str, callback_time: float) 
     if token in execution.tasks and (request := execution.tasks[token].request).waits_for_callback:
         raise CommandError(_too_early(request))
     if len(waiting) > 1 or "." in token:
-        raise CommandError(f"{token} does not identify a waiting task; use one of the tokens {some(list(waiting), 5)}")
+        raise CommandError(
+            f"{token} does not identify a waiting task; use one of the tokens {abbreviate_list(list(waiting), 5)}"
+        )
     return next(iter(waiting.values()))
 
 
@@ -134,7 +136,7 @@ def _why_no_task_waits(execution: Execution, callback_time: float) -> str:
     elif started:
         return _too_early(started[0])
     else:
-        reason = f"send it while the execution is in a state that waits: {some(states, 5)}"
+        reason = f"send it while the execution is in a state that waits: {abbreviate_list(states, 5)}"
     return f"no task of {execution.name} waits for a callback; {reason}"
 
 

@@ -7,7 +7,7 @@ from itertools import islice
 
 from engine.base.duration import SECOND
 from engine.base.errors import abbreviate
-from engine.history.describe import plural, some
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.main_view import Words
 from engine.views.tone import Tone
@@ -106,7 +106,7 @@ def _result(orchestrator: Orchestrator) -> Words:
     outcome = (
         f"Output: {_brief(summary.output)}" if summary.status == SUCCEEDED else _brief(summary.cause or "No cause.")
     )
-    lines: list[_Line] = [(outcome, "plain"), (f"States: {some(summary.states, 20)}", "dim")]
+    lines: list[_Line] = [(outcome, "plain"), (f"States: {abbreviate_list(summary.states, 20)}", "dim")]
     if orchestrator.data.generates_input:
         lines.append((f"Generated input: {_brief(summary.input)}", "dim"))
     return Words(f"Result of {summary.name}", tuple(lines))
@@ -152,7 +152,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     lines: list[_Line] = [(f"entered {plural(visits, 'time')}, {plural(errors, 'error')} handled{place}", "plain")]
     untaken = [step.target + " (Catch)" * step.is_catch for step in state.transitions() if not was_taken(sim, step)]
     if untaken and orchestrator.ended:
-        lines.append((f"never led to {some(untaken, 5)}", "plain"))
+        lines.append((f"never led to {abbreviate_list(untaken, 5)}", "plain"))
     if orchestrator.data.generates(state.name):
         lines.append((_generated_outcome(sim, state), "plain"))
     here = Counter(

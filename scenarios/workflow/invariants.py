@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import SECOND
+from engine.base.plural import plural
 from engine.declarations import liveness, safety
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.invariants import NOT_CHECKED
 from engine.protocols.bounded import Recent

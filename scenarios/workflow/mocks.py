@@ -9,9 +9,9 @@ from typing import Any, NamedTuple
 from msgspec import Struct
 
 from engine.base.errors import FileError, abbreviate
+from engine.base.plural import abbreviate_list
 from engine.commands.selection import suggest
 from engine.display import Formatter
-from engine.history.describe import some
 from scenarios.inputs.text import MEGABYTE, FileType
 from scenarios.workflow.asl import history
 from scenarios.workflow.asl.aws.integrations import default_result
@@ -106,7 +106,7 @@ def _choose_machine(path: str, names: list[str], machine: str) -> str:
     matches = [name for name in names if name == machine] or [name for name in names if _fold(name) == _fold(machine)]
     if len(matches) != 1:
         raise FileError(
-            f"{path} has several state machines ({some(names, 5)}), and none is named {machine!r}; "
+            f"{path} has several state machines ({abbreviate_list(names, 5)}), and none is named {machine!r}; "
             "name the definition file after one of them"
         )
     return matches[0]
@@ -120,10 +120,10 @@ def _choose_case(path: str, names: list[str], test_case: str) -> str:
     if test_case in names:
         return test_case
     if test_case:
-        hint = suggest(test_case, names) or f"; it has {some(names, 10)}"
+        hint = suggest(test_case, names) or f"; it has {abbreviate_list(names, 10)}"
         raise FileError(f"{path} has no test case {abbreviate(test_case)!r}{hint}")
     if len(names) > 1:
-        raise FileError(f"{path} has several test cases; set test_case to one of {some(names, 10)}")
+        raise FileError(f"{path} has several test cases; set test_case to one of {abbreviate_list(names, 10)}")
     return names[0]
 
 

@@ -7,8 +7,8 @@ from typing import Any, ClassVar
 
 from engine.agent import Agent
 from engine.base.duration import SECOND, seconds
+from engine.base.plural import plural
 from engine.declarations import Role, Title, counter, hears, metric
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.partitions import ProposedPartition, first_half, running
 from engine.simulation import Simulation

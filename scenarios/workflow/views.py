@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.agent import Agent
-from engine.history.describe import plural, some
+from engine.base.plural import abbreviate_list, plural
 from engine.simulation import Simulation
 from engine.views.countdowns import soonest, status_texts, timer_countdown
 from engine.views.main_view import Countdown, StageView, Wait, at_least
@@ -84,7 +84,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     running, queued = len(orchestrator.running), len(orchestrator.queue.tasks)
     text = orchestrator.definition.text
     if older := [execution.name for execution in orchestrator.running.values() if execution.definition.text != text]:
-        yield Headline((f"Still on an earlier definition: {some(older)}",), "warn", OLDER_DEFINITION_RANK)
+        yield Headline((f"Still on an earlier definition: {abbreviate_list(older)}",), "warn", OLDER_DEFINITION_RANK)
     if not sim.lifecycle.is_alive(ORCHESTRATOR):
         brief = "The orchestrator is down"
         yield Headline(

@@ -17,7 +17,6 @@ from tests.support.paths import ROOT
 OBJECTS = {
     "swarmscope.py": lambda: [swarmscope, swarmscope.protocols],
     "engine/authoring/overrides.py": lambda: [declared_by(type("Own", (swarmscope.Scenario,), {"phases": 3}))],
-    "engine/commands/grammar.py": lambda: [import_module("engine.commands.grammar")],
     "engine/explanation/reads.py": lambda: [reads._RecordedAgent()],
     "engine/views/__init__.py": lambda: [import_module("engine.views")],
     "engine/protocols/ledger.py": lambda: [ledger.LazyLedger({"a": 1})],

@@ -43,7 +43,7 @@ EXCEPTIONS = {
         "python/Context.load",
         "scenarios/pbft/invariants/total order",
         "scenarios/pbft/invariants/every request is answered",
-        # Accepts kind= through **data, which the signature does not show. tests/engine/test_compat.py calls it.
+        # Accepts kind= through **data, which the signature does not show. test_compat.py calls it.
         "python/Context.note",
     },
 }

@@ -11,7 +11,6 @@ import pytest
 from app.commandline.check import CHECKS, Check, Subject, check_topologies
 from app.reports.output import as_json, run_result_data, scenario_description_data
 from engine.declarations import Experiment
-from engine.history.key_events import GLYPHS
 from engine.history.trace import Noted
 from engine.hunt.faults import example_arguments
 from engine.params import specs
@@ -22,6 +21,7 @@ from engine.topology.topology import TOPOLOGIES
 from engine.views.details import detail_of
 from engine.views.framing import Framer
 from engine.views.main_view import Chain, Matrix, Plot, Words
+from engine.views.note_glyphs import GLYPHS
 from engine.views.panes import KeyEvent
 from scenarios.launch import launch, launch_side, launch_sides, read_script
 from scenarios.registry import find

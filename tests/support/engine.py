@@ -12,13 +12,14 @@ from engine.base.errors import CommandError
 from engine.commands.specs import ArgSpec, CommandSpec
 from engine.declarations import Experiment, InvariantSpec, MetricSpec, hears
 from engine.history.causes import causal_chain
+from engine.history.checkpoints import Checkpoint
 from engine.history.trace import Noted, TraceEvent
 from engine.misbehaviour import Misbehaviour
 from engine.params import NetworkParams, param
 from engine.runtime.events import IN_FLIGHT, Event, Kind
 from engine.runtime.messaging import IncomingRequest
 from engine.scenario import Scenario
-from engine.simulation import Checkpoint, Simulation
+from engine.simulation import Simulation
 
 MS = 1_000
 S = 1_000_000

@@ -16,7 +16,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.agent import Agent
-from engine.invariants import RAISED
+from engine.authoring.exceptions import RAISED
 from engine.scenario import Scenario
 from scenarios.launch import launch
 from scenarios.registry import find

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from engine.views.metrics import MARKS
+from engine.metric_rows import MARKS
 from engine.views.panes import FigureView, Histogram, MetricView, OtherSeeds
 from engine.views.tone import Tone
 from tests.support.widgets import bench, screen

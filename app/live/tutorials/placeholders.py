@@ -10,10 +10,10 @@ from engine.base.duration import brief_duration
 from engine.base.errors import CommandError
 from engine.commands.selection import suggest
 from engine.conditions import NoteCondition
+from engine.metric_rows import metric_views
 from engine.notes import Note, template_fields
 from engine.simulation import Simulation
 from engine.views.formatting import format_decimal
-from engine.views.metrics import metric_views
 
 _MEASURED = re.compile(r"{(start|end|change)\.([\w.-]+)")
 _START_VALUE = re.compile(r"{start\.([\w.-]+)(?: ([+-]) (\d+(?:\.\d+)?))?}")

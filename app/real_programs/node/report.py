@@ -10,8 +10,8 @@ from msgspec.structs import replace
 from app.real_programs.node.exit_reason import last_error
 from app.reports import output
 from engine.base.duration import brief_duration
+from engine.base.plural import plural
 from engine.evidence import Evidence
-from engine.history.describe import plural
 from engine.simulation import Simulation
 from scenarios.real_programs.node.final_reads import UNANSWERED
 from scenarios.real_programs.node.invariants import unanswered_requests, violations

@@ -14,8 +14,8 @@ from app.real_programs.realtime.run import RealTimeRun, Source
 from app.real_programs.watch.limits import HistoryBudget
 from app.reports.plaintext import print_error
 from engine.base.errors import CommandError
+from engine.base.plural import plural
 from engine.commands.vocabulary import Duration, ScenarioCommand, ScheduledCommand
-from engine.history.describe import plural
 from engine.history.trace import Noted
 from engine.notes import AnomalyNote
 from engine.views.main_view import CallMessage, CallRow

@@ -1,4 +1,4 @@
-"""The limits on message size and on history. docs/watch.md states them."""
+"""The limits of `watch` on message size and on history. Its options and docs/watch.md state them."""
 
 from __future__ import annotations
 

@@ -9,10 +9,10 @@ from typing import NamedTuple
 from app.guides.instructions import instruction
 from app.guides.markup import with_parameters
 from app.screens.help.blocks import Block, Definitions, Heading, HelpSection, Paragraph
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.overrides import declared_by
 from engine.commands.reference import BUILTIN
 from engine.guide import ChartGuide, Guide
-from engine.runtime.failures import SCENARIO_ERRORS
 from engine.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.chart_guides import EVERY_CHART

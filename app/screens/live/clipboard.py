@@ -11,7 +11,7 @@ from app.screens.live.shown_run import ShownRun
 from app.screens.live.why import narrate_event
 from engine.base.errors import SwarmscopeError
 from engine.base.lines import split_lines
-from engine.history.describe import plural
+from engine.base.plural import plural
 from widgets.call.copying import copied_text
 from widgets.kit.text import format_count, format_seconds
 

@@ -11,8 +11,7 @@ from app.screens.live.panes import LivePanes
 from app.screens.live.selection_line import DETAILS, SelectionSummary
 from app.screens.live.shown_run import ShownRun
 from engine.base.duration import brief_duration
-from engine.history.labels import event_label
-from engine.history.trace import TraceEvent
+from engine.history.trace import TraceEvent, event_label
 from engine.simulation import Simulation
 from engine.views.formatting import WHOLE_RUN
 from engine.views.log import format_event

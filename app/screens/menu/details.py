@@ -21,7 +21,7 @@ from app.screens.menu.overrides import OverrideStore, form_specs
 from app.screens.menu.parameter_form import ParameterForm
 from app.screens.menu.preview import Preview
 from engine.authoring.overrides import declared_by
-from engine.history.describe import plural
+from engine.base.plural import plural
 from widgets.kit.text import clean, clip
 
 MAX_VALUE_CELLS = 20

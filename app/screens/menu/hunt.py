@@ -25,7 +25,7 @@ from app.screens.sized import SizedScreen
 from app.storage.files import shell_quote, unused_file_name
 from engine.base.duration import format_duration
 from engine.base.errors import SwarmscopeError
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.hunt.strategies import STRATEGY_DESCRIPTIONS
 from engine.hunt.trial import TrialResult
 from engine.views.hunt import StrategyView, ViolationView

@@ -12,11 +12,11 @@ from textual.timer import Timer
 from app.screens.timers import call_after
 from app.system.platforms import thread_time
 from app.textual_internals import is_output_backlogged
+from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.authoring.overrides import declared_by
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import SwarmscopeError
-from engine.history.describe import plural
-from engine.runtime.failures import SCENARIO_ERRORS
+from engine.base.plural import plural
 from engine.scenario import Scenario
 from engine.views.main_view import StageView
 from widgets.main_view.pane import StagePane

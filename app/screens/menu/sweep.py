@@ -16,7 +16,7 @@ from app.sweeps.folder import SweepFolder
 from app.sweeps.report import summarize
 from app.sweeps.results import plan_stored_sweep, read_results
 from engine.base.errors import SwarmscopeError
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.sweep.charts import chart_point
 from engine.sweep.plan import Job
 from engine.sweep.ranges import format_value

@@ -13,7 +13,7 @@ from app.screens.menu.course import ChapterProgress, course_progress, is_complet
 from app.screens.menu.entries import MenuEntry, Piece, Section, matches
 from app.screens.menu.launchers import DemoLauncher, ExperimentLauncher
 from app.screens.menu.scenarios_tab import catalog_in_menu_order
-from engine.history.describe import plural
+from engine.base.plural import plural
 from scenarios.catalog import CatalogItem
 from scenarios.registry import find
 

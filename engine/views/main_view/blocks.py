@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, ClassVar, Literal
 
 from msgspec import Struct
 
-from engine import compat
+from engine.base import deprecation
 from engine.guide import ChartGuide
 from engine.views import chart_guides
 from engine.views.main_view.part import Explanation, StagePart
@@ -98,7 +98,7 @@ class Chain(StagePart, frozen=True):
 
     def __post_init__(self) -> None:
         if self.now:
-            compat.warn("Chain(now=…)", "Chain() without it")
+            deprecation.warn("Chain(now=…)", "Chain() without it")
 
     def has_item(self, key: str) -> bool:
         """Return whether `key` is the id of a block."""

@@ -10,8 +10,9 @@ import msgspec
 
 from engine.base.duration import brief_duration
 from engine.base.errors import CommandError
+from engine.base.plural import plural
 from engine.declarations import arg, command
-from engine.history.describe import kind_of_type, plural
+from engine.history.describe import kind_of_type
 from engine.notes import AnomalyNote
 from engine.scenario import Scenario
 from engine.simulation import Simulation

@@ -6,8 +6,8 @@ from itertools import compress
 
 from msgspec import field
 
+from engine.base.plural import plural
 from engine.display import Formatter
-from engine.history.describe import plural
 from scenarios.crdt.datatypes.base import Operation, Payload, Request
 
 VertexId = tuple[int, int]

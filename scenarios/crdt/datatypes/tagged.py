@@ -12,8 +12,8 @@ from typing import Self
 
 from msgspec import Struct, field
 
+from engine.base.plural import plural
 from engine.display import Formatter
-from engine.history.describe import plural
 from scenarios.crdt.datatypes.base import Operation, Payload, Request, format_set
 
 Tag = tuple[int, int]

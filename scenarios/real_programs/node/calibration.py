@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Mapping
 from typing import Any, NamedTuple
 
 from engine.base.duration import NEVER, SECOND, brief_duration, seconds
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.history.trace import Noted
 from engine.hunt.event_faults import isolation_command
 from engine.hunt.faults import AGENT_KINDS

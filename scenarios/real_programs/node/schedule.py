@@ -6,7 +6,7 @@ The command `phase` starts a phase. No agent does, because the user may crash an
 from __future__ import annotations
 
 from engine.base.duration import SECOND, seconds
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.node import Node

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from engine.agent import Agent
 from engine.base.duration import SECOND, ceil_div, seconds
-from engine.history.describe import abbreviate_list
+from engine.base.plural import abbreviate_list
 from engine.simulation import Simulation
 from engine.views.main_view import StageView, Words
 from engine.views.panes import AgentRow, Column, Headline

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine.base.duration import seconds
+from engine.base.plural import plural
 from engine.declarations import counter, liveness, metric
-from engine.history.describe import plural
 from engine.simulation import Simulation
 from scenarios.common.observed import ObservedSystem
 from scenarios.real_programs.redis_streams.agents import server_of

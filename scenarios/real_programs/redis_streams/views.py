@@ -8,7 +8,7 @@ from typing import Any
 
 from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration, seconds
-from engine.history.describe import plural
+from engine.base.plural import plural
 from engine.simulation import Simulation
 from engine.views.main_view import MatrixCell, StageView, Tree, TreeNode, Words
 from engine.views.memoize import memoize

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from engine.base.errors import FileError
-from engine.history.describe import plural
+from engine.base.plural import plural
 
 # The predefined error names (Appendix A), and those that AWS adds.
 ALL = "States.ALL"

@@ -10,9 +10,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from engine.base.errors import CommandError, ScenarioError
-from engine.commands import grammar
 from engine.commands import vocabulary as c
-from engine.commands.grammar import complete, last_word, parse, parse_script, parse_selector
+from engine.commands.completion import complete, last_word
+from engine.commands.grammar import parse, parse_script, parse_selector
 from engine.commands.reference import BUILTIN
 from engine.commands.specs import ArgSpec, CommandSpec
 from engine.commands.value_parser import EXPECTED_FACTOR
@@ -687,7 +687,3 @@ def test_lists_of_agents_and_sides_have_a_size_limit() -> None:
         parse("crash " + ",".join(["a"] * 1_000_000))
     with pytest.raises(CommandError, match="expected at most 1,000 sides"):
         parse("partition " + " | ".join(["a"] * 100_000))
-
-
-def test_the_limits_are_importable_from_the_grammar() -> None:
-    assert (grammar.MAX_DEPTH, grammar.MAX_SELECTOR_TERMS, grammar.MAX_PARTITION_SIDES) == (64, 10_000, 1_000)

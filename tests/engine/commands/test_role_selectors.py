@@ -6,7 +6,7 @@ import pytest
 
 from engine.agent import Agent
 from engine.base.errors import CommandError
-from engine.commands.grammar import complete
+from engine.commands.completion import complete
 from engine.commands.role_selectors import complete_selector, selectable_attributes
 from engine.declarations import Title
 from engine.simulation import Simulation

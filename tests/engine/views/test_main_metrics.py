@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from engine.views.metrics import metric_rows
+from engine.metric_rows import metric_rows
 from scenarios.launch import launch
 from tests.support.demos import demo
 from widgets.metrics import main_metrics

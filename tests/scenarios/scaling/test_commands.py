@@ -9,7 +9,8 @@ import pytest
 
 from engine.base.errors import CommandError, StateError
 from engine.commands import vocabulary as c
-from engine.commands.grammar import complete, parse
+from engine.commands.completion import complete
+from engine.commands.grammar import parse
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.scaling import cluster

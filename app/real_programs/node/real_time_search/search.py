@@ -20,8 +20,8 @@ from app.real_programs.node.real_time_search.shrinking import ParallelShrinker
 from app.real_programs.node.real_time_search.trials import RealTimeSpace, TrialRunner
 from app.real_programs.node.search import ClusterHuntSpec, exempt_invariants
 from app.system.worker_pool import available_cores
+from engine.base.plural import plural
 from engine.evidence import Evidence
-from engine.history.describe import plural
 from engine.hunt.hunter import Hunter
 from engine.hunt.schedule import Fault, Schedule
 from engine.hunt.search_space import SearchSpace

@@ -14,8 +14,8 @@ from app.live.scripts import ScriptLine, dry_run_script, read_lines
 from app.screens.dialog import CommandDialog
 from app.screens.timers import call_after
 from engine.base.errors import CommandError
+from engine.base.plural import plural
 from engine.commands.specs import CommandSpec
-from engine.history.describe import plural
 
 MAX_ERRORS_SHOWN = 4
 DRY_RUN_DELAY_S = 0.4  # after the last key

@@ -16,10 +16,10 @@ from app.screens.dialog import Dialog
 from app.screens.fields import SEED, ChoiceInput, ParameterField
 from engine.base.duration import format_duration
 from engine.base.errors import CommandError, SwarmscopeError
+from engine.base.plural import plural
 from engine.commands.grammar import parse
 from engine.commands.values import quote
 from engine.commands.vocabulary import ScheduledCommand
-from engine.history.describe import plural
 from engine.params import ParamSpec, read_params, specs
 from engine.simulation import Simulation
 from engine.topology.placement import overridden_params

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from engine.base.plural import plural
 from engine.base.streams import Stream
-from engine.history.describe import plural
 from scenarios.real_programs.node.calls import Call, Violation
 from scenarios.real_programs.node.generator import Generator
 from scenarios.real_programs.node.protocol import Body, brief

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 from typing import NamedTuple
 
-from engine.history.describe import plural
+from engine.base.plural import plural
 from scenarios.real_programs.node.calls import Call, Violation, violation
 from scenarios.real_programs.node.protocol import brief, canonical, shorten
 from scenarios.real_programs.node.workloads.workload import NO_FINAL_READ, BatchChecker

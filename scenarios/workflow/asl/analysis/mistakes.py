@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import lru_cache
 
-from engine.history.describe import some
+from engine.base.plural import abbreviate_list
 from scenarios.workflow.asl.analysis.advice import follow
 from scenarios.workflow.asl.analysis.flow import Analysis
 from scenarios.workflow.asl.analysis.invented import InventedFields, context_advice
@@ -68,5 +68,5 @@ def _mismatch(slot: Slot, compared: Compared) -> str:
     if not compared.is_exact or slot.shape.allows(other):
         return ""
     similar = closest(other, enum)
-    hint = f"did you mean {similar!r}?" if similar else f"it lists {some(enum, MAX_LISTED_VALUES)}"
+    hint = f"did you mean {similar!r}?" if similar else f"it lists {abbreviate_list(enum, MAX_LISTED_VALUES)}"
     return f"is compared with {other!r}, which the API does not list; {hint}"
