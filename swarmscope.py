@@ -86,8 +86,8 @@ def simulate(
     `sim.warnings` is issued as a UserWarning.
     """
     _check_not_shadowed()
-    from engine.evidence import require_pass
-    from engine.runtime.meters import ReplayedSeries, Series
+    from engine.runtime.observers.evidence import require_pass
+    from engine.runtime.observers.meters import ReplayedSeries, Series
     from scenarios.launch import launch
 
     scenario, values = _resolve(scenario, preset, params)
@@ -323,7 +323,7 @@ def __getattr__(name: str) -> Any:
         return __dir__()
     if name.startswith("_") or name not in __dir__():  # tools probe for special names, which must not load the engine
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    compat = import_module("engine.compat")
+    compat = import_module("engine.declarations.compat")
     if name in compat.RENAMED_VIEWS:
         return compat.deprecated_view_type(__name__, name)
     value = globals()[name] = getattr(import_module(_OUTSIDE_ENGINE.get(name, "engine.api")), name)
@@ -332,7 +332,8 @@ def __getattr__(name: str) -> Any:
 
 def __dir__() -> list[str]:
     _check_not_shadowed()
-    from engine import api, compat
+    from engine import api
+    from engine.declarations import compat
 
     in_engine = [name for name in vars(api) if not name.startswith("_")]
     return sorted([*_DEFINED_HERE, *_OUTSIDE_ENGINE, *in_engine, *compat.RENAMED_VIEWS])

@@ -26,8 +26,8 @@ from app.screens.interfaces import AppServices
 from app.screens.menu.screen import MenuScreen
 from app.storage import state
 from app.terminal.glyphs import PLAIN
-from engine.authoring.overrides import declared_by
 from engine.base.errors import SwarmscopeError
+from engine.declarations.authoring.overrides import declared_by
 from scenarios.registry import find
 
 if TYPE_CHECKING:
@@ -191,7 +191,7 @@ class SwarmscopeApp(BaseApp):
 
         if session.real_time is not None:
             from app.real_programs.realtime.follower import FollowingDriver
-            from app.screens.live.real_time import RealTimeScreen
+            from app.real_programs.screens.real_time import RealTimeScreen
 
             follower = FollowingDriver(session.real_time, self._run_clock)
             self._apply_viewing_options(follower)
@@ -202,7 +202,7 @@ class SwarmscopeApp(BaseApp):
 
             return SideBySideScreen(driver, session)
         if driver.sim.declared.program_states(driver.sim):
-            from app.screens.live.virtual_time import VirtualTimeScreen
+            from app.real_programs.screens.virtual_time import VirtualTimeScreen
 
             return VirtualTimeScreen(driver, session)
         return LiveScreen(driver, session)

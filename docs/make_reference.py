@@ -22,8 +22,8 @@ from app.commandline.commands import cli
 from app.guides.instructions import instruction
 from app.guides.markup import spans, with_parameters
 from engine.base.duration import format_duration
-from engine.params import NetworkParams, ParamSpec, specs
-from engine.views import chart_guides
+from engine.base.viewdata import chart_guides
+from engine.declarations.params import NetworkParams, ParamSpec, specs
 from scenarios.guides import demo_runs, guide_of
 from scenarios.registry import find, names
 
@@ -60,7 +60,7 @@ API_SECTIONS = {
     "engine.protocols": "Protocol toolbox",
     "engine.views": "Views",
     "engine.simulation": "Results",
-    "engine.history": "Results",
+    "engine.runtime.trace": "Results",
     "app.": "Results",
     "": "Scenarios and agents",
 }

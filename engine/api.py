@@ -2,8 +2,9 @@
 
 # mypy: implicit-reexport
 # ruff: noqa: F401
-from engine.agent import Agent, dispatch_timer
 from engine.analysis.findings import Finding, Observations, Recommendation
+from engine.base.bounded import Recent
+from engine.base.commands.specs import ArgSpec, CommandSpec
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import (
     CommandError,
@@ -15,61 +16,9 @@ from engine.base.errors import (
     SwarmscopeError,
     TaskError,
 )
-from engine.checkers.guarantees import (
-    linearizable,
-    monotonic_reads,
-    monotonic_writes,
-    read_your_writes,
-    sequential,
-    writes_follow_reads,
-)
-from engine.checkers.models import Counter, Model, Queue, Register, Set
-from engine.commands.specs import ArgSpec, CommandSpec
-from engine.compliance.declaration import Change, ProtocolSpec, Reply, Sends
-from engine.context import Context
-from engine.declarations import (
-    Experiment,
-    InvariantSpec,
-    MetricSpec,
-    Role,
-    Title,
-    arg,
-    command,
-    counter,
-    durability,
-    hears,
-    live_metric,
-    liveness,
-    metric,
-    percentile,
-    safety,
-    sees,
-    sometimes,
-)
-from engine.display import AgentDisplay, Field, Formatter, MessageDisplay, NoteDisplay
-from engine.guide import FaultToTry, Guide
-from engine.history.trace import Noted, TraceEvent
-from engine.ignored_params import Ignored
-from engine.invariants import Unpromised
-from engine.messages import Message
-from engine.misbehaviour import Acknowledgement, Dictated, Misbehaviour, world_of
-from engine.notes import AgentId, Note, Quiet, Repeated
-from engine.params import NetworkParams, SwarmParams, param
-from engine.partitions import ProposedPartition
-from engine.protocols.bounded import Recent
-from engine.protocols.clocks import LamportClock, VectorClock
-from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
-from engine.protocols.leases import Leases
-from engine.protocols.links import Arrived, Links, Numbered
-from engine.protocols.quorums import Claims, Votes
-from engine.protocols.workload import Load, LoadParams, ServiceParams, service_time
-from engine.recent import Ratio
-from engine.scenario import Scenario
-from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.tutorials import Question, Step
-from engine.views.lifelines import lifelines
-from engine.views.main_view import (
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.base.viewdata.main_view import (
     Allocation,
     AllocationRow,
     Allocations,
@@ -157,8 +106,59 @@ from engine.views.main_view import (
     WaitNode,
     Words,
 )
-from engine.views.panes import AgentRow, Column, Headline, KeyEvent, Landmark, MetricView, NarrationLine, News
-from engine.views.passages import Passage
-from engine.views.tone import Health, Tone
-from engine.views.traffic import spacetime
-from engine.work import Harm, Work
+from engine.base.viewdata.panes import AgentRow, Column, Headline, KeyEvent, Landmark, MetricView, NarrationLine, News
+from engine.base.viewdata.passages import Passage
+from engine.checkers.guarantees import (
+    linearizable,
+    monotonic_reads,
+    monotonic_writes,
+    read_your_writes,
+    sequential,
+    writes_follow_reads,
+)
+from engine.checkers.models import Counter, Model, Queue, Register, Set
+from engine.declarations.agent import Agent, dispatch_timer
+from engine.declarations.compliance.declaration import Change, ProtocolSpec, Reply, Sends
+from engine.declarations.decorators import (
+    Experiment,
+    InvariantSpec,
+    MetricSpec,
+    Role,
+    Title,
+    arg,
+    command,
+    counter,
+    durability,
+    hears,
+    live_metric,
+    liveness,
+    metric,
+    percentile,
+    safety,
+    sees,
+    sometimes,
+)
+from engine.declarations.display import AgentDisplay, Field, Formatter, MessageDisplay, NoteDisplay
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.messages import Message
+from engine.declarations.misbehaviour import Acknowledgement, Dictated, Misbehaviour, world_of
+from engine.declarations.notes import AgentId, Note, Quiet, Repeated
+from engine.declarations.params import NetworkParams, SwarmParams, param
+from engine.declarations.partitions import ProposedPartition
+from engine.declarations.recent import Ratio
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory
+from engine.declarations.tutorials import Question, Step
+from engine.declarations.work import Harm, Work
+from engine.protocols.clocks import LamportClock, VectorClock
+from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
+from engine.protocols.leases import Leases
+from engine.protocols.links import Arrived, Links, Numbered
+from engine.protocols.quorums import Claims, Votes
+from engine.protocols.workload import Load, LoadParams, ServiceParams, service_time
+from engine.runtime.context import Context
+from engine.runtime.observers.invariants import Unpromised
+from engine.runtime.trace.trace import Noted, TraceEvent
+from engine.simulation import Simulation
+from engine.views.messages.traffic import spacetime
+from engine.views.parts.lifelines import lifelines

@@ -9,61 +9,61 @@ from typing import Any, TypeVar, cast, overload
 
 from msgspec.structs import replace
 
-from engine import compat
-from engine.agent import Agent
 from engine.analysis.findings import Finding
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.authoring.mistakes import run_warnings
-from engine.authoring.overrides import declared_by
-from engine.authoring.validation import (
+from engine.base.commands.values import Latency
+from engine.base.commands.vocabulary import Command, ScenarioCommand, ScheduledCommand
+from engine.base.duration import NEVER, SECOND, format_duration, seconds
+from engine.base.errors import ParameterError, ScenarioError
+from engine.base.numbers import MAX_SEED
+from engine.base.plural import plural
+from engine.base.tone import Health
+from engine.base.viewdata.attachments import Attachments
+from engine.checkers.operations import Operations
+from engine.declarations import compat
+from engine.declarations.agent import Agent
+from engine.declarations.authoring.mistakes import run_warnings
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.authoring.validation import (
     check_metrics,
     check_population,
     check_scenario,
     describe_scenario_error,
     errors_attributed_to,
 )
-from engine.base.duration import NEVER, SECOND, format_duration, seconds
-from engine.base.errors import ParameterError, ScenarioError
-from engine.base.numbers import MAX_SEED
-from engine.base.plural import plural
-from engine.checkers.operations import Operations
-from engine.commands.paired_runs import PairedRuns
-from engine.commands.values import Latency
-from engine.commands.vocabulary import Command, ScenarioCommand, ScheduledCommand
-from engine.declarations import method_named
-from engine.evidence import evidence_of_run
-from engine.history.attachments import Attachments
-from engine.history.call_log import CallLog
-from engine.history.checkpoints import Checkpoint, gather_attributes
-from engine.history.ring import CAPACITY, MASK
-from engine.history.snapshot import Savable, restore, take_checkpoint
-from engine.history.trace import Noted, Trace
-from engine.ignored_params import ignored_warnings
-from engine.invariants import Invariants
-from engine.notes import Note, traits_of
-from engine.runtime.breakpoints import Breakpoints
+from engine.declarations.decorators import method_named
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.ignored_params import ignored_warnings
+from engine.declarations.notes import Note, traits_of
+from engine.declarations.scenario import Scenario
 from engine.runtime.calendar import Calendar
-from engine.runtime.command_runner import CommandRunner
+from engine.runtime.checkpoints.encoding import Checkpoint, gather_attributes
+from engine.runtime.checkpoints.saving import Savable, restore, take_checkpoint
 from engine.runtime.event_loop import IDLE, EventLoop, FinishedCheckError, StopCheck, TraceReader
 from engine.runtime.events import NOBODY, Event, Kind
+from engine.runtime.execution.breakpoints import Breakpoints
+from engine.runtime.execution.command_runner import CommandRunner
+from engine.runtime.execution.holds import Holds
+from engine.runtime.execution.paired_runs import PairedRuns
+from engine.runtime.execution.step_reports import unused_steps
+from engine.runtime.execution.switches import Switches
+from engine.runtime.execution.upgrades import Upgrades
 from engine.runtime.failures import Failure, Failures
-from engine.runtime.fault_log import FaultPeriodLog
-from engine.runtime.holds import Holds
 from engine.runtime.lifecycle import DOWN, Lifecycle
 from engine.runtime.messaging import Messaging
-from engine.runtime.meters import Meters, Series
 from engine.runtime.network import Network
-from engine.runtime.sampling import MetricSampler
-from engine.runtime.step_reports import unused_steps
-from engine.runtime.switches import Switches
-from engine.runtime.upgrades import Upgrades
-from engine.scenario import Scenario
-from engine.topology.connectivity import Reachability, reachability
-from engine.topology.from_file import FileTopology, NetworkGraph
-from engine.topology.latency import FileLatency, from_model
-from engine.topology.placement import build_topology
-from engine.topology.topology import Topology
-from engine.views.tone import Health
+from engine.runtime.observers.evidence import evidence_of_run
+from engine.runtime.observers.fault_log import FaultPeriodLog
+from engine.runtime.observers.invariants import Invariants
+from engine.runtime.observers.meters import Meters, Series
+from engine.runtime.observers.sampling import MetricSampler
+from engine.runtime.topology.connectivity import Reachability, reachability
+from engine.runtime.topology.from_file import FileTopology, NetworkGraph
+from engine.runtime.topology.latency import FileLatency, from_model
+from engine.runtime.topology.placement import build_topology
+from engine.runtime.topology.topology import Topology
+from engine.runtime.trace.call_log import CallLog
+from engine.runtime.trace.ring import CAPACITY, MASK
+from engine.runtime.trace.trace import Noted, Trace
 
 A = TypeVar("A", bound=Agent)
 

@@ -1,6 +1,6 @@
 """The built-in scenarios, one package each. `registry.py` finds a scenario, and `launch.py` starts a run of it."""
 
-from engine.topology.from_file import NetworkGraph, set_graph_reader
+from engine.runtime.topology.from_file import NetworkGraph, set_graph_reader
 
 
 def _read_topology(path: str) -> NetworkGraph:

@@ -6,9 +6,9 @@ from importlib import import_module
 
 from msgspec.structs import replace
 
-from engine.authoring.overrides import declared_by
-from engine.guide import FaultToTry, Guide
-from engine.scenario import Scenario
+from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.launch import launch_sides
 from scenarios.presets import DEMO

@@ -6,20 +6,20 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.authoring.overrides import declared_by
-from engine.authoring.validation import check_metrics, check_scenario
+from engine.base.commands.grammar import parse_script
 from engine.base.errors import ScenarioError
-from engine.commands.grammar import parse_script
-from engine.scenario import Scenario
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.authoring.validation import check_metrics, check_scenario
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.scenario import Scenario
+from engine.runtime.topology.placement import scenario_params
 from engine.simulation import Simulation
-from engine.topology.placement import scenario_params
 from scenarios.common.side_by_side import require_one_side, require_time_trigger, runs_for_command
 from scenarios.inputs.parameters import input_warnings, topology_warnings
 from scenarios.registry import find
 
 if TYPE_CHECKING:
-    from engine.commands.vocabulary import ScheduledCommand
+    from engine.base.commands.vocabulary import ScheduledCommand
 
 _checked_scenarios: set[type[Scenario]] = set()  # the classes that have passed `_check_metrics_once`
 

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Hashable
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from engine.declarations import one_of
+from engine.declarations.decorators import one_of
 from engine.runtime.events import NOBODY
 from scenarios.auction import notes as auction
 from scenarios.auction.manager import Manager
@@ -25,7 +25,7 @@ from scenarios.pow.miner import Miner
 from scenarios.scaling import notes as scaling
 
 if TYPE_CHECKING:
-    from engine.history.trace import Noted
+    from engine.runtime.trace.trace import Noted
     from engine.simulation import Simulation
 
 Fields = dict[str, Any]

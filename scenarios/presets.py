@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from engine.authoring.overrides import declared_by
 from engine.base.errors import ParameterError, ScenarioError, abbreviate
+from engine.declarations.authoring.overrides import declared_by
 
 if TYPE_CHECKING:
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
 
 DEMO = "demo"
 """The preset that the menu and a plain `play SCENARIO` use."""
@@ -39,7 +39,7 @@ def with_preset(kind: type[Scenario], preset: str | None, params: Mapping[str, A
 
 def find_experiment(kind: type[Scenario], name: str, *, must_be_tutorial: bool = False) -> Experiment:
     """Return the experiment `name` of a scenario. A tutorial is an experiment with steps. Raises ScenarioError."""
-    from engine.commands.selection import suggest
+    from engine.base.commands.selection import suggest
 
     known = {one.name: one for one in kind.experiments if one.steps or not must_be_tutorial}
     if name not in known:

@@ -11,8 +11,8 @@ from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from engine.authoring import SOURCE as SOURCE
 from engine.base.errors import FileError, ScenarioError
+from engine.declarations.authoring import SOURCE as SOURCE
 from scenarios.catalog import CATALOG
 from scenarios.inputs.access import check_runnable
 from scenarios.inputs.text import MEGABYTE, FileType, read_bytes, user_path
@@ -21,7 +21,7 @@ from scenarios.packages import register_package
 if TYPE_CHECKING:
     from types import ModuleType
 
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 SCENARIOS = {item.name: f"scenarios.{item.name}.scenario:{item.class_name}" for item in CATALOG}
 """The location of each built-in scenario, as `module:Class`. Modules are imported on demand."""
@@ -61,7 +61,7 @@ def find(name_or_path: str) -> type[Scenario]:
         return load_file(user_path(name_or_path))
     name_or_path = canonical_name(name_or_path)
     if name_or_path not in BUILT_IN:
-        from engine.commands.selection import suggest
+        from engine.base.commands.selection import suggest
 
         file = Path(f"{name_or_path}.py")
         nearest = f"; did you mean ./{file}?" if file.is_file() else suggest(name_or_path, SCENARIOS)
@@ -87,8 +87,8 @@ def load_file(path: Path, source: bytes | None = None) -> type[Scenario]:
 
     If `source` is given, it is executed instead of the file's current contents. Raises ScenarioError.
     """
-    from engine.authoring.validation import check_experiments, check_presets, check_scenario
-    from engine.declarations import is_declared
+    from engine.declarations.authoring.validation import check_experiments, check_presets, check_scenario
+    from engine.declarations.decorators import is_declared
 
     check_runnable(path)
     module = _load_module(path, read_file(path) if source is None else source)
@@ -107,7 +107,7 @@ def load_file(path: Path, source: bytes | None = None) -> type[Scenario]:
 
 
 def _select_scenario(module: ModuleType, path: Path) -> type[Scenario]:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
     selected = getattr(module, "SCENARIO", None)
     if selected is not None:
@@ -155,7 +155,7 @@ def module_of(path: Path, scenario: type[Scenario]) -> ModuleType | None:
 
 def _load_module(path: Path, source: bytes) -> ModuleType:
     """Execute `source` as a module. It is registered once per path and contents, so that its classes can be pickled."""
-    from engine.declarations import DECORATED
+    from engine.declarations.decorators import DECORATED
     from scenarios.user_modules import tracking_imports
 
     resolved = path.resolve()

@@ -9,8 +9,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
 
-from engine.authoring import SOURCE
-from engine.authoring.members import is_users_module
+from engine.declarations.authoring import SOURCE
+from engine.declarations.authoring.members import is_users_module
 
 _STAMP = "__swarmscope_stamp__"  # in a module that a scenario file has imported: the `_stamp` of its file
 _LIBRARY_FOLDERS = frozenset({"site-packages", "dist-packages"})

@@ -10,8 +10,8 @@ from textual.message import Message
 from textual.reactive import reactive
 
 from engine.base.duration import SECOND
-from engine.views.panes import NarrationLine
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.panes import NarrationLine
 from widgets.kit.glyphs import ELLIPSIS, TONE
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane

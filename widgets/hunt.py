@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from engine.views.hunt import StrategyView, TrialSummary, ViolationView
+from engine.base.viewdata.hunt import StrategyView, TrialSummary, ViolationView
 from widgets.kit.area import Area
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.glyphs import NO

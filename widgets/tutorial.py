@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.tutorial import Choice, KeyHint, TutorialView
+from engine.base.viewdata.tutorial import Choice, KeyHint, TutorialView
 from widgets.kit.clickable import clickable
 from widgets.kit.drawing import Drawing
 from widgets.kit.glyphs import NO, OMITTED, YES

@@ -5,17 +5,17 @@ from __future__ import annotations
 from textual.binding import Binding
 from textual.widget import Widget
 
-from widgets.agent_grid import AgentGrid
+from widgets.agents.grid import AgentGrid
 from widgets.call.viewer import CallViewer
-from widgets.exchanges import ExchangesPane
-from widgets.inspector import Inspector
+from widgets.inspector.pane import Inspector
 from widgets.kit.line_list import LineList
 from widgets.main_view.pane import Stage
-from widgets.metric_charts import MetricCharts
-from widgets.metric_detail import MetricDetail
-from widgets.network import NetworkPane
-from widgets.pending import PendingPane
-from widgets.sequence import SequencePane
+from widgets.messages.exchanges import ExchangesPane
+from widgets.messages.network import NetworkPane
+from widgets.messages.pending import PendingPane
+from widgets.messages.sequence import SequencePane
+from widgets.metrics.charts import MetricCharts
+from widgets.metrics.detail import MetricDetail
 from widgets.timeline.timeline import Timeline
 
 PANES: dict[str, type[Widget]] = {

@@ -73,7 +73,7 @@ def _analyze(
 
 
 def _result_data(recording: Recording, sim: Simulation, findings: Sequence[Finding], costs: Costs) -> dict[str, Any]:
-    from app.recordings.coverage import coverage_data
+    from app.real_programs.recordings.coverage import coverage_data
     from app.reports.output import run_result_data
 
     results = run_result_data(sim)
@@ -93,11 +93,11 @@ def _result_data(recording: Recording, sim: Simulation, findings: Sequence[Findi
 
 
 def _format_result(recording: Recording, label: str, sim: Simulation, findings: Sequence[Finding], costs: Costs) -> str:
-    from app.recordings.coverage import describe_coverage
+    from app.real_programs.recordings.coverage import describe_coverage
     from app.reports.formatting import format_table
     from engine.base.duration import brief_duration
     from engine.base.plural import plural
-    from scenarios.common.snapshots.scenario import history_start
+    from scenarios.real_programs.continuation.scenario import history_start
 
     title = (
         f"{label or sim.scenario.name}, seed {sim.seed}: {plural(len(findings), 'finding')} "

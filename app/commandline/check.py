@@ -25,19 +25,19 @@ from app.recovery.watchdog import FatalStuckError, raise_if_stuck
 from app.reports.formatting import GAP, wrap_after_prefix
 from app.reports.output import Data, as_json
 from app.system.platforms import quote_word
-from engine.authoring.overrides import declared_by
-from engine.authoring.validation import errors_attributed_to
+from engine.base.commands.grammar import parse
+from engine.base.commands.selection import suggest
 from engine.base.errors import CommandError, ParameterError, ScenarioError, StateError, SwarmscopeError
 from engine.base.streams import Stream
-from engine.commands.grammar import parse
-from engine.commands.selection import suggest
-from engine.compliance.derivation import protocol_of
-from engine.evidence import Evidence, evidence_of, undecided_invariants
-from engine.params import specs
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.authoring.validation import errors_attributed_to
+from engine.declarations.compliance.derivation import protocol_of
+from engine.declarations.params import specs
+from engine.declarations.scenario import Scenario
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TARGET
-from engine.scenario import Scenario
+from engine.runtime.observers.evidence import Evidence, evidence_of, undecided_invariants
+from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
 from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
 from engine.views.framing import Framer
 from scenarios.guides import declared_guide

@@ -18,8 +18,8 @@ from app.reports import output
 from app.reports.plaintext import print_error, print_text
 from app.storage.files import STDOUT, open_output, shell_quote
 from engine.base.plural import abbreviate_list, plural
-from engine.evidence import Evidence, RepeatableRun
-from engine.params import read_params
+from engine.declarations.params import read_params
+from engine.runtime.observers.evidence import Evidence, RepeatableRun
 from scenarios.definition_files import SCENARIO, definition_params
 from scenarios.inputs.parameters import input_files
 from scenarios.workflow import stacks

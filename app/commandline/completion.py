@@ -19,7 +19,7 @@ from app.program import COMPLETION_VARIABLE, PROGRAM
 from engine.base.errors import SwarmscopeError
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 
 def complete(cli: click.Command, instruction: str) -> int:
@@ -44,7 +44,7 @@ def scenario_completions(incomplete: str) -> list[CompletionItem[str]]:
 
 def parameter_completions(incomplete: str) -> list[CompletionItem[str]]:
     """Complete the value of `-p`: a parameter name, or one of its choices after `=`."""
-    from engine.params import specs
+    from engine.declarations.params import specs
 
     scenario_class = _find_typed_scenario()
     if scenario_class is None:

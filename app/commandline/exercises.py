@@ -13,7 +13,7 @@ from app.reports import output
 from app.reports.plaintext import print_text
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
 from scenarios.presets import with_preset
 
 

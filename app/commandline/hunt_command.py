@@ -29,10 +29,10 @@ from app.storage.files import FileError, shell_quote, unused_file_name
 from app.system.interrupts import defer_signals
 from app.system.platforms import quote_word
 from app.system.worker_pool import available_cores
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.trial import TrialResult
-from engine.params import parameter_text
-from engine.runtime.endings import until_option
+from engine.declarations.params import parameter_text
+from engine.runtime.liveness.endings import until_option
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.trial import TrialResult
 from scenarios.registry import is_file_name
 
 

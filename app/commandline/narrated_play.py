@@ -14,12 +14,12 @@ from app.live.driver import Driver
 from app.program import PROGRAM
 from app.reports.plaintext import print_text
 from app.system.platforms import is_terminal
-from engine.authoring.overrides import declared_by
+from engine.base.commands.grammar import command_names
+from engine.base.commands.vocabulary import Stop
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import command_names
-from engine.commands.vocabulary import Stop
-from engine.declarations import Experiment
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.decorators import Experiment
 from scenarios.launch import read_script
 
 POLL_INTERVAL_S = 0.05  # How often the clock and standard input are checked.

@@ -8,8 +8,8 @@ from app.live.runs import Runs
 from app.live.tutorials.attempt import Attempt
 from app.live.tutorials.runner import TutorialRunner
 from app.reports.plaintext import print_text
-from engine.declarations import Experiment
-from engine.tutorials import awaited_actions
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import awaited_actions
 
 CONTINUE = "Press Enter to continue."
 RETRY, SKIP = "retry", "skip"

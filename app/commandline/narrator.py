@@ -5,18 +5,18 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from app.reports.plaintext import print_text
-from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.evidence import Evidence
-from engine.notes import ENGINE_NOTE_KINDS
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.panes import NarrationLine
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.notes import ENGINE_NOTE_KINDS
+from engine.runtime.observers.evidence import Evidence
 from engine.views.events import engine_event_line, is_routine, narration_error_line, scenario_event_line
-from engine.views.formatting import format_metric
 from engine.views.metrics import listed_metric_views
-from engine.views.panes import NarrationLine
 
 if TYPE_CHECKING:
-    from engine.history.trace import TraceEvent
+    from engine.runtime.trace.trace import TraceEvent
     from engine.simulation import Simulation
 
 

@@ -30,7 +30,7 @@ from engine.base.numbers import MAX_SEED
 
 if TYPE_CHECKING:
     from app.commandline.node_tests import FinishedTest, RunOptions
-    from engine.commands.vocabulary import ScheduledCommand
+    from engine.base.commands.vocabulary import ScheduledCommand
 
 SCENARIO, VIRTUAL_TIME_SCENARIO = "node", "node-virtual-time"
 VIEWING_OPTIONS = ("mouse", "read_only", "fps")

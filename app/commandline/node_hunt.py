@@ -20,10 +20,10 @@ from app.real_programs.realtime.processes import ProgramError
 from app.real_programs.virtual.program import recognize_program
 from app.storage.files import shell_quote
 from engine.base.duration import SECOND, format_duration
-from engine.hunt.schedule import Schedule
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.trial import NO_CODE_RAISES, TrialResult
-from engine.params import find_spec, read_params, specs
+from engine.declarations.params import find_spec, read_params, specs
+from engine.tools.hunt.schedule import Schedule
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.trial import NO_CODE_RAISES, TrialResult
 from scenarios.real_programs.node.virtual_time.params import VirtualTimeParams
 from scenarios.real_programs.node.virtual_time.search import SearchedNodes
 

@@ -29,7 +29,7 @@ from app.reports.progress import ProgressLine
 from app.system.interrupts import SignalError, defer_signals
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.hunt.trial import TrialResult
+from engine.tools.hunt.trial import TrialResult
 from scenarios.real_programs.node.search import CLOCK_FAULTS
 
 REPEATED_TESTS = 20  # of a script that does not always reproduce its violation

@@ -15,7 +15,7 @@ from engine.base.errors import ScenarioError
 
 if TYPE_CHECKING:
     from app.hunts.odds import BaselineRun
-    from engine.odds.search import OddsSearch
+    from engine.tools.odds.search import OddsSearch
 
 MAX_CHART_WIDTH = 120
 CHART_HEIGHT = 16

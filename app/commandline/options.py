@@ -20,9 +20,9 @@ from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem
 
-    from engine.commands.vocabulary import ScheduledCommand
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
+    from engine.base.commands.vocabulary import ScheduledCommand
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
 
 SCRIPT_FILE = FileType("script", 20 * MEGABYTE, allows_pipes=True, allows_windows_1252=True)
 MAX_SCRIPT_LINES = 1_000_000
@@ -172,7 +172,7 @@ def find_tutorial(scenario_class: type[Scenario], name: str) -> Experiment:
     """Return the tutorial or the exercise file `name`. Raises SwarmscopeError if it is missing or invalid."""
     from app.bindings.actions import BY_ID
     from app.exercises.lookup import load_experiment
-    from engine.commands.selection import suggest
+    from engine.base.commands.selection import suggest
 
     tutorial = load_experiment(scenario_class, name, must_be_tutorial=True)
     for number, step in enumerate(tutorial.steps, 1):
@@ -210,7 +210,7 @@ def check_parameter_files(
 
 
 def _is_text(scenario_class: type[Scenario], name: str) -> bool:
-    from engine.params import specs
+    from engine.declarations.params import specs
 
     return any(
         spec.name == name and (spec.type == "text" or spec.accepts_file) for spec in specs(scenario_class.Params)
@@ -227,7 +227,7 @@ def parse_param_options(
     settings: Sequence[str], scenario_class: type[Scenario], *, warn: bool = True
 ) -> dict[str, str]:
     """Parse the NAME=VALUE arguments of `-p`, ignoring the case of names. The last value of a name wins."""
-    from engine.params import match_name, specs
+    from engine.declarations.params import match_name, specs
 
     known = [spec.name for spec in specs(scenario_class.Params)]
     values: dict[str, str] = {}

@@ -74,7 +74,7 @@ def create_session(
     """Return the session that the options describe. Raises UsageError or SwarmscopeError."""
     from app.exercises.lookup import names_exercise
     from app.live.session import Session, experiment_session
-    from engine.topology.placement import scenario_params
+    from engine.runtime.topology.placement import scenario_params
     from scenarios.presets import DEMO, with_preset
     from scenarios.registry import find
 

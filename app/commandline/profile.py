@@ -20,12 +20,12 @@ from app.program import EXIT_FAILED
 from app.reports.plaintext import print_error, print_text
 from engine.base.duration import brief_duration, seconds
 from engine.base.errors import CommandError, ParameterError, ScenarioError
-from engine.views.formatting import format_decimal, format_percent
+from engine.base.viewdata.formatting import format_decimal, format_percent
 
 if TYPE_CHECKING:
-    from engine.profile.runner import ProfiledRun, ProfileResult
-    from engine.profile.spec import ProfileParams
-    from engine.scenario import Scenario
+    from engine.declarations.profile_spec import ProfileParams
+    from engine.declarations.scenario import Scenario
+    from engine.tools.profile.runner import ProfiledRun, ProfileResult
 
 
 def _milliseconds(value: float) -> str:
@@ -76,9 +76,9 @@ def profile(
     from msgspec import to_builtins
 
     from app.reports.output import as_json as format_json
-    from engine.params import named_values
-    from engine.profile.runner import ProfiledRun
-    from engine.scenario import Scenario
+    from engine.declarations.params import named_values
+    from engine.declarations.scenario import Scenario
+    from engine.tools.profile.runner import ProfiledRun
     from scenarios.inputs.parameters import topology_warnings
 
     kinds = _find_scenarios(scenarios)
@@ -103,7 +103,7 @@ def profile(
 
 def _find_scenarios(names: Sequence[str]) -> list[type[Scenario]]:
     """Return the distinct scenarios called `names`. Raises ScenarioError unless they all do the same job."""
-    from engine.authoring.overrides import declared_by
+    from engine.declarations.authoring.overrides import declared_by
     from scenarios import registry
 
     kinds = list(dict.fromkeys([registry.find(normalize_scenario(name)) for name in names]))
@@ -123,8 +123,8 @@ def _read_settings(
     settings: Sequence[str], kinds: Sequence[type[Scenario]]
 ) -> tuple[ProfileParams, dict[str, dict[str, str]]]:
     """Return the shared parameters, and the parameters of each scenario by its name. Raises ParameterError."""
-    from engine.params import find_spec, read_params, specs
-    from engine.profile.spec import ProfileParams
+    from engine.declarations.params import find_spec, read_params, specs
+    from engine.declarations.profile_spec import ProfileParams
 
     by_name = {kind.name: kind for kind in kinds}
     shared: dict[str, str] = {}
@@ -151,8 +151,8 @@ def _read_settings(
 
 def _shared_names(kind: type[Scenario]) -> set[str]:
     """Return every name under which `kind` accepts a shared parameter."""
-    from engine.authoring.overrides import declared_by
-    from engine.profile.spec import ProfileParams
+    from engine.declarations.authoring.overrides import declared_by
+    from engine.declarations.profile_spec import ProfileParams
 
     fields = ProfileParams.__struct_fields__
     return {*fields, *map(declared_by(kind.Params).parameter_name, fields)}

@@ -12,7 +12,7 @@ from typing import Any
 
 import engine
 from app.system.platforms import cpu_time
-from engine.agent import Agent
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 
 ENGINE_PATH = str(Path(engine.__file__ or "").parent)

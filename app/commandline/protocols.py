@@ -12,7 +12,7 @@ from app.reports.formatting import format_page, format_table
 from app.reports.plaintext import print_text
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 Data = dict[str, Any]
 
@@ -41,9 +41,9 @@ def protocols(scenarios: tuple[str, ...], as_json: bool) -> None:
 
 def _entries(kind: type[Scenario]) -> Iterator[Data]:
     """Yield the description of the scenario's protocol, or one for each side of a side-by-side scenario."""
-    from engine.authoring.overrides import declared_by
-    from engine.compliance.derivation import protocol_of
-    from engine.compliance.description import describe_protocol
+    from engine.declarations.authoring.overrides import declared_by
+    from engine.declarations.compliance.derivation import protocol_of
+    from engine.declarations.compliance.description import describe_protocol
     from scenarios.launch import launch_side
 
     for number, side in enumerate(declared_by(kind).side_labels):

@@ -193,7 +193,7 @@ def read_recording(name: str, allow_changed: bool, command: str, scenario_file: 
     from app.recordings.loader import open_recording
     from app.recordings.recording import explaining_errors
     from app.recordings.trust import Trust, ask, can_ask
-    from engine.params import read_params
+    from engine.declarations.params import read_params
     from scenarios.inputs.parameters import input_warnings
 
     trust = Trust(

@@ -37,8 +37,8 @@ from engine.base.errors import CommandError
 if TYPE_CHECKING:
     from app.commandline.narrator import Narrator
     from app.exercises.trial import Trial
-    from engine.commands.vocabulary import ScheduledCommand
-    from engine.scenario import Scenario
+    from engine.base.commands.vocabulary import ScheduledCommand
+    from engine.declarations.scenario import Scenario
     from engine.simulation import Simulation
 
 CHUNK_EVENTS = 20_000  # Events between updates of the progress bar.
@@ -96,7 +96,7 @@ def run(
     Exit status: 0 on success, 1 if a safety invariant was violated or scenario code raised an exception, 2 for invalid
     input, 130 after Ctrl+C.
     """
-    from engine.authoring.overrides import declared_by
+    from engine.declarations.authoring.overrides import declared_by
     from scenarios.common.side_by_side import require_one_side
     from scenarios.launch import launch_sides
     from scenarios.registry import find
@@ -167,7 +167,7 @@ def run(
     print_warnings(warning for sim in sims for warning in sim.warnings)
 
     from app.reports import output
-    from engine.runtime.endings import work_in_flight
+    from engine.runtime.liveness.endings import work_in_flight
 
     outcomes = [output.run_result_data(sim) for sim in sims]
     evidence = [output.run_evidence(sim, outcome) for sim, outcome in zip(sims, outcomes, strict=True)]

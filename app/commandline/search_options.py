@@ -18,8 +18,8 @@ from engine.base.errors import ParameterError
 
 if TYPE_CHECKING:
     from app.hunts.budget import Budget
-    from engine.commands.vocabulary import ScheduledCommand
-    from engine.hunt.enumeration import ExhaustiveOptions
+    from engine.base.commands.vocabulary import ScheduledCommand
+    from engine.tools.hunt.enumeration import ExhaustiveOptions
 
 OUTPUT_OPTIONS = ("jobs", "record", "force", "as_json", "headless", "strict")
 """The parameters that do not change what a search finds."""
@@ -106,7 +106,7 @@ class SearchOptions(NamedTuple):
 
     def exhaustive_options(self, script: Sequence[ScheduledCommand]) -> ExhaustiveOptions | None:
         """Return the options of an exhaustive search that starts with `script`, or None for the default search."""
-        from engine.hunt.enumeration import ExhaustiveOptions
+        from engine.tools.hunt.enumeration import ExhaustiveOptions
 
         return None if self.exhaustive is None else ExhaustiveOptions(self.exhaustive, self.until, tuple(script))
 

@@ -11,8 +11,8 @@ from app.reports.formatting import format_page, format_table
 from app.reports.plaintext import print_text
 
 if TYPE_CHECKING:
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
 
 START_HINT = "Start one with `swarmscope play SCENARIO --tutorial NAME`."
 
@@ -56,7 +56,7 @@ def _tutorial_row(tutorial: Experiment) -> tuple[str, str, str]:
 
 
 def _tutorial_data(kind: type[Scenario], tutorial: Experiment) -> dict[str, Any]:
-    from engine.authoring.overrides import declared_by
+    from engine.declarations.authoring.overrides import declared_by
 
     return {
         "name": tutorial.name,

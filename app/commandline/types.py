@@ -55,7 +55,7 @@ class ParameterValue(click.ParamType[str]):
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> str:
         from msgspec.structs import replace
 
-        from engine.params import find_spec, read_value
+        from engine.declarations.params import find_spec, read_value
         from scenarios.registry import find
 
         assert param is not None and param.name is not None

@@ -13,15 +13,15 @@ from app.recordings.report import DIFFERS, ChangedResults, ReplayReport
 from app.reports.formatting import MAX_CELL_CHARS, format_page, format_table
 from app.reports.plaintext import print_error, print_text
 from app.reports.progress import ProgressLine
-from engine.authoring.overrides import declared_by
+from engine.base.commands.selection import suggest
+from engine.base.commands.vocabulary import ScenarioCommand, is_external
 from engine.base.duration import brief_duration, format_duration
 from engine.base.errors import abbreviate
 from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.commands.selection import suggest
-from engine.commands.vocabulary import ScenarioCommand, is_external
-from engine.declarations import Experiment
-from engine.params import read_params
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.decorators import Experiment
+from engine.declarations.params import read_params
 
 MAX_COMMANDS = 20
 

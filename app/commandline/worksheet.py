@@ -16,9 +16,9 @@ from engine.base.errors import ScenarioError
 
 if TYPE_CHECKING:
     from app.live.tutorials.watcher import StepResult
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
-    from engine.tutorials import Step
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
+    from engine.declarations.tutorials import Step
 
 ANSWER_LINES = ("", "_" * 60, "", "_" * 60)
 
@@ -85,7 +85,7 @@ def _step_heading(number: int, step: Step) -> str:
 
 
 def _worksheet_lines(kind: type[Scenario], scenario: str, tutorial: Experiment) -> Iterator[str]:
-    from engine.authoring.overrides import declared_by
+    from engine.declarations.authoring.overrides import declared_by
 
     is_exercise = is_exercise_file(tutorial.name)
     subtitle = escape_markdown(kind.title if is_exercise else f"{kind.title}: {declared_by(kind).question}")

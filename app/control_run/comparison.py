@@ -14,9 +14,9 @@ from app.live.driver import SEEK_BUDGET_S, Driver
 from app.rewinding.branches import Branch
 from app.rewinding.history import History
 from engine.base.errors import CommandError
-from engine.runtime.fault_log import FaultPeriodLog
-from engine.views.formatting import NO_FAULT
-from engine.views.panes import AgentsView, MetricView
+from engine.base.viewdata.formatting import NO_FAULT
+from engine.base.viewdata.panes import AgentsView, MetricView
+from engine.runtime.observers.fault_log import FaultPeriodLog
 
 
 class RunAndControl(TwoBranches):

@@ -5,9 +5,9 @@ from __future__ import annotations
 from app.control_run.run import ControlRun
 from app.control_run.verdicts import Pair, Verdict, judge
 from app.rewinding.history import History
-from engine.runtime.fault_log import Assessment, FaultPeriod, SharedMoment
-from engine.runtime.stalls import stall_of
-from engine.runtime.totals import RunTotals, totals_of
+from engine.runtime.liveness.stalls import stall_of
+from engine.runtime.observers.fault_log import Assessment, FaultPeriod, SharedMoment
+from engine.runtime.observers.totals import RunTotals, totals_of
 from engine.simulation import Simulation
 from engine.views.headline import end_reason
 

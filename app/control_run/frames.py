@@ -9,11 +9,11 @@ from msgspec.structs import replace
 from app.control_run.controls import Controls
 from app.control_run.run import TOO_LARGE, ControlRun
 from app.recovery.watchdog import raise_if_stuck
-from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
-from engine.runtime.fault_log import FaultPeriodLog
-from engine.views.formatting import NO_FAULT, NO_VALUE, PENDING, UNKNOWN
+from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, PENDING, UNKNOWN
+from engine.base.viewdata.panes import ControlHeading, MetricView
+from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
+from engine.runtime.observers.fault_log import FaultPeriodLog
 from engine.views.metrics import with_whole_run
-from engine.views.panes import ControlHeading, MetricView
 
 Rows = tuple[MetricView, ...]
 

@@ -10,7 +10,7 @@ from app.control_run.verdicts import Verdict
 from app.control_run.wording import describe
 from app.rewinding.history import History
 from engine.base.duration import seconds
-from engine.runtime.fault_log import FaultPeriod
+from engine.runtime.observers.fault_log import FaultPeriod
 
 PROGRESS_INTERVAL_S = 0.1
 

@@ -14,12 +14,12 @@ from collections.abc import Sequence
 
 from app.rewinding.branches import UNKNOWN, Input
 from app.rewinding.history import History
-from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import StateError
 from engine.base.garbage_collection import gc_paused
-from engine.commands.vocabulary import ScheduledCommand
-from engine.runtime.fault_log import FaultPeriod, SharedCommand, SharedMoment, rank_at
+from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
+from engine.runtime.observers.fault_log import FaultPeriod, SharedCommand, SharedMoment, rank_at
 
 CHUNK = 32  # events between two clock checks
 BUDGET_SHARE = 0.2  # of the memory that the checkpoints of a run may use

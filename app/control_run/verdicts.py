@@ -11,9 +11,9 @@ from typing import Literal, NamedTuple
 
 from engine.base.duration import NEVER, SECOND
 from engine.base.plural import plural
-from engine.runtime.fault_log import Assessment, FaultPeriod
-from engine.runtime.totals import RunTotals
-from engine.views.formatting import format_metric
+from engine.base.viewdata.formatting import format_metric
+from engine.runtime.observers.fault_log import Assessment, FaultPeriod
+from engine.runtime.observers.totals import RunTotals
 
 Kind = Literal["violation", "fraud", "exception", "stall", "failed work", "less work", "delay", "backlog"]
 

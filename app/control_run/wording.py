@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from app.control_run.verdicts import Effect, Verdict, format_seconds
 from engine.base.plural import plural
-from engine.views.tone import Tone
+from engine.base.tone import Tone
 
 MAX_LISTED_FAULTS = 20
 THAN_THE_CONTROL = " than without the fault"

@@ -8,8 +8,8 @@ from app.exercises.names import is_exercise_file
 from scenarios.presets import find_experiment
 
 if TYPE_CHECKING:
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
 
 
 def names_exercise(kind: type[Scenario], name: str) -> bool:

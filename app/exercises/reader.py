@@ -10,15 +10,15 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from app.exercises.syntax import COMMAND, EXERCISE_FILE, STEP_FIELDS, Line, LineGroup, split_sections
+from engine.base.commands.grammar import command_names, parse
+from engine.base.commands.selection import suggest
+from engine.base.commands.vocabulary import ScriptLocation, Stop
 from engine.base.errors import CommandError, FileError, ScenarioError, abbreviate
 from engine.base.numbers import read_seed
-from engine.commands.grammar import command_names, parse
-from engine.commands.selection import suggest
-from engine.commands.vocabulary import ScriptLocation, Stop
-from engine.declarations import Experiment
-from engine.params import all_file_parameters, find_spec, match_name, read_params, read_value, specs
-from engine.scenario import Scenario
-from engine.tutorials import ALWAYS_FALSE, ALWAYS_TRUE, Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.params import all_file_parameters, find_spec, match_name, read_params, read_value, specs
+from engine.declarations.scenario import Scenario
+from engine.declarations.tutorials import ALWAYS_FALSE, ALWAYS_TRUE, Question, Step
 from scenarios.common.side_by_side import require_one_side
 from scenarios.inputs.access import refusing_all_files
 from scenarios.inputs.text import read_text

@@ -10,9 +10,9 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import CommandError, abbreviate
 from engine.base.printable import clean
-from engine.commands.selection import suggest
 from scenarios.inputs.text import MEGABYTE, FileType
 
 VERSION = 1

@@ -15,13 +15,13 @@ from app.live.tutorials.headless import start_headless
 from app.live.tutorials.placeholders import fill_condition, measure
 from app.live.tutorials.runner import TutorialRunner
 from app.live.tutorials.watcher import StepResult
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.errors import CommandError, abbreviate
-from engine.commands.vocabulary import ScheduledCommand
-from engine.conditions import read_condition
-from engine.declarations import Experiment
-from engine.runtime.step_reports import unused_steps
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Step
+from engine.runtime.execution.conditions import read_condition
+from engine.runtime.execution.step_reports import unused_steps
 from engine.simulation import Simulation
-from engine.tutorials import Step
 from scenarios.launch import read_script
 
 CHUNK_EVENTS = 200  # between two searches for a refusal, so that the trace still has its note

@@ -8,8 +8,8 @@ from operator import itemgetter
 from app.export.request import ExportRequest
 from app.export.time_span import CHUNK_EVENTS, Progress, TimeSpan
 from engine.base.duration import seconds
-from engine.history.trace import Noted
 from engine.runtime.events import KIND, NOBODY, SOURCE, TARGET, Event, Kind
+from engine.runtime.trace.trace import Noted
 
 UNDELIVERED = frozenset({Kind.LOST, Kind.CUT, Kind.DROPPED})
 DELIVERED = frozenset({Kind.DELIVER, Kind.ENVELOPE})

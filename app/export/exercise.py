@@ -19,16 +19,16 @@ from app.exercises.syntax import EXERCISE_FILE, FIRST_LINE
 from app.exercises.trial import play_exercise
 from app.export.request import ExportError, ExportRequest
 from app.export.time_span import Progress, TimeSpan
+from engine.base.commands import vocabulary as c
+from engine.base.commands.grammar import sequence_lines
+from engine.base.commands.values import MessagePattern
 from engine.base.duration import format_duration
 from engine.base.errors import CommandError, ParameterError, SwarmscopeError
 from engine.base.plural import plural
-from engine.commands import vocabulary as c
-from engine.commands.grammar import sequence_lines
-from engine.commands.values import MessagePattern
-from engine.params import all_file_parameters, named_values, parameter_text, read_params, specs
+from engine.declarations.params import all_file_parameters, named_values, parameter_text, read_params, specs
+from engine.declarations.scenario import Scenario
 from engine.runtime.events import KIND, MESSAGE, NUMBER, SOURCE, TARGET, TIME, Kind
-from engine.runtime.matching import pattern_of_message, pending_messages
-from engine.scenario import Scenario
+from engine.runtime.execution.matching import pattern_of_message, pending_messages
 from engine.simulation import Simulation
 from scenarios.launch import launch, read_script
 from scenarios.registry import REAL_TIME_SCENARIOS

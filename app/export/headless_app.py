@@ -22,10 +22,10 @@ from app.live.runs import Runs
 from app.live.session import Session
 from app.screens.live.screen import LiveScreen
 from app.textual_internals import render_screen
-from engine.authoring.overrides import declared_by
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
-from widgets.messages import VIEWS, MessagesPane
+from engine.declarations.authoring.overrides import declared_by
+from widgets.messages.pane import VIEWS, MessagesPane
 
 Frame = list[Strip]
 """The lines of the screen at one moment."""

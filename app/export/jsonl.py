@@ -15,10 +15,10 @@ from app.export.time_span import Progress, TimeSpan
 from app.reports.plaintext import to_json
 from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.history.describe import kind_of
-from engine.history.trace import Noted, Trace
-from engine.runtime.envelope import Envelope
+from engine.declarations.describe import kind_of
+from engine.declarations.envelope import Envelope
 from engine.runtime.events import KIND, MESSAGE, Event, Kind
+from engine.runtime.trace.trace import Noted, Trace
 
 
 def write_events(file: TextIO, span: TimeSpan, request: ExportRequest, progress: Progress) -> str:

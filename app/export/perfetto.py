@@ -15,9 +15,9 @@ from app.export.request import ExportError, ExportRequest
 from app.export.time_span import Progress, TimeSpan
 from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.history.describe import kind_of
-from engine.history.trace import Noted
+from engine.declarations.describe import kind_of
 from engine.runtime.events import KIND, MESSAGE, NOBODY, Event, Kind
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 
 NANOSECONDS_PER_US = 1_000

@@ -9,17 +9,17 @@ from app.export.event_stream import DELIVERED, UNDELIVERED, stream_events
 from app.export.request import ExportError, ExportRequest
 from app.export.time_span import Progress, TimeSpan
 from app.rewinding.explainer import Explainer
+from engine.base.commands.selection import suggest
+from engine.base.commands.vocabulary import Command, is_external
 from engine.base.duration import format_duration
 from engine.base.errors import abbreviate
 from engine.base.plural import plural
-from engine.commands.selection import suggest
-from engine.commands.vocabulary import Command, is_external
-from engine.explanation.symptom import violated
-from engine.history.causes import causal_chain, last_change_of_agent
-from engine.history.trace import Noted, TraceEvent
 from engine.runtime.events import KIND, MESSAGE, NOBODY, Kind
+from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
-from engine.views.log import format_event
+from engine.tools.explanation.symptom import violated
+from engine.views.causal_chains import causal_chain, last_change_of_agent
+from engine.views.messages.log import format_event
 
 MAX_LABEL_CHARACTERS = 120
 _LOSS_REASONS = {"lost": "lost", "cut": "blocked by a partition", "dropped": "dropped"}

@@ -23,9 +23,9 @@ from app.reports.plaintext import to_json
 from engine.base.duration import format_duration, seconds
 from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.history.trace import Noted, TraceEvent
 from engine.protocols.clocks import VectorClock
 from engine.runtime.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, TIME, Event, Kind
+from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
 
 PARSER = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)"

@@ -11,16 +11,16 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from app.live.tutorials.watcher import StepWatcher
-from engine.authoring.overrides import declared_by
+from engine.base.commands.values import quote
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.commands.paired_runs import selectors_in_command
-from engine.commands.values import quote
-from engine.conditions import agents_selected_by
-from engine.guide import FaultToTry
-from engine.scenario import Scenario
+from engine.base.viewdata.guide import FaultToTry
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
+from engine.declarations.tutorials import Step
+from engine.runtime.execution.conditions import agents_selected_by
+from engine.runtime.execution.paired_runs import selectors_in_command
 from engine.simulation import Simulation
-from engine.tutorials import Step
 from scenarios.common.side_by_side import runs_by_label, runs_for_command
 from scenarios.guides import demo_runs
 from scenarios.launch import read_script

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from itertools import groupby
 
-from engine.authoring.overrides import declared_by
-from engine.scenario import Scenario
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
 
 _NAMES = re.compile(r"[A-Za-z][\w-]*(,[A-Za-z][\w-]*)*")
 _LINK_FIELDS = {"latency": "latency", "loss": "loss", "duplicate": "duplication", "reorder": "reordering"}

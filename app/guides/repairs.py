@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from engine.commands import vocabulary as c
-from engine.commands.values import quote
-from engine.runtime.active_faults import NORMAL_SLOWNESS
-from engine.runtime.control import HONEST
+from engine.base.commands import vocabulary as c
+from engine.base.commands.values import quote
+from engine.runtime.execution.executor import HONEST
 from engine.runtime.lifecycle import DOWN
+from engine.runtime.observers.active_faults import NORMAL_SLOWNESS
 from engine.simulation import Simulation
 
 LINK_COMMANDS = {

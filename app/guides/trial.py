@@ -9,10 +9,10 @@ from typing import Literal
 from app.guides.effects import POLLS_PER_S, STEP_S, virtual_duration, watch_conditions
 from app.live.runs import Runs
 from app.rewinding.history import run_safely
-from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.guide import FaultToTry
+from engine.base.viewdata.guide import FaultToTry
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from scenarios.common.side_by_side import runs_for_command
 from scenarios.launch import read_script
 

@@ -12,10 +12,10 @@ from app.guides.repairs import Repair, repair_of
 from app.guides.trial import EffectTrial, Verdict
 from app.live.driver import Driver
 from app.rewinding.branches import Input
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScenarioCommand
-from engine.guide import FaultToTry
+from engine.base.viewdata.guide import FaultToTry
 from scenarios.launch import read_script
 
 SKIP_AHEAD = "Skip ahead"

@@ -18,14 +18,14 @@ from app.system.worker_pool import workers_can_load
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import ParameterError, StrictError
 from engine.base.plural import plural
-from engine.evidence import Evidence
-from engine.hunt.enumeration import ExhaustiveOptions
-from engine.hunt.trial import Violation
-from engine.params import check_count
-from engine.scenario import Scenario
+from engine.declarations.params import check_count
+from engine.declarations.scenario import Scenario
+from engine.runtime.observers.evidence import Evidence
 from engine.simulation import Simulation
+from engine.tools.hunt.enumeration import ExhaustiveOptions
+from engine.tools.hunt.trial import Violation
 from engine.views.causes import causes_of
-from engine.views.traffic import spacetime
+from engine.views.messages.traffic import spacetime
 from scenarios.launch import read_script, scenario_class
 from widgets.kit.viewport import Viewport
 from widgets.main_view.spacetime import draw

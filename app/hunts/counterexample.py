@@ -12,13 +12,13 @@ from app.recovery.watchdog import StuckError, raise_if_stuck
 from app.rewinding.explainer import Explainer
 from app.rewinding.history import History
 from app.storage.files import OutputFile
-from engine.explanation.builder import ViolationReport
-from engine.explanation.symptom import symptom_at, symptom_of
-from engine.hunt.trial import TrialResult, Violation
-from engine.params import parameter_text
-from engine.runtime.follow_up import horizon_of
-from engine.scenario import Scenario
+from engine.declarations.params import parameter_text
+from engine.declarations.scenario import Scenario
+from engine.runtime.liveness.follow_up import horizon_of
 from engine.simulation import Simulation
+from engine.tools.explanation.builder import ViolationReport
+from engine.tools.explanation.symptom import symptom_at, symptom_of
+from engine.tools.hunt.trial import TrialResult, Violation
 from scenarios.launch import launch, read_script
 
 EVENTS_PER_STEP = 1_000

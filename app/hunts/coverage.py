@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from app.hunts.exhaustive import ExhaustiveHunt
 from engine.base.duration import NEVER, format_duration
 from engine.base.plural import plural
-from engine.hunt.exhaustive import ExhaustiveSearch
+from engine.tools.hunt.exhaustive import ExhaustiveSearch
 
 _TIME_UNITS_S = (("day", 86_400), ("hour", 3_600), ("minute", 60))
 

@@ -13,13 +13,13 @@ from app.hunts.budget import Budget
 from app.hunts.runner import BaseHunt, Hunt, HuntSpec, SpecTask
 from app.recovery.watchdog import raise_if_stuck
 from app.system.worker_pool import WorkerPool
-from engine.authoring.overrides import declared_by
 from engine.base.duration import NEVER, format_duration, seconds
 from engine.base.plural import plural
-from engine.evidence import Evidence
-from engine.hunt.enumeration import Batch, Enumeration, RunOutcome
-from engine.hunt.exhaustive import ExhaustiveSearch, run_batch
-from engine.hunt.trial import TrialResult
+from engine.declarations.authoring.overrides import declared_by
+from engine.runtime.observers.evidence import Evidence
+from engine.tools.hunt.enumeration import Batch, Enumeration, RunOutcome
+from engine.tools.hunt.exhaustive import ExhaustiveSearch, run_batch
+from engine.tools.hunt.trial import TrialResult
 
 MIN_PROGRESS = 0.0002  # below this, an estimate of the time left changes too much to show beside the progress bar
 MIN_ESTIMATE_S = 1.0  # likewise, for the time that was measured

@@ -7,10 +7,10 @@ from collections import Counter
 from collections.abc import Iterator
 
 from app.recovery.watchdog import raise_if_stuck
-from engine.fault_model import unsafe_entries
-from engine.history.trace import Noted
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.trial import TrialResult, run_events
+from engine.declarations.fault_model import unsafe_entries
+from engine.runtime.trace.trace import Noted
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.trial import TrialResult, run_events
 
 MEMBERSHIP_FAULTS = ("join", "leave")
 

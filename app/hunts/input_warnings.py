@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from engine.authoring.members import is_built_in
-from engine.authoring.overrides import declared_by
-from engine.hunt.faults import BYZANTINE
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.variants import Variants
-from engine.scenario import Scenario
+from engine.declarations.authoring.members import is_built_in
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
+from engine.tools.hunt.faults import BYZANTINE
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.variants import Variants
 from scenarios.inputs.parameters import setup_warnings
 
 

@@ -13,16 +13,16 @@ from app.recordings.replay import go_to, start_replay
 from app.recovery.watchdog import raise_if_stuck
 from app.rewinding.history import History
 from app.system.worker_pool import WorkerPool
+from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import brief_duration
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand, Stop
-from engine.hunt.trial import NO_CODE_RAISES
-from engine.odds.sample_runs import OddsQuery, SampleRun, StartPoint
-from engine.odds.search import OddsSearch
-from engine.runtime.breakpoints import BreakpointHit
+from engine.base.viewdata.sweep import ChartPoint, SweepCurve, SweepPlot
+from engine.runtime.execution.breakpoints import BreakpointHit
 from engine.simulation import Simulation
-from engine.sweep.statistics import Estimate
-from engine.views.sweep import ChartPoint, SweepCurve, SweepPlot
+from engine.tools.hunt.trial import NO_CODE_RAISES
+from engine.tools.odds.sample_runs import OddsQuery, SampleRun, StartPoint
+from engine.tools.odds.search import OddsSearch
+from engine.tools.sweep.statistics import Estimate
 from scenarios.launch import launch_side
 from scenarios.registry import SOURCE, find, load_file
 

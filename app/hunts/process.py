@@ -14,11 +14,11 @@ from msgspec import Struct
 
 from app.hunts.budget import Budget
 from app.hunts.runner import Hunt, HuntSpec
-from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import format_duration
 from engine.base.errors import SwarmscopeError
-from engine.hunt.trial import TrialResult
-from engine.views.hunt import TrialSummary
+from engine.base.viewdata.hunt import TrialSummary
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.tools.hunt.trial import TrialResult
 
 REPORT_INTERVAL_S = 0.05
 PROCESS_LOST = "the search process ended unexpectedly; the system may be out of memory"

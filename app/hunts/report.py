@@ -12,9 +12,9 @@ from app.program import PROGRAM
 from app.system.platforms import quote_word
 from engine.base.duration import seconds
 from engine.base.plural import plural
-from engine.evidence import RepeatableRun
-from engine.explanation.builder import ViolationReport
-from engine.hunt.trial import TrialResult
+from engine.runtime.observers.evidence import RepeatableRun
+from engine.tools.explanation.builder import ViolationReport
+from engine.tools.hunt.trial import TrialResult
 from widgets.kit.text import clean
 
 REMARK_WIDTH = 118  # characters

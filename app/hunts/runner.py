@@ -13,18 +13,18 @@ from msgspec import Struct
 from app.hunts.budget import Budget
 from app.recovery.watchdog import StuckError, raise_if_stuck
 from app.system.worker_pool import WorkerPool
-from engine import compat
 from engine.base.duration import NEVER
-from engine.evidence import Evidence
-from engine.hunt.enumeration import ExhaustiveOptions
-from engine.hunt.hunter import Hunter
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.shrinking import Shrinker
-from engine.hunt.strategies import TrialPlan, run_plan
-from engine.hunt.trial import NO_CODE_RAISES, TrialResult
-from engine.hunt.validation import check_name, fault_names
-from engine.hunt.verdicts import Verdicts
-from engine.scenario import Scenario
+from engine.declarations import compat
+from engine.declarations.scenario import Scenario
+from engine.runtime.observers.evidence import Evidence
+from engine.tools.hunt.enumeration import ExhaustiveOptions
+from engine.tools.hunt.hunter import Hunter
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.shrinking import Shrinker
+from engine.tools.hunt.strategies import TrialPlan, run_plan
+from engine.tools.hunt.trial import NO_CODE_RAISES, TrialResult
+from engine.tools.hunt.validation import check_name, fault_names
+from engine.tools.hunt.verdicts import Verdicts
 from scenarios.common.side_by_side import require_one_side
 from scenarios.registry import find
 

@@ -10,12 +10,12 @@ from urllib.parse import quote, urlencode
 from app.exercises.lookup import load_experiment
 from app.live.session import Session
 from engine.base.errors import ParameterError
-from engine.params import find_spec, named_values, parameter_text, read_params, read_value
+from engine.declarations.params import find_spec, named_values, parameter_text, read_params, read_value
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import REAL_TIME_SCENARIOS
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 
 def write_fragment(session: Session, kind: type[Scenario]) -> str:

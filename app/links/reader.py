@@ -10,17 +10,17 @@ from app.exercises.lookup import load_experiment
 from app.links.address import LINK_LABEL, MAX_LINK_CHARACTERS, VERSION, LinkError, unpack
 from app.live.session import Replay, Session, experiment_session
 from app.system.platforms import IS_BROWSER
+from engine.base.commands.selection import suggest
 from engine.base.errors import ParameterError
 from engine.base.numbers import read_seed
-from engine.commands.selection import suggest
-from engine.params import all_file_parameters, find_spec, match_name, read_params, specs
+from engine.declarations.params import all_file_parameters, find_spec, match_name, read_params, specs
 from scenarios.inputs.access import refusing_all_files
 from scenarios.presets import DEMO, find_experiment, with_preset
 from scenarios.registry import SCENARIOS, canonical_name, find
 
 if TYPE_CHECKING:
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
 
 
 def read_link(link: str, own_scenarios: Mapping[str, str] = {}, exercises: Collection[str] = ()) -> Session:

@@ -13,8 +13,8 @@ from app.recordings.header import RecordingHeader
 from app.recordings.writer import LineWriter
 from app.rewinding.branches import DigestMark
 from app.rewinding.history import History
-from engine.params import all_file_parameters
-from engine.scenario import Scenario
+from engine.declarations.params import all_file_parameters
+from engine.declarations.scenario import Scenario
 from scenarios.registry import BUILT_IN, REAL_TIME_SCENARIOS, canonical_name, is_file_name
 
 NO_SOURCE = "0" * 32

@@ -11,12 +11,12 @@ from app.live.session import Session
 from app.live.tutorials.progress import mark_completed
 from app.rewinding.history import History
 from app.storage.files import FileError, NameTakenError
-from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.metric_rows import metric_views
+from engine.base.viewdata.formatting import format_metric
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.metric_rows import metric_views
 from engine.simulation import Simulation
-from engine.views.formatting import format_metric
 
 MIN_WATCH_TIME_S = 5.0
 """A run that the user did not change is saved only if it was on the screen for this long."""

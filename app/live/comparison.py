@@ -14,10 +14,10 @@ from app.live.runs import Runs
 from app.recordings.diff import find_divergence
 from app.rewinding.branches import Branch, BranchTree, Position
 from app.rewinding.history import History
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, format_duration
 from engine.base.errors import CommandError, abbreviate
-from engine.commands.vocabulary import ScheduledCommand
-from engine.views.panes import KeyEvent
+from engine.base.viewdata.panes import KeyEvent
 
 REFUSED = "commands are disabled in a comparison; press esc to return to the run"
 SEARCH_BUDGET_S = 1.0  # the time budget for one search for the divergence point

@@ -12,9 +12,9 @@ from msgspec.structs import replace
 
 from app.live.comparison import TwoBranches
 from app.live.side_by_side_frames import RunsFramer
+from engine.base.viewdata.main_view import StagePart, StageView
+from engine.base.viewdata.panes import AgentRow, AgentsView, Column, Inspection, MetricView, NarrationLine, StatusView
 from engine.views.framing import Framer
-from engine.views.main_view import StagePart, StageView
-from engine.views.panes import AgentRow, AgentsView, Column, Inspection, MetricView, NarrationLine, StatusView
 from widgets.kit.text import format_seconds
 
 STATE_WIDTH = 16  # columns of a state in the agents pane

@@ -19,9 +19,9 @@ from app.rewinding.branches import Branch
 from app.rewinding.history import History
 from app.rewinding.lookahead import EventTest, Lookahead, is_key_event
 from app.rewinding.prefetch import CheckpointPrefetcher
+from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import NEVER, SECOND, format_duration
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand, Stop
 from engine.simulation import Simulation
 
 FRAME = 1 / 30  # the default seconds between frames while the run is playing

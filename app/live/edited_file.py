@@ -16,8 +16,8 @@ from types import ModuleType
 from typing import TYPE_CHECKING, ClassVar
 
 from app.recovery.watchdog import raise_if_stuck
-from engine.authoring.exceptions import SCENARIO_ERRORS, error_location, format_error
 from engine.base.errors import ScenarioError, SwarmscopeError
+from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
 from scenarios.inputs.text import user_path
 from scenarios.launch import launch_sides
 from scenarios.registry import SOURCE, is_file_name, load_file, module_name, module_of, read_file
@@ -25,7 +25,7 @@ from scenarios.user_modules import edited_modules, imported_modules
 
 if TYPE_CHECKING:
     from app.live.session import Session
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 
 class EditedFile:

@@ -11,11 +11,11 @@ from app.live.driver import Clock, Driver
 from app.live.runs import Runs
 from app.live.session import Session
 from app.rewinding.history import History
-from engine.authoring.overrides import declared_by
-from engine.commands.vocabulary import ScheduledCommand
-from engine.scenario import Scenario
+from engine.base.commands.vocabulary import ScheduledCommand
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
+from engine.runtime.topology.placement import scenario_params
 from engine.simulation import Simulation
-from engine.topology.placement import scenario_params
 from scenarios.launch import launch_sides
 from scenarios.registry import find
 

@@ -6,13 +6,13 @@ from collections.abc import Callable, Iterator
 
 from app.hunts.odds import BaselineRun
 from app.rewinding.history import History
-from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.errors import SwarmscopeError
 from engine.base.plural import plural
-from engine.odds.sample_runs import SampleRun
-from engine.odds.search import OddsSearch
+from engine.base.viewdata.panes import OddsView
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.simulation import Simulation
-from engine.views.panes import OddsView
+from engine.tools.odds.sample_runs import SampleRun
+from engine.tools.odds.search import OddsSearch
 
 MAX_SAMPLE_RUNS = 40  # sample runs from one point, at most
 CHUNK = 64  # events between two clock checks

@@ -15,16 +15,16 @@ from msgspec.structs import replace
 
 from app.live.seed_rank import describe_rank
 from app.rewinding.history import History, run_safely
-from engine.authoring.exceptions import SCENARIO_ERRORS
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import Cancel, ScheduledCommand
 from engine.base.duration import SECOND, brief_duration
 from engine.base.numbers import MAX_SEED
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import Cancel, ScheduledCommand
-from engine.recent import recent_values
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.panes import OtherSeeds
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.recent import recent_values
 from engine.simulation import Simulation
-from engine.views.formatting import format_metric
 from engine.views.metrics import series_name
-from engine.views.panes import OtherSeeds
 
 WANTED = 40
 MIN_RUNS = 10  # runs needed for an 80% range

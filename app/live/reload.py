@@ -22,15 +22,15 @@ from app.recordings.report import MAX_WARNINGS, ChangedResults, ReplayReport
 from app.recovery.watchdog import StuckError
 from app.rewinding.results import InvariantResult
 from app.version import __version__
-from engine.authoring.exceptions import RAISED, error_location
-from engine.authoring.overrides import declared_by
+from engine.base.commands.vocabulary import ScenarioCommand, ScheduledCommand
 from engine.base.duration import brief_duration
 from engine.base.errors import CommandError, ScenarioError
 from engine.base.plural import plural
-from engine.commands.vocabulary import ScenarioCommand, ScheduledCommand
-from engine.history.trace import Noted
+from engine.base.viewdata.formatting import NO_VALUE
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import RAISED, error_location
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.formatting import NO_VALUE
 from scenarios.launch import read_script
 
 STEP_EVENTS = 128  # between two chances for a key, even if the edited handlers are slow

@@ -6,10 +6,10 @@ from collections.abc import Callable, Sequence
 
 from app.rewinding.branches import Branch
 from app.rewinding.history import History
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 
 

@@ -6,12 +6,12 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from app.live.runs import Runs
-from engine.authoring.exceptions import SCENARIO_ERRORS
+from engine.base.commands.grammar import parse, sequence_lines
+from engine.base.commands.specs import CommandSpec
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.errors import CommandError
 from engine.base.lines import split_lines
-from engine.commands.grammar import parse, sequence_lines
-from engine.commands.specs import CommandSpec
-from engine.commands.vocabulary import ScheduledCommand
+from engine.declarations.exceptions import SCENARIO_ERRORS
 
 SEEK_BUDGET_S = 0.5  # the time budget for bringing the copy to the current position
 

@@ -18,9 +18,9 @@ if TYPE_CHECKING:
     from app.recordings.recording import Recording
     from app.recordings.report import ReplayReport
     from app.rewinding.branches import DigestMark
-    from engine.commands.vocabulary import ScheduledCommand
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
+    from engine.base.commands.vocabulary import ScheduledCommand
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
     from engine.simulation import Simulation
 
 

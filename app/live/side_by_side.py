@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterator, Sequence
 from app.live.runs import Runs
 from app.rewinding.branches import Branch
 from app.rewinding.history import History
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import require_time_trigger, runs_for_command
 

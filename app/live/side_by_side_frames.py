@@ -7,15 +7,8 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
-from engine.authoring.overrides import declared_by
-from engine.history.causes import Find, last_change_of_agent
-from engine.scenario import Scenario
-from engine.simulation import Simulation
-from engine.views.framing import PARTS, Framer
-from engine.views.headline import headline
-from engine.views.main_view import StageView
-from engine.views.metrics import with_whole_run
-from engine.views.panes import (
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import (
     AgentsView,
     Column,
     Frame,
@@ -27,6 +20,13 @@ from engine.views.panes import (
     NetworkView,
     StatusView,
 )
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
+from engine.simulation import Simulation
+from engine.views.causal_chains import Find, last_change_of_agent
+from engine.views.framing import PARTS, Framer
+from engine.views.headline import headline
+from engine.views.metrics import with_whole_run
 
 STATE_WIDTH = 13  # columns for the state of an agent in another run
 COMBINED = frozenset({"agents", "metrics", "narration", "headline"})

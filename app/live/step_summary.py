@@ -7,25 +7,25 @@ from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from typing import cast
 
-from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
-from engine.history.labels import label_of, note_display_of
-from engine.history.step_filters import messages_of_latest_event
-from engine.history.trace import Noted, TraceEvent
-from engine.notes import Note
+from engine.base.viewdata.panes import Headline, Item
+from engine.base.viewdata.passages import Fate
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.labels import label_of, note_display_of
+from engine.declarations.notes import Note
 from engine.runtime.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Kind
-from engine.runtime.matching import timer_label
+from engine.runtime.execution.matching import timer_label
+from engine.runtime.trace.step_filters import messages_of_latest_event
+from engine.runtime.trace.timer_labels import format_timer
+from engine.runtime.trace.trace import Noted, TraceEvent
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.simulation import Simulation
 from engine.views.events import engine_event_line, scenario_event_line
-from engine.views.log import format_event
+from engine.views.messages.log import format_event
+from engine.views.messages.sequence import describe_fate, hold_reason
 from engine.views.note_summaries import note_fields
-from engine.views.panes import Headline, Item
-from engine.views.passages import Fate
-from engine.views.sequence import describe_fate, hold_reason
-from engine.views.timers import format_timer
-from engine.views.values import ValueFormatter
-from widgets.value_diff import find_changes, format_brief_value, format_change, pair_items
+from widgets.inspector.value_diff import find_changes, format_brief_value, format_change, pair_items
 
 MAX_CHANGES = 2  # changes that are listed
 NAME = re.compile(r"[\w-]{1,12}")

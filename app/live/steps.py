@@ -7,10 +7,10 @@ from collections.abc import Callable
 from app.live.driver import Driver
 from app.live.step_summary import step_headline
 from app.rewinding.lookahead import Lookahead
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.history.step_filters import StepFilter
+from engine.base.viewdata.panes import Headline, Item
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import TARGET, Event
-from engine.views.panes import Headline, Item
+from engine.runtime.trace.step_filters import StepFilter
 from engine.views.state import state_of
 
 

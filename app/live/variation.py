@@ -11,9 +11,9 @@ from app.live.comparison import TwoBranches
 from app.live.driver import Driver
 from app.live.session import Session
 from app.rewinding.history import History
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import brief_duration
 from engine.base.errors import abbreviate
-from engine.commands.vocabulary import ScheduledCommand
 from scenarios.launch import launch, read_script
 
 ORIGINAL_LABEL = "original (1)"

@@ -13,12 +13,12 @@ from msgspec.structs import replace
 
 from app.recordings.check import CheckedRecording, NewReplay, RunReplay, Steps
 from app.recordings.recording import RecordedBranch, Recording
+from engine.base.commands.vocabulary import DeliverMessage, DropMessage, DuplicateMessage, EditMessage, ScheduledCommand
 from engine.base.duration import MILLISECOND, NEVER, format_duration
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import DeliverMessage, DropMessage, DuplicateMessage, EditMessage, ScheduledCommand
-from engine.history.describe import kind_of
+from engine.declarations.describe import kind_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NUMBER, SENT, SOURCE, TARGET, TIME, Event
-from engine.views.values import SCALARS, record_fields
+from engine.runtime.trace.value_text import SCALARS, record_fields
 
 MessageCommand = DropMessage | DeliverMessage | DuplicateMessage | EditMessage
 

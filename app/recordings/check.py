@@ -19,9 +19,9 @@ from app.rewinding.branches import DigestMark, Position
 from app.rewinding.history import CHUNK, History
 from app.rewinding.results import OK, BranchResults, collect_results
 from app.system.platforms import IS_BROWSER
+from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand, Stop
 from engine.simulation import Simulation
 from scenarios.inputs.parameters import input_files
 from scenarios.launch import launch_side, read_script

@@ -14,9 +14,9 @@ from app.recordings.replay import go_to, start_replay
 from app.rewinding.branches import Branch, DigestMark
 from app.rewinding.history import History
 from engine.base.duration import NEVER, format_duration
-from engine.params import named_values, read_params
+from engine.base.viewdata.formatting import format_metric
+from engine.declarations.params import named_values, read_params
 from engine.simulation import Simulation
-from engine.views.formatting import format_metric
 
 FIRST_STEP_EVENTS = 250
 MAX_STEP_EVENTS = 20_000  # The step between digest comparisons grows up to this size.

@@ -7,12 +7,12 @@ import os
 from hashlib import blake2b
 from typing import TYPE_CHECKING, Self
 
-from engine.params import specs
+from engine.declarations.params import specs
 from scenarios.inputs.text import MEGABYTE, FileType
 
 if TYPE_CHECKING:
-    from engine.commands.vocabulary import ScheduledCommand
-    from engine.scenario import Scenario
+    from engine.base.commands.vocabulary import ScheduledCommand
+    from engine.declarations.scenario import Scenario
 
 RECORDING_FILE = FileType("recording", 500 * MEGABYTE)
 MAX_ATTACHMENT_BYTES = 200 * MEGABYTE

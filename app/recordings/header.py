@@ -15,10 +15,10 @@ from app.recordings.inputs import snapshot_inputs
 from app.recordings.source import hash_source
 from app.system.platforms import portable_path
 from app.version import __version__
-from engine.authoring.overrides import declared_by
 from engine.base.errors import ParameterError
-from engine.params import all_file_parameters, read_params
-from engine.scenario import Scenario
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.params import all_file_parameters, read_params
+from engine.declarations.scenario import Scenario
 from scenarios.registry import is_file_name
 
 DATA_COLUMNS = 100

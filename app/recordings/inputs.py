@@ -17,7 +17,7 @@ from platformdirs import user_cache_path
 from app.recordings.recording import Recording, RecordingError, StoredInput
 from app.storage.files import FileError, replace_file
 from app.system.platforms import IS_WINDOWS, spellings_of_stored_path
-from engine.params import NetworkParams, all_file_parameters
+from engine.declarations.params import NetworkParams, all_file_parameters
 from scenarios.inputs.text import MEGABYTE, user_path
 
 MAX_EMBEDDED_BYTES = 5 * MEGABYTE

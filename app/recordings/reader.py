@@ -22,15 +22,15 @@ from app.recordings.format import (
 from app.recordings.recording import Recording, RecordingError, StoredInput, explaining_errors
 from app.recordings.run_reader import MARK, LineError, RunReader
 from app.storage.files import FileError
-from engine.authoring.overrides import declared_by
 from engine.base.errors import SwarmscopeError
-from engine.history.attachments import Attachment
+from engine.base.viewdata.attachments import Attachment
+from engine.declarations.authoring.overrides import declared_by
 from scenarios.inputs.text import read_text
 from scenarios.registry import BUILT_IN, find, is_file_name
 
 if TYPE_CHECKING:
-    from app.recordings.program_output import ProgramOutputReader
-    from engine.scenario import Scenario
+    from app.real_programs.recordings.program_output import ProgramOutputReader
+    from engine.declarations.scenario import Scenario
 
 FindScenario = Callable[[str, str, str], "tuple[type[Scenario], str]"]
 """Maps a recording's file name, scenario name and source hash to the scenario and the name it was found under.
@@ -246,7 +246,7 @@ class _Reader:
 
     def _parse_program_output(self, rest: str) -> None:
         if self._program_output is None:
-            from app.recordings import program_output
+            from app.real_programs.recordings import program_output
 
             self._program_output = program_output.ProgramOutputReader(self._load_scenario()[0])
         self._program_output.parse_line(rest)

@@ -13,18 +13,18 @@ import msgspec
 from app.recordings.format import CONTINUED, MAX_ATTACHMENT_BYTES, NOTHING_LATER, remove_executed
 from app.recordings.writer import LineWriter
 from app.storage.files import FileError, OutputFile, unused_file_name
+from engine.base.commands.vocabulary import Stop
 from engine.base.errors import SwarmscopeError
 from engine.base.printable import escape_unprintable
 from engine.base.sizes import format_size
-from engine.commands.vocabulary import Stop
 
 if TYPE_CHECKING:
+    from app.real_programs.recordings.program_output import ProgramOutputWriter
     from app.recordings.header import RecordingHeader
-    from app.recordings.program_output import ProgramOutputWriter
     from app.rewinding.branches import Branch, DigestMark
     from app.rewinding.history import History
     from app.rewinding.results import BranchResults
-    from engine.commands.vocabulary import ScheduledCommand
+    from engine.base.commands.vocabulary import ScheduledCommand
     from engine.simulation import Simulation
 
 RESULTS_INTERVAL_S = 5.0
@@ -185,7 +185,7 @@ class _RunRecorder:
         self._provisional_expires = -math.inf
         self._program_output: ProgramOutputWriter | None = None
         if history.sim.declared.program_states(history.sim):
-            from app.recordings import program_output
+            from app.real_programs.recordings import program_output
 
             self._program_output = program_output.ProgramOutputWriter(history.sim.scenario)
 

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, NamedTuple
 from app.rewinding.branches import DigestMark
 from app.version import __version__
 from engine.base.errors import SwarmscopeError
-from engine.history.attachments import Attachment
+from engine.base.viewdata.attachments import Attachment
 
 if TYPE_CHECKING:
     from app.rewinding.results import BranchResults
-    from engine.commands.vocabulary import ScheduledCommand
-    from engine.scenario import Scenario
+    from engine.base.commands.vocabulary import ScheduledCommand
+    from engine.declarations.scenario import Scenario
 
 
 class RecordingError(SwarmscopeError):

@@ -8,8 +8,8 @@ from contextlib import suppress
 from app.recordings.recording import RecordedBranch, Recording
 from app.rewinding.branches import Branch, BranchTree, DigestMark, Input, Position
 from app.rewinding.history import History
+from engine.base.commands.vocabulary import Stop
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import Stop
 from scenarios.launch import launch_side
 
 

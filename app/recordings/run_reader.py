@@ -10,13 +10,13 @@ from app.recordings.format import MARK_WORDS, NOTHING_LATER, remove_executed
 from app.recordings.recording import RecordedBranch, RecordedRun
 from app.rewinding.branches import DigestMark
 from app.rewinding.results import BranchResults, InvariantResult
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import parse_duration
 from engine.base.errors import CommandError, ParameterError
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import ScheduledCommand, Stop
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 MARK = re.compile(r"(?:digest|end) ([0-9]{1,18}) (\S+) ([0-9a-f]{32})")
 MAX_SHARED_COMMANDS = 60_000_000

@@ -19,7 +19,7 @@ import scenarios
 from scenarios.registry import SOURCE
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 STORED_HASH = Path(engine.__path__[0], "source-hash.txt")
 """Exists only in a static site, which has bytecode instead of the source."""

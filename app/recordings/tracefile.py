@@ -14,11 +14,11 @@ from msgspec.structs import astuple, replace
 from app.export.contents import contents_as_json
 from app.reports.plaintext import to_json
 from app.storage.files import FileError, OutputFile
-from engine.history.describe import kind_of
+from engine.declarations.describe import kind_of
 from scenarios.legacy_notes import translator_for
 
 if TYPE_CHECKING:
-    from engine.history.trace import Noted, TraceEvent
+    from engine.runtime.trace.trace import Noted, TraceEvent
     from engine.simulation import Simulation
 
 

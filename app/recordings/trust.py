@@ -21,7 +21,7 @@ from engine.base.printable import clean
 from scenarios.registry import BUILT_IN, find, is_file_name, load_file, read_file
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 MAX_NAME_LENGTH = 200  # Longer names are truncated in messages.
 

@@ -6,14 +6,14 @@ from collections.abc import Callable, Collection
 from typing import Any, NamedTuple
 
 from app.recovery.watchdog import raise_if_stuck
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.views.exchanges import exchange_matrix
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import AgentRow, AgentsView, Frame, MetricView, NarrationLine, StatusView
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.views.faults import active_faults
 from engine.views.framing import Framer
-from engine.views.main_view import StageView
-from engine.views.panes import AgentRow, AgentsView, Frame, MetricView, NarrationLine, StatusView
-from engine.views.pending import pending_view
-from engine.views.sequence import sequence
+from engine.views.messages.exchanges import exchange_matrix
+from engine.views.messages.pending import pending_view
+from engine.views.messages.sequence import sequence
 
 SCENARIO_METHODS = {
     "status": "finished",

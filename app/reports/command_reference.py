@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from app.reports.formatting import GAP, format_page, format_table, wrap_after_prefix
-from engine.authoring.overrides import declared_by
-from engine.commands.reference import AMOUNTS, BUILTIN, CONDITIONS, WHEN, WHERE, WHO, Usage
-from engine.commands.specs import CommandSpec
+from engine.base.commands.reference import AMOUNTS, BUILTIN, CONDITIONS, WHEN, WHERE, WHO, Usage
+from engine.base.commands.specs import CommandSpec
+from engine.declarations.authoring.overrides import declared_by
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 Data = dict[str, Any]
 SYNTAX_COLUMNS = 32  # Longer syntax gets a line of its own.

@@ -13,20 +13,20 @@ import msgspec
 
 from app.reports.formatting import GAP, MAX_CELL_CHARS, format_page, format_table, wrap_after_prefix
 from app.reports.plaintext import to_json
-from engine.authoring.exceptions import RAISED
-from engine.authoring.overrides import declared_by
 from engine.base.duration import format_duration, parse_duration, seconds
 from engine.base.errors import ScenarioError, abbreviate
-from engine.evidence import Evidence, Use, evidence_of, evidence_of_run, undecided_invariants
-from engine.misbehaviour import Misbehaviour
-from engine.params import ParamSpec, find_spec, named_values, read_value, specs
+from engine.base.tone import Health
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import RAISED
+from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.params import ParamSpec, find_spec, named_values, read_value, specs
 from engine.runtime.failures import Failure
-from engine.runtime.follow_up import horizon_of
-from engine.views.tone import Health
+from engine.runtime.liveness.follow_up import horizon_of
+from engine.runtime.observers.evidence import Evidence, Use, evidence_of, evidence_of_run, undecided_invariants
 
 if TYPE_CHECKING:
-    from engine.declarations import MetricSpec
-    from engine.scenario import Scenario
+    from engine.declarations.decorators import MetricSpec
+    from engine.declarations.scenario import Scenario
     from engine.simulation import Simulation
 
 Data = dict[str, Any]

@@ -14,11 +14,11 @@ from typing import NamedTuple, Self
 from msgspec import Struct
 
 from app.rewinding.results import BranchResults
+from engine.base.commands.vocabulary import ScheduledCommand, is_external
 from engine.base.duration import NEVER
-from engine.commands.vocabulary import ScheduledCommand, is_external
-from engine.history.checkpoints import Checkpoint
+from engine.base.viewdata.panes import BranchView, KeyEvent, TimelineView
+from engine.runtime.checkpoints.encoding import Checkpoint
 from engine.simulation import Simulation
-from engine.views.panes import BranchView, KeyEvent, TimelineView
 
 UNKNOWN = -1
 MAX_KEY_EVENTS = 5_000  # of one branch

@@ -7,12 +7,12 @@ from itertools import chain
 
 from app.rewinding.fault_replays import FaultReplays
 from app.rewinding.history import History
-from engine.explanation.builder import ViolationReport, explain
-from engine.explanation.reads import recorded_reads
-from engine.explanation.requests import RequestEvidence
-from engine.explanation.run_log import RunLog
-from engine.explanation.symptom import Symptom, is_present
 from engine.runtime.events import TARGET
+from engine.tools.explanation.builder import ViolationReport, explain
+from engine.tools.explanation.reads import recorded_reads
+from engine.tools.explanation.requests import RequestEvidence
+from engine.tools.explanation.run_log import RunLog
+from engine.tools.explanation.symptom import Symptom, is_present
 
 MAX_EVENTS = 100_000  # before the violation; all of them stay in memory
 MAX_CYCLE_EVENTS = 5_000

@@ -6,13 +6,13 @@ from collections.abc import Generator, Iterator
 
 from app.rewinding.branches import UNKNOWN, Input
 from app.rewinding.history import History
-from engine.authoring.exceptions import SCENARIO_ERRORS
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import MILLISECOND, SECOND, format_duration
-from engine.commands.vocabulary import ScheduledCommand
-from engine.explanation.run_log import RunLog
-from engine.explanation.sentences import time_of
-from engine.explanation.symptom import is_present
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import KIND, MESSAGE, NUMBER, TIME, Kind
+from engine.tools.explanation.run_log import RunLog
+from engine.tools.explanation.sentences import time_of
+from engine.tools.explanation.symptom import is_present
 
 MAX_FAULTS = 12  # the latest ones
 STEP_EVENTS = 256

@@ -15,18 +15,18 @@ from msgspec.structs import replace
 from app.recovery.watchdog import raise_if_stuck
 from app.rewinding.branches import UNKNOWN, Branch, BranchTree, DigestMark, Input, Position, SavedCheckpoint
 from app.rewinding.results import BranchResults, collect_results
-from engine.authoring.exceptions import SCENARIO_ERRORS
+from engine.base.commands.vocabulary import Cancel, Command, ScheduledCommand, Stop
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from engine.base.garbage_collection import gc_paused
-from engine.commands.vocabulary import Cancel, Command, ScheduledCommand, Stop
-from engine.history.checkpoints import Checkpoint
-from engine.history.key_events import author_name, engine_key_event
-from engine.history.trace import Noted, TraceEvent
-from engine.runtime.fault_log import rank_at
+from engine.base.viewdata.note_glyphs import GLYPHS
+from engine.base.viewdata.panes import KeyEvent, TimelineView
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.checkpoints.encoding import Checkpoint
+from engine.runtime.observers.fault_log import rank_at
+from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
-from engine.views.note_glyphs import GLYPHS
-from engine.views.panes import KeyEvent, TimelineView
+from engine.views.key_events import author_name, engine_key_event
 
 # The interval between the checkpoints of a running simulation trades its speed against the time of a seek. It favours
 # speed, because `CheckpointPrefetcher` divides the gaps in idle time.

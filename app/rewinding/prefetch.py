@@ -13,7 +13,7 @@ from typing import NamedTuple
 from app.rewinding.branches import Branch
 from app.rewinding.history import CHUNK, SMOOTHING, History
 from engine.base.duration import NEVER
-from engine.history.checkpoints import Checkpoint
+from engine.runtime.checkpoints.encoding import Checkpoint
 
 TARGET_SEEK_S = 0.015  # a seek of this duration is not noticeable
 MEMORY = 180_000_000  # no extra checkpoints are taken above this total size

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 from engine.base.errors import ScenarioError
 from engine.base.printable import clean
+from engine.base.viewdata.panes import KeyEvent
 from engine.simulation import Simulation
-from engine.views.panes import KeyEvent
 
 OK, PENDING, VIOLATED, UNKNOWN = "OK", "pending", "violated", "unknown"
 

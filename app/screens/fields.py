@@ -15,7 +15,7 @@ from textual.widgets import Input, Label, Static
 
 from engine.base.errors import SwarmscopeError
 from engine.base.numbers import MAX_SEED
-from engine.params import ParamSpec, read_value
+from engine.declarations.params import ParamSpec, read_value
 from scenarios.inputs.access import is_visitor
 
 SEED = ParamSpec(

@@ -22,8 +22,8 @@ from app.sweeps.spec import SPEC_FILE, SweepSpec
 from app.sweeps.trial import Row
 from app.system.worker_pool import WorkerError
 from engine.base.errors import ParameterError
-from engine.params import check_count, parameter_text
-from engine.scenario import Scenario
+from engine.declarations.params import check_count, parameter_text
+from engine.declarations.scenario import Scenario
 from engine.views.data_frame import data_frame
 from scenarios.inputs.text import user_path
 from scenarios.launch import read_script

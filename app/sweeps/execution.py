@@ -15,19 +15,19 @@ from app.recordings.source import hash_source
 from app.sweeps.cluster import DaskPool
 from app.sweeps.trial import JobRunner, Row
 from app.system.worker_pool import WorkerPool
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
-from engine.commands.vocabulary import ScheduledCommand
-from engine.sweep.limits import check_size
-from engine.sweep.plan import Job, Point, make_plan
-from engine.sweep.ranges import Value
+from engine.tools.sweep.limits import check_size
+from engine.tools.sweep.plan import Job, Point, make_plan
+from engine.tools.sweep.ranges import Value
 from scenarios.common.side_by_side import require_one_side
 from scenarios.launch import read_script
 from scenarios.registry import SOURCE, find, load_file
 
 if TYPE_CHECKING:
     from app.sweeps.spec import SweepSpec
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 OnProgress = Callable[[float, str], None]
 """Receives the fraction of the work that is done, from 0 to 1, and a description."""

@@ -14,8 +14,8 @@ from types import FunctionType, ModuleType
 import app
 from app.recordings.source import hash_of_file, hash_source
 from app.version import __version__
-from engine.authoring.source import syntax_nodes
-from engine.scenario import Scenario
+from engine.declarations.authoring.source import syntax_nodes
+from engine.declarations.scenario import Scenario
 from scenarios.inputs.text import MEGABYTE, FileType, read_bytes
 from scenarios.registry import SOURCE
 

@@ -16,16 +16,16 @@ from app.reports.formatting import format_page, format_table
 from app.storage.files import open_for_replacement, replace_file, shell_quote
 from app.sweeps.results import SweepResults
 from app.sweeps.trial import Row
+from engine.base.commands.selection import suggest
 from engine.base.errors import ParameterError
 from engine.base.plural import plural
-from engine.commands.selection import suggest
-from engine.sweep.charts import build_chart
-from engine.sweep.plan import Job
-from engine.sweep.ranges import format_value
-from engine.sweep.samples import Comparison, PointSummary, Samples, SweepMetric, find_metric
-from engine.sweep.statistics import Estimate
-from engine.views.formatting import NO_VALUE, format_metric
-from engine.views.sweep import SweepChart
+from engine.base.viewdata.formatting import NO_VALUE, format_metric
+from engine.base.viewdata.sweep import SweepChart
+from engine.tools.sweep.charts import build_chart
+from engine.tools.sweep.plan import Job
+from engine.tools.sweep.ranges import format_value
+from engine.tools.sweep.samples import Comparison, PointSummary, Samples, SweepMetric, find_metric
+from engine.tools.sweep.statistics import Estimate
 from widgets.sweep.chart import draw
 
 CHART_SIZE = 110, 26  # columns and rows of a saved chart

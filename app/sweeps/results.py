@@ -12,15 +12,15 @@ from app.recordings.trust import Trust
 from app.sweeps.execution import Sweep
 from app.sweeps.spec import SPEC_FILE, SweepSpec, read_spec
 from engine.base.errors import ScenarioError, SwarmscopeError
-from engine.sweep.plan import Plan
-from engine.sweep.ranges import Axis, Range, Value
-from engine.sweep.samples import SweepMetric, metrics_of
+from engine.tools.sweep.plan import Plan
+from engine.tools.sweep.ranges import Axis, Range, Value
+from engine.tools.sweep.samples import SweepMetric, metrics_of
 from scenarios.registry import is_file_name
 
 if TYPE_CHECKING:
     from app.sweeps.folder import SweepFolder
     from app.sweeps.trial import Row
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 
 class SweepResults:

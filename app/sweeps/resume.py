@@ -24,7 +24,7 @@ from app.sweeps.spec import SPEC_FILE, SweepSpec, newer_release_message, read_sp
 from app.sweeps.trial import Row, format_params
 from app.system.worker_pool import WorkerError, WorkerPool, available_cores, workers_can_load
 from engine.base.errors import CommandError, ScenarioError, SwarmscopeError
-from engine.sweep.plan import Job, Point
+from engine.tools.sweep.plan import Job, Point
 from scenarios.inputs.parameters import input_files, setup_warnings
 from scenarios.launch import read_script
 from scenarios.registry import is_file_name

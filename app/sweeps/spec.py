@@ -13,7 +13,7 @@ from app.program import PROGRAM
 from app.reports.plaintext import to_json
 from app.storage.files import FileError, shell_quote
 from app.system.platforms import portable_path
-from engine.sweep.ranges import format_value
+from engine.tools.sweep.ranges import format_value
 from scenarios.inputs.text import MEGABYTE, FileType, read_text
 
 SPEC_FILE = "sweep.toml"

@@ -11,18 +11,18 @@ from msgspec.structs import replace
 
 from app.recovery.watchdog import raise_if_stuck
 from app.reports.output import run_result_data
-from engine.authoring.exceptions import SCENARIO_ERRORS
 from engine.base.errors import CommandError, ScenarioError
-from engine.evidence import Use, evidence_of
-from engine.sweep.plan import Job, Point
-from engine.sweep.ranges import format_value
-from engine.theory import Theory
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.theory import Theory
+from engine.runtime.observers.evidence import Use, evidence_of
+from engine.tools.sweep.plan import Job, Point
+from engine.tools.sweep.ranges import format_value
 from scenarios.launch import launch, read_script
 from scenarios.registry import find, load_file
 
 if TYPE_CHECKING:
-    from engine.commands.vocabulary import ScheduledCommand, ScriptLocation
-    from engine.scenario import Scenario
+    from engine.base.commands.vocabulary import ScheduledCommand, ScriptLocation
+    from engine.declarations.scenario import Scenario
     from engine.simulation import Simulation
 
 Row = dict[str, Any]

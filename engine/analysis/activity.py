@@ -12,8 +12,8 @@ from engine.analysis.detector import Report, TraceDetector
 from engine.analysis.patterns import PIPELINE
 from engine.analysis.window import CUT, DROPPED, HELD, LOST, TracePoint, Window, origin_of
 from engine.base.plural import plural
-from engine.history.describe import kind_of
-from engine.runtime.envelope import Envelope
+from engine.declarations.describe import kind_of
+from engine.declarations.envelope import Envelope
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event
 
 if TYPE_CHECKING:

@@ -26,7 +26,7 @@ from engine.analysis.stragglers import Stragglers
 from engine.analysis.violations import Violations
 from engine.analysis.window import Window
 from engine.analysis.work import WorkDetector
-from engine.history.ring import CAPACITY
+from engine.runtime.trace.ring import CAPACITY
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

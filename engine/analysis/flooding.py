@@ -12,7 +12,7 @@ from engine.analysis.detector import Report, TraceDetector
 from engine.analysis.findings import Finding
 from engine.analysis.window import TracePoint, Window, origin_of
 from engine.base.plural import plural
-from engine.history.describe import kind_of
+from engine.declarations.describe import kind_of
 from engine.runtime.events import CAUSE, MESSAGE, TARGET, Event
 
 if TYPE_CHECKING:

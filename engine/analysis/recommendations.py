@@ -10,9 +10,9 @@ from msgspec import to_builtins
 from engine.analysis.detector import Report, TraceDetector
 from engine.analysis.findings import Finding, Observations, Recommendation
 from engine.analysis.window import LOST, Window
-from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
 from engine.base.quantiles import quantile
-from engine.params import read_params
+from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
+from engine.declarations.params import read_params
 from engine.runtime.events import KIND
 
 if TYPE_CHECKING:

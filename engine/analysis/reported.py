@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.analysis.detector import Correction, Report, TraceDetector
 from engine.analysis.window import TracePoint, Window
-from engine.notes import AnomalyNote
+from engine.declarations.notes import AnomalyNote
 from engine.runtime.events import NOBODY
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from engine.analysis.window import LOST, TIMER, TracePoint, Window, timer_kind
 from engine.analysis.work import Activity
-from engine.history.describe import kind_of
+from engine.declarations.describe import kind_of
 from engine.runtime.events import CAUSE, KIND, MESSAGE, TARGET, TIME, Event
 
 MAX_UNFINISHED_CHANCE = 0.003  # that a peer finishes none of as many requests

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 from engine.analysis.detector import Report, TraceDetector
 from engine.analysis.window import DROPPED, LOST, TracePoint, Window
-from engine.compliance.monitor import ComplianceMonitor
-from engine.history.describe import kind_of
+from engine.declarations.describe import kind_of
 from engine.runtime.events import KIND, MESSAGE, NOBODY, SOURCE, TARGET
+from engine.runtime.observers.compliance import ComplianceMonitor
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

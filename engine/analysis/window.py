@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.analysis.findings import Finding, FindingKind
 from engine.base.duration import seconds
-from engine.history.describe import kind_of
-from engine.history.ring import CAPACITY
-from engine.runtime.envelope import Envelope
+from engine.base.tone import Health
+from engine.declarations.describe import kind_of
+from engine.declarations.envelope import Envelope
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, TIME, Event, Kind
-from engine.views.tone import Health
+from engine.runtime.trace.ring import CAPACITY
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -17,7 +17,7 @@ from engine.checkers.linearizable import LinearizabilityChecker
 from engine.checkers.models import Model, Register
 from engine.checkers.sequential import SequentialChecker
 from engine.checkers.sessions import SessionChecker, SessionGuarantee
-from engine.declarations import InvariantSpec
+from engine.declarations.decorators import InvariantSpec
 
 REGISTER = Register()
 DEFAULT_BUDGET_STEPS = 20_000

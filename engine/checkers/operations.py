@@ -21,9 +21,9 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from msgspec import Struct
 
-from engine.authoring.exceptions import SCENARIO_ERRORS, exception_detail
 from engine.base.errors import ScenarioError
 from engine.checkers.models import UNKNOWN, UnknownOperationError, check_operation_name
+from engine.declarations.exceptions import SCENARIO_ERRORS, exception_detail
 
 if TYPE_CHECKING:
     from engine.checkers.checker import Anomaly, Checker

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from typing import Any, Literal, NamedTuple
 
+from engine.base.bounded import Recent
 from engine.checkers.checker import Anomaly, Checker
 from engine.checkers.models import REGISTER_CALLS
 from engine.checkers.operations import Operation
-from engine.protocols.bounded import Recent
 
 SessionGuarantee = Literal["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"]
 

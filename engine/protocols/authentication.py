@@ -15,8 +15,8 @@ from typing import Annotated, Any, ClassVar, Literal
 
 from msgspec import Meta, msgpack
 
-from engine.display import Field
-from engine.messages import Message
+from engine.declarations.display import Field
+from engine.declarations.messages import Message
 from engine.protocols.signing import MAC_SIZE, is_mac, is_signed, mac, public_key, secret_key, shared_key, sign
 
 Authentication = Literal["none", "mac", "signature"]

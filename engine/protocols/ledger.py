@@ -13,7 +13,7 @@ from typing import Annotated, Any
 
 from msgspec import Meta, Struct
 
-from engine.display import Field, Formatter, MessageDisplay
+from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.protocols.signing import KEY_SIZE, SIGNATURE_SIZE, is_signed, public_key, secret_key, sign
 
 ADDRESS_DIGITS = 40

@@ -12,8 +12,8 @@ from typing import Any, Protocol
 from msgspec import Struct, field
 
 from engine.base.duration import SECOND
-from engine.display import Field, MessageDisplay
-from engine.messages import Message, Wrapped
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message, Wrapped
 from engine.protocols.sequences import Resequencer
 
 SEND_AGAIN = "send again"

@@ -10,7 +10,7 @@ from zlib import crc32
 from msgspec import Struct, field, json
 
 from engine.base import deprecation
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 
 
 class Entry(Struct, frozen=True, dict=True):

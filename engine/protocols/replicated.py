@@ -14,7 +14,7 @@ from typing import Annotated, ClassVar
 
 from msgspec import Meta, Struct, field, msgpack
 
-from engine.display import Field, Formatter, MessageDisplay
+from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
 from engine.protocols.ledger import MAX_ADDRESS_LENGTH, Amount, Ledger, Transfer, encode
 from engine.protocols.wellformed import Digest, Number

@@ -10,7 +10,7 @@ from functools import lru_cache
 from hashlib import blake2b
 from hmac import compare_digest
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.primitives import primitives
 
 KEY_SIZE = 32  # bytes of a public key

@@ -9,7 +9,7 @@ from msgspec import Struct, field
 
 from engine.base import deprecation
 from engine.checkers.models import Register
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 
 REGISTER = Register()
 

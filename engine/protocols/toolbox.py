@@ -4,9 +4,10 @@ The main classes are available directly (`protocols.Log`), and everything else t
 (`protocols.signing.sign`).
 """
 
+from engine.base import bounded
+from engine.base.bounded import Recent
 from engine.protocols import (
     authentication,
-    bounded,
     clocks,
     detectors,
     leases,
@@ -21,7 +22,6 @@ from engine.protocols import (
     workload,
 )
 from engine.protocols.authentication import Authenticated
-from engine.protocols.bounded import Recent
 from engine.protocols.clocks import LamportClock, VectorClock
 from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
 from engine.protocols.leases import Leases

@@ -15,8 +15,8 @@ from typing import Annotated, ClassVar, Literal, NamedTuple
 from engine.base.duration import SECOND, ceil_div
 from engine.base.portable_math import exp, ln
 from engine.base.streams import Stream
-from engine.ignored_params import Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.params import NetworkParams, param
 
 LONGEST = 1_000_000_000 * SECOND  # the longest service time of a task
 MIN_RATE_PER_S = 1e-6  # a lower rate counts as 0, so that the time between arrivals stays in range

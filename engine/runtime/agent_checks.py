@@ -11,19 +11,19 @@ from collections.abc import Collection, Iterable, Mapping
 from inspect import get_annotations, isfunction
 from typing import TYPE_CHECKING, Any
 
-from engine.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
-from engine.authoring.exceptions import format_error
-from engine.authoring.members import original_members
-from engine.authoring.mistakes import check_handlers
-from engine.authoring.source import may_mention
+from engine.base.commands.selection import suggest
 from engine.base.errors import ScenarioError
 from engine.base.streams import Stream
-from engine.commands.selection import suggest
-from engine.context import Context
-from engine.tampering import misbehaviour_of
+from engine.declarations.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
+from engine.declarations.authoring.members import original_members
+from engine.declarations.authoring.mistakes import check_handlers
+from engine.declarations.authoring.source import may_mention
+from engine.declarations.exceptions import format_error
+from engine.runtime.context import Context
+from engine.runtime.tampering import misbehaviour_of
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 
 RESERVED = ENGINE_ATTRIBUTES | (original_members(Agent) - {"mode"})

@@ -8,8 +8,8 @@ import sys
 from collections.abc import Iterable
 from types import ModuleType
 
-from engine.authoring.members import is_users_module
-from engine.authoring.source import literal_arguments, syntax_nodes, users_bases
+from engine.declarations.authoring.members import is_users_module
+from engine.declarations.authoring.source import literal_arguments, syntax_nodes, users_bases
 
 
 def crash_points_in_class(kind: type) -> set[str]:

@@ -10,17 +10,17 @@ import pickle
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
-from engine.authoring.exceptions import SCENARIO_ERRORS
+from engine.base.commands.selection import REST, suggest
+from engine.base.commands.values import Selector
+from engine.base.commands.vocabulary import CrashAt
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
-from engine.commands.selection import REST, suggest
-from engine.commands.values import Selector
-from engine.commands.vocabulary import CrashAt
-from engine.context import Context
-from engine.history.checkpoints import pickle_state
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.checkpoints.encoding import pickle_state
+from engine.runtime.context import Context
 from engine.runtime.crash_point_names import crash_points_in_modules, has_only_literal_crash_points
 from engine.runtime.events import NOBODY
-from engine.runtime.matching import check_selector, selected_agents
+from engine.runtime.execution.matching import check_selector, selected_agents
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -8,18 +8,18 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Protocol
 
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.authoring.validation import (
-    describe_scenario_error,
-)
 from engine.base.duration import NEVER
 from engine.base.errors import CommunicationError, ScenarioError, StateError
-from engine.history.digest import BLOCK, RECORD, Digest
-from engine.history.ring import MASK
-from engine.invariants import HOLDS
+from engine.declarations.authoring.validation import (
+    describe_scenario_error,
+)
+from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.runtime.livelock import LivelockDetector
 from engine.runtime.messaging import Retry
+from engine.runtime.observers.invariants import HOLDS
+from engine.runtime.trace.digest import BLOCK, RECORD, Digest
+from engine.runtime.trace.ring import MASK
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -10,21 +10,21 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from engine.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
-from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
-from engine.authoring.overrides import declared_by, effective_definition
-from engine.authoring.validation import check_name, errors_attributed_to
 from engine.base.errors import ScenarioError, StateError
 from engine.base.streams import Stream
-from engine.context import Context
-from engine.misbehaviour import Acknowledgement, Misbehaviour, WakeTimer, overridden_hooks
+from engine.base.tone import Health
+from engine.declarations.agent import ENGINE_ATTRIBUTES, HANDLERS, Agent
+from engine.declarations.authoring.overrides import declared_by, effective_definition
+from engine.declarations.authoring.validation import check_name, errors_attributed_to
+from engine.declarations.envelope import Envelope
+from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
+from engine.declarations.misbehaviour import Acknowledgement, Misbehaviour, WakeTimer, overridden_hooks
+from engine.declarations.theory import FAILED
 from engine.runtime.agent_checks import RESERVED, check_engine_attributes, check_new_agent
+from engine.runtime.context import Context
 from engine.runtime.crash_points import CrashPoints
-from engine.runtime.envelope import Envelope
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
-from engine.tampering import Mutator, misbehaviour_of
-from engine.theory import FAILED
-from engine.views.tone import Health
+from engine.runtime.tampering import Mutator, misbehaviour_of
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -9,9 +9,9 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import NEVER, format_duration
-from engine.history.ring import CAPACITY
-from engine.history.trace import Trace
 from engine.runtime.events import TIME
+from engine.runtime.trace.ring import CAPACITY
+from engine.runtime.trace.trace import Trace
 
 LIMIT = 1_000_000
 """The number of events within one microsecond that ends a run. An all-to-all broadcast of 1,000 agents has 999,000."""

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any, Literal
 from msgspec import Struct
 
 from engine.base.errors import CommunicationError
-from engine.runtime.envelope import Envelope
+from engine.declarations.envelope import Envelope
 from engine.runtime.events import KIND, TARGET, Event, Kind
 
 if TYPE_CHECKING:
-    from engine.context import Context
+    from engine.runtime.context import Context
     from engine.simulation import Simulation
 
 DEDUPLICATION_WINDOW = 1024  # correlation ids of acknowledged messages and floods that an agent remembers

@@ -13,16 +13,16 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
+from engine.base.commands.values import MILLION, Constant
 from engine.base.duration import SECOND, ceil_div
-from engine.commands.values import MILLION, Constant
-from engine.runtime.envelope import Envelope
+from engine.declarations.envelope import Envelope
 from engine.runtime.events import IN_FLIGHT, TARGET, TIME, Event, Kind
-from engine.topology.connectivity import Cut
-from engine.topology.from_file import FileTopology
-from engine.topology.latency import SLICES, FileLatency, LinkLatency, from_model, quantiles
+from engine.runtime.topology.connectivity import Cut
+from engine.runtime.topology.from_file import FileTopology
+from engine.runtime.topology.latency import SLICES, FileLatency, LinkLatency, from_model, quantiles
 
 if TYPE_CHECKING:
-    from engine.context import Context
+    from engine.runtime.context import Context
     from engine.simulation import Simulation
 
 LOSS_SCALE = 1 << 30  # loss is compared with a random word, whose lowest bits choose the delay

@@ -1,8 +1,8 @@
-"""View data: the immutable records that panes draw, and the functions that build them from a run."""
+"""Builds the records of `engine.base.viewdata` from a run. Start reading at `framing.py`."""
 
 from typing import TYPE_CHECKING
 
-from engine import compat
+from engine.declarations import compat
 
 if not TYPE_CHECKING:  # a type checker would accept any name
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from engine.history.causes import Find, causal_chain, first_event_about, last_change_of_agent
-from engine.history.labels import label_of
-from engine.history.trace import Noted, TraceEvent
+from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.passages import Cause
+from engine.declarations.labels import label_of
 from engine.runtime.events import NOBODY, TARGET, TIME
-from engine.views.main_view import StagePart
-from engine.views.passages import Cause
+from engine.runtime.trace.trace import Noted, TraceEvent
+from engine.views.causal_chains import Find, causal_chain, first_event_about, last_change_of_agent
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

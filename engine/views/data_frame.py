@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from engine.authoring.overrides import declared_by
 from engine.base.duration import seconds
 from engine.base.errors import ParameterError
 from engine.base.install import missing_package
+from engine.declarations.authoring.overrides import declared_by
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -5,15 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
-from engine.history.labels import label_of
-from engine.history.ring import CAPACITY
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import Words
+from engine.declarations.labels import label_of
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, NUMBER, SENT, SOURCE, TARGET, Event, Kind
-from engine.views.counterexample import find_operation, operation_details
-from engine.views.main_view import Words
-from engine.views.message_details import describe_outcome, is_message
+from engine.runtime.trace.ring import CAPACITY
+from engine.views.messages.details import describe_outcome, is_message
+from engine.views.parts.counterexample import find_operation, operation_details
 from engine.views.rows import plain_row
 from engine.views.summaries import Summary
-from engine.views.tone import Health, Tone
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -8,19 +8,19 @@ from collections.abc import Iterable, Iterator
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
-from engine.agent import Agent
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.commands.selection import suggest
-from engine.display import NUMBER_FORMATS, AgentDisplay, Field, Format, MessageDisplay
-from engine.history.describe import kind_of_type
-from engine.history.labels import display_of, fold_name, is_declared, label_of_type, note_display_of
-from engine.notes import Note
+from engine.base.commands.selection import suggest
+from engine.declarations.agent import Agent
+from engine.declarations.describe import kind_of_type
+from engine.declarations.display import NUMBER_FORMATS, AgentDisplay, Field, Format, MessageDisplay
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.labels import display_of, fold_name, is_declared, label_of_type, note_display_of
+from engine.declarations.notes import Note
 from engine.runtime.events import MESSAGE, TARGET
-from engine.views.message_details import is_message
+from engine.runtime.trace.timer_labels import PLACEHOLDER, format_timer, timer_labels
+from engine.runtime.trace.value_text import ValueFormatter
+from engine.views.messages.details import is_message
 from engine.views.state import declared_fields, state_of
 from engine.views.summaries import Summary
-from engine.views.timers import PLACEHOLDER, format_timer, timer_labels
-from engine.views.values import ValueFormatter
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

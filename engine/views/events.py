@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from msgspec.structs import replace
 
-from engine.authoring.exceptions import SCENARIO_ERRORS, format_error
-from engine.authoring.overrides import declared_by
+from engine.base.commands.values import PERCENT
 from engine.base.duration import brief_duration
-from engine.commands.values import PERCENT
-from engine.history.trace import Trace, TraceEvent
-from engine.notes import ENGINE_NOTE_KINDS, Note
-from engine.views.panes import KeyEvent, NarrationLine
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.panes import KeyEvent, NarrationLine
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
+from engine.declarations.notes import ENGINE_NOTE_KINDS, Note
+from engine.runtime.trace.trace import Trace, TraceEvent
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -7,15 +7,15 @@ from collections.abc import Iterator
 from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
+from engine.base.commands import vocabulary as c
 from engine.base.plural import plural
 from engine.base.printable import clean
-from engine.commands import vocabulary as c
-from engine.runtime.active_faults import NORMAL_SLOWNESS
-from engine.runtime.control import HONEST
+from engine.base.tone import Health
+from engine.base.viewdata.note_glyphs import GLYPHS
+from engine.base.viewdata.panes import HOLD_GLYPH, PARTITION, ActiveFault
+from engine.runtime.execution.executor import HONEST
+from engine.runtime.observers.active_faults import NORMAL_SLOWNESS
 from engine.views.memoize import memoize
-from engine.views.note_glyphs import GLYPHS
-from engine.views.panes import HOLD_GLYPH, PARTITION, ActiveFault
-from engine.views.tone import Health
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

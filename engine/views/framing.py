@@ -11,37 +11,10 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.authoring.overrides import declared_by
 from engine.base.duration import SECOND
-from engine.history.causes import Find
-from engine.history.trace import TraceEvent
-from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
-from engine.scenario import Scenario
-from engine.topology.connectivity import reachability
-from engine.views.attribute_table import AttributeTable
-from engine.views.causes import causes_of
-from engine.views.counterexample import counterexample_view, find_operation
-from engine.views.default_diagram import default_diagram
-from engine.views.details import detail_of
-from engine.views.drops import without_past_drops
-from engine.views.events import (
-    EventLines,
-    engine_event_line,
-    is_silent,
-    narration_error_line,
-    never_narrated,
-    scenario_event_line,
-)
-from engine.views.exchanges import exchange_matrix
-from engine.views.faults import active_faults, agent_marks, side_labels
-from engine.views.headline import end_reason, headline
-from engine.views.lanes import LaneBuilder, role_nouns
-from engine.views.layout import make_layout
-from engine.views.log import LogLines, log_line
-from engine.views.main_view import MessageKind, StageView, Words
-from engine.views.metrics import with_whole_run
-from engine.views.panes import (
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import MessageKind, StageView, Words
+from engine.base.viewdata.panes import (
     AgentRow,
     AgentsView,
     Frame,
@@ -56,19 +29,46 @@ from engine.views.panes import (
     NetworkView,
     StatusView,
 )
-from engine.views.partition_layout import MAX_SIDES, merge_lone_agents, partitioned_layout
-from engine.views.passages import Cause
-from engine.views.pending import pending_view
+from engine.base.viewdata.passages import Cause
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.scenario import Scenario
+from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
+from engine.runtime.topology.connectivity import reachability
+from engine.runtime.trace.timer_labels import format_timer
+from engine.runtime.trace.trace import TraceEvent
+from engine.runtime.trace.value_text import ValueFormatter
+from engine.views.causal_chains import Find
+from engine.views.causes import causes_of
+from engine.views.details import detail_of
+from engine.views.events import (
+    EventLines,
+    engine_event_line,
+    is_silent,
+    narration_error_line,
+    never_narrated,
+    scenario_event_line,
+)
+from engine.views.faults import active_faults, agent_marks, side_labels
+from engine.views.headline import end_reason, headline
+from engine.views.messages.drops import without_past_drops
+from engine.views.messages.exchanges import exchange_matrix
+from engine.views.messages.lanes import LaneBuilder, role_nouns
+from engine.views.messages.log import LogLines, log_line
+from engine.views.messages.pending import pending_view
+from engine.views.messages.sequence import sequence
+from engine.views.messages.traffic import in_flight, kinds_of, latest_messages
+from engine.views.metrics import with_whole_run
+from engine.views.parts.attribute_table import AttributeTable
+from engine.views.parts.counterexample import counterexample_view, find_operation
+from engine.views.parts.default_diagram import default_diagram
+from engine.views.parts.without_theory import metrics_without_theory, stage_without_theory
+from engine.views.placement.layout import make_layout
+from engine.views.placement.partition_layout import MAX_SIDES, merge_lone_agents, partitioned_layout
 from engine.views.rows import plain_row
-from engine.views.sequence import sequence
 from engine.views.state import state_of
 from engine.views.summaries import Summary
-from engine.views.timers import format_timer
-from engine.views.tone import Health, Tone
-from engine.views.traffic import in_flight, kinds_of, latest_messages
-from engine.views.values import ValueFormatter
 from engine.views.versions import with_version_column
-from engine.views.without_theory import metrics_without_theory, stage_without_theory
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

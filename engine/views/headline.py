@@ -10,17 +10,17 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.history.key_events import author_name, engine_key_event
-from engine.history.labels import label_of
+from engine.base.viewdata.countdown_text import has_bar
+from engine.base.viewdata.panes import Headline, NarrationLine
+from engine.declarations.labels import label_of
+from engine.declarations.work import work_of
 from engine.runtime.event_loop import IDLE
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.runtime.stalls import pending_invariants, stall_of, stuck_invariant
-from engine.views.countdown_text import has_bar
+from engine.runtime.liveness.stalls import pending_invariants, stall_of, stuck_invariant
 from engine.views.events import engine_event_line, scenario_event_line
+from engine.views.key_events import author_name, engine_key_event
 from engine.views.memoize import memoize, state_cache_key
-from engine.views.panes import Headline, NarrationLine
 from engine.views.versions import version_headlines
-from engine.work import work_of
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable
 
 from msgspec.structs import replace
 
-from engine.views.panes import MetricView
+from engine.base.viewdata.panes import MetricView
 
 
 def with_secondary(rows: Iterable[MetricView], names: Collection[str]) -> tuple[MetricView, ...]:

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Any
 from msgspec.structs import replace
 
 from engine.base.plural import abbreviate_list
-from engine.metric_rows import (
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.panes import Histogram, MetricView
+from engine.declarations.metric_rows import (
     metric_views,
 )
-from engine.recent import Percentile
-from engine.runtime.meters import Distribution
-from engine.views.formatting import format_metric
-from engine.views.panes import Histogram, MetricView
+from engine.declarations.recent import Percentile
+from engine.runtime.observers.meters import Distribution
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

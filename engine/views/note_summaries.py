@@ -5,11 +5,11 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Any
 
-from engine.display import Field
-from engine.history.labels import note_display_of
-from engine.notes import Note
+from engine.declarations.display import Field
+from engine.declarations.labels import note_display_of
+from engine.declarations.notes import Note
+from engine.runtime.trace.value_text import MAX_TEXT_LENGTH, ValueFormatter, is_empty
 from engine.views.summaries import FieldValue, printable
-from engine.views.values import MAX_TEXT_LENGTH, ValueFormatter, is_empty
 
 
 def note_fields(note: Note, formatter: ValueFormatter) -> tuple[str, ...]:

@@ -8,8 +8,8 @@ from math import isfinite
 from typing import TYPE_CHECKING
 
 from engine.base.duration import spaced_duration
+from engine.base.viewdata.panes import MetricView
 from engine.views.metrics import listed_metric_views
-from engine.views.panes import MetricView
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from engine.agent import Agent
-from engine.authoring.overrides import declared_by
-from engine.views.formatting import format_metric
-from engine.views.panes import AgentRow
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.panes import AgentRow
+from engine.declarations.agent import Agent
+from engine.declarations.authoring.overrides import declared_by
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.plural import plural
-from engine.display import AgentDisplay, Field
-from engine.history.describe import kind_of_type
-from engine.views.panes import Item
-from engine.views.values import (
+from engine.base.viewdata.panes import Item
+from engine.declarations.agent import Agent
+from engine.declarations.describe import kind_of_type
+from engine.declarations.display import AgentDisplay, Field
+from engine.runtime.trace.value_text import (
     MAX_LISTED,
     SCALARS,
     ValueFormatter,

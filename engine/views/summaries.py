@@ -10,12 +10,12 @@ from zlib import crc32
 from msgspec import Struct
 from msgspec.structs import replace
 
-from engine.display import Field
-from engine.history.describe import summary_of
-from engine.history.labels import display_of, is_declared, label_of
-from engine.messages import Wrapped
-from engine.runtime.envelope import ENVELOPE_DISPLAYS, Envelope
-from engine.views.values import ValueFormatter, is_empty, record_fields
+from engine.declarations.describe import summary_of
+from engine.declarations.display import Field
+from engine.declarations.envelope import ENVELOPE_DISPLAYS, Envelope
+from engine.declarations.labels import display_of, is_declared, label_of
+from engine.declarations.messages import Wrapped
+from engine.runtime.trace.value_text import ValueFormatter, is_empty, record_fields
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

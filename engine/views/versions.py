@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from engine.views.panes import AgentsView, Column, Headline
+from engine.base.viewdata.panes import AgentsView, Column, Headline
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

@@ -10,9 +10,9 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import BidStatus, Board, BoardBid, BoardTask
 from engine.simulation import Simulation
-from engine.views.main_view import BidStatus, Board, BoardBid, BoardTask
-from engine.views.tone import Tone
 from scenarios.auction import cluster
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager

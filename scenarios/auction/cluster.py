@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from scenarios.auction import task_stream, workload
 from scenarios.auction.manager import Manager

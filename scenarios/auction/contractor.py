@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 
 from msgspec import Struct
 
-from engine.display import AgentDisplay, Field, Formatter
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from engine.protocols.bandits import Bandit
 from scenarios.auction import messages, notes, task_stream
 from scenarios.auction.bids import MARGINS, equilibrium_bid, with_margin

@@ -6,9 +6,9 @@ from itertools import islice
 from typing import Any, NamedTuple
 
 from engine.base.duration import SECOND
-from engine.history.trace import Noted
+from engine.base.tone import Tone
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.tone import Tone
 from scenarios.auction.manager import Manager
 from scenarios.auction.participant import Worker
 from scenarios.auction.records import TaskRecord

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import BoardBid, Words
 from engine.simulation import Simulation
-from engine.views.main_view import BoardBid, Words
-from engine.views.tone import Tone
 from scenarios.auction import cluster
 from scenarios.auction.board import HELD_STATE_LABELS, TONES, ranked_bids, ranked_quotes
 from scenarios.auction.contractor import Contractor

@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from engine.base.duration import NEVER
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.auction import messages
 from scenarios.auction.late_replies import LateReplies
 from scenarios.auction.params import AuctionParams

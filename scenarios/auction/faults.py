@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import handler_of
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import handler_of
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.auction import messages
 from scenarios.auction.contractor import Job
 from scenarios.auction.params import CAPABILITIES

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.plural import plural
+from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
-from engine.views.countdowns import status_texts
-from engine.views.panes import Headline
+from engine.views.parts.countdowns import status_texts
 from scenarios.auction import waiting
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list
-from engine.declarations import durability, liveness, one_of, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, one_of, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import Harm, Work
 from scenarios.auction import cluster, notes, task_stream
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.failover import Witness

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections import defaultdict
 
 from engine.base.duration import SECOND
-from engine.history.trace import Noted
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.lifelines import with_faults
-from engine.views.main_view import Lifeline, Lifelines, LifeState, StateSpan
-from engine.views.tone import Health, Tone
+from engine.views.parts.lifelines import with_faults
 from scenarios.auction import cluster, waiting
 from scenarios.auction.current_round import RowNote, current_round, round_notes
 from scenarios.auction.manager import Manager

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.duration import seconds
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.leases import Leases
 from scenarios.auction import allocation, awards, bidding, messages, notes, payment, replication, task_stream
 from scenarios.auction.failover import WATCH_TIMER, LeaderCandidate

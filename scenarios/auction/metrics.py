@@ -6,13 +6,13 @@ import math
 from collections.abc import Mapping
 from typing import ClassVar
 
-from engine.declarations import counter, live_metric, metric
+from engine.base.viewdata.panes import MetricView
+from engine.declarations.decorators import counter, live_metric, metric
+from engine.declarations.recent import Ratio
 from engine.protocols.assignment import least_cost_workers
-from engine.recent import Ratio
 from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
 from engine.views.memoize import memoize
-from engine.views.panes import MetricView
 from scenarios.auction import cluster, notes, workload
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.observers import AuctionObservers

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.auction.messages import format_round
 from scenarios.common.key_events import Recurring
 from scenarios.common.note_fields import REASON

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.declarations import hears, sees
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import hears, sees
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.auction import notes, task_stream
 from scenarios.auction.messages import COUNTED, UPKEEP, Call

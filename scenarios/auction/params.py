@@ -9,8 +9,8 @@ from msgspec import Meta, Struct
 from msgspec.structs import replace
 
 from engine.base.duration import MILLISECOND, SECOND, seconds
-from engine.ignored_params import Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.params import NetworkParams, param
 from engine.protocols.wellformed import Number
 from scenarios.auction.stated import MAX_AMOUNT, StatedAmounts, read_amounts
 

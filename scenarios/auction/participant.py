@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.agent import Agent, handler_of
+from engine.base.bounded import Recent
 from engine.base.duration import MILLISECOND, SECOND
-from engine.display import AgentDisplay
-from engine.protocols.bounded import Recent
+from engine.declarations.agent import Agent, handler_of
+from engine.declarations.display import AgentDisplay
 from engine.protocols.wellformed import is_well_formed
 from scenarios.auction import task_stream, workload
 from scenarios.auction.params import AuctionParams, Profile, Task

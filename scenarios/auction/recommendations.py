@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from engine.analysis.findings import Observations, Recommendation, round_up
 from engine.base.duration import SECOND, brief_duration, seconds
 from engine.base.plural import plural
-from engine.scenario import LazyMetrics
+from engine.declarations.scenario import LazyMetrics
 from scenarios.auction.params import ROUND_TRIPS_PER_LEASE
 
 if TYPE_CHECKING:

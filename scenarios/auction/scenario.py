@@ -8,15 +8,15 @@ from typing import Any, ClassVar, get_args
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.errors import CommandError, ParameterError
 from engine.base.plural import plural
-from engine.declarations import Title, arg, command
-from engine.partitions import ProposedPartition, first_half
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Title, arg, command
+from engine.declarations.partitions import ProposedPartition, first_half
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column
 from scenarios.auction import cluster, details, headlines, notes, recommendations, task_stream, theory, views, workload
 from scenarios.auction.contractor import MAX_BACKOFF_RESENDS, Contractor
 from scenarios.auction.failover import Witness

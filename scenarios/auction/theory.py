@@ -12,8 +12,8 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_false_premise
 from scenarios.auction.params import CAPABILITIES, AuctionParams
 
 HARMLESS_TO_PRICES = ("announce", "speed")

@@ -18,7 +18,7 @@ from typing import Any, ClassVar, Literal
 
 from msgspec import Struct
 
-from engine.display import AgentDisplay, Field, Formatter
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from scenarios.auction import messages, notes, task_stream
 from scenarios.auction.params import AuctionParams, Task
 from scenarios.auction.participant import Market, Worker

@@ -1,7 +1,7 @@
 """Tutorials for the auction scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 WINNERS_CRASH = Experiment(
     name="winners-crash",

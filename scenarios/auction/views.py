@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import Curve, Plot, StageView
+from engine.base.viewdata.panes import AgentRow
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.formatting import format_decimal
-from engine.views.main_view import Curve, Plot, StageView
-from engine.views.panes import AgentRow
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.auction import cluster, theory
 from scenarios.auction.board import TONES, task_board
 from scenarios.auction.contractor import Contractor

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.plural import plural
+from engine.base.viewdata.main_view import Wait
 from engine.simulation import Simulation
-from engine.views.countdowns import deadline_countdown, soonest, timeout_countdown
-from engine.views.main_view import Wait
+from engine.views.parts.countdowns import deadline_countdown, soonest, timeout_countdown
 from scenarios.auction import cluster
 from scenarios.auction.failover import WATCH_TIMER
 from scenarios.auction.manager import Manager

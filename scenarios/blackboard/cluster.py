@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.declarations import one_of
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from scenarios.blackboard.board import Board
 from scenarios.blackboard.controller import Controller

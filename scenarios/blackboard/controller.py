@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.blackboard import messages as m
 from scenarios.blackboard import notes
 from scenarios.blackboard.params import BlackboardParams

@@ -8,9 +8,9 @@ from typing import Literal
 
 from msgspec import Struct
 
-from engine.display import Formatter
-from engine.notes import AgentId
-from engine.views.formatting import format_percent
+from engine.base.viewdata.formatting import format_percent
+from engine.declarations.display import Formatter
+from engine.declarations.notes import AgentId
 from scenarios.blackboard.sudoku.puzzles import cell_name
 
 Kind = Literal["clue", "digit", "guess", "exclusion", "observation", "posterior", "remark"]

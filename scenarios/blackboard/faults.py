@@ -6,8 +6,8 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.blackboard.entries import Claim, Proposal
 from scenarios.blackboard.source import MAX_RATING, Source
 from scenarios.blackboard.sudoku.grid import digits_in, grid_of

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from fractions import Fraction
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.blackboard import messages as m
 from scenarios.blackboard.board import Board
 from scenarios.blackboard.entries import Claim, Entries, Entry, Proposal, hypothesis_name, support_numbers

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
-from engine.notes import AgentId
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
+from engine.declarations.notes import AgentId
 from scenarios.blackboard.entries import Entry, Proposal, hypothesis_name
 from scenarios.common.tasks import Task
 from scenarios.common.topics import Position

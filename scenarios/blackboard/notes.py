@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import AgentId, Note
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import AgentId, Note
 
 
 def _format_text(text: str, _: Formatter) -> str:

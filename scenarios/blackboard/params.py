@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from typing import Annotated, Literal
 
+from engine.base.commands.selection import suggest
 from engine.base.duration import SECOND
 from engine.base.errors import ParameterError, abbreviate
-from engine.commands.selection import suggest
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.blackboard.entries import hypothesis_name
 from scenarios.blackboard.sudoku.puzzles import EASY
 

@@ -7,14 +7,14 @@ from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
-from engine.declarations import Role, arg, command
-from engine.partitions import ProposedPartition
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column, MetricView
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, arg, command
+from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column, MetricView
 from scenarios.blackboard import views
 from scenarios.blackboard.board import MAX_CHANGES, PAUSE_S, Board
 from scenarios.blackboard.cluster import board_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.blackboard import messages as m
 from scenarios.blackboard import notes
 from scenarios.blackboard.contents import Contents

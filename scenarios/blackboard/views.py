@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_percent
+from engine.base.viewdata.main_view import BarRow, Bars, Blackboard, BlackboardEntry, EntryStatus, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.formatting import format_percent
-from engine.views.main_view import BarRow, Bars, Blackboard, BlackboardEntry, EntryStatus, StageView, Words
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import spacetime
 from scenarios.blackboard.cluster import board_of, controller_of
 from scenarios.blackboard.controller import Controller
 from scenarios.blackboard.entries import FILLS_CELL, Entry, Kind, hypothesis_name, with_dependents

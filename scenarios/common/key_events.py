@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.notes import Repeated
+from engine.declarations.notes import Repeated
 
 MAX_CONSECUTIVE = 20  # later occurrences are key events only at milestones
 

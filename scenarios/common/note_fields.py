@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from engine.display import Field
+from engine.declarations.display import Field
 
 REASON = Field("reason", "why it happened", "why")

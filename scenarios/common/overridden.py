@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.params import NetworkParams, find_spec
+from engine.declarations.params import NetworkParams, find_spec
 
 
 def overridden_warning(params: NetworkParams, name: str, used: float, reason: str) -> tuple[str, ...]:

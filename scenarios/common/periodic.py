@@ -6,9 +6,9 @@ observes these notes and acts on the first one of each period.
 
 from __future__ import annotations
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.notes import Quiet
+from engine.declarations.agent import Agent
+from engine.declarations.notes import Quiet
 from engine.simulation import Simulation
 
 PERIOD_TIMER = "period"

@@ -7,18 +7,18 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.authoring.overrides import declared_by
+from engine.base.commands import vocabulary as c
+from engine.base.commands.values import MessagePattern
 from engine.base.errors import CommandError, ScenarioError
-from engine.commands import vocabulary as c
-from engine.commands.paired_runs import selectors_in_command
-from engine.commands.values import MessagePattern
-from engine.params import match_name
-from engine.runtime.control import HONEST
-from engine.runtime.matching import is_possible_kind
-from engine.scenario import ComparedSide, Scenario
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.params import match_name
+from engine.declarations.scenario import ComparedSide, Scenario
+from engine.runtime.execution.executor import HONEST
+from engine.runtime.execution.matching import is_possible_kind
+from engine.runtime.execution.paired_runs import selectors_in_command
+from engine.runtime.tampering import misbehaviour_of
+from engine.runtime.topology.placement import placed_agents
 from engine.simulation import Simulation
-from engine.tampering import misbehaviour_of
-from engine.topology.placement import placed_agents
 
 
 class SideBySide(Scenario):

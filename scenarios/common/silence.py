@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from engine.agent import Agent
+from engine.base.viewdata.main_view import Countdown
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.countdowns import timer_countdown
-from engine.views.main_view import Countdown
+from engine.views.parts.countdowns import timer_countdown
 
 
 def is_silent(sim: Simulation, agent: int, observer: int) -> bool:

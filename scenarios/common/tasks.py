@@ -19,8 +19,8 @@ from msgspec import Struct
 from engine.base.duration import SECOND
 from engine.base.errors import FileError, ParameterError, abbreviate
 from engine.base.printable import clean
-from engine.display import Formatter
-from engine.params import NetworkParams, param
+from engine.declarations.display import Formatter
+from engine.declarations.params import NetworkParams, param
 from scenarios.common.traces import PRIORITIES, SERIAL_DATES
 from scenarios.inputs.table import Table, TableSchema, list_lines, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from engine.agent import Agent
 from engine.base.errors import ScenarioError
+from engine.declarations.agent import Agent
 
 
 def unknown_timer(agent: Agent, name: Hashable) -> ScenarioError:

@@ -13,12 +13,12 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from engine.agent import Agent
 from engine.base.plural import plural
-from engine.context import Context
-from engine.display import AgentDisplay, Field, Formatter, MessageDisplay
-from engine.history.labels import label_of
-from engine.messages import Message, Wrapped
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field, Formatter, MessageDisplay
+from engine.declarations.labels import label_of
+from engine.declarations.messages import Message, Wrapped
+from engine.runtime.context import Context
 from engine.simulation import Simulation
 from scenarios.common.timers import unknown_timer
 

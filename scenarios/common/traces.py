@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from engine.base.duration import SECOND, brief_duration
 from engine.base.errors import FileError, ParameterError
-from engine.params import NetworkParams
+from engine.declarations.params import NetworkParams
 from engine.protocols.workload import LoadParams, Task
 from scenarios.inputs.table import Table, TableSchema, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Annotated
 
 from engine.base.duration import SECOND
-from engine.params import param
+from engine.declarations.params import param
 from scenarios.common.tasks import TaskParams
 
 TOLERATED_HEARTBEATS = 3  # an agent that misses more heartbeats in a row is declared dead

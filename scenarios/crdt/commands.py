@@ -5,8 +5,8 @@ from __future__ import annotations
 from engine.base.errors import CommandError, abbreviate
 from engine.base.numbers import read_integer
 from engine.base.plural import plural
-from engine.declarations import arg, command
-from engine.scenario import Scenario
+from engine.declarations.decorators import arg, command
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.crdt.cluster import replica_of
 from scenarios.crdt.datatypes.base import Request, Verb

@@ -6,9 +6,9 @@ from collections.abc import Hashable
 
 from msgspec import Struct
 
-from engine.history.trace import Noted
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.clocks import VectorClock
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.crdt.clocks import Clock
 from scenarios.crdt.conflicts import Update, UpdateId, can_be_lost, is_cancelled, is_conflict

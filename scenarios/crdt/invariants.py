@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.errors import abbreviate
-from engine.declarations import durability, liveness, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import Harm, Work
 from scenarios.common.version_vectors import count_missing
 from scenarios.crdt import notes
 from scenarios.crdt.clocks import ahead_of, includes

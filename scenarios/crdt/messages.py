@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
-from engine.notes import AgentId
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
+from engine.declarations.notes import AgentId
 from scenarios.crdt.clocks import Clock
 from scenarios.crdt.datatypes.base import Operation, Payload
 

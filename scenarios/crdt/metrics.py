@@ -7,11 +7,11 @@ from typing import Any
 
 from msgspec import msgpack
 
-from engine.declarations import counter, hears, metric, sees
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric, sees
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory
 from scenarios.crdt import messages as m
 from scenarios.crdt import notes
 from scenarios.crdt.cluster import divergent_replicas, replica_of, replicas_of

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine.base.errors import abbreviate
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import AgentId, Note
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import AgentId, Note
 from scenarios.crdt.clocks import Clock
 from scenarios.crdt.datatypes.base import Operation, Request
 

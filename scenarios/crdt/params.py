@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Annotated, Literal
 
-from engine.ignored_params import Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.crdt.datatypes.base import Payload
 from scenarios.crdt.datatypes.counter import PnCounter
 from scenarios.crdt.datatypes.lww_register import LwwRegister

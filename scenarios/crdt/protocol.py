@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.crdt import messages as m
 
 PROTOCOL = ProtocolSpec(

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import NEVER, SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.clocks import VectorClock
 from scenarios.crdt import messages as m
 from scenarios.crdt import notes

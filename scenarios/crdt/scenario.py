@@ -7,13 +7,13 @@ from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.declarations import Role
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column, MetricView
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TIME
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column, MetricView
 from scenarios.crdt import views
 from scenarios.crdt.commands import CrdtCommands
 from scenarios.crdt.faults import MISBEHAVIOURS

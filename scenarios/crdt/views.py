@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow, StageView, Words, at_least
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import Convergence, ConvergenceMerge, ConvergenceRow, StageView, Words, at_least
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import spacetime
 from scenarios.crdt.clocks import Clock
 from scenarios.crdt.cluster import divergent_replicas, replica_of, replicas_of
 from scenarios.crdt.conflicts import Update, explain, is_conflict

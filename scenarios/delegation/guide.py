@@ -1,7 +1,7 @@
 """The guide to the delegation scenario."""
 
-from engine.guide import FaultToTry, Guide
-from engine.views.chart_guides import BAR_CHART, DELEGATION_TREE, GANTT_CHART, SEQUENCE_DIAGRAM
+from engine.base.viewdata.chart_guides import BAR_CHART, DELEGATION_TREE, GANTT_CHART, SEQUENCE_DIAGRAM
+from engine.base.viewdata.guide import FaultToTry, Guide
 
 GUIDE = Guide(
     summary=(

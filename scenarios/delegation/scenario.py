@@ -7,16 +7,16 @@ from typing import Annotated, Any, ClassVar
 
 from engine.base.duration import SECOND
 from engine.base.streams import Stream
-from engine.declarations import counter, metric, sees
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import param
-from engine.partitions import ProposedPartition, first_half, running
-from engine.scenario import ComparedSide
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import Headline
+from engine.declarations.decorators import counter, metric, sees
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import param
+from engine.declarations.partitions import ProposedPartition, first_half, running
+from engine.declarations.scenario import ComparedSide
+from engine.declarations.theory import Theory
 from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.views.formatting import format_decimal
-from engine.views.main_view import StageView
-from engine.views.panes import Headline
 from scenarios.common.side_by_side import SideBySide
 from scenarios.common.tasks import Task
 from scenarios.common.work_params import WorkParams

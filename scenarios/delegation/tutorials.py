@@ -1,7 +1,7 @@
 """Tutorials for the delegation scenario. A condition that starts with `Hierarchy: ` applies to that run."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 SAME_TASKS = Step(
     goal="the same tasks",

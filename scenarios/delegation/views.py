@@ -6,9 +6,9 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import StageView, TableCell, TextTable
 from engine.simulation import Simulation
-from engine.views.main_view import StageView, TableCell, TextTable
-from engine.views.tone import Tone
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.layout import ROOT
 from scenarios.hierarchy.views import root_of

@@ -1,7 +1,6 @@
 """The guide to the finality scenario."""
 
-from engine.guide import FaultToTry, Guide
-from engine.views.chart_guides import (
+from engine.base.viewdata.chart_guides import (
     BAR_CHART,
     BLOCK_TREE,
     LINE_CHART,
@@ -10,6 +9,7 @@ from engine.views.chart_guides import (
     STACKED_BAR,
     VOTE_MATRIX,
 )
+from engine.base.viewdata.guide import FaultToTry, Guide
 
 GUIDE = Guide(
     summary=(

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
+from engine.base.viewdata.main_view import Ledgers
+from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
-from engine.views.main_view import Ledgers
-from engine.views.panes import Headline
 from scenarios.finality.views import RESETTLED, SETTLED, chain_ledgers, majority_states, pbft_ledgers
 
 LAG_RANK = 0

@@ -10,9 +10,9 @@ from typing import ClassVar, NamedTuple
 
 from msgspec import field
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
 from engine.base.streams import Stream
-from engine.protocols.bounded import Recent
 from engine.protocols.ledger import account_of
 from scenarios.hybrid.gadget import GadgetNode
 from scenarios.pbft.client import Client as PbftClient

@@ -12,15 +12,15 @@ from typing import Annotated, Any, ClassVar
 
 from msgspec.structs import asdict, replace
 
-from engine.declarations import Role
-from engine.misbehaviour import Misbehaviour
-from engine.params import NetworkParams, param
-from engine.partitions import ProposedPartition, first_half, running_agents
-from engine.scenario import ComparedSide, Scenario
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import Headline
+from engine.declarations.decorators import Role
+from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.params import NetworkParams, param
+from engine.declarations.partitions import ProposedPartition, first_half, running_agents
+from engine.declarations.scenario import ComparedSide, Scenario
 from engine.simulation import Simulation
-from engine.views.main_view import StageView
-from engine.views.panes import Headline
-from engine.views.replicated import chain_view
+from engine.views.parts.replicated import chain_view
 from scenarios.common.side_by_side import SideBySide
 from scenarios.finality import headlines, views
 from scenarios.finality.payments import Client, PayingMiner, PayingValidator

@@ -1,7 +1,7 @@
 """Tutorials for the finality scenario. A condition that starts with `PBFT: ` or `Hybrid: ` applies to that run."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 FIRST_PAYMENTS = Step(
     goal="payments settle",

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.duration import SECOND
+from engine.base.viewdata.main_view import Ledgers, MatrixCell, Share, Stay
 from engine.simulation import Simulation
-from engine.views.main_view import Ledgers, MatrixCell, Share, Stay
 from engine.views.memoize import memoize
 from scenarios.finality.payments import Client, PayingMiner, PayingValidator, Payment, payment_schedule
 from scenarios.hybrid.node import Node

@@ -6,9 +6,9 @@ import re
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.errors import CommandError
-from engine.misbehaviour import Dictated, Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Dictated, Misbehaviour, world_of
 from engine.protocols.signing import secret_key, sign
 from scenarios.generals.general import COMMANDER, General
 from scenarios.generals.messages import MESSAGE_TYPES, Order, OrderMessage, Retreat

@@ -13,8 +13,8 @@ from typing import ClassVar, Literal
 
 from msgspec import Struct
 
-from engine.agent import Agent
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.signing import is_signed, public_key, secret_key, sign
 from engine.protocols.wellformed import is_well_formed
 from scenarios.common.periodic import PERIOD_TIMER, on_period_timer, start_period_timer

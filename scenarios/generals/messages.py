@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import ClassVar, Literal
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
 
 Order = Literal["attack", "retreat"]
 Path = tuple[int, ...]

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note
 from scenarios.common.note_fields import REASON
 from scenarios.generals.messages import Order
 

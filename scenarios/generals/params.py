@@ -7,9 +7,9 @@ from typing import Annotated, Literal
 
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import ParameterError
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
-from engine.topology.latency import from_model, quantiles
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
+from engine.runtime.topology.latency import from_model, quantiles
 from scenarios.generals.messages import Order
 
 MAX_MESSAGES = 1_000_000  # per campaign; nearly all of them are in flight at once

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.compliance.declaration import ProtocolSpec, Sends
+from engine.declarations.compliance.declaration import ProtocolSpec, Sends
 from scenarios.generals import messages as m
 
 PROTOCOL = ProtocolSpec("Byzantine generals", Sends("general", "general", m.Attack, m.Retreat))

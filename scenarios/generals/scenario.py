@@ -8,15 +8,15 @@ from typing import Any, ClassVar
 from engine.base.duration import seconds
 from engine.base.plural import abbreviate_list
 from engine.base.streams import Stream
-from engine.declarations import Role, Title, arg, command, hears, liveness, metric, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED, Unpromised
-from engine.partitions import ProposedPartition, first_half
-from engine.scenario import Scenario
+from engine.base.viewdata.main_view import MessageKind
+from engine.declarations.decorators import Role, Title, arg, command, hears, liveness, metric, safety
+from engine.declarations.partitions import ProposedPartition, first_half
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory
+from engine.declarations.work import Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.views.main_view import MessageKind
-from engine.work import Harm, Work
 from scenarios.common.periodic import PeriodElapsed, claim_period
 from scenarios.generals import views
 from scenarios.generals.faults import MISBEHAVIOURS

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 OBEYS = Question(text="Does g1 attack?", answers={"yes, it obeys": "valid = 1", "no, it retreats": "valid = 0"})
 AGREE = Question(text="Do the loyal lieutenants agree?", answers={"no, they split": "agreed = 0", "yes": "agreed = 1"})

@@ -7,12 +7,8 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.runtime.events import KIND, MESSAGE, Kind
-from engine.simulation import Simulation
-from engine.views.countdowns import soonest, status_texts, timer_countdown
-from engine.views.headline import NEWS, NOW
-from engine.views.main_view import (
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import (
     FALSE_MESSAGE,
     MatrixCell,
     SpaceTime,
@@ -23,12 +19,16 @@ from engine.views.main_view import (
     Words,
     at_least,
 )
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.passages import Passage
+from engine.declarations.agent import Agent
+from engine.runtime.events import KIND, MESSAGE, Kind
+from engine.simulation import Simulation
+from engine.views.headline import NEWS, NOW
 from engine.views.memoize import memoize, state_cache_key
-from engine.views.panes import AgentRow, Headline
-from engine.views.passages import Passage
+from engine.views.messages.traffic import message_of, recent_messages, spacetime
+from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import message_of, recent_messages, spacetime
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import has_verdict, participating_generals
 from scenarios.generals.messages import Order, OrderMessage, Path

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import msgpack
 
-from engine.runtime.upgrades import UnreadableMessage
+from engine.runtime.execution.upgrades import UnreadableMessage
 from scenarios.gossip.epidemic import Epidemic
 from scenarios.gossip.messages import Checksum, Entry, Mismatch, Pull, Push
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import MAX_TEXT_LENGTH, Answer, Checksum, Entry, Feedback, Hello, Pull, Push, Welcome
 from scenarios.gossip.notes import Heard

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.wellformed import is_well_formed
 from scenarios.common.periodic import PERIOD_TIMER, on_period_timer, start_period_timer
 from scenarios.gossip import anti_entropy, notes, rumour

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import brief_duration
+from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
 from engine.views.headline import QUIET
-from engine.views.panes import Headline
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.tally import NO_SENDER, Receipts, Version
 

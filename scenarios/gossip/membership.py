@@ -11,9 +11,9 @@ from collections.abc import Mapping, Sequence
 from operator import attrgetter
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.streams import Stream
-from engine.display import AgentDisplay
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay
 from scenarios.gossip import notes
 from scenarios.gossip.messages import MAX_WORD_LENGTH, Advert, Hello, Welcome
 from scenarios.gossip.params import GossipParams

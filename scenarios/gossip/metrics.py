@@ -8,11 +8,11 @@ from typing import Any, ClassVar
 from msgspec.structs import replace
 
 from engine.base.duration import seconds
-from engine.declarations import metric
-from engine.recent import Ratio
+from engine.base.viewdata.panes import MetricView
+from engine.declarations.decorators import metric
+from engine.declarations.recent import Ratio
 from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
-from engine.views.panes import MetricView
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.observers import GossipObservers
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 
 from engine.base.duration import brief_duration, seconds
-from engine.declarations import hears, one_of, sees
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import hears, one_of, sees
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.gossip import cluster, notes, propagation
 from scenarios.gossip.faults import is_false

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Annotated, Literal
 
-from engine.ignored_params import Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.params import NetworkParams, param
 
 
 class GossipParams(NetworkParams, frozen=True, kw_only=True):

@@ -8,12 +8,12 @@ from __future__ import annotations
 import math
 from bisect import bisect_left, bisect_right
 
+from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND
-from engine.commands.values import MILLION
+from engine.base.viewdata.main_view import Curve
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
+from engine.runtime.topology.latency import from_model, quantiles
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_false_premise
-from engine.topology.latency import from_model, quantiles
-from engine.views.main_view import Curve
 from scenarios.gossip import cluster, propagation, theory
 from scenarios.gossip.params import GossipParams
 from scenarios.gossip.tally import tally_of

@@ -6,12 +6,12 @@ only while the views stay on an update that a periodic version of f1 has overtak
 
 from __future__ import annotations
 
-from engine.history.trace import Noted
+from engine.base.tone import Health
 from engine.runtime.events import NOBODY, SENT, SOURCE
 from engine.runtime.lifecycle import DOWN
 from engine.runtime.network import Outage
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.tone import Health
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.tally import NO_SENDER, Receipt, Receipts, Tracked, Version, tally_of
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
-from engine.scenario import LazyMetrics
+from engine.declarations.scenario import LazyMetrics
 from scenarios.gossip import cluster
 
 if TYPE_CHECKING:

@@ -11,11 +11,11 @@ from typing import Any, ClassVar
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.errors import CommandError
-from engine.declarations import Role, arg, command, hears, one_of
-from engine.history.trace import Noted
+from engine.base.viewdata.panes import Column
+from engine.declarations.decorators import Role, arg, command, hears, one_of
+from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.views.panes import Column
 from scenarios.common.periodic import PeriodElapsed, claim_period
 from scenarios.gossip import cluster, headlines, notes, predictions, recommendations, views
 from scenarios.gossip.faults import Fabricator, Falsifier, Silent

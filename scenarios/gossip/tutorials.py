@@ -2,8 +2,8 @@
 
 from msgspec.structs import replace
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 NEW_RUMOUR = "rumour a-01 the bridge is closed"
 

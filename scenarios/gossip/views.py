@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import abbreviate_list, plural
-from engine.simulation import Simulation
-from engine.topology.connectivity import reachability
-from engine.views.main_view import (
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import (
     Hearing,
     Matrix,
     MatrixCell,
@@ -20,10 +18,12 @@ from engine.views.main_view import (
     Words,
     at_least,
 )
+from engine.base.viewdata.panes import AgentRow, News
+from engine.declarations.agent import Agent
+from engine.runtime.topology.connectivity import reachability
+from engine.simulation import Simulation
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, News
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.gossip import cluster, predictions, propagation
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import DeathCertificate, Entry

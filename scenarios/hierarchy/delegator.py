@@ -12,9 +12,9 @@ from typing import Any, ClassVar
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import NEVER, SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.tasks import Task
 from scenarios.common.timers import unknown_timer
 from scenarios.hierarchy import notes

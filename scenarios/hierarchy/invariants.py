@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.declarations import durability, liveness, one_of, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, one_of, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import Harm, Work
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.jobs import value_of
 from scenarios.hierarchy.member import Member

@@ -6,7 +6,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.tasks import Task
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.delegator import Delegator

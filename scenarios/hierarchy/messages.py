@@ -5,8 +5,8 @@ A member's `epoch` grows whenever it restarts or changes its lead. Messages from
 
 from __future__ import annotations
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.common.tasks import Task
 
 Values = tuple[tuple[str, int], ...]

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import is_notable
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import param
 from scenarios.common.tasks import read_tasks
 from scenarios.common.work_params import WorkParams
 

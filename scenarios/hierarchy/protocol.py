@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.hierarchy import messages as m
 
 MEMBERS = "lead worker"  # a worker can take over from its lead

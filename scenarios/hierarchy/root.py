@@ -5,7 +5,7 @@ from __future__ import annotations
 from heapq import heappop, heappush
 from typing import Any
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.delegator import Delegator, urgency
 from scenarios.hierarchy.jobs import Job, JobSource

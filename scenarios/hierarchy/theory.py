@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.theory import Theory, first_broken
+from engine.declarations.theory import Theory, first_broken
 from scenarios.hierarchy.layout import Layout
 from scenarios.hierarchy.params import HierarchyParams
 

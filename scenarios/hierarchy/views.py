@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import islice
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode, StageView, Wait
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.simulation import Simulation
-from engine.views.countdowns import status_texts
-from engine.views.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode, StageView, Wait
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import in_flight, spacetime
+from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import in_flight, spacetime
 from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.jobs import value_of

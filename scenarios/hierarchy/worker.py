@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.hierarchy import notes
 from scenarios.hierarchy.delegator import Share, urgency
 from scenarios.hierarchy.jobs import value_of

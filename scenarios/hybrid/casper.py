@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from msgspec import Struct
 
-from engine.display import Field, Formatter, MessageDisplay
+from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.protocols.authentication import AUTHENTICATOR
 from engine.protocols.wellformed import Digest, Number
 from scenarios.hybrid.statements import Statement

@@ -10,9 +10,9 @@ from typing import Any, ClassVar
 
 from msgspec import Struct
 
-from engine.display import AgentDisplay, Field, Formatter, MessageDisplay
-from engine.embedding import GuestTimer, Hosted, copy_durable_state, hosting
+from engine.declarations.display import AgentDisplay, Field, Formatter, MessageDisplay
 from engine.protocols.authentication import AUTHENTICATOR
+from engine.protocols.embedding import GuestTimer, Hosted, copy_durable_state, hosting
 from engine.protocols.ledger import Ledger, Transfer
 from engine.protocols.replicated import Batch, Request, digest_of, short_digest
 from engine.protocols.wellformed import Number

@@ -4,8 +4,8 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.embedding import Hosted
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour
+from engine.protocols.embedding import Hosted
 from scenarios.hybrid.casper import Vote
 from scenarios.hybrid.committee import Entry
 from scenarios.hybrid.gadget import GadgetNode

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import ClassVar, Self
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.hybrid import notes
 from scenarios.hybrid.casper import CheckpointLink, FinalityTally, Slasher, Vote
 from scenarios.hybrid.node import Node

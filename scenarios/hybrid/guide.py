@@ -1,7 +1,7 @@
 """The guide to the hybrid scenario."""
 
-from engine.guide import FaultToTry, Guide
-from engine.views.chart_guides import BLOCK_TREE, LINE_CHART, SIGNATURES
+from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, SIGNATURES
+from engine.base.viewdata.guide import FaultToTry, Guide
 
 GUIDE = Guide(
     summary=(

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list
-from engine.embedding import GuestTimer
-from engine.runtime.stalls import stall_of
+from engine.base.viewdata.panes import Headline
+from engine.protocols.embedding import GuestTimer
+from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
-from engine.views.countdowns import soonest, status_texts, timer_countdown
 from engine.views.headline import BROKEN
-from engine.views.panes import Headline
+from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import is_silent
 from scenarios.hybrid.cluster import canonical_node, conflicting_checkpoints, proven_offences, slashable_share
 from scenarios.hybrid.committee import CommitteeNode

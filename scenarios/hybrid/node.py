@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar, Generic
 
-from engine.display import AgentDisplay
+from engine.declarations.display import AgentDisplay
 from engine.protocols.authentication import is_proven, make_authenticator
 from scenarios.hybrid import notes
 from scenarios.hybrid.params import HybridParams

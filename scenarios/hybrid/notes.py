@@ -1,7 +1,7 @@
 """The notes of a hybrid run. Every node detects these events, but only the first reports each."""
 
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note
 from scenarios.common.key_events import is_notable
 from scenarios.common.note_fields import REASON
 

@@ -2,8 +2,8 @@
 
 from typing import Annotated, Literal
 
-from engine.ignored_params import Ignored
-from engine.params import param
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.params import param
 from scenarios.hybrid.casper import equal_stakes
 from scenarios.pow.params import PowParams
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.compliance.declaration import Sends
-from engine.embedding import Hosted
+from engine.declarations.compliance.declaration import Sends
+from engine.protocols.embedding import Hosted
 from scenarios.hybrid.casper import Vote
 from scenarios.hybrid.committee import Entry
 from scenarios.hybrid.statements import GetStatements

@@ -3,15 +3,15 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.agent import Agent
-from engine.declarations import durability, hears, liveness, metric, safety
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition, first_half, running_agents
-from engine.recent import Ratio
+from engine.base.viewdata.main_view import MessageKind
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, hears, liveness, metric, safety
+from engine.declarations.partitions import ProposedPartition, first_half, running_agents
+from engine.declarations.recent import Ratio
+from engine.declarations.theory import Theory, broken_premise
+from engine.declarations.work import LONGEST_EXPONENTIAL, Work
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise
-from engine.views.main_view import MessageKind
-from engine.work import LONGEST_EXPONENTIAL, Work
 from scenarios.hybrid import cluster, headlines, notes, views
 from scenarios.hybrid.cluster import canonical_node, nodes
 from scenarios.hybrid.committee import CommitteeNode

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import ClassVar, TypeVar
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
 from engine.protocols.authentication import Authenticated
 from engine.protocols.wellformed import Number
 

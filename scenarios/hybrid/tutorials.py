@@ -1,7 +1,7 @@
 """Tutorials for the hybrid consensus scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 FAST_BLOCKS = {"interval": 5.0, "transactions": 0.1, "mining": "sampled"}
 PARTITION = "partition miner-1,miner-2,v1 | miner-3,miner-4,v2"

@@ -4,8 +4,8 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
+from engine.base.viewdata.main_view import Curve, MatrixCell, Plot, Poll, Polls, StageView, Words, at_least
 from engine.simulation import Simulation
-from engine.views.main_view import Curve, MatrixCell, Plot, Poll, Polls, StageView, Words, at_least
 from scenarios.hybrid.cluster import canonical_node, nodes, proven_offences
 from scenarios.hybrid.committee import CommitteeNode
 from scenarios.hybrid.gadget import GadgetNode

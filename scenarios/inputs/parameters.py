@@ -7,18 +7,18 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from engine.authoring.mistakes import declaration_warnings, instance_warnings
-from engine.authoring.overrides import declared_by
 from engine.base.duration import SECOND, brief_duration
 from engine.base.errors import ParameterError
-from engine.ignored_params import UNUSED_TOPOLOGY, changed_by_user, ignored_warnings
-from engine.params import NetworkParams, all_file_parameters, find_spec, named_values, read_params
-from engine.topology.from_file import read_graph
-from engine.topology.placement import scenario_params
+from engine.declarations.authoring.mistakes import declaration_warnings, instance_warnings
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, changed_by_user, ignored_warnings
+from engine.declarations.params import NetworkParams, all_file_parameters, find_spec, named_values, read_params
+from engine.runtime.topology.from_file import read_graph
+from engine.runtime.topology.placement import scenario_params
 from scenarios.inputs.text import user_path
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 
 def input_files(kind: type[Scenario], params: Mapping[str, Any]) -> dict[str, Path]:

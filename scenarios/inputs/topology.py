@@ -16,7 +16,7 @@ import networkx as nx
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import FileError, ParameterError, abbreviate
 from engine.base.plural import plural
-from engine.topology.from_file import NetworkGraph
+from engine.runtime.topology.from_file import NetworkGraph
 from scenarios.inputs.edge_list import parse_edge_list
 from scenarios.inputs.link_latency import is_latency_name, read_latency
 from scenarios.inputs.table import format_numbered_list

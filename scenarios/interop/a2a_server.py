@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from engine.agent import Agent
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.interop import notes
 from scenarios.interop.messages import a2a
 from scenarios.interop.messages.envelopes import ErrorObject, RpcError

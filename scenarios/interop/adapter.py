@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import A2aServer, ActiveTask

@@ -6,9 +6,9 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes, proofs
 from scenarios.interop.directory import Directory

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour
 from scenarios.interop.messages.a2a import AgentCard, AgentSkill, ArtifactUpdate
 from scenarios.interop.messages.anp import AgentDescription
 from scenarios.interop.messages.mcp import ToolResult

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.plural import plural
-from engine.declarations import durability, liveness, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED, Unpromised
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, safety
+from engine.declarations.work import Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import Harm, Work
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.client import Client

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.timers import unknown_timer
 from scenarios.interop import notes
 from scenarios.interop.messages import acp

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from engine.base.duration import SECOND
-from engine.declarations import counter, hears, metric, percentile
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.interop import notes
 from scenarios.interop.a2a_server import RETAINED

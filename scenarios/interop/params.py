@@ -8,8 +8,8 @@ from typing import Annotated, Literal, Self
 
 from msgspec.structs import replace
 
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 
 MAX_CALLS = 10
 MAX_TASKS = 1_000_000

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from engine.agent import Agent
+from engine.base.tone import Tone
+from engine.base.viewdata.countdown_text import format_remaining
+from engine.base.viewdata.main_view import TableCell, TextTable
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.countdown_text import format_remaining
-from engine.views.countdowns import timer_countdown
-from engine.views.main_view import TableCell, TextTable
-from engine.views.tone import Tone
+from engine.views.parts.countdowns import timer_countdown
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client, Delegation

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.errors import CommandError
-from engine.declarations import Role, arg, command, hears
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition
+from engine.base.viewdata.main_view import MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, arg, command, hears
+from engine.declarations.partitions import ProposedPartition
+from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.views.main_view import MessageKind, StageView, Words
-from engine.views.panes import AgentRow, Column, Headline
 from scenarios.interop import theory, views
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter

@@ -6,8 +6,8 @@ therefore takes 1 / (1 − p)² attempts on average, of which 1 / (1 − p) run 
 
 from __future__ import annotations
 
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_false_premise
 from scenarios.interop.params import InteropParams
 
 LOAD_COMMANDS = ("submit", "rediscover", "join")

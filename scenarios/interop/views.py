@@ -7,17 +7,17 @@ from collections.abc import Iterator
 from msgspec import json
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, SOURCE, TARGET, TIME, Event
 from engine.simulation import Simulation
 from engine.views.details import message_lines
-from engine.views.main_view import StageView, Words
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import FATES, spacetime
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import FATES, spacetime
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client
 from scenarios.interop.invariants import client_of

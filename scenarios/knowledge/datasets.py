@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from functools import lru_cache
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import FileError, ParameterError, abbreviate
 from engine.base.install import missing_package
 from engine.base.streams import Stream
-from engine.commands.selection import suggest
 from scenarios.inputs.text import MEGABYTE, FileType, read_text, user_path
 from scenarios.knowledge.facts import SUBCLASS, TYPE, Fact
 from scenarios.knowledge.reasoner import Reasoner, TooManyFactsError

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from engine.display import Formatter
-from engine.notes import AgentId
+from engine.declarations.display import Formatter
+from engine.declarations.notes import AgentId
 
 Fact = tuple[str, str, str]
 """A subject, a relation and an object."""

@@ -6,15 +6,15 @@ from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any
 
-from engine.agent import Agent
+from engine.base.bounded import Recent
 from engine.base.plural import plural
-from engine.declarations import durability, liveness, one_of, safety
-from engine.history.trace import Noted
-from engine.protocols.bounded import Recent
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, one_of, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import LONGEST_EXPONENTIAL, Work
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
-from engine.work import LONGEST_EXPONENTIAL, Work
 from scenarios.common.version_vectors import count_missing
 from scenarios.knowledge import notes
 from scenarios.knowledge.cluster import disagreement, knowledge_key

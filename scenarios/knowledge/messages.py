@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.knowledge.facts import Statement
 
 

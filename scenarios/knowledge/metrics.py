@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.declarations import hears, metric
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import hears, metric
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory
 from scenarios.knowledge import notes
 from scenarios.knowledge.cluster import REVISIONS, census, groups, matches, query_results
 from scenarios.knowledge.facts import SUBCLASS, TYPE, fact_text

@@ -6,8 +6,8 @@ import re
 from typing import Annotated, Literal
 
 from engine.base.errors import ParameterError, abbreviate
-from engine.ignored_params import Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.knowledge.datasets import BUILT_IN
 
 _TRUST_HELP = "trust in a1, a2 and so on, from 0 to 1; the last value applies to all later agents"

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.knowledge import notes
 from scenarios.knowledge.beliefs import Beliefs
 from scenarios.knowledge.datasets import random_fact

@@ -7,16 +7,16 @@ from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
+from engine.base.commands.selection import suggest
 from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
-from engine.commands.selection import suggest
-from engine.declarations import Role, arg, command, one_of
-from engine.partitions import ProposedPartition, split_by_role
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+from engine.declarations.decorators import Role, arg, command, one_of
+from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column
 from scenarios.knowledge import notes, queries, views
 from scenarios.knowledge.cluster import disagreement
 from scenarios.knowledge.datasets import initial_facts

@@ -8,16 +8,16 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import FactGraph, FactStatus, GraphFact, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import FactGraph, FactStatus, GraphFact, StageView, Words
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
-from engine.views.tone import Health, Tone
-from engine.views.traffic import spacetime
 from scenarios.knowledge.beliefs import trust_in
 from scenarios.knowledge.cluster import census, groups, knowledge_key, matches, query_results, stopped_agents
 from scenarios.knowledge.facts import DEPENDS_ON, Fact, Statement, fact_text

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from engine.notes import AgentId
+from engine.declarations.notes import AgentId
 from scenarios.market.messages import Side, Trade
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.declarations import one_of
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from scenarios.market.maker import Maker
 from scenarios.market.messages import HOST

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent
 from engine.base.duration import MILLISECOND
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.market.cluster import maker_of
 from scenarios.market.messages import OPPOSITE
 from scenarios.market.trader import Trader

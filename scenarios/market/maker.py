@@ -6,9 +6,9 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field, Formatter
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from scenarios.common.timers import unknown_timer
 from scenarios.common.topics import Fetch, Topic
 from scenarios.market import messages as m

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
-from engine.notes import AgentId
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
+from engine.declarations.notes import AgentId
 
 HOST = 0  # the id of the market maker, or of the aggregator
 

@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from math import sqrt
 from typing import Any
 
-from engine.declarations import counter, hears, metric
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory, broken_premise, first_broken
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_broken
 from engine.views.memoize import memoize
 from scenarios.common.jury import majority_accuracy
 from scenarios.market import history, notes

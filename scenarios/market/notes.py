@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import AgentId, Note
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import AgentId, Note
 from scenarios.market.book import RestingOrder
 
 

@@ -7,8 +7,8 @@ from typing import Annotated, Literal
 
 from engine.base.duration import SECOND
 from engine.base.errors import ParameterError, abbreviate
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 
 MAX_TRADERS_PER_SIDE = 1000
 TRADING_MODES = ("double-auction", "call")

@@ -7,15 +7,15 @@ from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.declarations import Role, arg, command, one_of
-from engine.partitions import ProposedPartition
+from engine.base.viewdata.formatting import format_percent
+from engine.base.viewdata.main_view import MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline, MetricView
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, arg, command, one_of
+from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
-from engine.views.formatting import format_percent
-from engine.views.main_view import MessageKind, StageView, Words
-from engine.views.panes import AgentRow, Column, Headline, MetricView
 from scenarios.market import maker, solver_views, solvers, views
 from scenarios.market.cluster import aggregator_of, maker_of
 from scenarios.market.faults import MISBEHAVIOURS

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import MatrixCell, Poll, Polls, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import MatrixCell, Poll, Polls, StageView, Words
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import spacetime
 from scenarios.market import history
 from scenarios.market.cluster import aggregator_of, solvers_of
 from scenarios.market.messages import HOST

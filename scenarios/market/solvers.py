@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.timers import unknown_timer
 from scenarios.common.topics import Fetch, Subscriber, Topic
 from scenarios.market import messages as m

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.topics import Subscriber
 from scenarios.market import messages as m
 from scenarios.market import notes

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
-from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.market import history
 from scenarios.market.book import BookSide, RestingOrder
 from scenarios.market.cluster import maker_of

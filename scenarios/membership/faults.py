@@ -6,8 +6,8 @@ from typing import Any
 
 from msgspec import field
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 
 PERIODS_TO_FAILURE = 15
 SLOWDOWN_PER_PERIOD = 0.5

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.declarations import hears
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import hears
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.membership import notes
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import MILLISECOND, format_duration
-from engine.declarations import durability, liveness, one_of, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED, Unpromised
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, one_of, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import LONGEST_EXPONENTIAL, Harm, Work
 from scenarios.membership import notes
 from scenarios.membership.client import Client, answer_ttl
 from scenarios.membership.cluster import census

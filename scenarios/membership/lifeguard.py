@@ -12,7 +12,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.base.portable_math import ln
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.membership import notes
 from scenarios.membership.messages import Ack, Nack, Ping, PingReq, Update
 from scenarios.membership.params import ROUND_TRIPS_PER_PERIOD, MembershipParams

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.membership import notes
 from scenarios.membership.messages import Call, Instances, Lookup, Result
 from scenarios.membership.params import MembershipParams

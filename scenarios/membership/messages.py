@@ -6,9 +6,9 @@ from typing import Literal
 
 from msgspec import Struct
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
-from engine.notes import AgentId
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
+from engine.declarations.notes import AgentId
 from engine.runtime.events import NOBODY
 
 Status = Literal["alive", "suspect", "dead"]

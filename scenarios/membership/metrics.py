@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from engine.declarations import counter, hears, metric, sees
-from engine.history.trace import Noted
-from engine.messages import Message
-from engine.recent import Ratio
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric, sees
+from engine.declarations.messages import Message
+from engine.declarations.recent import Ratio
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_false_premise
 from scenarios.membership import load, notes, theory
 from scenarios.membership.faults import OVERLOADED
 from scenarios.membership.member import Member

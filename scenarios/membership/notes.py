@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
-from engine.views.formatting import format_decimal
+from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.membership.messages import Update
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
+from engine.base.viewdata.countdown_text import format_remaining
+from engine.base.viewdata.main_view import MatrixCell
 from engine.simulation import Simulation
-from engine.views.countdown_text import format_remaining
-from engine.views.countdowns import timer_countdown
-from engine.views.main_view import MatrixCell
+from engine.views.parts.countdowns import timer_countdown
 from scenarios.membership.cluster import Census
 from scenarios.membership.view import View
 

@@ -6,8 +6,8 @@ from typing import Annotated, Literal
 
 from engine.base.duration import SECOND
 from engine.base.errors import ParameterError
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.common.overridden import overridden_warning
 
 SERVICES = ("web", "db", "cache", "queue")

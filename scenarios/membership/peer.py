@@ -14,8 +14,8 @@ from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.display import AgentDisplay
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay
 from scenarios.common.timers import unknown_timer
 from scenarios.membership import notes
 from scenarios.membership.messages import Gossip, Packet, Reconnect, Sync, Update

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.errors import CommandError
-from engine.declarations import Role, arg, command, hears, one_of
-from engine.history.trace import Noted
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, arg, command, hears, one_of
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column
 from scenarios.membership import notes, views
 from scenarios.membership.client import Client
 from scenarios.membership.faults import MISBEHAVIOURS

@@ -8,7 +8,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.base.streams import Stream
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.membership.member import Member
 from scenarios.membership.messages import Ack, Ping, PingReq, Update
 from scenarios.membership.params import ROUND_TRIPS_PER_PERIOD, MembershipParams

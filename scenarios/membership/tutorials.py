@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 CRASH = Experiment(
     name="crash",

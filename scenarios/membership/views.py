@@ -6,14 +6,14 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from math import ceil
 
-from engine.agent import Agent
 from engine.base.plural import plural
-from engine.declarations import one_of
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, TableCell, TextTable, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
-from engine.views.main_view import Matrix, MatrixCell, StageView, TableCell, TextTable, Words
-from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
-from engine.views.tone import Health, Tone
 from scenarios.membership.client import Client
 from scenarios.membership.cluster import Census, census
 from scenarios.membership.history import last_change

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 from typing import Any, ClassVar
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.messaging import messages, notes
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.params import MessagingParams

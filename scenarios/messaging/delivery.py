@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.agent import Agent
+from engine.base.bounded import Recent
 from engine.base.duration import MILLISECOND, SECOND
-from engine.display import AgentDisplay, Field
-from engine.messages import Message
-from engine.protocols.bounded import Recent
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
+from engine.declarations.messages import Message
+from engine.runtime.execution.upgrades import UnreadableMessage
 from engine.runtime.messaging import IncomingRequest
-from engine.runtime.upgrades import UnreadableMessage
 from scenarios.common.timers import unknown_timer
 from scenarios.messaging import messages, notes
 from scenarios.messaging.id_bitmap import IdBitmap

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.messaging import messages, notes
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.params import MessagingParams

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from engine.agent import Agent
+from engine.base.bounded import Recent
 from engine.base.plural import plural
-from engine.declarations import durability, liveness, one_of, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
-from engine.protocols.bounded import Recent
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, one_of, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.protocols.sequences import Numbers
-from engine.scenario import Scenario
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import LONGEST_EXPONENTIAL, Harm, Work
 from scenarios.messaging import messages, notes, outstanding
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.delivery import MessagingAgent

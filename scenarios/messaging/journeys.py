@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Journeys, Share, Stay, Words
+from engine.base.viewdata.passages import DROPPED
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TIME
-from engine.views.main_view import Journeys, Share, Stay, Words
-from engine.views.passages import DROPPED
-from engine.views.tone import Tone
 from scenarios.messaging import messages
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.delivery import MessagingAgent

@@ -9,8 +9,8 @@ from zlib import crc32
 from msgspec import msgpack
 from msgspec.structs import asdict
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
 
 MAX_TEXT_CHARS = 1000
 MAX_PARTS = 1000  # of an order

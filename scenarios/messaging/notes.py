@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.messaging.messages import ANY_RECEIVER, ID, AppMessage, Id, Question
 

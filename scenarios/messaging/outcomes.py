@@ -6,10 +6,10 @@ from itertools import starmap
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
-from engine.views.drops import mark_past_drops
-from engine.views.main_view import Journey, Stay
-from engine.views.passages import DROPPED, Passage
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Journey, Stay
+from engine.base.viewdata.passages import DROPPED, Passage
+from engine.views.messages.drops import mark_past_drops
 from scenarios.messaging import messages, notes
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.traffic import Hop, Traffic, to_passage

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.history.trace import Noted
+from engine.runtime.trace.trace import Noted
 from scenarios.messaging import messages, notes
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.delivery import MessagingAgent

@@ -6,8 +6,8 @@ from math import fsum
 from typing import Annotated, Literal
 
 from engine.base.duration import SECOND
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 
 VISIBILITY_FACTOR = 10  # the default visibility timeout, in multiples of the mean time for a worker's prefetched tasks
 MAX_SUMMED_ATTEMPTS = 60  # keeps the sum of the exponential backoff finite

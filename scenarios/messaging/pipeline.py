@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.messaging import messages
 from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.params import MessagingParams

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation, round_up
 from engine.base.duration import SECOND, brief_duration, seconds
-from engine.scenario import LazyMetrics
+from engine.declarations.scenario import LazyMetrics
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

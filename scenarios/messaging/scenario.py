@@ -6,17 +6,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from engine.agent import Agent
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import seconds
 from engine.base.errors import CommandError
-from engine.declarations import Role, arg, command, counter, hears, live_metric, metric, percentile
-from engine.history.trace import Noted
-from engine.recent import Ratio
-from engine.theory import Theory, broken_premise, first_false_premise
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, arg, command, counter, hears, live_metric, metric, percentile
+from engine.declarations.recent import Ratio
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
+from engine.runtime.trace.trace import Noted
 from scenarios.messaging import messages, notes, outstanding, recommendations, views
 from scenarios.messaging.broker import Broker
 from scenarios.messaging.endpoint import Endpoint

@@ -6,11 +6,11 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from engine.history.describe import kind_of
-from engine.history.trace import Noted
+from engine.base.viewdata.passages import Passage
+from engine.declarations.describe import kind_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, TARGET, TIME, Event, Kind
-from engine.views.passages import Passage
-from engine.views.traffic import FATES
+from engine.runtime.trace.trace import Noted
+from engine.views.messages.traffic import FATES
 from scenarios.messaging import messages, notes
 
 if TYPE_CHECKING:

@@ -1,7 +1,7 @@
 """Tutorials for the messaging scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 PLAN = 'tell a-01 a-02 "we attack at dawn"'
 RAISE_LOSS = Step(

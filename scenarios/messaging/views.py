@@ -6,12 +6,12 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from engine.agent import Agent
 from engine.base.plural import plural
-from engine.views.main_view import Matrix, MatrixCell, Pool, PoolWorker, StageView, Words, at_least
-from engine.views.panes import AgentRow, Headline
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Matrix, MatrixCell, Pool, PoolWorker, StageView, Words, at_least
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.messaging import journeys, messages
 from scenarios.messaging.broker import QUEUE_CAPACITY, Broker
 from scenarios.messaging.delivery import MessagingAgent

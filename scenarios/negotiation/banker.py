@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.negotiation import notes
 from scenarios.negotiation.amounts import Amounts, excess, format_amounts, total
 from scenarios.negotiation.owner import Owner

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.common.timers import unknown_timer
 from scenarios.negotiation import notes
 from scenarios.negotiation.jobs import vary

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_percent
+from engine.base.viewdata.main_view import BarRow, Bars, Curve, Plot, StageView
+from engine.base.viewdata.panes import AgentRow
 from engine.simulation import Simulation
-from engine.views.formatting import format_percent
-from engine.views.main_view import BarRow, Bars, Curve, Plot, StageView
-from engine.views.panes import AgentRow
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.negotiation.bargaining import SECOND_PROPOSER, Bargainer
 from scenarios.negotiation.configuration import BARGAINERS
 from scenarios.negotiation.metrics import ACCEPTED, MILLION, OPEN, REJECTED, latest_offers

@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, seconds
 from engine.base.errors import ParameterError, abbreviate
 from engine.base.numbers import read_float
 from engine.base.plural import plural
+from engine.declarations.agent import Agent
 from scenarios.common.tasks import Task, read_tasks
 from scenarios.negotiation.amounts import (
     MAX_RESOURCES,

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour
 from scenarios.negotiation.process import WORK
 
 

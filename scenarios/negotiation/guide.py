@@ -1,6 +1,6 @@
 """The guide to the negotiation scenario."""
 
-from engine.guide import FaultToTry, Guide
+from engine.base.viewdata.guide import FaultToTry, Guide
 
 GUIDE = Guide(
     summary=(

@@ -7,8 +7,8 @@ counts its lease from then.
 
 from __future__ import annotations
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.negotiation.amounts import Amounts, format_amounts
 
 Rank = tuple[int, int, int]

@@ -7,9 +7,9 @@ from math import fsum
 
 from engine.base.duration import seconds
 from engine.base.plural import abbreviate_list
-from engine.declarations import counter, hears, metric, percentile
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.negotiation import notes

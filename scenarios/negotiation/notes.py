@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
-from engine.views.formatting import format_percent
+from engine.base.viewdata.formatting import format_percent
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.negotiation.amounts import Amounts, format_amounts
 

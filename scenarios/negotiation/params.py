@@ -10,8 +10,8 @@ from typing import Annotated, Literal, Self
 from msgspec.structs import replace
 
 from engine.base.plural import abbreviate_list
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import param
 from scenarios.common.tasks import TaskParams, read_tasks
 from scenarios.negotiation.amounts import parse_capacity
 

@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field, Formatter
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from scenarios.common.timers import unknown_timer
 from scenarios.negotiation import edge_chasing, notes
 from scenarios.negotiation.amounts import Amounts, excess, format_amounts, total

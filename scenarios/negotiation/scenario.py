@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import abbreviate_list
-from engine.declarations import Title, arg, command
-from engine.partitions import ProposedPartition, first_half, running
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline, MetricView
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Title, arg, command
+from engine.declarations.partitions import ProposedPartition, first_half, running
+from engine.declarations.theory import Theory
 from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.views.main_view import MessageKind, StageView, Words
-from engine.views.panes import AgentRow, Column, Headline, MetricView
-from engine.views.tone import Tone
 from scenarios.negotiation import bargaining_views, theory, views
 from scenarios.negotiation.amounts import parse_vector
 from scenarios.negotiation.bargaining import Bargainer

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from engine.declarations.theory import Theory, broken_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise
 from scenarios.negotiation.configuration import Configuration
 from scenarios.negotiation.fair_share import max_min_shares
 from scenarios.negotiation.metrics import jain_index

@@ -7,8 +7,8 @@ from itertools import islice
 
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
-from engine.simulation import Simulation
-from engine.views.main_view import (
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import (
     Allocation,
     AllocationRow,
     Allocations,
@@ -21,10 +21,10 @@ from engine.views.main_view import (
     WaitNode,
     Words,
 )
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.simulation import Simulation
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.negotiation.amounts import format_amount, format_amounts, format_vector, total
 from scenarios.negotiation.banker import Banker, completion_order, need
 from scenarios.negotiation.configuration import Configuration

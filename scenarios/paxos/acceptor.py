@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from engine.display import AgentDisplay, Field, Formatter
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from engine.runtime.events import NOBODY
 from scenarios.paxos import notes
 from scenarios.paxos.messages import (

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from engine.base.plural import plural
+from engine.base.viewdata.main_view import Wait
+from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
-from engine.views.countdowns import soonest, status_texts, timer_countdown
-from engine.views.main_view import Wait
-from engine.views.panes import Headline
+from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor

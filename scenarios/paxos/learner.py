@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping
 from typing import ClassVar
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.paxos import notes
 from scenarios.paxos.messages import Accepted, Ballot, Chosen, Missing, Truncated, Value
 from scenarios.paxos.params import PaxosParams

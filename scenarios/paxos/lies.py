@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
-from engine.views.traffic import MAX_IN_FLIGHT, in_flight, message_of, recent_messages
+from engine.views.messages.traffic import MAX_IN_FLIGHT, in_flight, message_of, recent_messages
 from scenarios.paxos import notes
 from scenarios.paxos.messages import Accepted, Promise
 

@@ -6,8 +6,8 @@ from typing import Annotated, Literal
 
 from engine.base.duration import SECOND
 from engine.base.errors import ParameterError
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from engine.protocols.workload import MIN_RATE_PER_S
 from scenarios.paxos.messages import FAST_BALLOT, Ballot
 

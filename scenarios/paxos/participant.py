@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import ClassVar, TypeVar
 
-from engine.agent import Agent
-from engine.display import AgentDisplay
-from engine.messages import Message
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay
+from engine.declarations.messages import Message
 from scenarios.paxos.messages import Truncated
 from scenarios.paxos.params import PaxosParams
 

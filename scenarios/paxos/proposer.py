@@ -7,7 +7,7 @@ from collections.abc import Hashable, Mapping
 from typing import ClassVar
 
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.workload import part_of
 from scenarios.paxos import notes
 from scenarios.paxos.learner import Learner

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.declarations import one_of
-from engine.history.trace import Noted
+from engine.declarations.decorators import one_of
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor

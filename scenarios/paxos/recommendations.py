@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.plural import plural
-from engine.scenario import LazyMetrics
+from engine.declarations.scenario import LazyMetrics
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

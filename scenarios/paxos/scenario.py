@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import seconds
 from engine.base.errors import CommandError
 from engine.base.plural import abbreviate_list
-from engine.declarations import (
+from engine.base.viewdata.panes import Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import (
     Role,
     Title,
     arg,
@@ -25,13 +26,12 @@ from engine.declarations import (
     safety,
     sees,
 )
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition, running_agents
-from engine.recent import Ratio
-from engine.scenario import Scenario
+from engine.declarations.partitions import ProposedPartition, running_agents
+from engine.declarations.recent import Ratio
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import Work
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.panes import Column
-from engine.work import Work
 from scenarios.paxos import headlines, notes, recommendations, theory, views
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.fast import FastProposer

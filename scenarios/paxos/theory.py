@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from engine.declarations.theory import Theory, approximately, broken_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, approximately, broken_premise
 
 
 def theories(sim: Simulation, measured: Mapping[str, Any]) -> dict[str, Theory]:

@@ -1,7 +1,7 @@
 """Tutorials and experiments for the Paxos scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 TWO_PHASES = Experiment(
     name="two-phases",

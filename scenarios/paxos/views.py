@@ -8,10 +8,8 @@ from statistics import mode
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.runtime.events import NOBODY
-from engine.simulation import Simulation
-from engine.views.main_view import (
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import (
     FALSE_MESSAGE,
     MatrixCell,
     MessageKind,
@@ -22,10 +20,12 @@ from engine.views.main_view import (
     Words,
     at_least,
 )
-from engine.views.panes import AgentRow
+from engine.base.viewdata.panes import AgentRow
+from engine.declarations.agent import Agent
+from engine.runtime.events import NOBODY
+from engine.simulation import Simulation
+from engine.views.messages.traffic import message_of, spacetime
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import message_of, spacetime
 from scenarios.paxos import notes
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.learner import Learner

@@ -10,7 +10,7 @@ from collections.abc import Hashable, Mapping
 from typing import Any, ClassVar
 
 from engine.base.duration import MILLISECOND, SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.ledger import account_of, transfer
 from engine.protocols.quorums import highest_reached_by_quorum, value_with_quorum
 from engine.protocols.replicated import Request, request_digest, short_digest

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import cast
 
-from engine.agent import Agent
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.replicated import ReplicaGroup
+from engine.views.parts.replicated import ReplicaGroup
 from scenarios.pbft.client import Client
 from scenarios.pbft.replica import Replica
 

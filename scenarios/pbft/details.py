@@ -6,12 +6,12 @@ from collections.abc import Mapping
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import PhaseCell, Words
 from engine.protocols.replicated import Batch, Executed
 from engine.simulation import Simulation
 from engine.views.details import detail_of
-from engine.views.main_view import PhaseCell, Words
-from engine.views.replicated import Lines, batch_lines, block_details, execution_at
-from engine.views.tone import Tone
+from engine.views.parts.replicated import Lines, batch_lines, block_details, execution_at
 from scenarios.pbft import cluster
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.views import versions

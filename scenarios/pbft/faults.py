@@ -11,8 +11,8 @@ from typing import Any
 from msgspec import field
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 from engine.protocols.authentication import Authenticated
 from engine.protocols.ledger import transfer_error
 from engine.protocols.replicated import Batch, Request, digest_of, request_digest, short_digest

@@ -1,7 +1,7 @@
 """The guide to the pbft scenario."""
 
-from engine.guide import FaultToTry, Guide
-from engine.views.chart_guides import BAR_CHART, BLOCK_TREE, SEQUENCE_DIAGRAM, VIOLATION, VOTE_MATRIX
+from engine.base.viewdata.chart_guides import BAR_CHART, BLOCK_TREE, SEQUENCE_DIAGRAM, VIOLATION, VOTE_MATRIX
+from engine.base.viewdata.guide import FaultToTry, Guide
 
 GUIDE = Guide(
     summary=(

@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural
-from engine.runtime.control import HONEST
-from engine.runtime.stalls import stall_of
+from engine.base.viewdata.panes import Headline
+from engine.runtime.execution.executor import HONEST
+from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
-from engine.views.countdowns import status_texts
-from engine.views.panes import Headline
+from engine.views.parts.countdowns import status_texts
 from scenarios.pbft import waiting
 from scenarios.pbft.client import Client
 from scenarios.pbft.cluster import current_view, replicas, votes_at_primary

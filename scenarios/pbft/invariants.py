@@ -7,19 +7,19 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.agent import Agent
+from engine.base.bounded import Recent
 from engine.base.plural import abbreviate_list
 from engine.checkers.accounts import Account
 from engine.checkers.guarantees import linearizable
-from engine.declarations import durability, hears, liveness, one_of, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
-from engine.protocols.bounded import Recent
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, hears, liveness, one_of, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import Work
 from engine.protocols.ledger import account_of
 from engine.protocols.replicated import short_digest
-from engine.scenario import Scenario
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import Work
 from scenarios.pbft import cluster, notes
 from scenarios.pbft.client import Client
 from scenarios.pbft.replica import Replica

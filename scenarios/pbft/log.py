@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import Struct, field
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from engine.protocols.quorums import Votes
 from engine.protocols.replicated import Batch
 from scenarios.pbft.messages import PrePrepare

@@ -11,7 +11,7 @@ from typing import Annotated, ClassVar
 
 from msgspec import Meta, Struct
 
-from engine.display import Field, Formatter, MessageDisplay
+from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
 from engine.protocols.replicated import Batch, Result, Snapshot
 from engine.protocols.wellformed import Digest, Number

@@ -6,13 +6,13 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from engine.base.duration import seconds
-from engine.declarations import counter, hears, live_metric, metric, percentile
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.base.viewdata.panes import MetricView
+from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
-from engine.views.panes import MetricView
-from engine.views.replicated import summarize_requests
+from engine.views.parts.replicated import summarize_requests
 from scenarios.pbft import cluster, notes
 from scenarios.pbft.replica import Replica
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import is_milestone
 from scenarios.common.note_fields import REASON
 

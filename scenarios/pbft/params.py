@@ -8,8 +8,8 @@ from typing import Annotated, Literal, Self
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND, seconds
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from engine.protocols.workload import MIN_RATE_PER_S
 from scenarios.common.overridden import overridden_warning
 

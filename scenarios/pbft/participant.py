@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import ClassVar, TypeVar
 
-from engine.agent import Agent
-from engine.display import AgentDisplay
-from engine.history.describe import kind_of
+from engine.declarations.agent import Agent
+from engine.declarations.describe import kind_of
+from engine.declarations.display import AgentDisplay
 from engine.protocols.authentication import Authenticated, is_proven, make_authenticator
 from engine.protocols.replicated import Request
 from engine.protocols.wellformed import is_well_formed

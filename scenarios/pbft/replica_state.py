@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar, NamedTuple
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.authentication import Authenticated
 from engine.protocols.quorums import Claims
 from engine.protocols.replicated import GENESIS, Bank, Executed, Request, Snapshot

@@ -17,8 +17,8 @@ from typing import Any, ClassVar
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.errors import CommandError
 from engine.base.plural import abbreviate_list
-from engine.declarations import Role, Title, arg, command, one_of
-from engine.partitions import ProposedPartition, first_half, running_agents
+from engine.declarations.decorators import Role, Title, arg, command, one_of
+from engine.declarations.partitions import ProposedPartition, first_half, running_agents
 from engine.protocols.ledger import MAX_AMOUNT, account_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.simulation import Simulation

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.base.duration import SECOND
+from engine.declarations.theory import Theory, approximately, broken_premise, first_false_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, approximately, broken_premise, first_false_premise
 
 DELAYS_PER_REQUEST = 5  # request, pre-prepare, prepare, commit, reply
 LOAD_COMMANDS = ("pay", "join")  # these only add load; a replica that joins is not a member

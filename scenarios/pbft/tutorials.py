@@ -1,7 +1,7 @@
 """Tutorials for the PBFT scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 BOTH_SIDES_CHANGE_VIEW = "(r0 view > 0 or r1 view > 0) and (r2 view > 0 or r3 view > 0)"
 

@@ -11,12 +11,12 @@ from operator import itemgetter
 from string import ascii_uppercase
 from typing import Any
 
+from engine.base.viewdata.main_view import FALSE_MESSAGE
+from engine.base.viewdata.passages import Passage
 from engine.protocols.replicated import Request, digest_of
 from engine.simulation import Simulation
-from engine.views.main_view import FALSE_MESSAGE
-from engine.views.passages import Passage
-from engine.views.replicated import execution_at
-from engine.views.traffic import message_of
+from engine.views.messages.traffic import message_of
+from engine.views.parts.replicated import execution_at
 from scenarios.pbft import cluster
 from scenarios.pbft.faults import FORGED_RESULT, wrong_digest
 from scenarios.pbft.messages import Commit, Prepare, PrePrepare, Reply, ViewChange

@@ -6,17 +6,17 @@ from itertools import islice
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import BarRow, Bars, MessageKind, PhaseGrid, SpaceTime, StageView
+from engine.base.viewdata.panes import AgentRow, Column
+from engine.declarations.agent import Agent
 from engine.protocols.replicated import short_digest
 from engine.simulation import Simulation
-from engine.views.main_view import BarRow, Bars, MessageKind, PhaseGrid, SpaceTime, StageView
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Column
-from engine.views.replicated import LABEL_DIGITS, chain_view
+from engine.views.messages.traffic import spacetime
+from engine.views.parts.replicated import LABEL_DIGITS, chain_view
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import spacetime
 from scenarios.pbft import cluster, votes
 from scenarios.pbft.client import Client
 from scenarios.pbft.notes import Answered

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import PhaseCell, PhaseGrid, PhaseRow
 from engine.protocols.quorums import Votes, highest_reached_by_quorum
-from engine.runtime.stalls import stall_of
+from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
-from engine.views.main_view import PhaseCell, PhaseGrid, PhaseRow
-from engine.views.replicated import execution_at
-from engine.views.tone import Tone
+from engine.views.parts.replicated import execution_at
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft.log import Slot
 from scenarios.pbft.replica import Replica

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND
+from engine.base.viewdata.main_view import Countdown, Wait
 from engine.simulation import Simulation
-from engine.views.countdowns import soonest, timer_countdown
-from engine.views.main_view import Countdown, Wait
+from engine.views.parts.countdowns import soonest, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.pbft import cluster
 from scenarios.pbft.client import Client

@@ -16,7 +16,7 @@ from msgspec import Meta, Struct
 from msgspec.structs import replace
 
 from engine.base.portable_math import exp
-from engine.display import Field, Formatter, MessageDisplay
+from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.protocols.ledger import (
     ADDRESS_DIGITS,
     Ledger,

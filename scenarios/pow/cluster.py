@@ -9,7 +9,7 @@ from operator import attrgetter
 from msgspec import Struct
 
 from engine.base.duration import SECOND
-from engine.declarations import one_of
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.pow.chain import BLOCK_REWARD, BlockRecord

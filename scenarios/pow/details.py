@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.protocols.ledger import account_of
-from engine.simulation import Simulation
-from engine.views.main_view import (
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import (
     Words,
 )
-from engine.views.tone import Tone
+from engine.protocols.ledger import account_of
+from engine.simulation import Simulation
 from scenarios.pow import cluster
 from scenarios.pow.chain import BLOCK_REWARD, ID_SIZE, Block, decode_target, expected_hashes, short_id
 from scenarios.pow.miner import Miner

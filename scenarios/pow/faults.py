@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, cast
 from msgspec.structs import replace
 
 from engine.base.portable_math import ln
-from engine.history.describe import kind_of_type
-from engine.misbehaviour import world_of
+from engine.declarations.describe import kind_of_type
+from engine.declarations.misbehaviour import world_of
 from engine.protocols.ledger import Transfer, account_of
 from scenarios.pow import notes
 from scenarios.pow.chain import (

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
-from engine.views.panes import Headline
 from scenarios.pow.cluster import miners
 from scenarios.pow.tree import BlockTree
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from engine.agent import Agent
+from engine.base.bounded import Recent
 from engine.base.plural import abbreviate_list
-from engine.declarations import durability, liveness, safety
-from engine.history.trace import Noted
-from engine.protocols.bounded import Recent
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import LONGEST_EXPONENTIAL, Harm, Work
 from scenarios.pow import notes
 from scenarios.pow.chain import BLOCK_REWARD, INITIAL_BALANCE, MAX_BLOCK_TRANSFERS, short_id, validate_block
 from scenarios.pow.cluster import burned_reward, canonical_chain, miner, miners, pruned_totals

@@ -6,8 +6,8 @@ from typing import Annotated
 
 from msgspec import Meta
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
 from engine.protocols.ledger import ID_DIGITS
 from engine.protocols.wellformed import Digest
 from scenarios.pow.chain import Header, short_id

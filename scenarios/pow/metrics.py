@@ -6,15 +6,15 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND, seconds
-from engine.declarations import counter, hears, metric, percentile
-from engine.history.trace import Noted
+from engine.base.viewdata.formatting import NO_VALUE
+from engine.base.viewdata.panes import MetricView
+from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.recent import Ratio
+from engine.declarations.scenario import Scenario
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
-from engine.recent import Ratio
-from engine.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.formatting import NO_VALUE
 from engine.views.main_metrics import with_secondary
-from engine.views.panes import MetricView
 from scenarios.pow import cluster, notes
 from scenarios.pow.chain import expected_hashes, short_id
 from scenarios.pow.cluster import miner, miners

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.ledger import LazyLedger, Transfer, account_of
 from engine.protocols.ledger import transfer as signed_transfer
 from engine.protocols.mempool import Mempool

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note
 from scenarios.common.key_events import is_milestone, is_notable
 from scenarios.common.note_fields import REASON
 

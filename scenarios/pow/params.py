@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Annotated, ClassVar, Literal
 
-from engine.ignored_params import Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.common.overridden import overridden_warning
 
 CLOSE_RACE_SHARE = 0.47  # from this share, a losing double spender mines for some 2,000 blocks before it gives up

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from engine.agent import Agent
-from engine.display import AgentDisplay
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay
 from engine.protocols.wellformed import is_well_formed
 from scenarios.pow.params import PowParams
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from engine.protocols.ledger import Transfer
 from scenarios.pow import messages as m
 from scenarios.pow.chain import Block

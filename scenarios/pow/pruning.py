@@ -12,9 +12,9 @@ from collections.abc import Sequence
 from itertools import accumulate
 
 from engine.base.duration import SECOND
-from engine.declarations import hears
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.declarations.decorators import hears
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.pow import cluster, notes
 from scenarios.pow.chain import BlockRecord

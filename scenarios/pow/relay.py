@@ -7,8 +7,8 @@ from typing import ClassVar, Self
 
 from msgspec import Struct
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.protocols.bounded import Recent
 from scenarios.pow import notes
 from scenarios.pow.chain import (
     Block,

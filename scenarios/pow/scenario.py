@@ -13,18 +13,18 @@ from functools import cached_property, lru_cache
 from itertools import accumulate
 from typing import Any, ClassVar, cast
 
+from engine.base.commands.values import MILLION
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import CommandError, ParameterError
 from engine.base.plural import plural
-from engine.commands.values import MILLION
-from engine.declarations import arg, command
-from engine.history.describe import help_of, kind_of_type
-from engine.misbehaviour import Misbehaviour
-from engine.partitions import ProposedPartition
+from engine.base.viewdata.main_view import MessageKind
+from engine.declarations.decorators import arg, command
+from engine.declarations.describe import help_of, kind_of_type
+from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.partitions import ProposedPartition
+from engine.declarations.theory import Theory
 from engine.protocols.ledger import account_of
 from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.views.main_view import MessageKind
 from engine.views.memoize import memoize
 from scenarios.pow import cluster, details, faults, headlines, notes, theory, views
 from scenarios.pow.cluster import miner, miners

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from engine.base.viewdata.main_view import Chain, ChainBlock, ChainSide
 from engine.runtime.network import Outage
+from engine.runtime.topology.connectivity import reachability
 from engine.simulation import Simulation
-from engine.topology.connectivity import reachability
 from engine.views.faults import side_labels
-from engine.views.main_view import Chain, ChainBlock, ChainSide
 from scenarios.pow import cluster
 
 

@@ -6,9 +6,9 @@ curve. Payments do not affect how blocks are found, propagated or chosen.
 
 from __future__ import annotations
 
+from engine.base.viewdata.formatting import format_decimal, format_metric
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_false_premise
-from engine.views.formatting import format_decimal, format_metric
 from scenarios.pow import cluster, formulas
 from scenarios.pow.chain import success_probability, target_for_bits
 from scenarios.pow.params import PowParams

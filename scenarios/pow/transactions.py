@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct, field
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.ledger import Transfer, structure_error
 from scenarios.pow import notes
 from scenarios.pow.messages import GetData, Inv

@@ -1,7 +1,7 @@
 """Tutorials for the proof-of-work scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 FORK = Experiment(
     name="fork",

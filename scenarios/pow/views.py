@@ -8,13 +8,10 @@ from collections import defaultdict
 from collections.abc import Iterator
 from itertools import pairwise
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
-from engine.simulation import Simulation
-from engine.theory import broken_premise
-from engine.views.faults import side_labels
-from engine.views.main_view import (
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import (
     BarSegment,
     BlockStatus,
     Chain,
@@ -27,10 +24,13 @@ from engine.views.main_view import (
     StageView,
     Tip,
 )
+from engine.base.viewdata.panes import AgentRow, Column
+from engine.declarations.agent import Agent
+from engine.declarations.theory import broken_premise
+from engine.simulation import Simulation
+from engine.views.faults import side_labels
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Column
 from engine.views.rows import row_of
-from engine.views.tone import Health, Tone
 from scenarios.pow import cluster, theory
 from scenarios.pow.chain import short_id
 from scenarios.pow.faults import DoubleSpender, Selfish

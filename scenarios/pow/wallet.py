@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct, field
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.ledger import Transfer, account_of
 from engine.protocols.mempool import MAX_NONCE_GAP
 from scenarios.pow.transactions import RECENT_TRANSFERS

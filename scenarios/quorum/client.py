@@ -11,7 +11,7 @@ from typing import Any, Literal
 from msgspec import Struct
 
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.quorum import notes
 from scenarios.quorum.coordinator import Coordinator, Request
 from scenarios.quorum.messages import Read, ReadRepair, ReadReply, RequestId, Write, WriteAck

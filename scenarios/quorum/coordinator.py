@@ -8,8 +8,8 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
+from engine.declarations.agent import Agent
 from scenarios.common.timers import unknown_timer
 from scenarios.quorum.messages import Read, ReadRepair, RequestId, Write
 from scenarios.quorum.params import QuorumParams

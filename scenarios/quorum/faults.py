@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.streams import Stream
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour
 from scenarios.quorum.messages import Read, ReadRepair, Write
 from scenarios.quorum.node import Node
 

@@ -6,15 +6,15 @@ from collections.abc import Iterator
 from itertools import chain
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.checkers.guarantees import linearizable, monotonic_reads, read_your_writes
-from engine.declarations import durability, liveness, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED, Unpromised
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, liveness, safety
+from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import LONGEST_EXPONENTIAL, Harm, Work
 from scenarios.quorum import notes
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring, divergent_keys, latest_versions, node_of

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Literal
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.quorum.versions import Versions
 
 Phase = Literal["read", "write", "repair"]

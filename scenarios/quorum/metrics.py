@@ -9,11 +9,11 @@ from __future__ import annotations
 from bisect import bisect_right
 
 from engine.base.duration import SECOND, seconds
-from engine.declarations import counter, hears, metric, percentile
-from engine.history.describe import kind_of_type
-from engine.history.trace import Noted
-from engine.recent import Ratio
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.describe import kind_of_type
+from engine.declarations.recent import Ratio
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.quorum import notes
 from scenarios.quorum.cluster import current_ring, divergent_keys

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Literal
 
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.quorum.versions import Version, Versions, format_versions
 

@@ -9,8 +9,8 @@ from typing import Annotated, Literal, Self
 from msgspec.structs import replace
 
 from engine.base.errors import ParameterError
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.common.overridden import overridden_warning
 
 MAX_NODES = 500

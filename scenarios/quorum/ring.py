@@ -10,7 +10,7 @@ from itertools import islice
 from math import fsum, sqrt
 from typing import NamedTuple
 
-from engine.context import Context
+from engine.runtime.context import Context
 from scenarios.quorum.params import QuorumParams
 
 RING_SIZE = 1 << 64

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import plural
-from engine.declarations import Role, arg, command, one_of
-from engine.partitions import ProposedPartition, first_half, running_agents
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_percent
+from engine.base.viewdata.main_view import MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, arg, command, one_of
+from engine.declarations.partitions import ProposedPartition, first_half, running_agents
+from engine.declarations.theory import Theory
 from engine.simulation import Simulation
-from engine.theory import Theory
-from engine.views.formatting import format_percent
-from engine.views.main_view import MessageKind, StageView, Words
-from engine.views.panes import AgentRow, Column, Headline
-from engine.views.tone import Tone
 from scenarios.common.outcomes import with_failures
 from scenarios.quorum import theory, views
 from scenarios.quorum.client import Call, Client

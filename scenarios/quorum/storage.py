@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay
 from scenarios.quorum import notes
 from scenarios.quorum.messages import Entries, Handoff, HandoffAck
 from scenarios.quorum.params import QuorumParams

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from math import comb, fsum, prod, sqrt
 
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_false_premise
 from scenarios.quorum.cluster import current_ring
 from scenarios.quorum.params import QuorumParams
 

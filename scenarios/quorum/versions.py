@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from msgspec import Struct, field
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from engine.protocols.clocks import VectorClock
 
 

@@ -7,12 +7,12 @@ from functools import lru_cache
 
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_percent
+from engine.base.viewdata.main_view import CopyStatus, HashRing, KeyCopy, RingKey, RingNode, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
 from engine.simulation import Simulation
-from engine.views.formatting import format_percent
-from engine.views.main_view import CopyStatus, HashRing, KeyCopy, RingKey, RingNode, StageView, Words
-from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.quorum.client import Client
 from scenarios.quorum.cluster import current_ring, known_keys, latest_versions, node_of
 from scenarios.quorum.invariants import lagging_keys

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.commands.values import Constant, Uniform
+from engine.base.commands.values import Constant, Uniform
+from engine.runtime.topology.latency import FileLatency
 from engine.simulation import Simulation
-from engine.topology.latency import FileLatency
 from engine.views.memoize import memoize
 from scenarios.raft.params import timeout_advice
 from scenarios.raft.server import Server

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour
 from engine.protocols.log import Log
 from scenarios.raft.server import Server
 from scenarios.raft.stores import NOBODY, Answer, Ask

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 
 
 def majority(size: int) -> int:

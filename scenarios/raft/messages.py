@@ -6,8 +6,8 @@ from typing import ClassVar
 
 from msgspec import Struct, field
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
 from engine.protocols.log import Entry
 from engine.protocols.store import Store
 from scenarios.raft.membership import Membership

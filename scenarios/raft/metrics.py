@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import seconds
-from engine.history.trace import Noted
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.raft import notes
 from scenarios.raft.cluster import can_commit, current_leader, is_recognized

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Annotated, Literal
 
 from engine.base.duration import SECOND, brief_duration, parse_range
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import param
 from scenarios.raft.stores import StoreParams
 
 TIMEOUT_ROUND_TRIPS = 5  # the minimum election timeout to recommend

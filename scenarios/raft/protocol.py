@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.profile.spec import ProfileSpec
+from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.profile_spec import ProfileSpec
 from scenarios.raft import messages as m
 from scenarios.raft.stores import Answer, Answered, Ask, Redirect
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation, round_up
 from engine.base.duration import SECOND, brief_duration, parse_range, seconds
-from engine.scenario import LazyMetrics
+from engine.declarations.scenario import LazyMetrics
 from scenarios.raft.params import TIMEOUT_ROUND_TRIPS, timeout_range
 
 if TYPE_CHECKING:

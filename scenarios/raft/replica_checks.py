@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from engine.declarations import one_of
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
+from engine.declarations.decorators import one_of
 from engine.runtime.events import SENT, SOURCE
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.raft import notes
 from scenarios.raft.cluster import current_leader, last_entry, servers

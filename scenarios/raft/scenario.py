@@ -7,12 +7,12 @@ from typing import Any, ClassVar
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.errors import CommandError
+from engine.base.viewdata.panes import Column
 from engine.checkers.guarantees import linearizable
-from engine.declarations import Role, Title, arg, command, hears, metric, one_of, percentile, safety, sees
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition, first_half, running_agents
+from engine.declarations.decorators import Role, Title, arg, command, hears, metric, one_of, percentile, safety, sees
+from engine.declarations.partitions import ProposedPartition, first_half, running_agents
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.panes import Column
 from scenarios.raft import abstraction, notes, recommendations, reconfiguration, replica_checks, theory, views
 from scenarios.raft.cluster import current_leader, servers, slow_network_advice
 from scenarios.raft.faults import MISBEHAVIOURS

@@ -7,9 +7,9 @@ from typing import ClassVar, Literal
 
 from msgspec import Struct
 
-from engine.agent import Agent
 from engine.base.duration import NEVER, SECOND, parse_range
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.log import Log
 from engine.protocols.store import Command
 from scenarios.raft.membership import Membership

@@ -8,22 +8,22 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping
 from typing import Annotated, Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, seconds
 from engine.base.errors import CommandError
 from engine.base.plural import abbreviate_list
-from engine.declarations import arg, command, hears, live_metric, liveness, metric, one_of
-from engine.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
-from engine.history.trace import Noted
-from engine.ignored_params import Ignored
-from engine.messages import Message
-from engine.notes import Note
-from engine.params import NetworkParams, param
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import arg, command, hears, live_metric, liveness, metric, one_of
+from engine.declarations.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
+from engine.declarations.ignored_params import Ignored
+from engine.declarations.messages import Message
+from engine.declarations.notes import Note
+from engine.declarations.params import NetworkParams, param
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import Harm, Work
 from engine.protocols.store import Command, Outcome
 from engine.protocols.workload import MIN_RATE_PER_S, part_of
-from engine.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import Harm, Work
 
 NOBODY = -1
 TIMEOUT_MESSAGE_DELAYS = 8  # the minimum request timeout, in one-way delays

@@ -1,7 +1,7 @@
 """Tutorials and experiments for the Raft scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 FIGURE_8_SCRIPT = """\
 at 100ms campaign s1

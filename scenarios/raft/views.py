@@ -6,18 +6,18 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import seconds
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Countdown, LogRow, Logs, MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.protocols.store import Command
-from engine.runtime.stalls import stall_of
+from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
-from engine.views.countdowns import timeout_countdown
 from engine.views.faults import side_labels
-from engine.views.main_view import Countdown, LogRow, Logs, MessageKind, StageView, Words
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import spacetime
+from engine.views.parts.countdowns import timeout_countdown
 from engine.views.rows import row_of
-from engine.views.tone import Tone
-from engine.views.traffic import spacetime
 from scenarios.raft.cluster import can_commit, current_leader, servers, slow_network_advice, supporters
 from scenarios.raft.membership import Membership, majority
 from scenarios.raft.metrics import leaders_by_term, outage_start

@@ -8,14 +8,14 @@ from typing import Any
 import msgspec
 from msgspec import Struct
 
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScenarioCommand
-from engine.declarations import arg, command
-from engine.scenario import Scenario
+from engine.base.tone import Tone
+from engine.declarations.decorators import arg, command
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.tone import Tone
-from scenarios.common.observed import Notice
-from scenarios.common.snapshots.state import RestorableAgent
+from scenarios.real_programs.continuation.state import RestorableAgent
+from scenarios.real_programs.observed import Notice
 
 BLIND_SPOTS = "blind_spots"  # the key in JSON
 MAX_BLIND_SPOTS = 20

@@ -20,7 +20,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.streams import Stream
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.workload import Load, Task, service_time
 from scenarios.scaling import messages, notes
 from scenarios.scaling.messages import HIGH, LOW, NORMAL

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
+from engine.base.bounded import Recent
 from engine.base.duration import MILLISECOND
-from engine.protocols.bounded import Recent
 from engine.protocols.sequences import Numbers
 from scenarios.scaling import messages, notes
 from scenarios.scaling.manager import Manager

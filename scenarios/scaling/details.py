@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import Words
 from engine.simulation import Simulation
-from engine.views.formatting import format_decimal
-from engine.views.main_view import Words
-from engine.views.tone import Tone
 from scenarios.common.traces import PRIORITIES
 from scenarios.scaling import cluster
 from scenarios.scaling.manager import Manager

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural
+from engine.base.viewdata.main_view import Wait
+from engine.base.viewdata.panes import Headline
 from engine.simulation import Simulation
-from engine.views.countdowns import status_texts, timer_countdown
-from engine.views.main_view import Wait
-from engine.views.panes import Headline
+from engine.views.parts.countdowns import status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.scaling import cluster, waiting
 from scenarios.scaling.manager import ACTIVE_STATES, Manager

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from engine.base.duration import SECOND, ceil_div, format_duration
 from engine.base.plural import plural
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.scaling import notes, policies, reasons
 from scenarios.scaling.dispatcher import Dispatcher
 from scenarios.scaling.forecast import Forecast

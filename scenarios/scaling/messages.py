@@ -6,9 +6,9 @@ from typing import Annotated, Any
 
 from msgspec import Meta
 
-from engine.agent import Agent, handler_of
-from engine.display import AgentDisplay, Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.agent import Agent, handler_of
+from engine.declarations.display import AgentDisplay, Field, MessageDisplay
+from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number, is_well_formed
 from engine.protocols.workload import LONGEST
 

@@ -6,8 +6,8 @@ Tasks that arrive during the warm-up are counted separately, under names with th
 from __future__ import annotations
 
 from engine.base.duration import MILLISECOND, SECOND, seconds
-from engine.history.describe import kind_of_type
-from engine.recent import Ratio
+from engine.declarations.describe import kind_of_type
+from engine.declarations.recent import Ratio
 from engine.simulation import Simulation
 from scenarios.scaling import cluster, notes
 

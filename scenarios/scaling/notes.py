@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_duration
 from engine.base.plural import plural
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import Note, Quiet
-from engine.views.formatting import format_decimal
+from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import Note, Quiet
 from scenarios.common.note_fields import REASON
 
 # Reasons for a retry.

@@ -9,8 +9,8 @@ from msgspec.structs import replace
 
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import ParameterError
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import param
 from engine.protocols.workload import MIN_RATE_PER_S, Arrivals, Service, ServiceParams, ServiceRate
 from scenarios.common.overridden import overridden_warning
 from scenarios.common.traces import read_trace

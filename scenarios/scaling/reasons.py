@@ -8,7 +8,7 @@ from functools import partial
 from math import floor
 
 from engine.base.plural import plural
-from engine.views.formatting import format_decimal
+from engine.base.viewdata.formatting import format_decimal
 from scenarios.scaling.policies import size_for_rate
 
 MAX_PLACES = 9

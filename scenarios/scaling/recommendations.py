@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.scenario import LazyMetrics
+from engine.declarations.scenario import LazyMetrics
 from scenarios.scaling import cluster
 
 if TYPE_CHECKING:

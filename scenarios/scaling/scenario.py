@@ -12,21 +12,21 @@ from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ParameterError
 from engine.base.plural import plural
 from engine.base.streams import Stream
-from engine.declarations import arg, command, counter, hears, live_metric, metric, percentile
-from engine.history.trace import Noted, TraceEvent
-from engine.partitions import ProposedPartition, running_agents
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column, MetricView, NarrationLine
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import arg, command, counter, hears, live_metric, metric, percentile
+from engine.declarations.partitions import ProposedPartition, running_agents
+from engine.declarations.recent import Percentile, Ratio
 from engine.protocols.workload import Load, Task
-from engine.recent import Percentile, Ratio
+from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column, MetricView, NarrationLine
 from scenarios.common.outcomes import with_failures
 from scenarios.common.traces import read_trace
 from scenarios.scaling import cluster, details, headlines, metrics, notes, recommendations, theory, views

@@ -18,7 +18,7 @@ from itertools import accumulate
 from typing import Any, ClassVar
 
 from engine.base.duration import NEVER, SECOND
-from engine.display import AgentDisplay
+from engine.declarations.display import AgentDisplay
 from scenarios.common.timers import unknown_timer
 from scenarios.scaling import messages, notes
 from scenarios.scaling.adaptive import AdaptiveRouting

@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 
+from engine.declarations.theory import Theory, approximately, broken_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, approximately, broken_premise
 from scenarios.scaling import cluster
 
 MAX_TERMS = 200

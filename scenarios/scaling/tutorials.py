@@ -1,7 +1,7 @@
 """Tutorials for the autoscaling scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 STEADY = {"arrivals": "poisson", "arrival_rate": 3.0, "horizon": 120.0}
 FIXED = {**STEADY, "policy": "fixed"}

@@ -6,13 +6,11 @@ from itertools import groupby
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
-from engine.simulation import Simulation
-from engine.views.formatting import format_decimal
-from engine.views.lifelines import lifelines, with_faults
-from engine.views.main_view import (
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import (
     Countdown,
     Curve,
     Lifelines,
@@ -24,9 +22,11 @@ from engine.views.main_view import (
     StagePart,
     StageView,
 )
-from engine.views.panes import AgentRow
+from engine.base.viewdata.panes import AgentRow
+from engine.declarations.agent import Agent
+from engine.simulation import Simulation
+from engine.views.parts.lifelines import lifelines, with_faults
 from engine.views.rows import row_of
-from engine.views.tone import Health, Tone
 from scenarios.scaling import cluster, metrics, waiting
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.messages import COORDINATOR

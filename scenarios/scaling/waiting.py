@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Hashable
 
 from engine.base.duration import ceil_div
+from engine.base.viewdata.main_view import Countdown, Wait
 from engine.simulation import Simulation
-from engine.views.countdowns import deadline_countdown, soonest, timer_countdown
-from engine.views.main_view import Countdown, Wait
+from engine.views.parts.countdowns import deadline_countdown, soonest, timer_countdown
 from scenarios.common.silence import is_silent
 from scenarios.scaling import cluster
 from scenarios.scaling.manager import Manager

@@ -9,9 +9,9 @@ from collections import deque
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.sequences import Resequencer
 from scenarios.scaling import messages, notes
 from scenarios.scaling.params import ScalingParams

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from engine.base.tone import Health, Tone
 from engine.simulation import Simulation
-from engine.views.tone import Health, Tone
 from scenarios.scaling import cluster
 from scenarios.scaling.manager import Manager
 from scenarios.scaling.notes import format_tenths

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from itertools import chain
 
 from engine.base.duration import brief_duration
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Words
 from engine.simulation import Simulation
-from engine.views.main_view import Words
-from engine.views.tone import Tone
 from scenarios.scheduling.gantt import KEY_PREFIX
 from scenarios.scheduling.metrics import scheduler_of
 from scenarios.scheduling.records import TaskRecord

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from msgspec import Struct
 
 from engine.base.errors import ParameterError, abbreviate
-from engine.params import ParamSpec, read_value
+from engine.declarations.params import ParamSpec, read_value
 from scenarios.common.tasks import Task, parse_capabilities
 from scenarios.scheduling.params import SchedulingParams, split_list
 

@@ -9,9 +9,9 @@ from statistics import fmean
 from typing import Literal
 
 from engine.base.duration import SECOND, ceil_div
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
 from engine.simulation import Simulation
-from engine.views.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
-from engine.views.tone import Tone
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task
 from scenarios.scheduling import metrics

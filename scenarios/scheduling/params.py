@@ -12,8 +12,8 @@ from msgspec.structs import replace
 
 from engine.base.duration import MILLISECOND, parse_duration
 from engine.base.errors import ParameterError, abbreviate
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import param
 from scenarios.common.tasks import read_tasks
 from scenarios.common.work_params import WorkParams
 

@@ -7,18 +7,18 @@ from collections.abc import Mapping, Sequence
 from functools import cached_property
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ParameterError
 from engine.base.plural import plural
-from engine.declarations import arg, command, counter, hears, metric, sees
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition, first_half, running
-from engine.recent import Ratio
+from engine.base.viewdata.main_view import MessageKind, StageView
+from engine.base.viewdata.panes import AgentRow, Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import arg, command, counter, hears, metric, sees
+from engine.declarations.partitions import ProposedPartition, first_half, running
+from engine.declarations.recent import Ratio
+from engine.declarations.theory import Theory, broken_premise
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise
-from engine.views.main_view import MessageKind, StageView
-from engine.views.panes import AgentRow, Column
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task, read_tasks
 from scenarios.scheduling import details, gantt, metrics, notes, theory, views

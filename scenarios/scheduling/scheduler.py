@@ -10,9 +10,9 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.backlog import Backlog
 from scenarios.common.tasks import Task
 from scenarios.common.timers import unknown_timer

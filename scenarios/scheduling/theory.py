@@ -8,7 +8,7 @@ from fractions import Fraction
 from functools import lru_cache
 
 from engine.base.duration import SECOND, ceil_div
-from engine.theory import Theory
+from engine.declarations.theory import Theory
 from scenarios.common.tasks import Task, dependency_order
 from scenarios.scheduling.fleet import WorkerSpec
 from scenarios.scheduling.params import PeriodicTask, SchedulingParams, parse_periodic

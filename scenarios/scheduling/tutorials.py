@@ -1,7 +1,7 @@
 """Tutorials for the scheduling scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 DEADLINES = Experiment(
     name="deadlines",

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from heapq import nsmallest
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_decimal, format_percent
+from engine.base.viewdata.main_view import BarRow, Bars, StagePart, StageView, Wait, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.countdowns import status_texts
-from engine.views.formatting import format_decimal, format_percent
-from engine.views.main_view import BarRow, Bars, StagePart, StageView, Wait, Words
-from engine.views.panes import AgentRow, Headline
+from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.scheduling import metrics, theory
 from scenarios.scheduling.fleet import Fleet

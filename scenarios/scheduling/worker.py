@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.tasks import Task
 from scenarios.common.timers import unknown_timer
 from scenarios.scheduling import notes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.security import identity, notes
 from scenarios.security import messages as m
 from scenarios.security.decisions import Decision

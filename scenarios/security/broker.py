@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent
+from engine.declarations.agent import Agent
 from scenarios.security import messages as m
 
 

@@ -13,8 +13,8 @@ from collections.abc import Callable
 
 from msgspec import MsgspecError, msgpack
 
+from engine.base.bounded import Recent
 from engine.base.streams import Stream
-from engine.protocols.bounded import Recent
 from scenarios.security.crypto.noise import CipherState, HandshakeState, NoiseError
 from scenarios.security.decisions import DeniedError
 from scenarios.security.identity import Credentials, random_key

@@ -6,7 +6,7 @@ from typing import Literal
 
 from msgspec import Struct, msgpack
 
-from engine.notes import AgentId
+from engine.declarations.notes import AgentId
 
 Check = Literal["encryption", "signatures", "replay_protection", "access_control"]
 

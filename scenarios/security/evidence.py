@@ -6,7 +6,7 @@ from collections import deque
 
 from msgspec import Struct
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.simulation import Simulation
 from scenarios.security import messages as m
 from scenarios.security.cluster import parties_of

@@ -7,8 +7,8 @@ from typing import Any
 from msgspec import msgpack
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour
 from scenarios.security import messages as m
 from scenarios.security import notes
 from scenarios.security.crypto.shamir import PRIME

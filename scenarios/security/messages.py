@@ -8,9 +8,9 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.base.plural import plural
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
-from engine.notes import AgentId
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
+from engine.declarations.notes import AgentId
 from scenarios.security.crypto.macaroons import Macaroon
 
 BROKER, AUTHORITY, AUDITOR = 0, 1, 2

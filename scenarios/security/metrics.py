@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.declarations import counter, hears, metric, one_of, sees
-from engine.history.trace import Noted
-from engine.protocols.bounded import Recent
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric, one_of, sees
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.theory import Theory
 from scenarios.security import access, compliance, notes
 from scenarios.security import messages as m
 from scenarios.security.cluster import adversary_of, authority_of, computed_totals, true_totals

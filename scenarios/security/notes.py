@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note, Quiet, Repeated
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet, Repeated
 from scenarios.security.decisions import Decision
 from scenarios.security.messages import Body, Packet
 

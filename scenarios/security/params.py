@@ -10,8 +10,8 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.base.errors import ParameterError, abbreviate
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 
 Attack = Literal["none", "eavesdrop", "replay", "alter", "impersonate", "stolen-key"]
 ATTACKS: tuple[Attack, ...] = get_args(Attack)

@@ -6,7 +6,7 @@ those are revealed.
 
 from __future__ import annotations
 
-from engine.display import AgentDisplay, Field, Formatter
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from scenarios.security import messages as m
 from scenarios.security import notes
 from scenarios.security.crypto import shamir

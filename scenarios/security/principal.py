@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from engine.agent import Agent
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.merkle import MerkleLog
 from engine.protocols.signing import public_key
 from scenarios.common.timers import unknown_timer

@@ -6,7 +6,7 @@ An attack sends well-formed packets over these routes: the defences and the inva
 
 from __future__ import annotations
 
-from engine.compliance.declaration import ProtocolSpec, Reply, Sends
+from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.security import messages as m
 
 CALLERS = "client party"

@@ -6,14 +6,14 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
-from engine.declarations import Role, arg, command, one_of
-from engine.partitions import ProposedPartition
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, arg, command, one_of
+from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column
 from scenarios.common.outcomes import with_failures
 from scenarios.security import compliance, views
 from scenarios.security import messages as m

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
 from engine.base.duration import seconds
 from engine.base.plural import plural
-from engine.declarations import one_of
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, Tree, TreeNode, Words, at_least
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
-from engine.views.main_view import Matrix, MatrixCell, StageView, Tree, TreeNode, Words, at_least
-from engine.views.panes import AgentRow, Headline
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.security import messages as m
 from scenarios.security.adversary import CompromisedBroker
 from scenarios.security.authority import Authority

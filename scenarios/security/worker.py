@@ -6,7 +6,7 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.display import AgentDisplay, Field, Formatter
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from scenarios.security import access, notes
 from scenarios.security import messages as m
 from scenarios.security.decisions import DeniedError

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.streams import notes
 from scenarios.streams.config import Config
 from scenarios.streams.leader import Leader

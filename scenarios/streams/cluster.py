@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.declarations import one_of
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from scenarios.streams.broker import Broker
 from scenarios.streams.config import Config

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from msgspec.structs import replace
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.streams import notes
 from scenarios.streams.config import Config
 from scenarios.streams.messages import NO_LEADER, AlterPartition, BrokerHeartbeat, Metadata, PartitionState

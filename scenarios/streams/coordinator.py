@@ -6,7 +6,7 @@ from collections.abc import Hashable
 
 from msgspec import Struct
 
-from engine.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.streams import notes
 from scenarios.streams.assignors import ASSIGNORS, Owners
 from scenarios.streams.config import Config

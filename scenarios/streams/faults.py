@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.streams.cluster import config_of
 from scenarios.streams.consumer import Consumer
 from scenarios.streams.messages import Heartbeat, Produce

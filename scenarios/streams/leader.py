@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from msgspec import Struct
 
-from engine.context import Context
+from engine.runtime.context import Context
 from scenarios.streams.log import PartitionLog
 from scenarios.streams.messages import (
     Cursor,

@@ -6,7 +6,7 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from operator import attrgetter
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from scenarios.streams.records import Batch, Position, Record
 
 _END_OFFSET = attrgetter("end.offset")

@@ -5,8 +5,8 @@ from __future__ import annotations
 from msgspec import Struct
 
 from engine.base.plural import plural
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.streams.records import Batch, Position, Record
 
 NO_LEADER = -1

@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from engine.base.duration import SECOND
-from engine.declarations import counter, hears, live_metric, metric, percentile
-from engine.history.trace import Noted
-from engine.scenario import Scenario
+from engine.base.viewdata.panes import MetricView
+from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.panes import MetricView
 from scenarios.streams import accounting, cluster, notes, theory
 from scenarios.streams.config import Config
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from engine.agent import Agent
-from engine.context import Context
-from engine.display import AgentDisplay
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay
+from engine.runtime.context import Context
 from scenarios.streams.config import Config
 from scenarios.streams.messages import NO_LEADER, Cursor, Fetch, Metadata, Offsets
 

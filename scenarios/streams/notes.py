@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine.base.plural import abbreviate_list, plural
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.streams.messages import Produce
 from scenarios.streams.records import Position

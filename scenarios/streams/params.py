@@ -7,8 +7,8 @@ from typing import Annotated, Literal, Self
 
 from msgspec.structs import replace
 
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.streams.schema_input import is_file_name
 
 MAX_PARTITIONS = 2_000  # in all input topics together

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from engine.context import Context
+from engine.runtime.context import Context
 from scenarios.streams import notes
 from scenarios.streams.messages import NO_LEADER, Metadata, Produce, ProduceResponse
 from scenarios.streams.records import Record

@@ -8,7 +8,7 @@ from functools import lru_cache
 
 from msgspec import Struct
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 
 NO_EPOCH = -1
 

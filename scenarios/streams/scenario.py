@@ -6,14 +6,14 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar, TypeVar
 
-from engine.agent import Agent
+from engine.base.commands.selection import suggest
 from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
-from engine.commands.selection import suggest
-from engine.declarations import Role, Title, arg, command
-from engine.partitions import ProposedPartition
+from engine.base.viewdata.panes import Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, Title, arg, command
+from engine.declarations.partitions import ProposedPartition
 from engine.simulation import Simulation
-from engine.views.panes import Column
 from scenarios.common.outcomes import with_failures
 from scenarios.streams import cluster, headlines, notes, views
 from scenarios.streams.avro import SchemaError

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.agent import Agent
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.streams import notes
 from scenarios.streams.compatibility import incompatibility
 from scenarios.streams.config import Config

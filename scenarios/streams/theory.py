@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from engine.declarations.theory import Theory, broken_premise, first_broken
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_broken
 from scenarios.streams.cluster import config_of
 
 HARMLESS_COMMANDS = ("join", "produce", "poison", "seek", "register-schema", "upgrade")

@@ -1,7 +1,7 @@
 """Tutorials and experiments for the streams scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 BUSY_GROUP = {"rate": 8.0, "process_time": 0.2}
 

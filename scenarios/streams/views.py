@@ -7,12 +7,10 @@ from collections.abc import Mapping
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.simulation import Simulation
-from engine.views.lifelines import lifelines
-from engine.views.main_view import (
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import (
     Lifelines,
     LifeState,
     MessageKind,
@@ -22,9 +20,11 @@ from engine.views.main_view import (
     StripReplica,
     Words,
 )
-from engine.views.panes import AgentRow
+from engine.base.viewdata.panes import AgentRow
+from engine.declarations.agent import Agent
+from engine.simulation import Simulation
+from engine.views.parts.lifelines import lifelines
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.streams import cluster
 from scenarios.streams.broker import Broker
 from scenarios.streams.consumer import Consumer

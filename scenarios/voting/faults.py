@@ -6,9 +6,9 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.misbehaviour import Misbehaviour, world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.voting import notes
 from scenarios.voting.choice.manipulation import Manipulation, find_manipulation
 from scenarios.voting.choice.profiles import format_ranking, prefers

@@ -6,14 +6,14 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, format_duration
-from engine.declarations import durability, hears, liveness, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import durability, hears, liveness, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import Harm, Work
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import Harm, Work
 from scenarios.voting import messages as m
 from scenarios.voting import notes, views
 from scenarios.voting.params import Electorate, VotingParams

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
-from engine.notes import AgentId
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
+from engine.declarations.notes import AgentId
 from scenarios.voting.choice.profiles import Ranking
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.display import Field, Formatter, NoteDisplay
-from engine.notes import AgentId, Note, Quiet
+from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.note_fields import REASON
 from scenarios.voting.choice.profiles import Ranking, format_ranking
 from scenarios.voting.messages import Ballot

@@ -9,8 +9,8 @@ from string import ascii_uppercase
 from typing import Annotated, Literal
 
 from engine.base.errors import ParameterError, abbreviate
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.voting.ballots import MAX_CANDIDATES, MAX_VOTERS, Ballots, parse_ballots
 from scenarios.voting.choice.profiles import Ranking, sort_alphabetically
 from scenarios.voting.choice.rules import KEMENY_MAX_CANDIDATES, MAJORITIES, STATUS_QUO

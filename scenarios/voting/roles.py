@@ -9,10 +9,10 @@ from collections.abc import Hashable, Mapping, Sequence
 
 from msgspec import Struct
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.declarations import one_of
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import one_of
+from engine.declarations.display import AgentDisplay, Field
 from engine.simulation import Simulation
 from scenarios.voting import messages as m
 from scenarios.voting import notes

@@ -9,12 +9,12 @@ from msgspec.structs import replace
 
 from engine.base.errors import CommandError, ParameterError
 from engine.base.streams import Stream
-from engine.declarations import Role, arg, command, hears, metric, one_of
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+from engine.declarations.decorators import Role, arg, command, hears, metric, one_of
+from engine.declarations.partitions import ProposedPartition
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column
 from scenarios.voting import messages as m
 from scenarios.voting import notes, views
 from scenarios.voting.choice import cultures, profiles, rules

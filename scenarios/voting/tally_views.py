@@ -7,8 +7,8 @@ from string import ascii_uppercase
 
 from msgspec.structs import replace
 
-from engine.views.formatting import format_decimal
-from engine.views.main_view import BarRow, Bars, Election, MatrixCell, RuleRow, Words
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import BarRow, Bars, Election, MatrixCell, RuleRow, Words
 from scenarios.voting.choice.profiles import format_ranking
 from scenarios.voting.choice.rules import MAJORITIES, RULE_SUMMARIES, RuleResult, condorcet_winner
 from scenarios.voting.choice.tally import PollVotes

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 step = partial(Step, keys="")  # the tutorial runs each step's commands itself
 POLL_CLOSED = "decided or lapsed"

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from engine.agent import Agent
+from engine.base.viewdata.countdown_text import format_remaining
+from engine.base.viewdata.main_view import StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.theory import Theory, broken_premise
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise
-from engine.views.countdown_text import format_remaining
-from engine.views.countdowns import timer_countdown
-from engine.views.main_view import StageView, Words
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Headline
+from engine.views.messages.traffic import spacetime
+from engine.views.parts.countdowns import timer_countdown
 from engine.views.rows import row_of
-from engine.views.traffic import spacetime
 from scenarios.voting import tally_views
 from scenarios.voting.choice.profiles import format_ranking
 from scenarios.voting.choice.tally import PollVotes

@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 
+from engine.base.commands.specs import ArgSpec
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
-from engine.commands.specs import ArgSpec
-from engine.declarations import arg, command
+from engine.declarations.decorators import arg, command
 from engine.simulation import Simulation
 from scenarios.workflow.asl.compiler import definition_from_text
 from scenarios.workflow.asl.execution import Execution, TaskRequest, execution_name, execution_of

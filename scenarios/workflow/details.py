@@ -8,9 +8,9 @@ from itertools import islice
 from engine.base.duration import SECOND
 from engine.base.errors import abbreviate
 from engine.base.plural import abbreviate_list, plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Words
 from engine.simulation import Simulation
-from engine.views.main_view import Words
-from engine.views.tone import Tone
 from scenarios.workflow.asl import history, model
 from scenarios.workflow.asl.execution import SUCCEEDED, Execution, Thread
 from scenarios.workflow.asl.values import to_text

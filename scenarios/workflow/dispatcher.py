@@ -7,8 +7,8 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
+from engine.declarations.agent import Agent
 from scenarios.common.timers import unknown_timer
 from scenarios.workflow import messages, notes
 from scenarios.workflow.asl.errors import HEARTBEAT_TIMEOUT

@@ -7,9 +7,9 @@ from functools import lru_cache
 from itertools import islice, pairwise
 from typing import NamedTuple
 
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import GraphEdge, GraphNode, GraphToken, StateGraph, TokenStatus
 from engine.simulation import Simulation
-from engine.views.main_view import GraphEdge, GraphNode, GraphToken, StateGraph, TokenStatus
-from engine.views.tone import Tone
 from scenarios.workflow.asl import model
 from scenarios.workflow.asl.compiler import Definition
 from scenarios.workflow.asl.execution import SUCCEEDED, Execution, Thread

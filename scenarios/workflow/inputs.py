@@ -8,8 +8,8 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Any
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import FileError
-from engine.commands.selection import suggest
 from scenarios.inputs.text import MEGABYTE, FileType, user_path
 from scenarios.workflow import stacks
 from scenarios.workflow.asl.compiler import Definition, definition_from_text

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from typing import Any
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.declarations import liveness, safety
-from engine.history.trace import Noted
-from engine.invariants import NOT_CHECKED
-from engine.protocols.bounded import Recent
+from engine.declarations.decorators import liveness, safety
+from engine.declarations.scenario import Scenario
+from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.protocols.sequences import Numbers
 from engine.runtime.events import TIME
-from engine.scenario import Scenario
+from engine.runtime.observers.invariants import NOT_CHECKED
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.work import LONGEST_EXPONENTIAL, Harm, Work
 from scenarios.workflow import notes
 from scenarios.workflow.asl.execution import NO_THREAD, Execution, execution_name
 from scenarios.workflow.cluster import orchestrator_of

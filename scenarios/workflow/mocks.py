@@ -8,10 +8,10 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import FileError, abbreviate
 from engine.base.plural import abbreviate_list
-from engine.commands.selection import suggest
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from scenarios.inputs.text import MEGABYTE, FileType
 from scenarios.workflow.asl import history
 from scenarios.workflow.asl.aws.integrations import default_result

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
-from engine.display import Field, NoteDisplay
-from engine.notes import AgentId, Note, Repeated
-from engine.views.formatting import format_decimal
+from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AgentId, Note, Repeated
 
 MARKED_ENDINGS = 3  # later executions do not get a key event on the timeline
 _LONG_UNITS = (("d", 86_400 * SECOND), ("h", 3_600 * SECOND), ("min", 60 * SECOND))

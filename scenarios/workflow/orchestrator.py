@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.workflow import notes
 from scenarios.workflow.approvals import VoteCollector
 from scenarios.workflow.asl import history

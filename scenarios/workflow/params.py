@@ -7,8 +7,8 @@ from typing import Annotated, Literal, Self
 
 from msgspec.structs import replace
 
-from engine.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.params import NetworkParams, param
+from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
+from engine.declarations.params import NetworkParams, param
 from scenarios.workflow.asl.documents import is_inline_object
 from scenarios.workflow.inputs import BUILT_IN, GENERATED, is_inline, referenced_file
 from scenarios.workflow.setup import Setup, load_setup

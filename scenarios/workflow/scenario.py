@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
-from engine.declarations import Role, Title, counter, hears, metric
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition, first_half, running
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role, Title, counter, hears, metric
+from engine.declarations.partitions import ProposedPartition, first_half, running
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind
-from engine.views.panes import Column
 from scenarios.common.outcomes import list_outcomes
 from scenarios.workflow import coverage, details, notes, report, theory, views
 from scenarios.workflow.cluster import orchestrator_of

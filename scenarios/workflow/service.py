@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from engine.agent import Agent
-from engine.display import AgentDisplay, Field
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.workflow import messages, notes
 from scenarios.workflow.asl.errors import TASK_FAILED
 from scenarios.workflow.asl.execution import TaskRequest

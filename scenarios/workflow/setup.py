@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import FileError, ParameterError
-from engine.commands.selection import suggest
 from scenarios.workflow.asl import model
 from scenarios.workflow.asl.compiler import Definition
 from scenarios.workflow.asl.resources import APPROVE

@@ -6,8 +6,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import FileError, abbreviate
-from engine.commands.selection import suggest
 from scenarios.inputs.text import FileType, user_path
 from scenarios.workflow.asl.documents import read_document
 from scenarios.workflow.asl.errors import DocumentError

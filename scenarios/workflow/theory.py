@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.base.duration import SECOND, seconds
+from engine.declarations.theory import Theory, broken_premise, first_broken
 from engine.simulation import Simulation
-from engine.theory import Theory, broken_premise, first_broken
 from engine.views.memoize import memoize
 from scenarios.workflow.approvals import REJECTED
 from scenarios.workflow.asl import history

@@ -1,7 +1,7 @@
 """Tutorials and experiments for the workflow scenario."""
 
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 
 WORKER_CRASH = Experiment(
     name="worker-crash",

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
 from engine.base.plural import abbreviate_list, plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Countdown, StageView, Wait, at_least
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.countdowns import soonest, status_texts, timer_countdown
-from engine.views.main_view import Countdown, StageView, Wait, at_least
-from engine.views.panes import AgentRow, Headline
+from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
-from engine.views.tone import Tone
 from scenarios.common.silence import is_silent
 from scenarios.workflow import details
 from scenarios.workflow.cluster import orchestrator_of

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.display import AgentDisplay, Field
-from engine.protocols.bounded import Recent
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.timers import unknown_timer
 from scenarios.workflow import messages, notes
 from scenarios.workflow.messages import ORCHESTRATOR, SERVICE

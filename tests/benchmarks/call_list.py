@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 import statistics
 
-from engine.history.call_log import CallLog
-from engine.views.main_view import CallMessage, CallRow
+from engine.base.viewdata.main_view import CallMessage, CallRow
+from engine.runtime.trace.call_log import CallLog
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio
 from tests.support.watching import tool_call, tool_result
 from widgets.kit.viewport import Viewport

@@ -9,7 +9,7 @@ from __future__ import annotations
 import statistics
 from collections.abc import Callable
 
-from engine.declarations import InvariantSpec
+from engine.declarations.decorators import InvariantSpec
 from engine.runtime.events import Event
 from engine.simulation import Simulation
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio

@@ -20,12 +20,12 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 
 import swarmscope
-from engine.hunt.enumeration import Enumeration, ExhaustiveOptions
-from engine.hunt.exhaustive import ExhaustiveSearch
-from engine.hunt.hunter import Hunter
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.shrinking import Shrinker
-from engine.hunt.strategies import STRATEGIES
+from engine.tools.hunt.enumeration import Enumeration, ExhaustiveOptions
+from engine.tools.hunt.exhaustive import ExhaustiveSearch
+from engine.tools.hunt.hunter import Hunter
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.shrinking import Shrinker
+from engine.tools.hunt.strategies import STRATEGIES
 from scenarios.registry import find
 from tests.benchmarks.figures import Figure
 from tests.support.modelled import PROTOCOLS as MODELLED

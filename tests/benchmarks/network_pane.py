@@ -21,7 +21,7 @@ from textual.drivers.headless_driver import HeadlessDriver
 from app.live.driver import FRAME
 from tests.support.paths import ROOT
 from tests.support.views import layout, network_view
-from widgets.network import NetworkPane
+from widgets.messages.network import NetworkPane
 
 AGENTS = (20, 60, 200, 1000)
 MOVING = 200

@@ -25,9 +25,9 @@ from app.real_programs.node.options import plan_test
 from app.real_programs.node.search import plan_search
 from app.real_programs.node.virtual_time import ProgramUnderTest
 from app.real_programs.virtual.program import recognize_program
-from engine.hunt.hunter import Hunter
-from engine.hunt.strategies import STRATEGIES
-from engine.hunt.trial import NO_CODE_RAISES
+from engine.tools.hunt.hunter import Hunter
+from engine.tools.hunt.strategies import STRATEGIES
+from engine.tools.hunt.trial import NO_CODE_RAISES
 from scenarios.real_programs.node.virtual_time.search import SearchedNodes
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.hunting import strategies_without

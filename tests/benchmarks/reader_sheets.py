@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import swarmscope
-from engine.explanation.symptom import symptom_at, symptom_of
+from engine.tools.explanation.symptom import symptom_at, symptom_of
 from tests.support.textbook.bugs import Bug
 
 RUNS = 2_000  # the budget of one search

@@ -21,7 +21,7 @@ from app.real_programs.node.options import plan_test
 from app.real_programs.node.real_time_search.cluster import RealProgram
 from app.real_programs.node.real_time_search.folders import WorkingFolders
 from app.real_programs.node.real_time_search.search import RealTimeHunt, Reproduction, max_clusters, plan_search
-from engine.hunt.trial import NO_CODE_RAISES
+from engine.tools.hunt.trial import NO_CODE_RAISES
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.node_hunting import PROGRAMS, argument_parser, format_script
 from tests.support.planted_nodes import BUGS, NODES, Bug, Node, build

@@ -12,7 +12,7 @@ from typing import Any
 from app.sweeps.cluster import DaskPool
 from app.sweeps.trial import JobRunner
 from app.system.worker_pool import WorkerPool
-from engine.sweep.plan import Job
+from engine.tools.sweep.plan import Job
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio
 from tests.support.scenarios import SINGLE
 

@@ -240,7 +240,7 @@ SMALL = {name: case.short for name, case in cases().items() if case.short is not
 @pytest.mark.integration
 @pytest.mark.parametrize("name", SMALL)
 def test_every_scenario_ends_at_the_event_that_finishes_it(name: str) -> None:
-    from engine.params import specs
+    from engine.declarations.params import specs
     from scenarios.registry import find
 
     known = {spec.name for spec in specs(find(name).Params)}

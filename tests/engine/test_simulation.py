@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from engine.agent import Agent
 from engine.base.errors import CommandError, ParameterError, ScenarioError
 from engine.base.numbers import MAX_SEED
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from tests.support.engine import MS, Do, S, Theatre, heard, hive, log_of, picture, puppet, theatre
 

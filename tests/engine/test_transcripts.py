@@ -16,14 +16,14 @@ from pathlib import Path
 
 import pytest
 
+from engine.base.commands.grammar import parse
+from engine.base.commands.reference import BUILTIN
 from engine.base.duration import format_duration, parse_duration
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from engine.commands.reference import BUILTIN
-from engine.history.describe import summary_of
-from engine.scenario import Scenario
+from engine.base.viewdata.formatting import format_metric
+from engine.declarations.describe import summary_of
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.formatting import format_metric
 from engine.views.framing import Framer
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch

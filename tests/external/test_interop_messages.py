@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from google.protobuf.json_format import ParseDict, ParseError
 from mcp_types import CallToolResult, JSONRPCError, JSONRPCNotification, JSONRPCRequest, JSONRPCResponse, methods
 
-from engine.messages import Message
+from engine.declarations.messages import Message
 from scenarios.interop.messages import a2a, acp, anp, envelopes, mcp
 from scenarios.interop.messages.envelopes import body_of
 from tests.scenarios.interop.support import run, traffic

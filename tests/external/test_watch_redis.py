@@ -19,7 +19,7 @@ from app.real_programs.watch.redaction import Redactor
 from app.real_programs.watch.redis_streams.changes import ChangeTracker
 from app.real_programs.watch.redis_streams.reader import StreamReader
 from app.real_programs.watch.redis_streams.source import RedisSource
-from engine.commands.grammar import parse
+from engine.base.commands.grammar import parse
 from scenarios.real_programs.redis_streams.agents import server_of
 from tests.support.app import shown
 from tests.support.cli import refused, told

@@ -9,18 +9,20 @@ import pytest
 
 import swarmscope
 from app.live.tutorials import placeholders
-from engine.authoring.overrides import declared_by
-from engine.explanation import reads
+from engine.declarations.authoring.overrides import declared_by
 from engine.protocols import ledger
+from engine.tools.explanation import reads
 from tests.support.paths import ROOT
 
 OBJECTS = {
     "swarmscope.py": lambda: [swarmscope, swarmscope.protocols],
-    "engine/authoring/overrides.py": lambda: [declared_by(type("Own", (swarmscope.Scenario,), {"phases": 3}))],
-    "engine/explanation/reads.py": lambda: [reads._RecordedAgent()],
+    "engine/declarations/authoring/overrides.py": lambda: [
+        declared_by(type("Own", (swarmscope.Scenario,), {"phases": 3}))
+    ],
+    "engine/tools/explanation/reads.py": lambda: [reads._RecordedAgent()],
     "engine/views/__init__.py": lambda: [import_module("engine.views")],
     "engine/protocols/ledger.py": lambda: [ledger.LazyLedger({"a": 1})],
-    "engine/runtime/meters.py": lambda: [swarmscope.simulate("gossip", events=50).series],
+    "engine/runtime/observers/meters.py": lambda: [swarmscope.simulate("gossip", events=50).series],
 }
 """An object for each `__getattr__` of a module."""
 

@@ -17,7 +17,7 @@ import networkx
 import pytest
 
 import swarmscope
-from engine.views.main_view import StagePart
+from engine.base.viewdata.main_view import StagePart
 from tests.support.paths import ROOT
 
 PACKAGES = ("app", "engine", "scenarios", "styles", "widgets")
@@ -112,29 +112,6 @@ def test_protocol_code_does_not_use_meters() -> None:
     assert not [path for path, node in agents if re.search(forbidden, ast.unparse(node))]
 
 
-def test_widgets_import_only_views_from_the_engine() -> None:
-    views = {f"engine.views.{name}" for name in ("hunt", "panes", "passages", "main_view", "sweep", "tone", "tutorial")}
-    how = {
-        "engine.base.duration",
-        "engine.base.partial_json",
-        "engine.base.plural",
-        "engine.base.printable",
-        "engine.base.sizes",
-        "engine.views.countdown_text",
-        "engine.views.formatting",
-        "engine.views.short_forms",
-    }  # times, texts and figures are written
-    allowed = views | how
-    strangers = {
-        f"{path}: {node.module}"
-        for path, tree in modules("widgets")
-        for node in ast.walk(tree)
-        if isinstance(node, ast.ImportFrom) and str(node.module).startswith("engine")
-        if node.module not in allowed
-    }
-    assert strangers == set()
-
-
 def test_simulation_code_uses_no_clock_or_io() -> None:
     forbidden = {"hash", "input", "open", "print"}
     calls = {
@@ -194,8 +171,24 @@ def cycles(graph: networkx.DiGraph) -> list[set[str]]:
     return [one for one in networkx.strongly_connected_components(graph) if len(one) > 1]
 
 
+def trees_by_module(*packages: str) -> dict[str, ast.Module]:
+    return {".".join(path.with_suffix("").parts).removesuffix(".__init__"): tree for path, tree in modules(*packages)}
+
+
+def test_no_layer_of_the_engine_imports_a_higher_one_at_run_time() -> None:
+    """The import contract cannot tell these imports from those for type annotations."""
+    contracts = PROJECT["tool"]["importlinter"]["contracts"]
+    [layers] = [one["layers"] for one in contracts if one.get("containers") == ["engine"]]
+    edges = [edge for edge in import_graph(trees_by_module("engine")).edges if "engine" not in edge]
+
+    def depth(module: str) -> int:
+        return layers.index(module.split(".")[1])
+
+    assert edges and [(importer, imported) for importer, imported in edges if depth(imported) < depth(importer)] == []
+
+
 def test_there_is_no_runtime_import_cycle() -> None:
-    trees = {".".join(path.with_suffix("").parts).removesuffix(".__init__"): tree for path, tree in modules(*PACKAGES)}
+    trees = trees_by_module(*PACKAGES)
     trees["swarmscope"] = ast.parse((ROOT / "swarmscope.py").read_text(encoding="utf-8"))
     graph = import_graph(trees)
     assert graph.has_edge("swarmscope", "scenarios.launch")
@@ -260,7 +253,7 @@ def type_tests_of_parts(tree: ast.Module) -> list[int]:
     names = {
         alias.asname or alias.name
         for node in ast.walk(tree)
-        if isinstance(node, ast.ImportFrom) and str(node.module).startswith("engine.views.main_view")
+        if isinstance(node, ast.ImportFrom) and str(node.module).startswith("engine.base.viewdata.main_view")
         for alias in node.names
         if alias.name in PART_KINDS
     }
@@ -313,7 +306,7 @@ def test_no_code_tests_the_type_of_a_view_part() -> None:
     ],
 )
 def test_type_tests_of_view_parts_are_recognized(code: str, is_type_test: bool) -> None:
-    tree = ast.parse(f"from engine.views.main_view import Chain, Plot as Curves\n{code}")
+    tree = ast.parse(f"from engine.base.viewdata.main_view import Chain, Plot as Curves\n{code}")
     assert bool(type_tests_of_parts(tree)) == is_type_test
 
 

@@ -13,7 +13,7 @@ import pytest
 from app.commandline.check import CHECKS, Subject
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
-from engine.notes import Note
+from engine.declarations.notes import Note
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.launch import launch

@@ -5,9 +5,9 @@ import re
 
 import pytest
 
-from engine.agent import HANDLERS
-from engine.misbehaviour import HOOKS
-from engine.notes import ENGINE_NOTE_KINDS
+from engine.declarations.agent import HANDLERS
+from engine.declarations.misbehaviour import HOOKS
+from engine.declarations.notes import ENGINE_NOTE_KINDS
 from swarmscope import Agent, Misbehaviour, Scenario
 from tests.support.paths import ROOT
 

@@ -6,9 +6,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from engine.history import checkpoints
+from engine.runtime.checkpoints import encoding as checkpoints
 from swarmscope import hunt, simulate
-from tests.engine.explanation.support import Locking
+from tests.engine.tools.explanation.support import Locking
 
 SLOW_FILE = """
 import time

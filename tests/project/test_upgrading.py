@@ -9,8 +9,8 @@ import pytest
 
 import swarmscope
 from app.commandline.commands import cli
-from engine import compat
-from engine.context import Context
+from engine.declarations import compat
+from engine.runtime.context import Context
 from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning")
@@ -72,7 +72,10 @@ def check_python(code, scope):
     path, arguments = re.fullmatch(r"@?([\w.]+)(?:\((.*)\))?", code).groups()
     found = resolve(path, scope)
     for keyword in re.findall(r"(\w+)=", arguments or ""):
-        if (path, keyword) not in (("ctx.note", "kind"), ("Chain", "now")):  # tests/engine/test_compat.py calls these
+        if (path, keyword) not in (
+            ("ctx.note", "kind"),
+            ("Chain", "now"),
+        ):  # tests/engine/declarations/test_compat.py calls these
             assert keyword in inspect.signature(found).parameters
 
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from engine.views.main_view import SpaceTime
+from engine.base.viewdata.main_view import SpaceTime
 from tests.support.paths import ROOT
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT

@@ -13,10 +13,10 @@ import pytest
 from msgspec import defstruct
 
 from app.commandline.cli import main
-from engine.authoring.members import original_members
-from engine.authoring.overrides import declared_by
+from engine.declarations.authoring.members import original_members
+from engine.declarations.authoring.overrides import declared_by
+from engine.runtime.trace.value_text import has_display_text
 from engine.views.framing import Framer
-from engine.views.values import has_display_text
 from swarmscope import (
     Agent,
     Message,

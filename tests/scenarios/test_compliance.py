@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from engine.compliance.monitor import ComplianceMonitor
-from engine.messages import Message
-from engine.params import specs
-from engine.scenario import Scenario
+from engine.declarations.messages import Message
+from engine.declarations.params import specs
+from engine.declarations.scenario import Scenario
+from engine.runtime.observers.compliance import ComplianceMonitor
 from engine.simulation import Simulation
 from scenarios.launch import launch_sides
 from scenarios.registry import find, names

@@ -5,8 +5,8 @@ import pickle
 
 import pytest
 
-from engine.authoring.validation import check_presets
 from engine.base.errors import ParameterError
+from engine.declarations.authoring.validation import check_presets
 from engine.views.framing import Framer
 from engine.views.headline import end_reason
 from scenarios.auction import lifelines

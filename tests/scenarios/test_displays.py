@@ -6,17 +6,17 @@ import re
 
 import pytest
 
-from engine.compliance.derivation import protocol_of
-from engine.display import AgentDisplay
-from engine.history.labels import display_of, is_declared
-from engine.messages import Wrapped
+from engine.declarations.compliance.derivation import protocol_of
+from engine.declarations.display import AgentDisplay
+from engine.declarations.labels import display_of, is_declared
+from engine.declarations.messages import Wrapped
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
+from engine.runtime.trace.timer_labels import format_timer
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
-from engine.views.message_details import is_message, message_details
+from engine.views.messages.details import is_message, message_details
 from engine.views.state import state_of
 from engine.views.summaries import Summary
-from engine.views.timers import format_timer
-from engine.views.values import ValueFormatter
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.variants import Variant, stages, variants

@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.views.traffic import message_of
+from engine.views.messages.traffic import message_of
 from scenarios.paxos import views as paxos_views
 from tests.support.countdowns import drawn_lines
 from tests.support.demos import demo

@@ -4,7 +4,7 @@ from importlib import import_module
 
 import pytest
 
-from engine.authoring.exceptions import RAISED
+from engine.declarations.exceptions import RAISED
 from scenarios.launch import launch
 from scenarios.membership.member import Member
 from scenarios.registry import find

@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
-from engine.agent import Agent
 from engine.base.errors import CommandError, ScenarioError
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.launch import launch

@@ -10,19 +10,19 @@ import pytest
 
 from app.commandline.check import CHECKS, Check, Subject, check_topologies
 from app.reports.output import as_json, run_result_data, scenario_description_data
-from engine.declarations import Experiment
-from engine.history.trace import Noted
-from engine.hunt.faults import example_arguments
-from engine.params import specs
+from engine.base.viewdata.main_view import Chain, Matrix, Plot, Words
+from engine.base.viewdata.note_glyphs import GLYPHS
+from engine.base.viewdata.panes import KeyEvent
+from engine.declarations.decorators import Experiment
+from engine.declarations.params import specs
+from engine.declarations.scenario import Scenario
 from engine.runtime.events import NOBODY
-from engine.scenario import Scenario
+from engine.runtime.topology.topology import TOPOLOGIES
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
+from engine.tools.hunt.faults import example_arguments
 from engine.views.details import detail_of
 from engine.views.framing import Framer
-from engine.views.main_view import Chain, Matrix, Plot, Words
-from engine.views.note_glyphs import GLYPHS
-from engine.views.panes import KeyEvent
 from scenarios.launch import launch, launch_side, launch_sides, read_script
 from scenarios.registry import find
 from tests.support.cases import cases

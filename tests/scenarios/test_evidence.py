@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.evidence import Use, evidence_of
+from engine.runtime.observers.evidence import Use, evidence_of
 from scenarios.launch import launch
 
 pytestmark = pytest.mark.integration

@@ -22,12 +22,12 @@ from app.guides.markup import spans, with_parameters
 from app.guides.walkthrough import Walkthrough
 from app.live.launch import start_session
 from app.live.session import Session
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScenarioCommand
-from engine.views.chart_guides import EVERY_CHART, VIOLATION
+from engine.base.viewdata.chart_guides import EVERY_CHART, VIOLATION
+from engine.base.viewdata.main_view import Lifelines
 from engine.views.faults import active_faults
 from engine.views.framing import Framer
-from engine.views.main_view import Lifelines
 from scenarios.guides import declared_guide, demo_runs
 from scenarios.launch import read_script
 from scenarios.presets import with_preset

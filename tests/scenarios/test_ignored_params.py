@@ -3,8 +3,8 @@
 import pytest
 
 from engine.base.errors import ParameterError, ScenarioError
-from engine.ignored_params import ignored_warnings
-from engine.params import read_params, specs
+from engine.declarations.ignored_params import ignored_warnings
+from engine.declarations.params import read_params, specs
 from scenarios.launch import launch_sides
 from scenarios.registry import find
 from tests.support.cases import cases

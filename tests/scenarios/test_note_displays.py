@@ -9,14 +9,14 @@ from itertools import takewhile
 
 import pytest
 
-from engine.conditions import note_classes
-from engine.display import Field, NoteDisplay
-from engine.history.describe import kind_of_type
-from engine.history.labels import note_display_of
-from engine.notes import Note, agent_id_fields
-from engine.views.log import log_line
+from engine.declarations.describe import kind_of_type
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.labels import note_display_of
+from engine.declarations.notes import Note, agent_id_fields
+from engine.runtime.execution.conditions import note_classes
+from engine.runtime.trace.value_text import ValueFormatter
+from engine.views.messages.log import log_line
 from engine.views.note_summaries import note_fields, shown_fields
-from engine.views.values import ValueFormatter
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.demos import demo

@@ -3,7 +3,7 @@
 import pytest
 
 from engine.base.errors import ParameterError
-from engine.params import specs
+from engine.declarations.params import specs
 from scenarios.common.side_by_side import SideBySide
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find

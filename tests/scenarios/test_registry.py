@@ -11,7 +11,7 @@ import pytest
 
 import swarmscope
 from engine.base.errors import CommandError, ParameterError, ScenarioError
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
 from scenarios.registry import SCENARIOS, find, names
 from tests.support.platforms import reason_for_missing
 

@@ -3,8 +3,8 @@
 import pytest
 
 from engine.base.errors import CommandError
+from engine.declarations.work import work_of
 from engine.views.framing import Framer
-from engine.work import work_of
 from scenarios.launch import launch
 
 

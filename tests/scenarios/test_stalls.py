@@ -5,9 +5,9 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
-from engine.runtime.stalls import stall_of
+from engine.declarations.work import work_of
+from engine.runtime.liveness.stalls import stall_of
 from engine.views.headline import headline
-from engine.work import work_of
 from scenarios.launch import launch
 from scenarios.pbft.views import stage
 from scenarios.registry import find

@@ -7,8 +7,8 @@ from functools import cache
 
 import pytest
 
-from engine.agent import Agent
 from engine.base.errors import ScenarioError
+from engine.declarations.agent import Agent
 from scenarios.common.timers import unknown_timer
 from scenarios.registry import find, names
 

@@ -11,11 +11,11 @@ from app.bindings.actions import BY_ID
 from app.live.tutorials.actions import target_agents
 from app.live.tutorials.headless import complete_step, play_headless, run_command, start_headless
 from app.live.tutorials.presenter import tutorial_view
+from engine.base.commands import vocabulary as c
+from engine.base.commands.values import Constant, Selector, SelectorTerm
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
-from engine.commands import vocabulary as c
-from engine.commands.values import Constant, Selector, SelectorTerm
-from engine.tutorials import awaited_actions
+from engine.declarations.tutorials import awaited_actions
 from engine.views.framing import Framer
 from scenarios.registry import find, names
 from tests.support.tutorials import named_symbols, stems

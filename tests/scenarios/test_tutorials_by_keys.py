@@ -15,12 +15,12 @@ from app.live.tutorials.runner import TutorialRunner
 from app.screens.dialog import Dialog
 from app.screens.live.screen import LiveScreen
 from engine.base.duration import SECOND
-from engine.declarations import Experiment
-from engine.tutorials import Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Step
 from scenarios.registry import find, names
 from tests.support.app import playing, press, shown, write
 from tests.support.tutorials import named_symbols
-from widgets.metric_table import MIN_LABEL_WIDTH
+from widgets.metrics.table import MIN_LABEL_WIDTH
 
 pytestmark = pytest.mark.slow
 

@@ -9,8 +9,8 @@ from app.live.launch import start_session
 from app.live.recent import remember_run
 from app.live.recording import LiveRecording
 from app.live.session import Session
+from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
-from engine.commands.grammar import parse
 from tests.support.app import Clock
 
 

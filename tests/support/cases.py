@@ -10,7 +10,7 @@ from typing import Any
 
 from hypothesis.strategies import SearchStrategy
 
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.registry import names
 from tests.support.paths import SCENARIO_TESTS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from engine.views.main_view import BlockStatus, Chain, ChainBlock, Reorganisation, Tip
+from engine.base.viewdata.main_view import BlockStatus, Chain, ChainBlock, Reorganisation, Tip
 
 
 def line(parent: str, height: int, ids: str, status: BlockStatus = "canonical", maker: int = 0) -> list[ChainBlock]:

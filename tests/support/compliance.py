@@ -7,8 +7,8 @@ from contextlib import suppress
 
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.compliance.monitor import ComplianceMonitor
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event, Kind
+from engine.runtime.observers.compliance import ComplianceMonitor
 from engine.simulation import Simulation
 
 CHUNK_EVENTS = 500

@@ -5,9 +5,9 @@ import re
 from typing import NamedTuple
 
 from app.rewinding.history import History
+from engine.base.commands.grammar import parse
 from engine.base.duration import MILLISECOND, NEVER, SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
 from engine.views.framing import Framer
 from tests.support.demos import demo
 from widgets.main_view.layout import compose

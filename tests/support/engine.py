@@ -7,19 +7,19 @@ from typing import Annotated, Any
 
 from msgspec import Struct
 
-from engine.agent import Agent
+from engine.base.commands.specs import ArgSpec, CommandSpec
 from engine.base.errors import CommandError
-from engine.commands.specs import ArgSpec, CommandSpec
-from engine.declarations import Experiment, InvariantSpec, MetricSpec, hears
-from engine.history.causes import causal_chain
-from engine.history.checkpoints import Checkpoint
-from engine.history.trace import Noted, TraceEvent
-from engine.misbehaviour import Misbehaviour
-from engine.params import NetworkParams, param
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Experiment, InvariantSpec, MetricSpec, hears
+from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.params import NetworkParams, param
+from engine.declarations.scenario import Scenario
+from engine.runtime.checkpoints.encoding import Checkpoint
 from engine.runtime.events import IN_FLIGHT, Event, Kind
 from engine.runtime.messaging import IncomingRequest
-from engine.scenario import Scenario
+from engine.runtime.trace.trace import Noted, TraceEvent
 from engine.simulation import Simulation
+from engine.views.causal_chains import causal_chain
 
 MS = 1_000
 S = 1_000_000

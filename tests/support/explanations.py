@@ -13,10 +13,10 @@ from app.recordings.replay import start_replay
 from app.rewinding.explainer import Explainer
 from app.rewinding.history import History
 from engine.base.duration import SECOND
-from engine.explanation.builder import ViolationReport
-from engine.explanation.states import is_equal
-from engine.explanation.symptom import symptom_of
-from engine.history.labels import label_of
+from engine.declarations.labels import label_of
+from engine.tools.explanation.builder import ViolationReport
+from engine.tools.explanation.states import is_equal
+from engine.tools.explanation.symptom import symptom_of
 from scenarios.launch import launch
 
 _MISSED = re.compile(r"(?P<sender>\S+)'s (?P<label>\S+).* to (?P<receiver>\S+) is (?P<fate>(dropped|queued) .*)")

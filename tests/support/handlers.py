@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable
 from typing import Any
 
-from engine.agent import Agent
-from engine.misbehaviour import world_of
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import world_of
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NUMBER, TARGET, TIME
 from engine.simulation import Simulation
 from scenarios.launch import launch

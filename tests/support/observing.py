@@ -8,7 +8,7 @@ import subprocess
 from contextlib import asynccontextmanager, contextmanager
 
 from app.real_programs.realtime.launch import launch_real_time
-from engine.history.causes import causal_chain
+from engine.views.causal_chains import causal_chain
 from scenarios.launch import launch
 from tests.support.processes import PATIENCE_S, until
 from tests.support.watching import SWARMSCOPE

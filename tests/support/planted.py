@@ -15,9 +15,9 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.agent import Agent
-from engine.authoring.exceptions import RAISED
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.exceptions import RAISED
+from engine.declarations.scenario import Scenario
 from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.paths import SCENARIO_TESTS

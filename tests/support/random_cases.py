@@ -11,9 +11,9 @@ from typing import Any
 
 from engine.base.duration import NEVER, SECOND, format_duration
 from engine.base.errors import CommandError, ParameterError, ScenarioError
-from engine.hunt.trial import repair_commands
-from engine.params import ParamSpec, specs
+from engine.declarations.params import ParamSpec, specs
 from engine.simulation import Simulation
+from engine.tools.hunt.trial import repair_commands
 from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.cases import cases

@@ -8,9 +8,9 @@ from random import Random
 from typing import NamedTuple
 
 from app.guides.repairs import link_command
+from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.app import playing, settle, shown, within

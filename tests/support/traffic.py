@@ -1,14 +1,14 @@
 """The network view of the Messages pane, drawn without the application."""
 
-from engine.topology.topology import make_topology
-from engine.views.layout import make_layout
-from engine.views.panes import NetworkNode, NetworkView
-from engine.views.partition_layout import partitioned_layout
-from engine.views.passages import Passage
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.panes import NetworkNode, NetworkView
+from engine.base.viewdata.passages import Passage
+from engine.runtime.topology.topology import make_topology
+from engine.views.placement.layout import make_layout
+from engine.views.placement.partition_layout import partitioned_layout
 from tests.support.views import lanes_of
-from widgets.traffic.composition import Composition, Playback
-from widgets.traffic.feed import Feed
+from widgets.messages.traffic.composition import Composition, Playback
+from widgets.messages.traffic.feed import Feed
 
 PANE_SIZES = {(120, 40): (43, 9), (80, 24): (28, 6)}
 """The smallest size of the view in the default layout, for each size of the terminal."""

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from engine.base.errors import CommandError, ParameterError
 from engine.base.streams import Stream
-from engine.params import NetworkParams, specs
+from engine.declarations.params import NetworkParams, specs
 from engine.simulation import Simulation
 from scenarios.launch import launch_side
 from scenarios.registry import find

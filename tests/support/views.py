@@ -6,8 +6,9 @@ import math
 import random
 from collections.abc import Sequence
 
-from engine.views.main_view import Curve, Matrix, MatrixCell, Plot, StageView, Words
-from engine.views.panes import (
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import Curve, Matrix, MatrixCell, Plot, StageView, Words
+from engine.base.viewdata.panes import (
     AgentRow,
     AgentsView,
     Column,
@@ -23,10 +24,9 @@ from engine.views.panes import (
     NetworkView,
     StatusView,
 )
-from engine.views.passages import Lane, Passage
+from engine.base.viewdata.passages import Lane, Passage
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.views.summaries import Summary
-from engine.views.tone import Health, Tone
-from engine.views.values import ValueFormatter
 
 SECOND = 1_000_000
 KINDS = ("push", "pull", "reply")

@@ -12,7 +12,7 @@ from textual.pilot import Pilot
 from textual.widget import Widget
 
 from tests.support.paths import ROOT
-from widgets.agents import AgentsPane
+from widgets.agents.pane import AgentsPane
 
 STYLES = ROOT / "styles" / "panes.tcss"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.views.panes import NarrationLine
+from engine.base.viewdata.panes import NarrationLine
 from tests.support import views as make
 from tests.support.widgets import bench, screen
 from widgets.events import EventsPane

@@ -11,20 +11,20 @@ from textual.widget import Widget
 
 from tests.support import views as make
 from tests.support.widgets import bench, screen
-from widgets.agent_table import AgentsTable
-from widgets.agents import AgentsPane
+from widgets.agents.pane import AgentsPane
+from widgets.agents.table import AgentsTable
 from widgets.events import EventsPane
-from widgets.header import HeaderBar
-from widgets.inspector import Inspector
+from widgets.inspector.pane import Inspector
 from widgets.kit.drawing import Drawing
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import agent_colour, ansi_colour
 from widgets.kit.text import cells
 from widgets.main_view.pane import Stage, StagePane
-from widgets.messages import MessagesPane
-from widgets.metric_charts import MetricCharts
-from widgets.metrics import MetricsPane
-from widgets.network import NetworkPane
+from widgets.messages.network import NetworkPane
+from widgets.messages.pane import MessagesPane
+from widgets.metrics.charts import MetricCharts
+from widgets.metrics.pane import MetricsPane
+from widgets.status.header import HeaderBar
 
 
 @pytest.mark.integration

@@ -6,9 +6,9 @@ import pytest
 from msgspec.structs import replace
 
 from app.live.tutorials.presenter import tutorial_view
+from engine.base.viewdata.main_view import Spread
+from engine.base.viewdata.tutorial import Choice, TutorialView
 from engine.views.framing import Framer
-from engine.views.main_view import Spread
-from engine.views.tutorial import Choice, TutorialView
 from scenarios.launch import launch
 from scenarios.registry import find, names
 from tests.support.app import NARROW, playing

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 
 from engine.base.plural import plural
-from engine.views.main_view import CallMessage, CallRow
+from engine.base.viewdata.main_view import CallMessage, CallRow
 from widgets.call.json_lines import Folds, OutlineLine, Path
 from widgets.call.outline import heading, message_lines, summary
 from widgets.kit.glyphs import OMITTED

@@ -7,7 +7,7 @@ from typing import Any
 
 from engine.base.partial_json import read_container
 from engine.base.printable import escape_unprintable
-from engine.views.main_view import CallMessage, CallRow
+from engine.base.viewdata.main_view import CallMessage, CallRow
 from widgets.call.outline import cut_notice, has_body, headers_text, heading, named_headers, summary
 from widgets.kit.text import Line, clean
 

@@ -11,7 +11,7 @@ from rich.cells import chop_cells
 from engine.base.partial_json import CUT, read_container
 from engine.base.plural import plural
 from engine.base.printable import escape_unprintable
-from engine.views.short_forms import short_form
+from engine.base.viewdata.short_forms import short_form
 from widgets.kit.text import Line, cells, line_cells
 
 INDENT = 2

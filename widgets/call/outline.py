@@ -9,8 +9,8 @@ from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.printable import escape_unprintable
 from engine.base.sizes import format_size
-from engine.views.main_view import CallMessage, CallRow
-from engine.views.short_forms import short_form
+from engine.base.viewdata.main_view import CallMessage, CallRow
+from engine.base.viewdata.short_forms import short_form
 from widgets.call.json_lines import MAX_DEPTH, Folds, JsonLines, OutlineLine, Path
 from widgets.kit.call_status import STATUS, marks_of
 from widgets.kit.text import Line, clean, format_seconds

@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 from textual import events
 from textual.binding import Binding, BindingType
 
-from engine.views.main_view import OpenedCall
+from engine.base.viewdata.main_view import OpenedCall
 from widgets.call.comparison import comparison
 from widgets.call.json_lines import Folds, OutlineLine, Path, indentation
 from widgets.call.outline import outline

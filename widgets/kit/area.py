@@ -7,7 +7,7 @@ from functools import lru_cache
 from itertools import pairwise
 from math import ceil, isfinite
 
-from engine.views.tone import Tone
+from engine.base.tone import Tone
 from widgets.kit.canvas import BRAILLE
 from widgets.kit.sheet import Sheet
 

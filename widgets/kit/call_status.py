@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.main_view import CallRow, CallStatus
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import CallRow, CallStatus
 
 STATUS: dict[CallStatus, tuple[str, Tone]] = {
     "pending": ("◌", "accent"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.tone import Health, Tone
+from engine.base.tone import Health, Tone
 
 HEALTH: dict[Health, str] = {
     Health.UP: "●",

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from msgspec import Struct
 
-from engine.views.passages import Cause
+from engine.base.viewdata.passages import Cause
 from widgets.kit.text import Line
 
 CAUSE_INK = "chosen!/reverse"

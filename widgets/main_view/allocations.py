@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import Allocation, AllocationRow, Allocations
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Allocation, AllocationRow, Allocations
 from widgets.kit import glyphs
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet

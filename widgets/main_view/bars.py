@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from math import ceil
 
-from engine.views.main_view import BarRow, Bars
+from engine.base.viewdata.main_view import BarRow, Bars
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, format_count

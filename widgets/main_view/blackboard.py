@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.main_view import Blackboard, BlackboardEntry
+from engine.base.viewdata.main_view import Blackboard, BlackboardEntry
 from widgets.kit.glyphs import NO, NO_DATA, OMITTED, SUSPECT
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, append_fitting, cells, clean, clip, clip_line, fit

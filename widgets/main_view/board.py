@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from engine.views.main_view import Board, BoardTask
+from engine.base.viewdata.main_view import Board, BoardTask
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.text import Line, append_fitting, clean, clip_line, fit_line, format_count
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport

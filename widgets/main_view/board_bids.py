@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 from typing import NamedTuple
 
-from engine.views.main_view import BidStatus, BoardBid, BoardTask
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import BidStatus, BoardBid, BoardTask
 from widgets.kit.glyphs import BAR_FILLED, OMITTED, YES
 from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, format_count, line_cells
 from widgets.main_view.meter import bar

@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import NamedTuple
 
-from engine.views.main_view import Board, BoardTask
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Board, BoardTask
 from widgets.kit.glyphs import BAR_EMPTY, BAR_FILLED, NO_DATA, TONE
 from widgets.kit.text import (
     Line,

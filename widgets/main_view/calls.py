@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.views.main_view import CallList, CallRow
+from engine.base.viewdata.main_view import CallList, CallRow
 from widgets.kit.call_status import STATUS, marks_of
 from widgets.kit.glyphs import CLOSED, ELLIPSIS, OPEN, POSITION
 from widgets.kit.text import (

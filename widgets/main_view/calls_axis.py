@@ -6,7 +6,7 @@ from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import pairwise
 
-from engine.views.main_view import CallRow
+from engine.base.viewdata.main_view import CallRow
 from widgets.kit.call_status import STATUS
 from widgets.kit.text import Line, cells, format_seconds
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from engine.views.main_view import CallList, CallRow, OpenedCall
+from engine.base.viewdata.main_view import CallList, CallRow, OpenedCall
 from widgets.kit.viewport import MAX_ZOOM, MIN_ZOOM, Hotspot, Viewport
 from widgets.main_view.navigation import Navigator, Shown
 

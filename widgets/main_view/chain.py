@@ -10,7 +10,7 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from engine.views.main_view import Chain, ChainBlock
+from engine.base.viewdata.main_view import Chain, ChainBlock
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, fit, fit_line
 from widgets.kit.viewport import CAUSE_INK, DEFAULT_VIEWPORT, Hotspot, Picture, Viewport

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from itertools import groupby
 from typing import NamedTuple
 
-from engine.views.main_view import Chain, ChainBlock, Reorganisation
+from engine.base.viewdata.main_view import Chain, ChainBlock, Reorganisation
 from widgets.kit.glyphs import CROWN, OMITTED
 from widgets.kit.text import Line, cells, clean, fit, format_count, format_seconds
 

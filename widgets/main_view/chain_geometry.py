@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import NamedTuple
 
-from engine.views.main_view import Chain, ChainBlock
+from engine.base.viewdata.main_view import Chain, ChainBlock
 from widgets.kit.viewport import MAX_ZOOM, MIN_ZOOM, Viewport
 from widgets.main_view.chain_columns import SELECTION_CONTEXT, ColumnPlanner, Folding
 from widgets.main_view.chain_lanes import Lane, LanePlanner

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.views.main_view import ChainBlock, Tip
-from widgets.agent_summary import side_badge
+from engine.base.viewdata.main_view import ChainBlock, Tip
+from widgets.agents.summary import side_badge
 from widgets.kit.glyphs import CROWN
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean

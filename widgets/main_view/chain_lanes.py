@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from engine.views.main_view import ChainBlock
+from engine.base.viewdata.main_view import ChainBlock
 from widgets.main_view.chain_order import OrderedTree
 
 Lane = list[ChainBlock]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import BlockStatus, Chain, ChainBlock
+from engine.base.viewdata.main_view import BlockStatus, Chain, ChainBlock
 from widgets.kit.text import Line, clean, clip_clauses, format_count, line_cells
 from widgets.main_view.chain_forks import REORG
 from widgets.main_view.chain_geometry import LEFT_MARGIN, ChainGeometry

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.main_view import ChainBlock
+from engine.base.viewdata.main_view import ChainBlock
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.sheet import Sheet
 from widgets.main_view.chain_geometry import ChainGeometry

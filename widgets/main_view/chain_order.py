@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from engine.views.main_view import Chain, ChainBlock, ChainSide
+from engine.base.viewdata.main_view import Chain, ChainBlock, ChainSide
 from widgets.main_view.chain_forks import find_fork
 
 

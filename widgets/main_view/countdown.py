@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import ceil
 
-from engine.views.countdown_text import ELAPSED, HALF_CELL, REMAINING, format_remaining, remaining_bar
-from engine.views.main_view import Countdown, Wait
+from engine.base.viewdata.countdown_text import ELAPSED, HALF_CELL, REMAINING, format_remaining, remaining_bar
+from engine.base.viewdata.main_view import Countdown, Wait
 from widgets.kit.glyphs import TONE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, line_cells

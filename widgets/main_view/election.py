@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from itertools import accumulate
 
-from engine.views.formatting import format_decimal
-from engine.views.main_view import Election, RuleRow
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import Election, RuleRow
 from widgets.kit.glyphs import CROWN, CURSOR, OMITTED, PROGRESS_REMAINING, YES
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, append_fitting, cells, clean, clip, fit_line, format_count, line_cells

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.views.formatting import format_decimal
-from engine.views.main_view import Election, RuleRow
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import Election, RuleRow
 from widgets.kit.glyphs import CROWN, CURSOR, OMITTED
 from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, wrap
 from widgets.kit.viewport import Hotspot, Picture

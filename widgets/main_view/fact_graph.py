@@ -6,7 +6,7 @@ from collections import deque
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from engine.views.main_view import FactGraph, GraphFact
+from engine.base.viewdata.main_view import FactGraph, GraphFact
 from widgets.kit.glyphs import NO, OMITTED
 from widgets.kit.text import Line, append_fitting, cells, clean, clip, clip_line, fit
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Picture, Viewport

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from engine.views.main_view import FactGraph, GraphFact, Words
+from engine.base.viewdata.main_view import FactGraph, GraphFact, Words
 from widgets.kit.glyphs import NO, OMITTED
 from widgets.kit.text import Line, append_fitting, cells, clean, clip_line, fit_line, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport

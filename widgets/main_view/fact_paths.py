@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from engine.views.main_view import GraphFact
+from engine.base.viewdata.main_view import GraphFact
 from widgets.kit.glyphs import NO
 from widgets.kit.text import Line, cells, clean, clip
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.duration import SECOND
-from engine.views.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
+from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
 from widgets.kit.glyphs import NO, OMITTED
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from functools import lru_cache
 
-from engine.views.main_view import GraphEdge, GraphNode, GraphToken, StateGraph
+from engine.base.viewdata.main_view import GraphEdge, GraphNode, GraphToken, StateGraph
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip_line, fit, line_cells

@@ -7,8 +7,8 @@ from functools import lru_cache
 from math import acos, cos, sin, tau
 from typing import NamedTuple
 
-from engine.views.main_view import CopyStatus, HashRing, KeyCopy, RingNode
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import CopyStatus, HashRing, KeyCopy, RingNode
 from widgets.kit import glyphs
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Dots, Sheet

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from math import hypot
 
-from engine.views.main_view import Spread
+from engine.base.viewdata.main_view import Spread
 from widgets.kit.routing import Point
 from widgets.kit.sheet import Dots, Sheet
 

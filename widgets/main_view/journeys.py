@@ -10,8 +10,8 @@ import math
 from typing import NamedTuple
 
 from engine.base.duration import brief_duration
-from engine.views.main_view import Journey, Journeys, Stay
-from engine.views.passages import DROPPED, Passage
+from engine.base.viewdata.main_view import Journey, Journeys, Stay
+from engine.base.viewdata.passages import DROPPED, Passage
 from widgets.kit.glyphs import PAST_DROP
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip

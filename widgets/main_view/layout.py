@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from functools import cache
 
-from engine.views.main_view import StagePart
+from engine.base.viewdata.main_view import StagePart
 from widgets.kit.text import Line, fit_line
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
 from widgets.main_view.parts import renderer_of

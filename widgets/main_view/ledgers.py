@@ -9,7 +9,7 @@ from math import ceil
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import SECOND, brief_duration
-from engine.views.main_view import Ledgers, Share
+from engine.base.viewdata.main_view import Ledgers, Share
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip

@@ -6,7 +6,7 @@ from bisect import bisect_right
 from math import ceil
 
 from engine.base.duration import SECOND
-from engine.views.main_view import Curve, Lifeline, Lifelines
+from engine.base.viewdata.main_view import Curve, Lifeline, Lifelines
 from widgets.kit.glyphs import BAR_FILLED, OMITTED, TONE
 from widgets.kit.legend import LegendEntry, put_legend
 from widgets.kit.sheet import Sheet

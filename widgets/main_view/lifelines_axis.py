@@ -11,7 +11,7 @@ from math import ceil
 from typing import NamedTuple
 
 from engine.base.duration import SECOND
-from engine.views.main_view import Lifelines
+from engine.base.viewdata.main_view import Lifelines
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean
 from widgets.main_view.plot import labels, ticks

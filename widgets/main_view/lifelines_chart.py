@@ -7,7 +7,7 @@ from itertools import groupby, pairwise
 from math import ceil, floor, log10
 from typing import NamedTuple
 
-from engine.views.main_view import Curve
+from engine.base.viewdata.main_view import Curve
 from widgets.kit.area import filled_column
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip, format_count

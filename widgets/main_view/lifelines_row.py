@@ -5,9 +5,9 @@ from __future__ import annotations
 from bisect import bisect_left
 from itertools import groupby
 
-from engine.views.main_view import Lifeline, Lifelines, LifeState, StateSpan
-from engine.views.tone import Health
-from widgets.agent_summary import side_badge
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
+from widgets.agents.summary import side_badge
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip

@@ -7,8 +7,8 @@ before the logs. Where the rows touch, brackets replace the solid tiles, which w
 
 from __future__ import annotations
 
-from engine.views.main_view import LogRow, Logs
-from widgets.agent_summary import side_badge
+from engine.base.viewdata.main_view import LogRow, Logs
+from widgets.agents.summary import side_badge
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE, OMITTED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip

@@ -7,8 +7,8 @@ from itertools import groupby
 from math import ceil
 from typing import NamedTuple
 
-from engine.views.main_view import Matrix
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Matrix
 from widgets.kit.glyphs import OMITTED, SHADES, shade
 from widgets.kit.text import Line, cells, clean, clip, fit, line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from engine.views.main_view import Matrix, MatrixCell
+from engine.base.viewdata.main_view import Matrix, MatrixCell
 from widgets.kit.text import Line, cells, clean, clip, fit
 from widgets.kit.viewport import Hotspot, Picture
 

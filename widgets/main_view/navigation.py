@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Generic, NamedTuple, TypeVar
 
-from engine.views.main_view import OpenedCall, StagePart
+from engine.base.viewdata.main_view import OpenedCall, StagePart
 from widgets.kit.viewport import MAX_ZOOM, MIN_ZOOM, Hotspot, Viewport, next_item
 
 P = TypeVar("P", bound=StagePart)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import accumulate
 
-from engine.views.main_view import BookOrder, OrderBook, TapeTrade
+from engine.base.viewdata.main_view import BookOrder, OrderBook, TapeTrade
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, clip_line, format_seconds

@@ -6,8 +6,8 @@ from collections import Counter
 from itertools import accumulate
 from typing import NamedTuple
 
-from engine.views.main_view import OrgChart, OrgNode
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import OrgChart, OrgNode
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE, OMITTED, PARTITION, PROGRESS_REMAINING, shade
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet

@@ -9,7 +9,7 @@ from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
-from engine.views.main_view import OpenedCall, StagePart, StageView
+from engine.base.viewdata.main_view import OpenedCall, StagePart, StageView
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line

@@ -12,8 +12,8 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from engine.base.duration import ceil_div
-from engine.views.main_view import Partitions, PartitionStrip
-from engine.views.tone import Health, Tone
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import Partitions, PartitionStrip
 from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, shorten

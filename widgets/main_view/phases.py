@@ -11,8 +11,8 @@ from typing import NamedTuple
 from msgspec.structs import replace
 from rich.cells import set_cell_size
 
-from engine.views.main_view import PhaseCell, PhaseGrid, PhaseRow
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import PhaseCell, PhaseGrid, PhaseRow
 from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, NO, NO_DATA, NO_VOTE, OMITTED, SHADES, TONE, VOTE, YES, shade
 from widgets.kit.text import (
     Line,

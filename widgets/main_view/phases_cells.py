@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from engine.views.main_view import PhaseCell
+from engine.base.viewdata.main_view import PhaseCell
 from widgets.kit.glyphs import DURABLE, NO, NO_VOTE, VOTE, YES, shade
 from widgets.kit.text import Line, line_cells
 from widgets.main_view.versions import tag_ink

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_right
 from typing import TYPE_CHECKING
 
-from engine.views.main_view import PhaseGrid, StagePart
+from engine.base.viewdata.main_view import PhaseGrid, StagePart
 from widgets.kit.viewport import Picture
 from widgets.main_view.pictures import GAP, horizontal_rule, join_horizontally, join_vertically
 from widgets.main_view.renderer import MIN_PART_HEIGHT, Parts

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.main_view import StagePart
+from engine.base.viewdata.main_view import StagePart
 from widgets.kit.text import Line, cells
 from widgets.kit.viewport import Picture, Viewport
 from widgets.main_view.parts import renderer_of

@@ -6,7 +6,7 @@ import math
 import re
 from functools import lru_cache
 
-from engine.views.main_view import Curve, Plot
+from engine.base.viewdata.main_view import Curve, Plot
 from widgets.kit.canvas import BRAILLE, Raster
 from widgets.kit.text import Line, cells, clean, clip, line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Picture, Viewport

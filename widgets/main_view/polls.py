@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from string import ascii_letters
 
-from engine.views.main_view import MatrixCell, Poll, Polls
+from engine.base.viewdata.main_view import MatrixCell, Poll, Polls
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, format_count, line_cells

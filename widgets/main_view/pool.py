@@ -6,8 +6,8 @@ from collections import Counter
 from math import ceil
 from typing import NamedTuple
 
-from engine.views.main_view import Pool, PoolWorker
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Pool, PoolWorker
 from widgets.kit.glyphs import (
     BAR_EMPTY,
     BAR_FILLED,

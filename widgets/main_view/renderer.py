@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
-from engine.views.main_view import StagePart
+from engine.base.viewdata.main_view import StagePart
 from widgets.kit.viewport import Picture, Viewport
 from widgets.main_view.navigation import Navigator
 

@@ -9,9 +9,9 @@ from itertools import accumulate, pairwise
 from math import cos, hypot, pi, sin
 from typing import NamedTuple
 
-from engine.views.main_view import Hearing, RingMember, Spread
-from engine.views.panes import Layout, NetworkNode
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Hearing, RingMember, Spread
+from engine.base.viewdata.panes import Layout, NetworkNode
 from widgets.kit.glyphs import HEALTH, LOST, shade
 from widgets.kit.legend import LegendEntry, put_legend
 from widgets.kit.routing import Point, Router
@@ -19,7 +19,7 @@ from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, format_count
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Viewport
 from widgets.main_view import infections
-from widgets.traffic.placement import Placement, place, with_selected_name
+from widgets.messages.traffic.placement import Placement, place, with_selected_name
 
 MIN_WIDTH = 24
 MIN_HEIGHT = 8

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import StagePart
+from engine.base.viewdata.main_view import StagePart
 from widgets.main_view.parts import renderer_of
 from widgets.main_view.pictures import GAP
 from widgets.main_view.renderer import MIN_PART_HEIGHT, Parts

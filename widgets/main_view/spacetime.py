@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from engine.views.main_view import FALSE_MESSAGE, SpaceTime, TimeLane
-from engine.views.passages import DROPPED, Passage
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import FALSE_MESSAGE, SpaceTime, TimeLane
+from engine.base.viewdata.passages import DROPPED, Passage
 from widgets.kit.glyphs import CROWN, EVENT, HEALTH, HEALTH_TONE, LOST, OMITTED, PAST_DROP
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.routing import Point, Route, draw_lines
@@ -36,7 +36,7 @@ from widgets.main_view.spacetime_columns import ARROW_WIDTH, FAULTS, REPEATS, Di
 from widgets.main_view.spacetime_lanes import Track, Tracks, arrange
 from widgets.main_view.spacetime_work import WORK, TimeAxis, draw_bars, label_bars, place_bars
 from widgets.main_view.versions import tag_ink
-from widgets.traffic.flows import Flow
+from widgets.messages.traffic.flows import Flow
 
 if TYPE_CHECKING:
     from widgets.main_view.layout import StageLayout

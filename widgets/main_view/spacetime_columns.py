@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from engine.base.duration import brief_duration
-from engine.views.main_view import Fold, SpaceTime, TimeMark
-from engine.views.passages import Passage
+from engine.base.viewdata.main_view import Fold, SpaceTime, TimeMark
+from engine.base.viewdata.passages import Passage
 from widgets.kit.text import cells, clean, clip, format_count
-from widgets.traffic.flows import Flow, Phase, group_into_phases
+from widgets.messages.traffic.flows import Flow, Phase, group_into_phases
 
 ARROW_WIDTH = 3  # a column each for the tails, the trunk and the heads
 _MARK_WIDTH = 2

@@ -5,8 +5,8 @@ from __future__ import annotations
 from itertools import zip_longest
 from typing import NamedTuple
 
-from engine.views.main_view import SpaceTime, TimeLane
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import SpaceTime, TimeLane
 
 _MAX_LANE_SPACING = 3  # in rows
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from engine.base.duration import brief_duration
-from engine.views.main_view import WorkSpan
+from engine.base.viewdata.main_view import WorkSpan
 from widgets.kit.glyphs import BAR_FILLED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean

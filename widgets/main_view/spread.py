@@ -7,7 +7,7 @@ from math import nan
 from typing import NamedTuple
 
 from engine.base.duration import SECOND, brief_duration
-from engine.views.main_view import Curve, Hearing, Spread
+from engine.base.viewdata.main_view import Curve, Hearing, Spread
 from widgets.kit.area import Area
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet

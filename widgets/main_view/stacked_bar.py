@@ -7,9 +7,9 @@ from itertools import accumulate, groupby, pairwise
 from math import fsum, inf
 from typing import NamedTuple
 
-from engine.views.main_view import BarSegment, StackedBar
-from engine.views.tone import Health
-from widgets.agent_summary import side_badge
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import BarSegment, StackedBar
+from widgets.agents.summary import side_badge
 from widgets.kit.glyphs import HEALTH
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, fit

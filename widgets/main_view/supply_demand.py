@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.views.formatting import format_decimal
-from engine.views.main_view import OrderBook
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.main_view import OrderBook
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.viewport import Picture
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import accumulate
 
-from engine.views.main_view import TableCell, TextTable
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import TableCell, TextTable
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE, OMITTED
 from widgets.kit.text import Line, cells, clean, clip_line, format_count, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec.structs import replace
 
-from engine.views.main_view import Tree, TreeNode, walk
+from engine.base.viewdata.main_view import Tree, TreeNode, walk
 from widgets.kit.glyphs import CLOSED, OMITTED, OPEN
 from widgets.kit.text import Line, clean, fit_line, format_count, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport

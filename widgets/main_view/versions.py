@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import FALSE_MESSAGE
+from engine.base.viewdata.main_view import FALSE_MESSAGE
 
 _TONES = ("blue", "rose", "violet")
 

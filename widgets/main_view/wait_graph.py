@@ -9,8 +9,8 @@ from collections.abc import Sequence
 from math import ceil
 
 from engine.base.plural import plural
-from engine.views.main_view import CycleStatus, WaitGraph, WaitNode
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import CycleStatus, WaitGraph, WaitNode
 from widgets.kit import glyphs
 from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.routing import Point, draw_lines

@@ -6,7 +6,7 @@ from collections import deque
 from functools import lru_cache
 from typing import NamedTuple
 
-from engine.views.main_view import CycleStatus, WaitEdge
+from engine.base.viewdata.main_view import CycleStatus, WaitEdge
 from widgets.kit.routing import Point, Route
 from widgets.kit.tree_routing import TreeRouter
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textwrap import wrap
 
-from engine.views.main_view import Words
+from engine.base.viewdata.main_view import Words
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.text import Line, cells, clean, clip
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Picture, Viewport

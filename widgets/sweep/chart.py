@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.sweep import ChartPoint, HeatMap, SweepChart, SweepPlot
+from engine.base.viewdata.sweep import ChartPoint, HeatMap, SweepChart, SweepPlot
 from widgets.kit.text import Line
 from widgets.sweep import curves, heatmap, histogram
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from itertools import pairwise
 from math import log10
 
-from engine.views.sweep import ChartPoint, SweepCurve, SweepPlot
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.sweep import ChartPoint, SweepCurve, SweepPlot
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import Line, cells, clean, clip, line_cells
 from widgets.main_view.plot import labels, ticks

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.views.formatting import NO_VALUE, format_metric
-from engine.views.sweep import HeatMap
+from engine.base.viewdata.formatting import NO_VALUE, format_metric
+from engine.base.viewdata.sweep import HeatMap
 from widgets.kit.glyphs import SHADES
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, fit

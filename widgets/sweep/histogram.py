@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.views.formatting import format_metric
-from engine.views.sweep import SweepHistogram
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.sweep import SweepHistogram
 from widgets.kit.area import filled_column
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean

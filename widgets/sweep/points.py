@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.views.sweep import ChartPoint, PointRow, SweepChart
+from engine.base.viewdata.sweep import ChartPoint, PointRow, SweepChart
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.line_list import LineList
 from widgets.kit.text import Line, cells, clean, fit

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.panes import BranchView, TimelineView
+from engine.base.viewdata.panes import BranchView, TimelineView
 
 
 class Segment(NamedTuple):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.views.panes import KeyEvent, TimelineView
+from engine.base.viewdata.panes import KeyEvent, TimelineView
 from widgets.kit.clickable import hint_line
 from widgets.kit.glyphs import COMMAND, CURSOR, FUTURE, PAST, POSITION
 from widgets.kit.text import Line, cells, clean, clip, fit, fit_line, format_seconds, line_cells

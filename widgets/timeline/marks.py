@@ -6,8 +6,8 @@ from bisect import bisect_left
 from functools import lru_cache
 from typing import NamedTuple
 
-from engine.views.panes import KeyEvent
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.panes import KeyEvent
 from widgets.kit.glyphs import DOT
 from widgets.kit.text import cells, clean
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 
-from engine.views.panes import OddsView
+from engine.base.viewdata.panes import OddsView
 from widgets.kit.area import EIGHTHS
 from widgets.kit.text import Line, clean, clip, fit_line, line_cells
 from widgets.timeline.marks import TimeScale

@@ -11,7 +11,7 @@ from textual.content import Content
 from textual.message import Message
 from textual.reactive import var
 
-from engine.views.panes import TimelineView
+from engine.base.viewdata.panes import TimelineView
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.text import Line, clean, format_seconds
 from widgets.timeline.branch_layout import branch_rows

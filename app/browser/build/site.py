@@ -21,9 +21,9 @@ from app.browser.build.tools import SiteError, check_tools
 from app.browser.runtime.importer import START_PACK
 from app.recovery.watchdog import FatalStuckError, StuckError, raise_if_stuck
 from app.screens.menu.preview import DEFAULT_SEED
-from engine.authoring.overrides import declared_by
 from engine.base.errors import ParameterError
-from engine.scenario import Scenario
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
 from scenarios.launch import launch_sides
 from scenarios.presets import DEMO
 from scenarios.registry import BUILT_IN, load_file, read_file

@@ -21,7 +21,7 @@ from app.system.platforms import needs_terminal
 from scenarios.registry import find, is_file_name, read_file
 
 if TYPE_CHECKING:
-    from engine.scenario import Scenario
+    from engine.declarations.scenario import Scenario
 
 
 class _SiteTrust(Trust):

@@ -19,7 +19,7 @@ from app.commandline.options import (
 )
 from app.commandline.real_time import raise_run_error
 from app.commandline.types import Seed, UserPath, VirtualTime
-from app.real_programs.watch.limits import (
+from app.config.watch_limits import (
     DEFAULT_BODY_CHARS,
     DEFAULT_HISTORY_ENTRIES,
     MAX_EXCERPT_CHARS,
@@ -35,7 +35,7 @@ from engine.base.sizes import format_size, parse_size
 
 if TYPE_CHECKING:
     from app.real_programs.realtime.run import RealTimeRun, Source
-    from engine.commands.vocabulary import ScheduledCommand
+    from engine.base.commands.vocabulary import ScheduledCommand
 
 Callback = Callable[..., int]
 ScriptCheck = Callable[[Sequence["ScheduledCommand"]], None]

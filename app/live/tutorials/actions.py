@@ -13,13 +13,13 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from app.rewinding.branches import UNKNOWN, Input
-from engine.commands import vocabulary as c
-from engine.commands.selection import REST
-from engine.commands.specs import ArgSpec
-from engine.commands.values import Selector, SelectorTerm
-from engine.conditions import agents_selected_by
-from engine.runtime.matching import matching_messages
-from engine.runtime.message_control import by_number
+from engine.base.commands import vocabulary as c
+from engine.base.commands.selection import REST
+from engine.base.commands.specs import ArgSpec
+from engine.base.commands.values import Selector, SelectorTerm
+from engine.runtime.execution.conditions import agents_selected_by
+from engine.runtime.execution.matching import matching_messages
+from engine.runtime.execution.message_commands import by_number
 from engine.simulation import Simulation
 
 _ON_AGENTS = c.Crash | c.Restart | c.Freeze | c.Thaw | c.Leave | c.Byzantine | c.Slow | c.Skew

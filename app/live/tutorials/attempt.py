@@ -9,14 +9,14 @@ from app.live.tutorials.actions import ActionProgress, match_commands
 from app.live.tutorials.timeline import TutorialTimeline
 from app.live.tutorials.watcher import StepResult, StepWatcher
 from app.rewinding.branches import Input
+from engine.base.commands import vocabulary as c
+from engine.base.commands.vocabulary import ScheduledCommand, ScriptLocation
 from engine.base.duration import NEVER, SECOND, brief_duration
 from engine.base.errors import CommandError, SwarmscopeError, abbreviate
-from engine.commands import vocabulary as c
-from engine.commands.vocabulary import ScheduledCommand, ScriptLocation
-from engine.conditions import Progress
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
+from engine.declarations.tutorials import Step, awaited_actions
+from engine.runtime.execution.conditions import Progress
 from engine.simulation import Simulation
-from engine.tutorials import Step, awaited_actions
 from scenarios.common.side_by_side import runs_by_label
 from scenarios.launch import read_script
 

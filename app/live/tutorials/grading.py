@@ -7,8 +7,8 @@ from app.live.tutorials.runner import MAX_STEP_EVENTS, TutorialRunner
 from app.live.tutorials.timeline import locate_recorded_commands
 from app.recordings.recording import Recording
 from app.recordings.replay import start_all_replays
-from engine.declarations import Experiment
-from engine.tutorials import awaited_actions
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import awaited_actions
 
 MAX_BRANCHES = 8
 """Only the last branches are graded."""

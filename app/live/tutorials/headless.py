@@ -8,9 +8,9 @@ from app.live.launch import launch_runs
 from app.live.tutorials.runner import TutorialRunner
 from engine.base.duration import NEVER
 from engine.base.errors import ScenarioError
-from engine.declarations import Experiment
-from engine.scenario import Scenario
-from engine.tutorials import awaited_actions
+from engine.declarations.decorators import Experiment
+from engine.declarations.scenario import Scenario
+from engine.declarations.tutorials import awaited_actions
 from scenarios.launch import read_script
 
 

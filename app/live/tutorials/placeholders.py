@@ -6,14 +6,14 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from engine.base.commands.selection import suggest
 from engine.base.duration import brief_duration
 from engine.base.errors import CommandError
-from engine.commands.selection import suggest
-from engine.conditions import NoteCondition
-from engine.metric_rows import metric_views
-from engine.notes import Note, template_fields
+from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.metric_rows import metric_views
+from engine.declarations.notes import Note, template_fields
+from engine.runtime.execution.conditions import NoteCondition
 from engine.simulation import Simulation
-from engine.views.formatting import format_decimal
 
 _MEASURED = re.compile(r"{(start|end|change)\.([\w.-]+)")
 _START_VALUE = re.compile(r"{start\.([\w.-]+)(?: ([+-]) (\d+(?:\.\d+)?))?}")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from app.live.tutorials.attempt import Attempt
 from app.live.tutorials.runner import TutorialRunner
-from engine.views.tutorial import Choice, KeyHint, TutorialView, Verdict
+from engine.base.viewdata.tutorial import Choice, KeyHint, TutorialView, Verdict
 
 
 def tutorial_view(runner: TutorialRunner, keys: tuple[KeyHint, ...] = (), notice: str = "") -> TutorialView:

@@ -13,9 +13,9 @@ from app.live.tutorials.timeline import Moment, TutorialTimeline, locate_recorde
 from app.live.tutorials.watcher import StepResult
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.conditions import agents_selected_by
-from engine.declarations import Experiment
-from engine.tutorials import Step, awaited_actions
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Step, awaited_actions
+from engine.runtime.execution.conditions import agents_selected_by
 from scenarios.launch import read_script
 
 MAX_STEP_EVENTS = 100_000

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from app.live.runs import Runs
 from app.rewinding.branches import UNKNOWN, Branch, Input
 from app.rewinding.history import History
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
-from engine.commands.vocabulary import ScheduledCommand
 
 CHUNK_EVENTS = 2_048
 

@@ -7,9 +7,9 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from app.live.tutorials.placeholders import fill_condition, fill_text, measure
-from engine.conditions import Condition, NoteCondition, Progress, read_condition
+from engine.declarations.tutorials import Step, awaited_actions
+from engine.runtime.execution.conditions import Condition, NoteCondition, Progress, read_condition
 from engine.simulation import Simulation
-from engine.tutorials import Step, awaited_actions
 
 
 class StepResult(NamedTuple):

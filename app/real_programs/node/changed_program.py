@@ -7,7 +7,7 @@ from typing import Any
 from app.recordings.carry_over import ChangedCode, carry_over, is_same_value
 from app.recordings.check import CheckedRecording, Progress, check_in_steps, run_check
 from app.recordings.recording import Recording
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
 from scenarios.real_programs.node.protocol import Packet
 
 _COUNTERS = frozenset({"msg_id", "in_reply_to"})  # fields that change when a program sends other messages

@@ -9,11 +9,11 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from engine.base.commands.selection import suggest
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import ParameterError, abbreviate
-from engine.commands.selection import suggest
-from engine.commands.vocabulary import ScheduledCommand
-from engine.params import find_spec, read_params, read_value
+from engine.declarations.params import find_spec, read_params, read_value
 from scenarios.launch import read_script
 from scenarios.real_programs.node.nemesis import FAULTS, PROCESS_FAULTS, nemesis_script
 from scenarios.real_programs.node.params import LATEST_REVISION, MAX_CLIENTS, NodeParams, read_node_names

@@ -6,8 +6,8 @@ from codecs import BOM_UTF8
 from collections.abc import Container, Iterator, Sequence
 
 from app.real_programs.realtime.processes import ProgramError
+from engine.base.commands.vocabulary import Command, ScenarioCommand
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import Command, ScenarioCommand
 from scenarios.real_programs.node.protocol import (
     LOG_ADVICE,
     MAX_BURST_LINES,

@@ -11,7 +11,7 @@ from app.real_programs.node.exit_reason import last_error
 from app.reports import output
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.evidence import Evidence
+from engine.runtime.observers.evidence import Evidence
 from engine.simulation import Simulation
 from scenarios.real_programs.node.final_reads import UNANSWERED
 from scenarios.real_programs.node.invariants import unanswered_requests, violations

@@ -12,12 +12,12 @@ from app.real_programs.node.exit_reason import MAX_REASON_CHARS, last_error
 from app.real_programs.node.options import NodeTest
 from app.real_programs.node.virtual_time import ProgramUnderTest, TimedStandardError, run_to_end
 from engine.base.duration import NEVER
-from engine.hunt.enumeration import ExhaustiveOptions
-from engine.hunt.shrinking import Shrinker
-from engine.hunt.validation import check_name, resolve_aliases
-from engine.params import read_params
-from engine.scenario import Scenario
+from engine.declarations.params import read_params
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
+from engine.tools.hunt.enumeration import ExhaustiveOptions
+from engine.tools.hunt.shrinking import Shrinker
+from engine.tools.hunt.validation import check_name, resolve_aliases
 from scenarios.launch import launch
 from scenarios.real_programs.node.calibration import AVAILABLE, Calibration, Clock, calibrate, stretch, stretched_search
 from scenarios.real_programs.node.protocol import shorten

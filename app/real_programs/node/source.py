@@ -16,9 +16,9 @@ from app.real_programs.node.output_queue import OutputQueue
 from app.real_programs.realtime.fake_clock import FakeClock
 from app.real_programs.realtime.processes import ProgramError, Supervisor
 from app.real_programs.realtime.run import RealTimeRun, Source
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScenarioCommand
-from engine.history.trace import Noted
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.real_programs.node.notes import Initialized, LineForProgram, ProgramStarts, SetupRefused
 from scenarios.real_programs.node.phases import Phase

@@ -14,7 +14,7 @@ from app.real_programs.virtual.runner import ProgramRunner
 from engine.base.duration import seconds
 from engine.base.errors import CommandError
 from engine.base.printable import strip_escape_sequences
-from engine.history.trace import Noted
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.real_programs.node.virtual_time.notes import ProgramRuns
 from scenarios.real_programs.node.virtual_time.programs import Programs, Step

@@ -12,9 +12,9 @@ from app.live.driver import Clock, Driver
 from app.live.runs import Runs
 from app.real_programs.realtime.run import RealTimeRun
 from app.rewinding.history import CHUNK, History
+from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand, Stop
 
 PAST_IS_FIXED = "Real programs cannot be rewound. Press end to return to the present, and give the command there."
 NO_BRANCHES = "Real programs cannot be rewound, so this run cannot branch until it has ended."

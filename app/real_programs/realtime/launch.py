@@ -8,7 +8,7 @@ from typing import Any
 from app.real_programs.realtime.run import RealTimeRun, Source, check_user_commands
 from app.recordings.header import RecordingHeader
 from app.recordings.recorder import Recorder
-from engine.commands.vocabulary import ScheduledCommand
+from engine.base.commands.vocabulary import ScheduledCommand
 from scenarios.launch import launch
 
 

@@ -13,10 +13,10 @@ from msgspec.structs import replace
 from app.recordings.recorder import Recorder
 from app.reports.plaintext import print_error
 from app.rewinding.history import CHUNK, History
+from engine.base.commands.vocabulary import Cancel, Command, Hold, ScheduledCommand, Step, Stop, Unhold, is_external
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError, SwarmscopeError
-from engine.commands.vocabulary import Cancel, Command, Hold, ScheduledCommand, Step, Stop, Unhold, is_external
-from engine.history.trace import Noted
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 
 TICK_S = 0.02  # the longest time between two updates of an idle run

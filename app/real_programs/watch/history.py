@@ -10,18 +10,18 @@ from typing import Any, Literal
 import msgspec
 from msgspec.structs import replace
 
+from app.config.watch_limits import HistoryBudget
 from app.real_programs.realtime.run import RealTimeRun, Source
-from app.real_programs.watch.limits import HistoryBudget
 from app.reports.plaintext import print_error
+from engine.base.commands.vocabulary import Duration, ScenarioCommand, ScheduledCommand
 from engine.base.errors import CommandError
 from engine.base.plural import plural
-from engine.commands.vocabulary import Duration, ScenarioCommand, ScheduledCommand
-from engine.history.trace import Noted
-from engine.notes import AnomalyNote
-from engine.views.main_view import CallMessage, CallRow
-from scenarios.common.snapshots.scenario import RestorableScenario, omitted_rows
-from scenarios.common.snapshots.state import capture
+from engine.base.viewdata.main_view import CallMessage, CallRow
+from engine.declarations.notes import AnomalyNote
+from engine.runtime.trace.trace import Noted
 from scenarios.real_programs.blind_spots import MAX_BLIND_SPOTS, BlindSpot
+from scenarios.real_programs.continuation.scenario import RestorableScenario, omitted_rows
+from scenarios.real_programs.continuation.state import capture
 
 MAX_FINDINGS = 500
 MAX_OPEN_ROWS = 1_000  # that are kept although they are old

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from app.real_programs.watch.history import WatchSource
 from app.reports.plaintext import print_error
-from engine.commands.vocabulary import Cancel, Command, ScenarioCommand, Stop
+from engine.base.commands.vocabulary import Cancel, Command, ScenarioCommand, Stop
 
 
 class ObservingSource(WatchSource):

@@ -9,15 +9,15 @@ from typing import NamedTuple
 from app.guides.instructions import instruction
 from app.guides.markup import with_parameters
 from app.screens.help.blocks import Block, Definitions, Heading, HelpSection, Paragraph
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.authoring.overrides import declared_by
-from engine.commands.reference import BUILTIN
-from engine.guide import ChartGuide, Guide
-from engine.scenario import Scenario
+from engine.base.commands.reference import BUILTIN
+from engine.base.viewdata.chart_guides import EVERY_CHART
+from engine.base.viewdata.guide import ChartGuide, Guide
+from engine.base.viewdata.main_view import StagePart
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.chart_guides import EVERY_CHART
 from engine.views.framing import Framer
-from engine.views.main_view import StagePart
 from scenarios.guides import guide_of
 from scenarios.presets import DEMO
 from scenarios.registry import REAL_TIME_SCENARIOS

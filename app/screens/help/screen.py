@@ -19,7 +19,7 @@ from app.screens.help.blocks import SectionView
 from app.screens.help.key_section import key_section
 from app.screens.help.scenario_sections import Topic, guide_sections, reference_section
 from app.screens.interfaces import app_services
-from widgets.pending import PendingPane
+from widgets.messages.pending import PendingPane
 
 SECTION_LABELS = ("Scenario", "Main view", "Faults", "Metrics", "Keys", "Reference")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from app.recovery.internal_errors import ErrorLog
 from app.screens.live.host import ScreenHost
 from app.screens.live.shown_run import ShownRun
-from engine.views.panes import StatusView
+from engine.base.viewdata.panes import StatusView
 from widgets.kit.text import format_count
 
 

@@ -14,7 +14,7 @@ from app.bindings.actions import CALL, Action, bindings
 from app.screens.help.screen import HelpScreen
 from app.screens.key_hints import KeyHints
 from app.screens.live.prompt_bar import PromptBar
-from engine.views.main_view import OpenedCall
+from engine.base.viewdata.main_view import OpenedCall
 from widgets.call.copying import copied_text
 from widgets.call.viewer import CallViewer
 from widgets.kit.text import clean

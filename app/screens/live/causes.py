@@ -16,17 +16,17 @@ from app.screens.live.selection import SelectedItem, SelectionController, TraceT
 from app.screens.live.shown_run import ShownRun
 from app.screens.live.violation import ViolationScreen
 from app.screens.live.why import WhyScreen
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.authoring.validation import describe_scenario_error
-from engine.explanation.symptom import Symptom, symptom_at, symptom_of, violated
-from engine.history.causes import causal_chain, first_event_about, last_change_of_agent
-from engine.history.trace import TraceEvent
+from engine.base.viewdata.main_view import Words
+from engine.base.viewdata.panes import Headline, MessageDetails
+from engine.declarations.authoring.validation import describe_scenario_error
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.trace.trace import TraceEvent
+from engine.tools.explanation.symptom import Symptom, symptom_at, symptom_of, violated
+from engine.views.causal_chains import causal_chain, first_event_about, last_change_of_agent
 from engine.views.causes import events_of
 from engine.views.headline import BROKEN
-from engine.views.main_view import Words
-from engine.views.panes import Headline, MessageDetails
+from widgets.inspector.message_details import item_lines, page_lines
 from widgets.kit.text import Line, format_count
-from widgets.message_details import item_lines, page_lines
 
 
 class CauseController:

@@ -8,19 +8,19 @@ from app.screens.dialog import CommandDialog
 from app.screens.live.host import ScreenHost
 from app.screens.live.prompt_bar import PromptBar
 from app.screens.live.shown_run import ShownRun
-from engine.authoring.overrides import declared_by
+from engine.base.commands.completion import complete, last_word
+from engine.base.commands.grammar import parse
+from engine.base.commands.specs import CommandSpec
+from engine.base.commands.values import quote
+from engine.base.commands.vocabulary import Stop
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import CommandError
-from engine.commands.completion import complete, last_word
-from engine.commands.grammar import parse
-from engine.commands.role_selectors import complete_selector
-from engine.commands.specs import CommandSpec
-from engine.commands.values import quote
-from engine.commands.vocabulary import Stop
-from engine.conditions import condition_keywords
-from engine.params import find_spec
-from engine.runtime.control import HONEST
-from engine.runtime.pending_words import pending_words
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.params import find_spec
+from engine.runtime.execution.conditions import condition_keywords
+from engine.runtime.execution.executor import HONEST
+from engine.runtime.execution.pending_words import pending_words
+from engine.runtime.execution.role_selectors import complete_selector
 
 HINT = "For example:  crash {agent}  or  at {time} heal"
 READ_ONLY_HINT = "Read-only:  stop when …  is the only command"

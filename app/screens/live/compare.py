@@ -23,7 +23,7 @@ from app.screens.live.screen import LiveScreen
 from engine.base.errors import CommandError
 from widgets.kit.text import cells
 from widgets.main_view.pane import Stage
-from widgets.sparkline import RIVAL, SERIES
+from widgets.metrics.sparkline import RIVAL, SERIES
 
 TITLE_MARGIN_CELLS = 7  # of a pane's top border, around its title
 

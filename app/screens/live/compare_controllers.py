@@ -18,10 +18,10 @@ from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
 from app.screens.live.why import WhyScreen
 from engine.base.duration import format_duration
-from engine.history.causes import causal_chain
-from engine.history.trace import TraceEvent
+from engine.base.viewdata.panes import Headline
+from engine.runtime.trace.trace import TraceEvent
+from engine.views.causal_chains import causal_chain
 from engine.views.headline import STALLED
-from engine.views.panes import Headline
 from widgets.kit.text import format_count
 
 WIDE_METRICS_COLUMNS = 100  # terminal width from which Metrics takes room from its neighbours

@@ -17,8 +17,8 @@ from app.screens.key_hints import displayed_key
 from app.screens.live.host import ScreenHost
 from app.screens.live.shown_run import ShownRun
 from engine.base.duration import SECOND
+from engine.base.viewdata.panes import Frame, Headline, NarrationLine
 from engine.views.headline import FAILED, NOW
-from engine.views.panes import Frame, Headline, NarrationLine
 
 VERDICT_DISPLAY_TIME_S = 10.0  # real seconds in the status line; half as long once another fault follows
 MAX_LISTED_PERIODS = 200  # Events keeps only the latest lines

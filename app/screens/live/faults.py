@@ -13,14 +13,14 @@ from app.screens.live.filters import FilterController
 from app.screens.live.host import ScreenHost
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
-from engine.authoring.overrides import declared_by
-from engine.commands import vocabulary
-from engine.commands.grammar import parse
-from engine.commands.selection import REST
-from engine.commands.values import Selector, quote
-from engine.commands.vocabulary import Command, ScheduledCommand
-from engine.conditions import agents_selected_by
-from engine.runtime.control import HONEST
+from engine.base.commands import vocabulary
+from engine.base.commands.grammar import parse
+from engine.base.commands.selection import REST
+from engine.base.commands.values import Selector, quote
+from engine.base.commands.vocabulary import Command, ScheduledCommand
+from engine.declarations.authoring.overrides import declared_by
+from engine.runtime.execution.conditions import agents_selected_by
+from engine.runtime.execution.executor import HONEST
 
 LinkCommand = (
     vocabulary.SetLatency

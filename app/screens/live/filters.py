@@ -12,10 +12,10 @@ from app.screens.live.prompt_bar import PromptBar
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
 from app.screens.live.view_filter import filter_view
-from widgets.agent_grid import AgentGrid
+from widgets.agents.grid import AgentGrid
 from widgets.kit.line_list import LineList
 from widgets.kit.text import format_count
-from widgets.metric_charts import MetricCharts
+from widgets.metrics.charts import MetricCharts
 
 HINT = "Type to filter this pane"
 KEYS = "`enter` keeps the filter  ·  `esc` clears it"

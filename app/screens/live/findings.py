@@ -15,8 +15,8 @@ from app.screens.live.layout_presets import EVENTS
 from app.screens.live.shown_run import ShownRun
 from engine.analysis.findings import Finding, FindingKind
 from engine.base.duration import SECOND
-from engine.views.panes import NarrationLine
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.panes import NarrationLine
 from widgets.events import EVENTS_VIEW, FINDINGS_VIEW, EventsPane
 
 CATCH_UP_S = 0.3  # seconds spent on missed events when the view opens

@@ -15,12 +15,12 @@ from app.screens.help.screen import HelpScreen
 from app.screens.key_hints import KeyHints
 from app.screens.live.playback import PlaybackController
 from app.screens.live.shown_run import ShownRun
-from engine.history.causes import last_event_of_agent
-from engine.views.effects import effects_of
-from engine.views.log import log_line
-from engine.views.panes import Inspection, Item, StateChange
+from engine.base.viewdata.panes import Inspection, Item, StateChange
+from engine.views.causal_chains import last_event_of_agent
+from engine.views.messages.effects import effects_of
+from engine.views.messages.log import log_line
 from engine.views.state import state_of
-from widgets.inspector import Inspector
+from widgets.inspector.pane import Inspector
 
 REFRESH_INTERVAL_S = 0.25
 

@@ -31,8 +31,8 @@ from app.screens.live.pane_geometry import lay_out
 from app.screens.live.panes import LivePanes
 from app.screens.timers import call_after
 from app.storage.saved_layouts import SavedLayout, SavedLayouts
-from engine.views.main_view import StageView
-from engine.views.panes import Column
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import Column
 from widgets.kit.pane import Pane
 
 TAB_TITLES = ("Agents", "Messages", "Main", "Metrics", "Events")

@@ -13,12 +13,12 @@ from textual.screen import ModalScreen
 
 from app.rewinding.history import History
 from app.screens.dialog_keys import DialogKeys
+from engine.base.viewdata.panes import MessageDetails
 from engine.runtime.events import NUMBER, TARGET
-from engine.views.effects import effects_of
-from engine.views.message_details import is_message, message_details
-from engine.views.panes import MessageDetails
+from engine.views.messages.details import is_message, message_details
+from engine.views.messages.effects import effects_of
+from widgets.inspector.message_details import DetailsPage
 from widgets.kit.text import Line
-from widgets.message_details import DetailsPage
 
 BORDER_CELLS = 2
 BOX_WIDTH_PERCENT = 94  # as in screens.tcss

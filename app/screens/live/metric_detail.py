@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from app.live.driver import Driver
 from app.live.other_seeds import OtherSeedRuns
+from engine.base.viewdata.panes import FigureView, MetricView, OtherSeeds
 from engine.views.metrics import histogram
-from engine.views.panes import FigureView, MetricView, OtherSeeds
-from widgets.metrics import MetricsPane
+from widgets.metrics.pane import MetricsPane
 
 
 class MetricDetailController:

@@ -8,10 +8,10 @@ from app.live.odds_estimator import OddsEstimator
 from app.screens.live.host import ScreenHost
 from app.screens.live.prompt_bar import PromptBar
 from app.screens.live.shown_run import ShownRun
+from engine.base.commands.completion import complete
 from engine.base.errors import CommandError
-from engine.commands.completion import complete
-from engine.conditions import condition_keywords
-from engine.views.panes import TimelineView
+from engine.base.viewdata.panes import TimelineView
+from engine.runtime.execution.conditions import condition_keywords
 from widgets.timeline.timeline import Timeline
 
 HINT = "A condition, such as  crash 2 times"

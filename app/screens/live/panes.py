@@ -15,14 +15,14 @@ from app.screens.live.layout_presets import MAIN_VIEW
 from app.screens.live.offer import FaultOffer
 from app.screens.live.pane_container import MainViewContainer, PaneContainer
 from app.screens.live.selection_line import SelectionLine
-from widgets.agents import AgentsPane
+from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
-from widgets.header import HeaderBar
 from widgets.kit.pane import Pane
 from widgets.main_view.pane import StagePane
-from widgets.messages import MessagesPane
-from widgets.metrics import MetricsPane
-from widgets.status_line import StatusLine
+from widgets.messages.pane import MessagesPane
+from widgets.metrics.pane import MetricsPane
+from widgets.status.header import HeaderBar
+from widgets.status.line import StatusLine
 from widgets.timeline.timeline import Timeline
 
 

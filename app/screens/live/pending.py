@@ -13,16 +13,16 @@ from app.screens.live.layout_presets import MESSAGES
 from app.screens.live.playback import PlaybackController
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
+from engine.base.commands import vocabulary as c
+from engine.base.commands.values import ANY_KIND, MessagePattern, TimerPattern
 from engine.base.errors import CommandError
-from engine.commands import vocabulary as c
-from engine.commands.values import ANY_KIND, MessagePattern, TimerPattern
+from engine.base.viewdata.panes import PendingItem
 from engine.runtime.events import KIND, MESSAGE, NUMBER, TIME, Kind
-from engine.runtime.matching import ARRIVING
-from engine.runtime.message_edits import editable_fields
-from engine.runtime.naming import EventCommands, find_pending
-from engine.views.panes import PendingItem
+from engine.runtime.execution.matching import ARRIVING
+from engine.runtime.execution.message_edits import editable_fields
+from engine.runtime.execution.naming import EventCommands, find_pending
 from scenarios.registry import REAL_TIME_SCENARIOS
-from widgets.messages import MessagesPane
+from widgets.messages.pane import MessagesPane
 
 MESSAGE_VERBS = ("drop", "duplicate", "edit")
 """The actions that do not apply to a timer."""

@@ -16,13 +16,13 @@ from app.screens.live.dialogs.go_to import GoToDialog
 from app.screens.live.host import ScreenHost
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand
-from engine.history.step_filters import AgentFilter, NoteFilter, PhaseFilter, StepFilter
-from engine.views.formatting import NO_FAULT
+from engine.base.viewdata.formatting import NO_FAULT
+from engine.base.viewdata.panes import Headline, StatusView
+from engine.runtime.trace.step_filters import AgentFilter, NoteFilter, PhaseFilter, StepFilter
 from engine.views.headline import overdue_headline
-from engine.views.lanes import typical_flight_time_s
-from engine.views.panes import Headline, StatusView
+from engine.views.messages.lanes import typical_flight_time_s
 from widgets.kit.text import format_seconds
 
 ONLY_ONE_BRANCH = "There is only one branch. Press n, or rewind and inject a fault, to start another."

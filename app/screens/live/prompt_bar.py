@@ -13,8 +13,8 @@ from textual.suggester import Suggester
 from textual.widgets import Input, Static
 
 from app.screens.key_hints import hint_content
+from engine.base.commands.completion import last_word
 from engine.base.errors import CommandError
-from engine.commands.completion import last_word
 
 MAX_LISTED_COMPLETIONS = 12
 COMPLETION_KEYS = "`tab` completes  ·  `esc` closes"

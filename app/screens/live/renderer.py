@@ -26,9 +26,9 @@ from app.screens.live.playback import PlaybackController
 from app.screens.live.redraw_schedule import STATUS, due_parts, next_frame_at_max_speed
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import Frame, Headline, StatusView
 from engine.views.events import with_older_key_events
-from engine.views.main_view import StageView
-from engine.views.panes import Frame, Headline, StatusView
 from widgets.kit.drawing import Drawing
 
 PERIOD_BEHIND_DIALOG = 10  # frames; a dialog in front makes each frame expensive

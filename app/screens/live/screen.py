@@ -50,17 +50,17 @@ from engine.base.errors import CommandError
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.registry import is_file_name
-from widgets.agents import AgentsPane
+from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
-from widgets.header import HeaderBar
-from widgets.log import LogPane
 from widgets.main_view.pane import Stage
-from widgets.messages import VIEWS, MessagesPane
-from widgets.metric_detail import MetricDetail
-from widgets.metrics import MetricsPane
-from widgets.network import NetworkPane
-from widgets.pending import PendingPane
-from widgets.sequence import SequencePane
+from widgets.messages.log import LogPane
+from widgets.messages.network import NetworkPane
+from widgets.messages.pane import VIEWS, MessagesPane
+from widgets.messages.pending import PendingPane
+from widgets.messages.sequence import SequencePane
+from widgets.metrics.detail import MetricDetail
+from widgets.metrics.pane import MetricsPane
+from widgets.status.header import HeaderBar
 from widgets.timeline.timeline import Timeline
 
 TUTORIAL_PANE_NAMES = ("agents", "messages", "stage", "metrics", "story")

@@ -11,14 +11,14 @@ from app.screens.live.panes import LivePanes
 from app.screens.live.selection_line import DETAILS, SelectionSummary
 from app.screens.live.shown_run import ShownRun
 from engine.base.duration import brief_duration
-from engine.history.trace import TraceEvent, event_label
+from engine.base.viewdata.formatting import WHOLE_RUN
+from engine.base.viewdata.main_view import OpenedCall
+from engine.runtime.trace.trace import TraceEvent, event_label
 from engine.simulation import Simulation
-from engine.views.formatting import WHOLE_RUN
-from engine.views.log import format_event
-from engine.views.main_view import OpenedCall
+from engine.views.messages.log import format_event
 from scenarios.guides import declared_guide
 from widgets.kit.text import format_count, format_seconds
-from widgets.pending import describe_state
+from widgets.messages.pending import describe_state
 
 
 class SelectedItem(NamedTuple):

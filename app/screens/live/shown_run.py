@@ -5,8 +5,8 @@ from __future__ import annotations
 from app.live.driver import Driver
 from app.live.session import Session
 from app.rewinding.history import History
-from engine.history.trace import TraceEvent
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 

@@ -16,8 +16,8 @@ from app.live.tutorials.bookmark import BookmarkWriter
 from app.live.tutorials.presenter import tutorial_view
 from app.live.tutorials.progress import mark_completed, next_tutorial
 from app.live.tutorials.runner import TutorialRunner
-from engine.declarations import Experiment
-from engine.views.tutorial import KeyHint
+from engine.base.viewdata.tutorial import KeyHint
+from engine.declarations.decorators import Experiment
 from scenarios.registry import find
 from widgets.kit.drawing import Drawing
 from widgets.kit.pane import Pane

@@ -6,9 +6,9 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.views.filtering import Filtered, filter_field, row_contains
-from engine.views.main_view import StageView
-from engine.views.panes import NetworkView
+from engine.base.viewdata.filtering import Filtered, filter_field, row_contains
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import NetworkView
 
 
 def filter_view(view: Any, text: str) -> Filtered[Any]:

@@ -15,7 +15,7 @@ from textual.widgets import Static
 from app.rewinding.explainer import Explainer
 from app.screens.dialog_keys import DialogKeys
 from app.screens.live.why import EventListScreen
-from engine.explanation.builder import ViolationReport
+from engine.tools.explanation.builder import ViolationReport
 from widgets.kit.text import clean, clip, wrap
 
 SLICE_S = 0.03  # of replaying, between two checks for keys

@@ -13,17 +13,17 @@ from textual.screen import ModalScreen
 from textual.widgets import Static
 
 from app.screens.dialog_keys import DialogKeys
-from engine.explanation.sentences import narrate_note
-from engine.history.causes import Find, causal_chain, describe_cause
-from engine.history.trace import TraceEvent
+from engine.base.viewdata.panes import SequenceArrow
+from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
-from engine.views.panes import SequenceArrow
-from engine.views.sequence import sequence_of
+from engine.tools.explanation.sentences import narrate_note
+from engine.views.causal_chains import Find, causal_chain, describe_cause
+from engine.views.messages.sequence import sequence_of
 from widgets.kit.glyphs import EVENT_TONE, event_glyph
 from widgets.kit.line_list import LineList
 from widgets.kit.text import Line, clean, fit, format_count, format_seconds, wrap
-from widgets.sequence import SequencePane
-from widgets.sequence_layout import message_label
+from widgets.messages.sequence import SequencePane
+from widgets.messages.sequence_layout import message_label
 
 MESSAGE_LABEL_CELLS = 64
 MARGIN_CELLS = 7  # of each row, for the glyph, the gaps and the scroll bar

@@ -20,8 +20,8 @@ from app.screens.menu.launchers import UNCHANGED, DemoLauncher, Launcher, Overri
 from app.screens.menu.overrides import OverrideStore, form_specs
 from app.screens.menu.parameter_form import ParameterForm
 from app.screens.menu.preview import Preview
-from engine.authoring.overrides import declared_by
 from engine.base.plural import plural
+from engine.declarations.authoring.overrides import declared_by
 from widgets.kit.text import clean, clip
 
 MAX_VALUE_CELLS = 20

@@ -26,9 +26,9 @@ from app.storage.files import shell_quote, unused_file_name
 from engine.base.duration import format_duration
 from engine.base.errors import SwarmscopeError
 from engine.base.plural import plural
-from engine.hunt.strategies import STRATEGY_DESCRIPTIONS
-from engine.hunt.trial import TrialResult
-from engine.views.hunt import StrategyView, ViolationView
+from engine.base.viewdata.hunt import StrategyView, ViolationView
+from engine.tools.hunt.strategies import STRATEGY_DESCRIPTIONS
+from engine.tools.hunt.trial import TrialResult
 from widgets.hunt import CoverageChart, ScheduleList, StrategyTable, ViolationDetails
 from widgets.kit.glyphs import NO
 from widgets.kit.pane import Pane

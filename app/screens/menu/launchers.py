@@ -17,8 +17,8 @@ from scenarios.registry import SCENARIOS, find
 
 if TYPE_CHECKING:
     from app.live.recent import RecentRun
-    from engine.declarations import Experiment
-    from engine.scenario import Scenario
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
 
 
 class Overrides(NamedTuple):

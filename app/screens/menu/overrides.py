@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from app.screens.fields import SEED
 from app.screens.menu.launchers import UNCHANGED, Launcher, Overrides
 from engine.base.errors import SwarmscopeError
-from engine.params import ParamSpec, read_value, specs
+from engine.declarations.params import ParamSpec, read_value, specs
 
 
 def form_specs(launcher: Launcher) -> list[ParamSpec]:

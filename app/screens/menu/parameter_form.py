@@ -12,7 +12,7 @@ from textual.message import Message
 from textual.widgets import Input
 
 from app.screens.fields import ChoiceInput, ParameterField
-from engine.params import ParamSpec
+from engine.declarations.params import ParamSpec
 from widgets.kit.pane import Pane
 
 

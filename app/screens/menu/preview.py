@@ -12,13 +12,13 @@ from textual.timer import Timer
 from app.screens.timers import call_after
 from app.system.platforms import thread_time
 from app.textual_internals import is_output_backlogged
-from engine.authoring.exceptions import SCENARIO_ERRORS
-from engine.authoring.overrides import declared_by
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import SwarmscopeError
 from engine.base.plural import plural
-from engine.scenario import Scenario
-from engine.views.main_view import StageView
+from engine.base.viewdata.main_view import StageView
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.scenario import Scenario
 from widgets.main_view.pane import StagePane
 
 DEFAULT_SEED = 7
@@ -37,7 +37,7 @@ class PreviewRun:
     """
 
     def __init__(self, scenario: type[Scenario], params: Mapping[str, Any], seed: int) -> None:
-        from engine.topology.placement import scenario_params
+        from engine.runtime.topology.placement import scenario_params
         from scenarios.launch import launch_sides  # the heading and the parameters appear before these load
 
         self._scenario = scenario

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from app.screens.menu.entries import MenuEntry, Section, matches
 from app.screens.menu.launchers import DemoLauncher
-from engine.authoring.overrides import declared_by
+from engine.declarations.authoring.overrides import declared_by
 from scenarios import catalog
 from scenarios.catalog import FEATURED, CatalogItem
 from scenarios.inputs.access import listed_scenarios

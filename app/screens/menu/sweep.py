@@ -17,12 +17,12 @@ from app.sweeps.report import summarize
 from app.sweeps.results import plan_stored_sweep, read_results
 from engine.base.errors import SwarmscopeError
 from engine.base.plural import plural
-from engine.sweep.charts import chart_point
-from engine.sweep.plan import Job
-from engine.sweep.ranges import format_value
-from engine.sweep.samples import PointSummary, Samples
-from engine.views.formatting import format_metric
-from engine.views.sweep import ChartPoint, PointRow, SweepChart, SweepPlot
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.sweep import ChartPoint, PointRow, SweepChart, SweepPlot
+from engine.tools.sweep.charts import chart_point
+from engine.tools.sweep.plan import Job
+from engine.tools.sweep.ranges import format_value
+from engine.tools.sweep.samples import PointSummary, Samples
 from scenarios.launch import read_script
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane

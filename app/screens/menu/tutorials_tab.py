@@ -18,7 +18,7 @@ from scenarios.catalog import CatalogItem
 from scenarios.registry import find
 
 if TYPE_CHECKING:
-    from engine.declarations import Experiment
+    from engine.declarations.decorators import Experiment
 
 BACK = ("menu.list", "Back")
 

@@ -10,7 +10,7 @@ from typing import Any, ClassVar, Literal, Self
 
 from msgspec import Struct
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 
 Verb = Literal["add", "remove", "set", "insert", "delete"]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from scenarios.crdt.datatypes.base import Operation, Payload, Request
 
 Timestamp = tuple[int, int]

@@ -7,7 +7,7 @@ from itertools import compress
 from msgspec import field
 
 from engine.base.plural import plural
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from scenarios.crdt.datatypes.base import Operation, Payload, Request
 
 VertexId = tuple[int, int]

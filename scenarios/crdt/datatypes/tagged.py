@@ -13,7 +13,7 @@ from typing import Self
 from msgspec import Struct, field
 
 from engine.base.plural import plural
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from scenarios.crdt.datatypes.base import Operation, Payload, Request, format_set
 
 Tag = tuple[int, int]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import field
 
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from scenarios.crdt.datatypes.base import Operation, Payload, Request, format_set
 
 

@@ -6,8 +6,8 @@ from typing import Literal
 
 from msgspec import Struct
 
-from engine.display import Field, Formatter, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, Formatter, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.interop.messages.envelopes import METHOD, RPC_ID, HttpRequest, JsonRpc, StreamEvent
 
 TASK_NOT_FOUND = -32001

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from msgspec import Struct, field
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
 from scenarios.interop.messages.envelopes import TIMESTAMP, HttpRequest
 
 

@@ -6,8 +6,8 @@ from typing import Any, ClassVar
 
 from msgspec import Struct, json
 
-from engine.display import Field, MessageDisplay
-from engine.messages import Message
+from engine.declarations.display import Field, MessageDisplay
+from engine.declarations.messages import Message
 from engine.protocols.wire import WireSummary, decode, decode_http_request
 
 TIMESTAMP = "2026-01-01T00:00:00Z"  # A run has no calendar, so every required timestamp has this value.

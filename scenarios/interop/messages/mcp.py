@@ -6,7 +6,7 @@ from typing import Literal
 
 from msgspec import Struct, field
 
-from engine.display import Field, MessageDisplay
+from engine.declarations.display import Field, MessageDisplay
 from engine.protocols.wire.mcp import VERSION_KEY
 from scenarios.interop.messages.envelopes import METHOD, RPC_ID, JsonRpc
 

@@ -11,12 +11,12 @@ from typing import Any, NamedTuple
 
 from engine.base.duration import NEVER, SECOND, brief_duration, seconds
 from engine.base.plural import plural
-from engine.history.trace import Noted
-from engine.hunt.event_faults import isolation_command
-from engine.hunt.faults import AGENT_KINDS
-from engine.hunt.outages import busiest_agent
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.tools.hunt.event_faults import isolation_command
+from engine.tools.hunt.faults import AGENT_KINDS
+from engine.tools.hunt.outages import busiest_agent
 from scenarios.real_programs.node.nemesis import service_fault_advice
 from scenarios.real_programs.node.notes import Completed
 from scenarios.real_programs.node.phases import Phase

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.declarations import hears
-from engine.scenario import Scenario
+from engine.base.viewdata.main_view import CallMessage, CallRow
+from engine.declarations.decorators import hears
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.main_view import CallMessage, CallRow
 from scenarios.real_programs.node.calls import Call
 from scenarios.real_programs.node.notes import Completed, InvalidReply, Invoked
 from scenarios.real_programs.node.protocol import Body, brief, describe_body

@@ -7,8 +7,8 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.agent import Agent
-from engine.display import AgentDisplay
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay
 from scenarios.real_programs.node.calls import Call, Outcome
 from scenarios.real_programs.node.notes import (
     Advice,

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from engine.agent import Agent
+from engine.base.commands.values import Uniform
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ScenarioError
-from engine.commands.values import Uniform
-from engine.partitions import ProposedPartition, first_half, running_agents
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.partitions import ProposedPartition, first_half, running_agents
+from engine.runtime.topology.latency import Exponential, LinkLatency, from_model
 from engine.simulation import Simulation
-from engine.topology.latency import Exponential, LinkLatency, from_model
-from engine.views.main_view import StageView
-from engine.views.panes import AgentRow, Headline
 from scenarios.real_programs.node import views
 from scenarios.real_programs.node.call_rows import RequestLogging
 from scenarios.real_programs.node.client import Client

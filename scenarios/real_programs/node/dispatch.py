@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.declarations import hears, one_of
-from engine.scenario import Scenario
+from engine.declarations.decorators import hears, one_of
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.generator import Generator

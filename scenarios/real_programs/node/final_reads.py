@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from engine.base.duration import SECOND, brief_duration
-from engine.hunt.trial import has_disruptive_fault
 from engine.simulation import Simulation
+from engine.tools.hunt.trial import has_disruptive_fault
 from scenarios.real_programs.node.calls import Call, Violation, violation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.schedule import quiet_since

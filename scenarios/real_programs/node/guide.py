@@ -1,7 +1,7 @@
 """The guide to `swarmscope node`."""
 
-from engine.guide import FaultToTry, Guide
-from engine.views.chart_guides import CALL_LIST, SEQUENCE_DIAGRAM
+from engine.base.viewdata.chart_guides import CALL_LIST, SEQUENCE_DIAGRAM
+from engine.base.viewdata.guide import FaultToTry, Guide
 
 GUIDE = Guide(
     summary=(

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.declarations import InvariantSpec, hears, liveness, safety
-from engine.history.trace import Noted
-from engine.invariants import Unpromised
-from engine.scenario import Scenario
+from engine.declarations.decorators import InvariantSpec, hears, liveness, safety
+from engine.declarations.scenario import Scenario
+from engine.runtime.observers.invariants import Unpromised
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.real_programs.node.calls import Call, Violation
 from scenarios.real_programs.node.client import TIMED_OUT

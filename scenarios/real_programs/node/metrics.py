@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.declarations import counter, hears, metric, percentile
-from engine.recent import Ratio
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.recent import Ratio
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.real_programs.node import stable_latency
 from scenarios.real_programs.node.notes import Advice, Completed, Invoked, ServiceReplied

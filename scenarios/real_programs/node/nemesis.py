@@ -6,9 +6,9 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from engine.base.commands.values import quote
 from engine.base.duration import MILLISECOND, SECOND, format_duration
 from engine.base.streams import Stream
-from engine.commands.values import quote
 from engine.simulation import Simulation
 from scenarios.real_programs.node.params import SERVICES, NodeParams
 

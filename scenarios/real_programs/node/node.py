@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from typing import Any
 
-from engine.agent import Agent
+from engine.declarations.agent import Agent
 from scenarios.real_programs.node.notes import (
     Advice,
     Initialized,

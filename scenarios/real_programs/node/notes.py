@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.display import Field, NoteDisplay
-from engine.notes import Note, Quiet
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import Note, Quiet
 from scenarios.real_programs.node.calls import Call
 
 

@@ -7,7 +7,7 @@ import re
 from typing import Annotated, Literal
 
 from engine.base.errors import ParameterError, abbreviate
-from engine.params import NetworkParams, param
+from engine.declarations.params import NetworkParams, param
 
 WorkloadName = Literal[
     "echo",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.errors import CommandError
-from engine.declarations import arg, command, hears, one_of
+from engine.declarations.decorators import arg, command, hears, one_of
 from engine.simulation import Simulation
 from scenarios.real_programs.node.cluster import Cluster, parse_output, send_outputs
 from scenarios.real_programs.node.node import Node

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.hunt.faults import KINDS
+from engine.tools.hunt.faults import KINDS
 from scenarios.real_programs.node.cluster import Cluster
 from scenarios.real_programs.node.scenario import RealNodes
 

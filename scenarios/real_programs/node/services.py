@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from engine.agent import Agent
+from engine.declarations.agent import Agent
 from scenarios.real_programs.node.notes import ServiceReplied
 from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.protocol import Body, ErrorCode, addresses, brief, canonical, error_body, packet_from

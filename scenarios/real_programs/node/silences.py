@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from engine.base.duration import SECOND
-from engine.hunt.trial import has_disruptive_fault
 from engine.simulation import Simulation
+from engine.tools.hunt.trial import has_disruptive_fault
 from scenarios.real_programs.node.calls import Call
 
 MIN_DURATION = 5 * SECOND  # a shorter silence may be an election

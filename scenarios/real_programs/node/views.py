@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, ceil_div, seconds
 from engine.base.plural import abbreviate_list
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import StageView, Words
-from engine.views.panes import AgentRow, Column, Headline
-from engine.views.tone import Tone
-from engine.views.traffic import spacetime
+from engine.views.messages.traffic import spacetime
 from scenarios.real_programs.node.calls import Violation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.invariants import violations

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine.base.partial_json import CUT
-from engine.views.main_view import CallMessage, CallRow
-from engine.views.short_forms import short_form
+from engine.base.viewdata.main_view import CallMessage, CallRow
+from engine.base.viewdata.short_forms import short_form
 from scenarios.real_programs.otlp.spans import MAX_VALUE_CHARS, Span, SpanEvent, span_key
 
 KEY_PREFIX = "span "

@@ -1,7 +1,7 @@
 """The guide to `swarmscope watch otlp`."""
 
-from engine.guide import Guide
-from engine.views.chart_guides import CALL_LIST
+from engine.base.viewdata.chart_guides import CALL_LIST
+from engine.base.viewdata.guide import Guide
 
 GUIDE = Guide(
     main_view=(

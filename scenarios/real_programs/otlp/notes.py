@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.display import Field, NoteDisplay
-from engine.notes import AnomalyNote, Note
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AnomalyNote, Note
 
 
 class Listening(Note):

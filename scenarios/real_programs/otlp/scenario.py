@@ -8,15 +8,15 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from engine.agent import Agent
 from engine.base.duration import brief_duration, seconds
 from engine.base.errors import CommandError
-from engine.declarations import arg, command, counter, hears, percentile
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import arg, command, counter, hears, percentile
 from engine.simulation import Simulation
-from engine.views.main_view import StageView
-from engine.views.panes import AgentRow, Headline
-from scenarios.common.observed import Arrived, ObservedParams, ObservedSystem, Participant, participant
 from scenarios.real_programs.blind_spots import BlindSpotReporting
+from scenarios.real_programs.observed import Arrived, ObservedParams, ObservedSystem, Participant, participant
 from scenarios.real_programs.otlp import views
 from scenarios.real_programs.otlp.calls import PASSED_ON, row_key, span_row
 from scenarios.real_programs.otlp.messages import KINDS, Call, Error, Reply

@@ -8,10 +8,10 @@ from typing import Any, ClassVar
 
 from msgspec import Struct
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.simulation import Simulation
-from scenarios.common.observed import Participant
 from scenarios.real_programs.blind_spots import BlindSpot, Watcher
+from scenarios.real_programs.observed import Participant
 
 RECEIVER = "receiver"
 EXTERNAL = "external"  # the caller of a span whose parent is absent or unknown

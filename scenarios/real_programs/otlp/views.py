@@ -8,14 +8,14 @@ from typing import Any
 
 from msgspec.structs import asdict
 
-from engine.agent import Agent
 from engine.base.plural import plural
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import AgentRow, Column, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import StageView
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Column, Headline
-from scenarios.common.snapshots.scenario import history_notes
 from scenarios.real_programs.blind_spots import blind_spot_notes, blind_spot_records, blind_spot_rows
+from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.otlp.spans import ROLES, receiver_of
 
 MAX_PRINTED_ROWS = 20

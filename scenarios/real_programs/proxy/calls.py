@@ -7,12 +7,12 @@ from typing import Any, NamedTuple, cast
 
 from msgspec.structs import replace
 
-from engine.declarations import hears
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import CallMessage, CallRow, CallStatus
+from engine.declarations.decorators import hears
+from engine.declarations.scenario import Scenario
 from engine.protocols.wire.a2a import INTERRUPTED_STATES
-from engine.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.main_view import CallMessage, CallRow, CallStatus
-from engine.views.tone import Tone
 from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.failures import Failure
 from scenarios.real_programs.proxy.messages import CLIENT, SERVER, Message, Packet

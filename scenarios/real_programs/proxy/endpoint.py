@@ -8,10 +8,10 @@ from typing import Any, ClassVar, TypeVar
 from msgspec import Struct
 from msgspec.structs import replace
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND, brief_duration
-from engine.protocols.bounded import Recent
 from engine.protocols.wire.a2a import INTERRUPTED_STATES
-from scenarios.common.snapshots.state import RestorableAgent
+from scenarios.real_programs.continuation.state import RestorableAgent
 from scenarios.real_programs.proxy.executions import Work
 from scenarios.real_programs.proxy.messages import Message, Packet
 from scenarios.real_programs.proxy.notes import (

@@ -11,12 +11,12 @@ from fnmatch import fnmatchcase
 from msgspec import Struct
 from msgspec.structs import replace
 
+from engine.base.commands.selection import suggest
+from engine.base.commands.vocabulary import ScenarioCommand, ScheduledCommand
 from engine.base.duration import is_duration, parse_duration
 from engine.base.errors import CommandError, ParameterError
 from engine.base.numbers import read_float, read_integer
 from engine.base.streams import Stream
-from engine.commands.selection import suggest
-from engine.commands.vocabulary import ScenarioCommand, ScheduledCommand
 from scenarios.real_programs.proxy.failures import Failure
 from scenarios.real_programs.proxy.messages import CLIENT, SERVER, Mark, Message
 

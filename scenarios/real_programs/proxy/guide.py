@@ -1,7 +1,7 @@
 """The guide to `swarmscope watch mcp` and `swarmscope watch http`."""
 
-from engine.guide import FaultToTry, Guide
-from engine.views.chart_guides import CALL_LIST
+from engine.base.viewdata.chart_guides import CALL_LIST
+from engine.base.viewdata.guide import FaultToTry, Guide
 
 GUIDE = Guide(
     main_view="Each row is a proxied call. Select one and press {own} to break the next call of its tool.",

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.declarations import counter, hears, percentile
-from engine.scenario import Scenario
+from engine.declarations.decorators import counter, hears, percentile
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.real_programs.proxy.notes import (
     Answered,

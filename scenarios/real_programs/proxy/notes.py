@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.display import Field, NoteDisplay
-from engine.notes import AnomalyNote, Note, Quiet
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.declarations.display import Field, NoteDisplay
+from engine.declarations.notes import AnomalyNote, Note, Quiet
 from scenarios.real_programs.proxy.messages import Message, Packet
 
 

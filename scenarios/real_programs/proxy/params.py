@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated, Literal
 
-from engine.params import NetworkParams, param
+from engine.declarations.params import NetworkParams, param
 
 
 class ProxyParams(NetworkParams, frozen=True, kw_only=True):

@@ -8,19 +8,19 @@ from typing import Any, ClassVar, cast
 
 import msgspec
 
-from engine.agent import Agent
 from engine.base.duration import NEVER, brief_duration
 from engine.base.errors import CommandError, ScenarioError
-from engine.declarations import arg, command, hears
-from engine.history.trace import Noted
-from engine.partitions import ProposedPartition
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import StageView
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import arg, command, hears
+from engine.declarations.partitions import ProposedPartition
 from engine.runtime.events import KIND, MESSAGE, TIME, Kind
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.main_view import StageView
-from engine.views.panes import AgentRow, Headline
-from engine.views.tone import Health
-from scenarios.common.snapshots.scenario import RestorableScenario
 from scenarios.real_programs.blind_spots import BlindSpotReporting, blind_spot_records, blind_spot_rows
+from scenarios.real_programs.continuation.scenario import RestorableScenario
 from scenarios.real_programs.proxy import views
 from scenarios.real_programs.proxy.calls import (
     RESPONSE_STARTED,

@@ -8,10 +8,10 @@ from itertools import islice
 
 from msgspec.structs import replace
 
+from engine.base.viewdata.main_view import CallMessage, CallRow
+from engine.base.viewdata.main_view.calls import STANDARD_ERROR
+from engine.base.viewdata.short_forms import short_form
 from engine.simulation import Simulation
-from engine.views.main_view import CallMessage, CallRow
-from engine.views.main_view.calls import STANDARD_ERROR
-from engine.views.short_forms import short_form
 from scenarios.real_programs.proxy.calls import call_key
 from scenarios.real_programs.proxy.endpoint import Endpoint
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.partial_json import read_container
+from engine.base.viewdata.short_forms import short_form
 from engine.protocols.wire.fields import as_object
-from engine.views.short_forms import short_form
 from scenarios.real_programs.proxy.messages import Message
 
 _ENVELOPE = ("jsonrpc", "id", "_meta", "resultType")

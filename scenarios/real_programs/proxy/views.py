@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.agent import Agent
 from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import MessageKind, StageView
+from engine.base.viewdata.panes import AgentRow, Column, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import MessageKind, StageView
-from engine.views.panes import AgentRow, Column, Headline
-from engine.views.tone import Tone
-from scenarios.common.snapshots.scenario import history_notes
 from scenarios.real_programs.blind_spots import blind_spot_notes
+from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.proxy import Proxy
 

@@ -7,10 +7,10 @@ from typing import Any, ClassVar
 
 from msgspec import Struct
 
+from engine.base.bounded import Recent
 from engine.base.duration import SECOND, brief_duration
-from engine.protocols.bounded import Recent
 from engine.simulation import Simulation
-from scenarios.common.observed import Participant
+from scenarios.real_programs.observed import Participant
 from scenarios.real_programs.redis_streams.notes import Stuck, WorkerStarts
 from scenarios.real_programs.redis_streams.params import RedisParams
 

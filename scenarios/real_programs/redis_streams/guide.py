@@ -1,7 +1,7 @@
 """The guide to `swarmscope watch redis`."""
 
-from engine.guide import Guide
-from engine.views.chart_guides import SEQUENCE_DIAGRAM, TREE
+from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, TREE
+from engine.base.viewdata.guide import Guide
 
 GUIDE = Guide(
     main_view=(

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.messages import Message
-from engine.views.main_view import MessageKind
+from engine.base.viewdata.main_view import MessageKind
+from engine.declarations.messages import Message
 
 
 class EntryMessage(Message, frozen=True):

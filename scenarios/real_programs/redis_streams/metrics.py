@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import seconds
 from engine.base.plural import plural
-from engine.declarations import counter, liveness, metric
+from engine.declarations.decorators import counter, liveness, metric
 from engine.simulation import Simulation
-from scenarios.common.observed import ObservedSystem
+from scenarios.real_programs.observed import ObservedSystem
 from scenarios.real_programs.redis_streams.agents import server_of
 from scenarios.real_programs.redis_streams.notes import Reclaimed, Redelivered
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from engine.params import param
-from scenarios.common.observed import ObservedParams
+from engine.declarations.params import param
+from scenarios.real_programs.observed import ObservedParams
 
 
 class RedisParams(ObservedParams, frozen=True, kw_only=True):

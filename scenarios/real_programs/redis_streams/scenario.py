@@ -7,13 +7,13 @@ from typing import Any
 
 import msgspec
 
-from engine.agent import Agent
 from engine.base.errors import CommandError
-from engine.declarations import arg, command, hears, one_of
+from engine.base.viewdata.main_view import StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import arg, command, hears, one_of
 from engine.simulation import Simulation
-from engine.views.main_view import StageView, Words
-from engine.views.panes import AgentRow, Headline
-from scenarios.common.observed import Arrived, Participant, participant
+from scenarios.real_programs.observed import Arrived, Participant, participant
 from scenarios.real_programs.redis_streams import views
 from scenarios.real_programs.redis_streams.agents import (
     PRODUCER,

@@ -6,16 +6,16 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import SECOND, brief_duration, seconds
 from engine.base.plural import plural
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import MatrixCell, StageView, Tree, TreeNode, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline
+from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.main_view import MatrixCell, StageView, Tree, TreeNode, Words
 from engine.views.memoize import memoize
-from engine.views.panes import AgentRow, Column, Headline
-from engine.views.tone import Health, Tone
-from engine.views.traffic import spacetime
-from scenarios.common.snapshots.scenario import history_notes
+from engine.views.messages.traffic import spacetime
+from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.redis_streams.agents import (
     GroupInfo,
     PendingEntry,

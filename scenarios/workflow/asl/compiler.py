@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property, lru_cache
 from typing import Any
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import abbreviate
-from engine.commands.selection import suggest
 from scenarios.workflow.asl import model
 from scenarios.workflow.asl.errors import DocumentError, Problem
 from scenarios.workflow.asl.fields import JSONATA, JSONPATH, Fields, Report

@@ -8,7 +8,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.base.streams import Stream
-from engine.display import Formatter
+from engine.declarations.display import Formatter
 from scenarios.workflow.asl.compiler import Definition
 from scenarios.workflow.asl.history import ExecutionStarted
 from scenarios.workflow.asl.model import Transition

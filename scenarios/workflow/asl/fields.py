@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from difflib import get_close_matches
 from typing import Any, TypeVar
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import abbreviate
-from engine.commands.selection import suggest
 from scenarios.workflow.asl.errors import Problem
 from scenarios.workflow.asl.source import Document, Location
 from scenarios.workflow.asl.values import describe, is_placeholder

@@ -6,9 +6,9 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import abbreviate
 from engine.base.plural import plural
-from engine.commands.selection import suggest
 from scenarios.workflow.asl.errors import INTRINSIC_FAILURE, EvaluationError, ExpressionError
 from scenarios.workflow.asl.functions import FUNCTIONS, TYPE_TESTS, format_pieces
 from scenarios.workflow.asl.paths import Path

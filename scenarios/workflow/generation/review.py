@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from engine.evidence import Evidence, InvariantUse, Use
+from engine.runtime.observers.evidence import Evidence, InvariantUse, Use
 from scenarios.workflow.asl.analysis.advice import filter_hint
 from scenarios.workflow.asl.errors import Problem
 from scenarios.workflow.data import RunData, plan_of

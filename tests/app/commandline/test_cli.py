@@ -18,7 +18,7 @@ from app.commandline.cli import main
 from app.live.session import Session, ViewingOptions
 from app.reports import output, progress
 from app.reports.formatting import format_table
-from engine.params import ParamSpec
+from engine.declarations.params import ParamSpec
 from tests.support.cli import refused, told
 from tests.support.platforms import reason_for_missing
 

@@ -11,10 +11,10 @@ import pytest
 
 from app.commandline import cli
 from app.reports.command_reference import PARTS, reference_markdown
-from engine.commands import grammar
-from engine.commands import vocabulary as c
-from engine.commands.grammar import parse
-from engine.commands.reference import BUILTIN, WHO, Usage
+from engine.base.commands import grammar
+from engine.base.commands import vocabulary as c
+from engine.base.commands.grammar import parse
+from engine.base.commands.reference import BUILTIN, WHO, Usage
 from tests.support.paths import ROOT
 
 USAGES = [one for _, _, usages in PARTS for one in usages]

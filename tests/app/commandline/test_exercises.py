@@ -19,7 +19,7 @@ from app.live.tutorials.headless import complete_step, run_command
 from app.live.tutorials.runner import TutorialRunner
 from engine.base.errors import SwarmscopeError
 from engine.runtime.events import NUMBER
-from engine.runtime.matching import pending_messages
+from engine.runtime.execution.matching import pending_messages
 from scenarios.registry import find
 from tests.support.app import NARROW, playing, press, shown
 from tests.support.cli import refused, told

@@ -20,7 +20,7 @@ from app.recordings.trust import Trust
 from app.recovery import watchdog
 from app.rewinding.explainer import Explainer
 from engine.base.errors import ParameterError
-from engine.explanation.symptom import violated
+from engine.tools.explanation.symptom import violated
 from tests.support.cli import refused, told
 from tests.support.recordings import assert_reproduces
 

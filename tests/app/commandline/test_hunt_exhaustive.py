@@ -15,7 +15,7 @@ from app.hunts.runner import HuntSpec
 from app.recordings.reader import read
 from app.recordings.trust import Trust
 from engine.base.errors import ParameterError
-from engine.hunt.enumeration import ExhaustiveOptions
+from engine.tools.hunt.enumeration import ExhaustiveOptions
 from tests.support.cli import refused, told
 from tests.support.paths import ROOT
 from tests.support.recordings import assert_reproduces

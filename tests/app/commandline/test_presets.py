@@ -10,7 +10,7 @@ import swarmscope
 from app.commandline.completion import preset_completions
 from app.sweeps.report import PlayCommand
 from engine.base.errors import ParameterError
-from engine.sweep.plan import Job
+from engine.tools.sweep.plan import Job
 from scenarios.launch import launch
 from tests.support.cli import refused, told
 from tests.support.examples import RELAY

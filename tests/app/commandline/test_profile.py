@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from app.commandline.cli import main
-from engine.profile.runner import ProfiledRun, encoded_size
-from engine.profile.spec import ProfileParams
-from engine.scenario import Scenario
+from engine.declarations.profile_spec import ProfileParams
+from engine.declarations.scenario import Scenario
+from engine.tools.profile.runner import ProfiledRun, encoded_size
 from scenarios.launch import read_script
 from scenarios.raft.messages import Vote
 from scenarios.registry import find

@@ -13,7 +13,7 @@ import pytest
 from app.commandline.cli import main
 from app.storage.files import shell_quote
 from app.system.worker_pool import WorkerPool
-from engine.sweep.plan import Job
+from engine.tools.sweep.plan import Job
 
 
 def output_of(capsys: pytest.CaptureFixture[str], *args: str, status: int = 0) -> str:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from app.control_run.controls import Controls
+from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
-from engine.commands.grammar import parse
 from tests.app.control_run.support import history_of
 
 

@@ -9,8 +9,8 @@ import pytest
 from app.control_run import run as control_run
 from app.control_run.run import TOO_LARGE, ControlRun
 from app.rewinding.history import History
+from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
-from engine.commands.grammar import parse
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find

@@ -11,7 +11,7 @@ from app.control_run.wording import describe, describe_at_several_lengths
 from app.guides.walkthrough import Walkthrough
 from app.live.driver import Driver
 from engine.base.duration import SECOND
-from engine.work import work_of
+from engine.declarations.work import work_of
 from scenarios.guides import guide_of
 from tests.app.control_run.support import history_of, verdicts_of
 

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from app.commandline.exercises import try_exercise
 from app.exercises.reader import read_exercise
 from app.exercises.trial import play_exercise
-from engine.work import work_of
+from engine.declarations.work import work_of
 from tests.support.exercises import example_path
 
 pytestmark = pytest.mark.integration

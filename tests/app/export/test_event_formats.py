@@ -18,7 +18,7 @@ from app.recordings.header import RecordingHeader
 from app.recordings.recorder import Recorder
 from app.rewinding.history import History
 from engine.base.duration import NEVER, SECOND, parse_duration
-from engine.history.causes import causal_chain
+from engine.views.causal_chains import causal_chain
 from scenarios.launch import launch, read_script
 from tests.support.exports import HOSTILE_TEXTS, Say, exported, faulty_raft, hostile_run
 

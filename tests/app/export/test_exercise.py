@@ -13,7 +13,7 @@ from app.export.time_span import TimeSpan
 from app.live.runs import Runs
 from app.rewinding.branches import DigestMark
 from engine.runtime.events import NUMBER
-from engine.runtime.matching import has_kind, pending_messages
+from engine.runtime.execution.matching import has_kind, pending_messages
 from scenarios.launch import launch
 
 pytestmark = pytest.mark.integration

@@ -6,7 +6,7 @@ import pytest
 
 from app.guides.effects import false_claims
 from engine.base.errors import CommandError
-from engine.guide import FaultToTry
+from engine.base.viewdata.guide import FaultToTry
 from scenarios.registry import find
 
 pytestmark = pytest.mark.integration

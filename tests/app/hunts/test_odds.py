@@ -11,12 +11,12 @@ from app.hunts.odds import BaselineRun, OddsAnalysis, default_condition
 from app.recordings.reader import read
 from app.recordings.recording import Recording
 from app.recordings.replay import go_to, start_replay
+from engine.base.commands.vocabulary import Reseed, ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import Reseed, ScheduledCommand
-from engine.odds.sample_runs import SampleRun
-from engine.odds.search import MAX_POINTS, OddsSearch
-from engine.views.panes import OddsView
+from engine.base.viewdata.panes import OddsView
+from engine.tools.odds.sample_runs import SampleRun
+from engine.tools.odds.search import MAX_POINTS, OddsSearch
 from scenarios.launch import launch
 from tests.support.app import WIDE, forward, playing, press, settle, shown, toasts, write
 from tests.support.cli import refused, told

@@ -23,7 +23,7 @@ from app.live.session import Session, experiment_session
 from app.screens.replay_check import ReplayCheckDialog
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import SwarmscopeError
-from engine.params import named_values, read_params
+from engine.declarations.params import named_values, read_params
 from scenarios.launch import read_script
 from scenarios.presets import presets_of, with_preset
 from scenarios.registry import find, names

@@ -6,11 +6,11 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.commands.specs import ArgSpec, CommandSpec
-from engine.declarations import Experiment
-from engine.scenario import ComparedSide
+from engine.base.commands.specs import ArgSpec, CommandSpec
+from engine.base.viewdata.main_view import StageView, Words
+from engine.declarations.decorators import Experiment
+from engine.declarations.scenario import ComparedSide
 from engine.simulation import Simulation
-from engine.views.main_view import StageView, Words
 from scenarios.common.side_by_side import SideBySide
 from scenarios.gossip.params import GossipParams
 from scenarios.gossip.scenario import Gossip

@@ -18,8 +18,8 @@ from app.live.session import Session, experiment_session
 from app.live.tutorials.progress import completed_tutorials, mark_completed
 from app.recordings.recorder import Recorder
 from app.storage.files import FileError
+from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
-from engine.commands.grammar import parse
 from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.app import Clock, choosing, forward, live, playing, press, settle, shown, toasts, until

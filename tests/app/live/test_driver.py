@@ -12,8 +12,8 @@ import pytest
 
 from app.live import driver as driving
 from app.live.driver import FRAME, LONG_SLICE, MAX_CHUNK, PACED_SLICE, SLICE, Driver
+from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
-from engine.commands.grammar import parse
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.support.app import Clock

@@ -8,8 +8,8 @@ from app.live import other_seeds
 from app.live.other_seeds import AHEAD, WANTED, OtherSeedRuns
 from app.live.seed_rank import describe_rank
 from app.rewinding.history import History
+from engine.base.commands.vocabulary import Cancel, Heal, ScheduledCommand
 from engine.base.duration import NEVER, SECOND
-from engine.commands.vocabulary import Cancel, Heal, ScheduledCommand
 from scenarios.launch import launch
 from tests.support.app import Clock, playing, press, settle, shown
 

@@ -12,10 +12,10 @@ from app.live.driver import Driver
 from app.live.side_by_side import RunsInStep
 from app.live.side_by_side_frames import SidesFramer
 from app.screens.live.side_by_side import SideBySideScreen
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ScenarioError
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import ScheduledCommand
 from engine.simulation import Simulation
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find

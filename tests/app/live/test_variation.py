@@ -10,10 +10,10 @@ from app.live.session import Session
 from app.live.variation import Variation, start_variation, timed_commands, vary_command, vary_parameter
 from app.screens.live.compare import CompareScreen
 from app.screens.live.dialogs.vary import VaryDialog
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import ParameterError
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import ScheduledCommand
 from scenarios.launch import launch
 from tests.support.app import Clock, live, playing, press, shown
 

@@ -16,8 +16,8 @@ from app.recordings.recorder import Recorder
 from app.recordings.report import ReplayReport
 from app.screens.replay_check import ReplayCheckDialog
 from app.screens.replay_report import ReplayReportDialog
+from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
-from engine.commands.grammar import parse
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch

@@ -14,7 +14,7 @@ from app.recordings import inputs
 from app.recordings.check import check
 from app.recordings.format import default_params, quote, unquote
 from app.recordings.reader import parse_recording, read
-from engine.params import specs
+from engine.declarations.params import specs
 from scenarios.registry import find, names
 from tests.support.app import Clock, live, opened, playing, press
 from tests.support.paths import RELEASES

@@ -35,11 +35,11 @@ from app.rewinding.history import History
 from app.storage.files import FileError, shell_quote
 from app.system.interrupts import defer_signals
 from app.system.platforms import IS_WINDOWS
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import Crash, ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import SwarmscopeError
 from engine.base.streams import Stream
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import Crash, ScheduledCommand
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from tests.support.app import Clock, forward, playing, press, settle, shown, toasts

@@ -13,8 +13,8 @@ from app.live.variation import start_variation, timed_commands, vary_parameter
 from app.recordings.loader import open_own
 from app.recordings.recorder import Recorder
 from app.recordings.replay import go_to, start_replay
+from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
-from engine.commands.grammar import parse
 from scenarios.launch import read_script
 from scenarios.registry import find
 from tests.support.cli import told

@@ -47,7 +47,7 @@ WRONG_RESULTS = {
     "node_style": ["return None", "return ('plain',)", "return (1, 2)"],
     "stage": [
         "return 'a stage'",
-        "from engine.views.main_view import StageView; return StageView('x', ('no part', 3))",
+        "from engine.base.viewdata.main_view import StageView; return StageView('x', ('no part', 3))",
     ],
     "metric_views": ["return None", "return [1, 2]", "return 'metrics'"],
     "narrate": ["return 7", "return [('plain', 'x')]"],

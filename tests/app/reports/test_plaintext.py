@@ -19,8 +19,8 @@ from app.commandline import cli
 from app.export.spreadsheet import FORMULA_PREFIXES, guard_formula
 from app.reports.plaintext import print_text, to_json
 from app.textual_internals import render_screen
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.printable import clean
-from engine.commands.vocabulary import ScenarioCommand
 from tests.support.app import forward, playing, press, settle
 from tests.support.paths import ROOT
 

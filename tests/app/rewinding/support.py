@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 from app.live.driver import Driver
 from app.rewinding.branches import Position
 from app.rewinding.history import History
+from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from engine.history.trace import Noted
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from tests.support.app import Clock
 

@@ -3,10 +3,10 @@
 import pytest
 
 from app.rewinding import explainer, fault_replays
-from engine.commands.grammar import parse
-from engine.explanation.symptom import symptom_of
+from engine.base.commands.grammar import parse
+from engine.tools.explanation.symptom import symptom_of
 from scenarios.registry import find
-from tests.engine.explanation.support import Majority
+from tests.engine.tools.explanation.support import Majority
 from tests.support.explanations import played
 
 pytestmark = pytest.mark.integration

@@ -12,11 +12,11 @@ from hypothesis import strategies as st
 import app.rewinding.branches
 from app.rewinding.branches import Branch, BranchTree, DigestMark, Input, Position
 from app.rewinding.history import History, run_safely
+from engine.base.commands.grammar import parse, parse_script
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse, parse_script
-from engine.commands.vocabulary import ScheduledCommand
-from engine.history.ring import CAPACITY
+from engine.runtime.trace.ring import CAPACITY
 from engine.simulation import Simulation
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch

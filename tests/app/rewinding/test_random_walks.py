@@ -18,10 +18,10 @@ from app.recordings.recorder import Recorder
 from app.recordings.replay import start_replay
 from app.rewinding.branches import Input
 from app.rewinding.history import History
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import ScheduledCommand
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.app.rewinding.support import TRAVELS, Session

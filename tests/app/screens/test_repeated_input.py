@@ -6,9 +6,9 @@ import pytest
 from textual.events import Click, MouseDown, MouseUp, Paste
 from textual.widgets import Button
 
+from app.real_programs.screens.standard_error import StandardErrorDialog
 from app.recordings.report import ReplayReport
 from app.screens.export_progress import QuitDialog
-from app.screens.live.dialogs.standard_error import StandardErrorDialog
 from app.screens.menu.open_dialog import OpenDialog
 from app.screens.replay_report import ReplayReportDialog
 from tests.support.app import choosing, forward, mouse, playing, press, send, settle, shown, until

@@ -29,10 +29,10 @@ from app.storage import state
 from app.storage.files import FileError
 from app.storage.saved_layouts import SavedLayout, SavedLayouts
 from app.storage.state import state_directory
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import SECOND
 from engine.base.errors import SwarmscopeError
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import ScenarioCommand
 from tests.support.app import Clock
 from tests.support.disk import contents, failing_disks, file_size_limit
 from tests.support.paths import RELEASES

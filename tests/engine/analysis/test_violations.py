@@ -9,8 +9,8 @@ from app.rewinding.history import History
 from engine.analysis.analyzer import Analyzer
 from engine.analysis.sampling import FULLY_READ, WindowSampler
 from engine.base.duration import NEVER
-from engine.compliance.monitor import ComplianceMonitor
-from engine.messages import Wrapped
+from engine.declarations.messages import Wrapped
+from engine.runtime.observers.compliance import ComplianceMonitor
 from scenarios.launch import launch
 from scenarios.registry import find
 from swarmscope import MILLISECOND, Agent, Message, Misbehaviour, ProtocolSpec, Reply, Role, Scenario, Sends, simulate

@@ -9,12 +9,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from engine.base.commands import vocabulary as c
+from engine.base.commands.grammar import parse
+from engine.base.commands.specs import ArgSpec, CommandSpec
+from engine.base.commands.values import Selector, SelectorTerm, quote
 from engine.base.errors import CommandError
 from engine.base.numbers import read_float, read_integer, read_number
-from engine.commands import vocabulary as c
-from engine.commands.grammar import parse
-from engine.commands.specs import ArgSpec, CommandSpec
-from engine.commands.values import Selector, SelectorTerm, quote
 
 
 @pytest.mark.parametrize(

@@ -4,9 +4,9 @@ import pytest
 
 import swarmscope
 from engine import api
-from engine.evidence import evidence_of
-from engine.hunt.schedule import Schedule
-from engine.hunt.trial import TrialOptions, run_trial
+from engine.runtime.observers.evidence import evidence_of
+from engine.tools.hunt.schedule import Schedule
+from engine.tools.hunt.trial import TrialOptions, run_trial
 from swarmscope import SECOND, Agent, Counter, Message, Model, Queue, Register, Role, Scenario, Set, Simulation
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.agent import Agent
 from engine.base.duration import MILLISECOND
+from engine.base.viewdata.main_view import Lifelines
 from engine.checkers.checker import check_history
 from engine.checkers.guarantees import (
     linearizable,
@@ -17,12 +17,12 @@ from engine.checkers.guarantees import (
 )
 from engine.checkers.operations import Operation
 from engine.checkers.sessions import SessionChecker, SessionGuarantee
-from engine.declarations import Role
-from engine.messages import Message
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role
+from engine.declarations.messages import Message
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.main_view import Lifelines
 
 
 class ClientRequest(Message):

@@ -8,14 +8,14 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from engine.agent import Agent
 from engine.base.duration import MILLISECOND
-from engine.declarations import Role
-from engine.history.describe import kind_of
-from engine.messages import Message
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role
+from engine.declarations.describe import kind_of
+from engine.declarations.messages import Message
+from engine.declarations.scenario import Scenario
 from engine.protocols.links import SEND_AGAIN, Arrived, Links, Numbered
 from engine.runtime.events import MESSAGE
-from engine.scenario import Scenario
 from engine.simulation import Simulation
 from tests.support.engine import in_flight, theatre
 

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from engine.base.duration import parse_range
 from engine.base.errors import ParameterError
-from engine.params import read_params
+from engine.declarations.params import read_params
 from engine.protocols.log import Entry, Log
 from engine.protocols.store import Command, Outcome, Store
 from scenarios.raft.membership import Membership

@@ -9,7 +9,7 @@ from engine.protocols.replicated import GENESIS, Bank, Batch, Executed, Request,
 from engine.protocols.signing import secret_key
 from engine.protocols.wellformed import is_well_formed
 from engine.simulation import Simulation
-from engine.views.replicated import ReplicaGroup, block_details, chain_view, execution_at, summarize_requests
+from engine.views.parts.replicated import ReplicaGroup, block_details, chain_view, execution_at, summarize_requests
 from tests.support.engine import theatre
 
 SEED = 1

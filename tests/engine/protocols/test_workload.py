@@ -11,13 +11,13 @@ from typing import Any
 
 import pytest
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
 from engine.base.errors import ParameterError
 from engine.base.streams import Stream
-from engine.declarations import Role
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role
+from engine.declarations.scenario import Scenario
 from engine.protocols.workload import Load, LoadParams, ServiceParams, Task, _sine, service_time
-from engine.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.common.traces import read_trace
 from scenarios.launch import launch

@@ -5,10 +5,10 @@ from functools import partial
 
 import pytest
 
+from engine.base.commands.completion import complete
+from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError
-from engine.commands.completion import complete
-from engine.commands.grammar import parse
-from engine.runtime.pending_words import pending_words
+from engine.runtime.execution.pending_words import pending_words
 from engine.simulation import Simulation
 from engine.views.events import engine_event_line
 from scenarios.launch import launch

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from engine.base.errors import CommandError, ScenarioError
+from engine.base.tone import Health
 from engine.simulation import Simulation
-from engine.views.tone import Health
 from tests.support.engine import MS, Do, heard, log_of, puppet, theatre
 
 

@@ -11,12 +11,12 @@ from hypothesis import strategies as st
 
 from app.reports.output import run_result_data
 from app.rewinding.history import History
-from engine.agent import Agent
+from engine.base.commands.values import MILLION
 from engine.base.duration import ceil_div
-from engine.commands.values import MILLION
+from engine.declarations.agent import Agent
+from engine.declarations.scenario import Scenario
 from engine.runtime import livelock
 from engine.runtime.livelock import LIMIT
-from engine.scenario import Scenario
 from engine.simulation import Simulation
 from tests.support.engine import MS, S, theatre
 

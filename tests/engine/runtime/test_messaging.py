@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from engine.base.errors import CommunicationError
-from engine.runtime.envelope import Envelope
+from engine.declarations.envelope import Envelope
 from engine.runtime.events import Kind
 from engine.runtime.messaging import DEDUPLICATION_WINDOW, IncomingRequest
 from engine.simulation import Simulation

@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from engine.commands.values import Constant
+from engine.base.commands.values import Constant
 from engine.runtime.events import KIND, Kind
+from engine.runtime.topology.connectivity import Cut
 from engine.simulation import Simulation
-from engine.topology.connectivity import Cut
 from tests.support.engine import FAULTS, MS, Do, Parcel, S, heard, held, hive, in_flight, log_of, theatre, try_command
 
 MANY = 4_000

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from engine.history.causes import first_event_about, last_change_of_agent
 from engine.simulation import Simulation
+from engine.views.causal_chains import first_event_about, last_change_of_agent
 from engine.views.causes import events_of
 from engine.views.framing import Framer
 from scenarios.launch import launch

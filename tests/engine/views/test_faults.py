@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
+from engine.base.viewdata.panes import Headline
 from engine.views.faults import active_faults, agent_marks, side_labels
-from engine.views.panes import Headline
 from scenarios.launch import launch
 from scenarios.registry import find
-from widgets.faults import fault_badges
 from widgets.kit.text import line_cells
-from widgets.status_line import compose_status
+from widgets.status.faults import fault_badges
+from widgets.status.line import compose_status
 
 
 def run_with(*commands, **params):

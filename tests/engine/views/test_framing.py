@@ -7,15 +7,15 @@ from typing import Any
 
 import pytest
 
-from engine.history.ring import CAPACITY
-from engine.history.trace import Trace
+from engine.base.tone import Health
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.main_view import SpaceTime
+from engine.base.viewdata.panes import AgentRow, Column, NarrationLine
+from engine.runtime.trace.ring import CAPACITY
+from engine.runtime.trace.trace import Trace
 from engine.simulation import Simulation
 from engine.views.events import EventLines
-from engine.views.formatting import format_metric
 from engine.views.framing import ENDED_MESSAGES, LAST_EVENTS, MAX_EVENT_LINES, PARTS, SHOWN_MESSAGES, Framer
-from engine.views.main_view import SpaceTime
-from engine.views.panes import AgentRow, Column, NarrationLine
-from engine.views.tone import Health
 from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.demos import demo

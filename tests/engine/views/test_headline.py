@@ -6,13 +6,13 @@ import pytest
 
 from app.live.side_by_side_frames import SidesFramer
 from engine.base.plural import plural
+from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.views.framing import Framer
 from engine.views.headline import _fallback_headline, headline
-from engine.views.panes import Headline, NarrationLine
 from scenarios.finality.scenario import Finality
 from scenarios.launch import launch, launch_sides
 from tests.support.demos import recorded_demo
-from widgets.status_line import compose_headline
+from widgets.status.line import compose_headline
 
 
 def said(scenario: str, until: float, script: str = "", seed: int = 7, **params: object) -> tuple[str, str]:
@@ -99,7 +99,7 @@ def test_two_runs_are_described_side_by_side() -> None:
 def test_a_violation_has_the_highest_priority() -> None:
     sim = launch("pbft", {}, 7, "at 2s partition r0,r1 | r2,r3", record=True)
     sim.run(until=5)
-    from engine.invariants import FirstViolation
+    from engine.runtime.observers.invariants import FirstViolation
 
     sim.invariant_checker.broken["agreement"] = FirstViolation(3_000_000, 41, "two blocks under number 4")
     found = headline(sim)

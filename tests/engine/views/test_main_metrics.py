@@ -3,10 +3,10 @@
 import pytest
 from msgspec.structs import replace
 
-from engine.metric_rows import metric_rows
+from engine.declarations.metric_rows import metric_rows
 from scenarios.launch import launch
 from tests.support.demos import demo
-from widgets.metrics import main_metrics
+from widgets.metrics.pane import main_metrics
 
 
 def labels(sim):

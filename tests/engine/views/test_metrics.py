@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from engine.declarations import live_metric, metric
-from engine.metric_rows import metric_views
-from engine.recent import Ratio
+from engine.declarations.decorators import live_metric, metric
+from engine.declarations.metric_rows import metric_views
+from engine.declarations.recent import Ratio
 from engine.views.metrics import with_whole_run
 from scenarios.launch import launch
 from scenarios.pow.scenario import ProofOfWork

@@ -7,20 +7,20 @@ import json
 import pytest
 
 from app.commandline.cli import main
-from engine.agent import Agent
-from engine.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
-from engine.history.labels import is_named
-from engine.messages import Message
-from engine.notes import Note
-from engine.runtime.envelope import Envelope
+from engine.declarations.agent import Agent
+from engine.declarations.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
+from engine.declarations.envelope import Envelope
+from engine.declarations.labels import is_named
+from engine.declarations.messages import Message
+from engine.declarations.notes import Note
 from engine.runtime.events import MESSAGE
-from engine.runtime.message_edits import edit_message
+from engine.runtime.execution.message_edits import edit_message
+from engine.runtime.trace.timer_labels import format_timer
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
-from engine.views.effects import effects_of
+from engine.views.messages.effects import effects_of
 from engine.views.state import state_of
 from engine.views.summaries import Summary
-from engine.views.timers import format_timer
-from engine.views.values import ValueFormatter
 from scenarios.launch import launch
 from widgets.kit.text import fitting_fields
 

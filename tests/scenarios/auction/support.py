@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import SECOND
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from scenarios.auction.manager import Manager
 from scenarios.auction.messages import Bid
 from scenarios.auction.params import Task

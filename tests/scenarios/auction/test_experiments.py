@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from engine.declarations import Experiment
-from engine.params import specs
+from engine.declarations.decorators import Experiment
+from engine.declarations.params import specs
 from engine.simulation import Simulation
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from engine.base.duration import SECOND
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.auction import messages

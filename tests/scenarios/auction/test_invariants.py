@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from scenarios.auction import notes
 from tests.scenarios.auction.support import idle_agent, ids_of
 

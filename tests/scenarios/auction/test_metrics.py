@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from engine.base.errors import ParameterError
-from engine.messages import Message
+from engine.declarations.messages import Message
 from engine.simulation import Simulation
 from scenarios.auction import cluster, messages, theory, workload
 from scenarios.auction.params import AuctionParams

@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 
 from engine.base.errors import CommandError
 from engine.runtime.events import Kind
+from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
 from scenarios.auction import workload
 from scenarios.auction.bids import equilibrium_bid, winner_and_price, with_margin
 from scenarios.auction.contractor import Contractor

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from scenarios.auction import messages, notes
 from tests.scenarios.auction.support import TASK, idle_agent
 from tests.support.handlers import expire, notes_of, receive, restarted, set_time, timer_delay, types_of

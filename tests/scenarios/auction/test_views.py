@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
+from engine.base.viewdata.main_view import Board, Lifelines
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.main_view import Board, Lifelines
 from scenarios.auction.board import SHOWN_BIDS, SHOWN_ENDED, SHOWN_TASKS
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch

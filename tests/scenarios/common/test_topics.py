@@ -2,10 +2,10 @@
 
 import pytest
 
-from engine.agent import Agent
 from engine.base.duration import MILLISECOND, SECOND
-from engine.declarations import Role
-from engine.scenario import Scenario
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role
+from engine.declarations.scenario import Scenario
 from scenarios.common.topics import Position, Subscriber, Topic, lagging_subscriber
 from scenarios.launch import launch
 

@@ -15,17 +15,17 @@ from app.live.driver import Driver
 from app.live.side_by_side import RunsInStep
 from app.live.side_by_side_frames import SidesFramer
 from app.rewinding.history import run_safely
+from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
+from engine.base.viewdata.main_view import Chain, Ledgers, StageView
 from engine.simulation import Simulation
-from engine.views.main_view import Chain, Ledgers, StageView
 from scenarios.common.side_by_side import SideBySide
 from scenarios.finality.scenario import Finality
 from scenarios.finality.views import LEGEND, NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
 from scenarios.launch import launch_sides
 from tests.support.app import Clock, playing, press, shown
-from widgets.inspector import Inspector
+from widgets.inspector.pane import Inspector
 from widgets.main_view.layout import compose
 
 EXPERIMENTS = {experiment.name: experiment for experiment in Finality.experiments}

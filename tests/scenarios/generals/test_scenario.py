@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from engine.base.errors import CommandError, ParameterError
-from engine.misbehaviour import Misbehaviour
+from engine.base.viewdata.main_view import walk
+from engine.declarations.misbehaviour import Misbehaviour
 from engine.simulation import Simulation
 from engine.views.causes import causes_of
-from engine.views.main_view import walk
 from scenarios.generals import views
 from scenarios.generals.invariants import generals_to_blame, participating_generals
 from scenarios.generals.messages import Attack, OrderMessage, Path, Retreat

@@ -9,8 +9,8 @@ import pytest
 
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
+from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.launch import launch
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from engine.base.duration import SECOND
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from scenarios.gossip.membership import (
     ADVERT_FORWARDS,
     BAD_REPUTATION,

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
+from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
 from scenarios.gossip.cluster import count_received, count_redundant, receipt_cycle
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.theory import mean_rounds_to_all

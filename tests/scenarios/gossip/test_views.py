@@ -7,15 +7,15 @@ from typing import Any
 
 import pytest
 
+from engine.base.viewdata.main_view import Curve, Matrix, Spread, StageView
+from engine.base.viewdata.panes import MetricView
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.main_view import Curve, Matrix, Spread, StageView
-from engine.views.panes import MetricView
 from scenarios.gossip import theory, views
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from widgets.main_view.layout import compose
-from widgets.traffic.placement import place
+from widgets.messages.traffic.placement import place
 
 
 def watch(until: float, script: str = "", seed: int = 1, **params: Any) -> tuple[Simulation, Framer]:

@@ -6,7 +6,7 @@ import pytest
 
 from app.storage.files import check_new_file, expand_home
 from engine.base.errors import FileError, SwarmscopeError
-from engine.params import specs
+from engine.declarations.params import specs
 from scenarios.inputs import access
 from scenarios.inputs.text import FileType, read_bytes
 from scenarios.launch import launch, launch_side

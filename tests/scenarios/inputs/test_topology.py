@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from engine.base.errors import ParameterError
-from engine.topology.from_file import NetworkGraph
+from engine.runtime.topology.from_file import NetworkGraph
 from scenarios.inputs.topology import read_topology
 
 GRAPHML = """<?xml version="1.0" encoding="utf-8"?>

@@ -1,7 +1,7 @@
 """Helpers for the tests of the `interop` scenario."""
 
 from engine.runtime.events import KIND, MESSAGE, NOBODY, SOURCE, TARGET
-from engine.views.traffic import FATES
+from engine.views.messages.traffic import FATES
 from scenarios.launch import launch
 
 IDLE = {"rate": 0.0, "calls": 1}

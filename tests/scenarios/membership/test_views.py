@@ -1,6 +1,6 @@
 """The cells of the matrix have details and causes."""
 
-from engine.views.main_view import Matrix
+from engine.base.viewdata.main_view import Matrix
 from tests.scenarios.membership.support import DETECTION_ONLY, notes_of, run_group
 
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from engine.base.errors import CommandError
-from engine.params import specs
+from engine.declarations.params import specs
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.messaging import messages, notes

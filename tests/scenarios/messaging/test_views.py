@@ -8,10 +8,10 @@ import pytest
 
 from app.live.driver import Driver
 from engine.base.duration import SECOND
+from engine.base.viewdata.main_view import Journey, Journeys, Matrix, Pool
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.main_view import Journey, Journeys, Matrix, Pool
-from engine.views.sequence import sequence
+from engine.views.messages.sequence import sequence
 from scenarios.launch import launch
 from scenarios.messaging.scenario import Messaging
 from scenarios.messaging.views import DELIVERED, DUPLICATE, SENDER

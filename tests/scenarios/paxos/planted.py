@@ -6,7 +6,7 @@ from typing import Any
 
 from msgspec.structs import asdict
 
-from engine.agent import Agent
+from engine.declarations.agent import Agent
 from scenarios.paxos import messages as m
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.learner import Learner

@@ -7,9 +7,9 @@ from random import Random
 import pytest
 
 from engine.base.errors import CommandError, ParameterError
+from engine.base.viewdata.main_view import Polls
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.main_view import Polls
 from scenarios.launch import launch
 from scenarios.paxos.acceptor import Acceptor
 from scenarios.paxos.headlines import headlines

@@ -10,8 +10,8 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import fields, replace
 
+from engine.base.commands.vocabulary import EditMessage
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import EditMessage
 from engine.protocols.ledger import ADDRESS_DIGITS, transfer
 from engine.protocols.replicated import Request, digest_of
 from engine.protocols.wellformed import is_well_formed

@@ -13,7 +13,7 @@ import pytest
 from msgspec import Struct
 from msgspec.structs import fields, replace
 
-from engine.commands.vocabulary import EditMessage
+from engine.base.commands.vocabulary import EditMessage
 from engine.protocols.authentication import Authenticated, is_proven
 from engine.protocols.replicated import Request
 from engine.runtime.events import IN_FLIGHT

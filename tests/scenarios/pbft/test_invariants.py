@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour
 from engine.protocols.replicated import Batch, Request
 from engine.simulation import Simulation
 from scenarios.launch import launch

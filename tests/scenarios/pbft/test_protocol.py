@@ -8,14 +8,14 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.errors import CommandError, ParameterError
-from engine.declarations import Role
+from engine.declarations.decorators import Role
 from engine.protocols.authentication import is_proven, make_authenticator
 from engine.protocols.ledger import account_of, transfer
 from engine.protocols.replicated import GENESIS, Request, digest_of
 from engine.protocols.signing import secret_key
 from engine.runtime.events import Kind
+from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
 from scenarios.launch import launch
 from scenarios.pbft import cluster, theory
 from scenarios.pbft.client import Client

@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 
 from engine.base.duration import SECOND
+from engine.base.viewdata.main_view import Chain, PhaseGrid, PhaseRow
 from engine.runtime.events import MESSAGE
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.main_view import Chain, PhaseGrid, PhaseRow
-from engine.views.replicated import SHOWN_HEIGHTS, chain_view
+from engine.views.parts.replicated import SHOWN_HEIGHTS, chain_view
 from scenarios.launch import launch
 from scenarios.pbft import cluster
 from scenarios.pbft import views as pbft_views

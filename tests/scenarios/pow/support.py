@@ -6,7 +6,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from engine.protocols.ledger import Transfer
 from scenarios.pow.chain import Block, BlockRecord, Header, merkle_root_of, sampled_nonce, validate_block
 from scenarios.pow.miner import Miner

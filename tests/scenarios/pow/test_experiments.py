@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from engine.declarations import Experiment
-from engine.params import specs
+from engine.declarations.decorators import Experiment
+from engine.declarations.params import specs
 from engine.simulation import Simulation
 from scenarios.launch import launch, read_script
 from scenarios.pow import formulas

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from engine.base.errors import CommandError
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.pow.chain import BLOCK_REWARD, INITIAL_BALANCE

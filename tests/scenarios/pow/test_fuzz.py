@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from engine.commands.vocabulary import EditMessage
+from engine.base.commands.vocabulary import EditMessage
 from engine.protocols.ledger import Transfer, transfer
 from engine.protocols.mempool import MAX_SIZE
 from engine.protocols.signing import secret_key

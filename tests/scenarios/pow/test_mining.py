@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from scenarios.launch import launch
 from scenarios.pow import chain
 from scenarios.pow.miner import Miner

@@ -10,8 +10,8 @@ from msgspec.structs import replace
 
 from engine.base.errors import CommandError, ParameterError
 from engine.protocols.ledger import account_of
+from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
 from scenarios.launch import launch
 from scenarios.pow.chain import (
     BLOCK_REWARD,

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.pow import cluster

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from engine.base.errors import ParameterError
+from engine.base.viewdata.main_view import Plot
+from engine.base.viewdata.panes import MetricView
 from engine.simulation import Simulation
-from engine.views.main_view import Plot
-from engine.views.panes import MetricView
 from scenarios.launch import launch
 from scenarios.pow import formulas
 

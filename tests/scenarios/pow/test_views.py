@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from engine.base.duration import SECOND
+from engine.base.viewdata.main_view import Chain, Plot, StageView
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.main_view import Chain, Plot, StageView
 from scenarios.launch import launch
 from scenarios.pow import formulas, views
 from scenarios.pow.cluster import miners

@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.views.main_view import KeyCopy
+from engine.base.viewdata.main_view import KeyCopy
 from tests.scenarios.quorum.support import preference_list, run
 from widgets.main_view.layout import compose
 

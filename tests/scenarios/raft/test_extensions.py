@@ -5,7 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
-from engine.ignored_params import ignored_warnings
+from engine.declarations.ignored_params import ignored_warnings
 from scenarios.launch import launch
 from scenarios.raft import transfer
 from scenarios.raft.cluster import current_leader, servers

@@ -8,11 +8,11 @@ import pytest
 
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
-from engine.history.causes import first_event_about
 from engine.protocols.log import Log
 from engine.simulation import Simulation
+from engine.views.causal_chains import first_event_about
 from engine.views.framing import Framer
-from engine.views.traffic import spacetime
+from engine.views.messages.traffic import spacetime
 from scenarios.launch import launch
 from scenarios.raft.cluster import current_leader, servers
 from scenarios.raft.messages import Snapshot, Vote

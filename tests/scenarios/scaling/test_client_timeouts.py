@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.work import work_of
+from engine.declarations.work import work_of
 from scenarios.launch import launch
 
 POOL = {

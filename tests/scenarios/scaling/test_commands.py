@@ -7,10 +7,10 @@ from typing import Any
 import msgspec
 import pytest
 
+from engine.base.commands import vocabulary as c
+from engine.base.commands.completion import complete
+from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError, StateError
-from engine.commands import vocabulary as c
-from engine.commands.completion import complete
-from engine.commands.grammar import parse
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.scaling import cluster

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from engine.declarations import Experiment
-from engine.history.trace import Noted
-from engine.params import specs
+from engine.declarations.decorators import Experiment
+from engine.declarations.params import specs
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.launch import launch, read_script
 from scenarios.scaling import cluster

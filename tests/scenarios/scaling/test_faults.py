@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from engine.history.trace import Noted
-from engine.params import read_params
+from engine.base.tone import Health
+from engine.declarations.params import read_params
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from engine.views.tone import Health
 from scenarios.launch import launch
 from scenarios.scaling import cluster
 from scenarios.scaling.coordinator import Coordinator

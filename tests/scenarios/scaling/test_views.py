@@ -9,13 +9,13 @@ import pytest
 
 from app.screens.live.why import narrate_event
 from engine.base.errors import ParameterError
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Lifelines, Plot, Pool, Words
 from engine.runtime.events import MESSAGE
+from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from engine.topology.topology import TOPOLOGIES
 from engine.views.framing import Framer
-from engine.views.main_view import Lifelines, Plot, Pool, Words
 from engine.views.summaries import Summary
-from engine.views.tone import Health
 from scenarios.launch import launch
 from scenarios.scaling import views
 from scenarios.scaling.messages import Submit

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import SECOND
-from engine.misbehaviour import world_of
+from engine.declarations.misbehaviour import world_of
 from scenarios.scaling import messages
 from scenarios.scaling.messages import COORDINATOR, NORMAL
 from tests.scenarios.scaling.support import idle_agent

@@ -7,7 +7,7 @@ from response_time_analysis import fp, model
 from scipy.optimize import linear_sum_assignment
 
 from engine.base.duration import SECOND
-from engine.theory import Theory
+from engine.declarations.theory import Theory
 from scenarios.scheduling import theory
 from scenarios.scheduling.heft import upward_ranks
 from scenarios.scheduling.params import parse_periodic

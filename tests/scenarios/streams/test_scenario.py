@@ -8,7 +8,7 @@ from contextlib import suppress
 import pytest
 
 from engine.base.errors import CommandError, ParameterError
-from engine.hunt.trial import repair_commands
+from engine.tools.hunt.trial import repair_commands
 from scenarios.launch import launch
 from scenarios.streams.assignors import ASSIGNORS
 from scenarios.streams.schema_input import DEFAULT_SCHEMA

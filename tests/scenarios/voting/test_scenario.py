@@ -9,8 +9,8 @@ import pytest
 
 from app.live.tutorials.headless import play_headless
 from engine.base.errors import CommandError, ParameterError
-from engine.conditions import read_condition
-from engine.misbehaviour import Misbehaviour
+from engine.declarations.misbehaviour import Misbehaviour
+from engine.runtime.execution.conditions import read_condition
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.launch import launch

@@ -4,7 +4,7 @@ import math
 
 import pytest
 
-from engine.scenario import LazyMetrics
+from engine.declarations.scenario import LazyMetrics
 from tests.scenarios.workflow.support import machine, notes_of, run_definition, state
 from tests.support.fidelity import Row, agree
 

@@ -2,7 +2,7 @@
 
 import json
 
-from engine.views.main_view import CallMessage, CallRow
+from engine.base.viewdata.main_view import CallMessage, CallRow
 from widgets.call.comparison import comparison
 from widgets.call.copying import copied_text
 from widgets.call.json_lines import Folds

@@ -1,6 +1,6 @@
 """Status glyphs."""
 
-from engine.views.tone import Health
+from engine.base.tone import Health
 from widgets.kit import glyphs
 from widgets.kit.glyphs import SHADES, shade
 from widgets.kit.text import cells

@@ -1,6 +1,6 @@
 """The bars of resources, divided among their holders."""
 
-from engine.views.main_view import Allocation, AllocationRow, Allocations
+from engine.base.viewdata.main_view import Allocation, AllocationRow, Allocations
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import BarRow, Bars
+from engine.base.viewdata.main_view import BarRow, Bars
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
 from widgets.main_view import bars

@@ -3,8 +3,8 @@
 import pytest
 from msgspec.structs import replace
 
-from engine.views.main_view import BarRow, Bars, Blackboard, BlackboardEntry
-from engine.views.passages import Cause
+from engine.base.viewdata.main_view import BarRow, Bars, Blackboard, BlackboardEntry
+from engine.base.viewdata.passages import Cause
 from tests.widgets.main_view.support import inks_of, text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Viewport

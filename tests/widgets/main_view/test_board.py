@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.views.main_view import Board, BoardBid, BoardTask
+from engine.base.viewdata.main_view import Board, BoardBid, BoardTask
 from tests.widgets.main_view.support import inks_of, text_lines
 from widgets.kit.text import line_cells
 from widgets.main_view import board

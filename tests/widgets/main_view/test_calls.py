@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.views.main_view import CallList, CallRow
+from engine.base.viewdata.main_view import CallList, CallRow
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Viewport

@@ -7,7 +7,7 @@ from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from engine.views.main_view import BlockStatus, Chain, ChainBlock, ChainSide, Tip, Words
+from engine.base.viewdata.main_view import BlockStatus, Chain, ChainBlock, ChainSide, Tip, Words
 from tests.support.chains import chain, line, main, reorganised
 from tests.support.drawn_tree import DrawnTree
 from tests.widgets.main_view.support import text_lines

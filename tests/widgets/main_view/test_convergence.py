@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from engine.views.main_view import Convergence, ConvergenceMerge, ConvergenceRow
+from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Viewport

@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.views.main_view import Countdown
+from engine.base.viewdata.main_view import Countdown
 from widgets.kit.sheet import Sheet
 from widgets.main_view import countdown
 

@@ -3,7 +3,7 @@
 import pytest
 
 from engine.base.duration import SECOND as S
-from engine.views.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
+from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, GanttRow
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Viewport
 from widgets.main_view.gantt import draw

@@ -3,8 +3,8 @@
 import pytest
 from msgspec.structs import replace
 
-from engine.views.main_view import HashRing, KeyCopy, RingKey, RingNode
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import HashRing, KeyCopy, RingKey, RingNode
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT
 from widgets.main_view.hash_ring import draw

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND
-from engine.views.main_view import Journey, Journeys, Share, Stay
-from engine.views.passages import Fate, Passage
+from engine.base.viewdata.main_view import Journey, Journeys, Share, Stay
+from engine.base.viewdata.passages import Fate, Passage
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Picture, Viewport
 from widgets.main_view.journeys import draw

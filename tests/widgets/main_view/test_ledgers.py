@@ -8,7 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
-from engine.views.main_view import Ledgers, MatrixCell, Share, Stay
+from engine.base.viewdata.main_view import Ledgers, MatrixCell, Share, Stay
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT

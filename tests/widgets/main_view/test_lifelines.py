@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from engine.agent import Agent
 from engine.base.duration import SECOND
-from engine.declarations import Role
-from engine.scenario import Scenario
+from engine.base.viewdata.main_view import Curve, Lifeline, Lifelines, LifeState, Period, StateSpan
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import Role
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
-from engine.views.lifelines import lifelines, state_spans
-from engine.views.main_view import Curve, Lifeline, Lifelines, LifeState, Period, StateSpan
+from engine.views.parts.lifelines import lifelines, state_spans
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Picture, Viewport

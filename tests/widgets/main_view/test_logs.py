@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from engine.views.main_view import LogRow, Logs
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import LogRow, Logs
 from scenarios.launch import launch
 from scenarios.raft.views import stage
 from tests.widgets.main_view.support import text_lines

@@ -5,7 +5,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from engine.views.main_view import Matrix, MatrixCell
+from engine.base.viewdata.main_view import Matrix, MatrixCell
 from tests.support import views as make
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import Line, line_cells

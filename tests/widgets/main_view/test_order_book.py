@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.views.main_view import BookOrder, OrderBook, TapeTrade
+from engine.base.viewdata.main_view import BookOrder, OrderBook, TapeTrade
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT

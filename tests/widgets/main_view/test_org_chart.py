@@ -2,8 +2,8 @@
 
 import pytest
 
-from engine.views.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Viewport
 from widgets.main_view.org_chart import draw

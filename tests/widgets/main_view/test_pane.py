@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.views.main_view import Matrix, MatrixCell, StageView, Tree, TreeNode
+from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, Tree, TreeNode
 from tests.support.widgets import bench
 from widgets.main_view.pane import Stage
 

@@ -3,8 +3,8 @@
 import pytest
 from msgspec.structs import replace
 
-from engine.views.main_view import Partitions, PartitionStrip, StripReplica
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Partitions, PartitionStrip, StripReplica
 from tests.widgets.main_view.support import inks_of, text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT

@@ -1,6 +1,6 @@
 """The registry of the kinds of part."""
 
-from engine.views import main_view
+from engine.base.viewdata import main_view
 from widgets.main_view.parts import RENDERERS
 
 

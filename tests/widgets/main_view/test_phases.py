@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.views.main_view import PhaseCell, PhaseGrid, PhaseRow
-from engine.views.tone import Health, Tone
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import PhaseCell, PhaseGrid, PhaseRow
 from tests.widgets.main_view.support import inks_of, text_lines
 from widgets.kit.text import line_cells
 from widgets.main_view import phases

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from engine.views.main_view import Curve, Plot
+from engine.base.viewdata.main_view import Curve, Plot
 from tests.support import views as make
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import Line

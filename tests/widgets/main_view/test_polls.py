@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.views.main_view import MatrixCell, Poll, Polls
+from engine.base.viewdata.main_view import MatrixCell, Poll, Polls
 from scenarios.launch import launch
 from scenarios.paxos.views import stage
 from tests.widgets.main_view.support import text_lines

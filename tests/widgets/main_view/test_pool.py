@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.views.main_view import Pool, PoolWorker
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Pool, PoolWorker
 from tests.widgets.main_view.support import inks_of, text_lines
 from widgets.kit.text import line_cells
 from widgets.main_view import pool

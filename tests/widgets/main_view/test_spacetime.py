@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 
 from app.terminal.glyphs import to_ascii
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Convergence, MessageKind, SpaceTime, TimeLane, TimeMark, Words
+from engine.base.viewdata.passages import Fate, Passage
 from engine.views.framing import Framer
-from engine.views.main_view import Convergence, MessageKind, SpaceTime, TimeLane, TimeMark, Words
-from engine.views.passages import Fate, Passage
-from engine.views.tone import Health
 from scenarios.launch import launch
 from tests.support.demos import demo
 from tests.widgets.main_view.support import text_lines

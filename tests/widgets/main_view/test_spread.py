@@ -8,7 +8,7 @@ from itertools import pairwise, product
 
 import pytest
 
-from engine.views.main_view import Curve, Hearing, RingMember, Spread
+from engine.base.viewdata.main_view import Curve, Hearing, RingMember, Spread
 from widgets.kit.text import Line
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Picture, Viewport
 from widgets.main_view.spread import draw

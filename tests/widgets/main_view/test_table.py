@@ -1,7 +1,7 @@
 """Tables of short texts."""
 
-from engine.views.main_view import TableCell, TextTable
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import TableCell, TextTable
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Viewport

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import product
 
-from engine.views.main_view import MatrixCell, Tree, TreeNode
+from engine.base.viewdata.main_view import MatrixCell, Tree, TreeNode
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Viewport

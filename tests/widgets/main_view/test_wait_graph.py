@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from engine.views.main_view import WaitEdge, WaitGraph, WaitNode
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import WaitEdge, WaitGraph, WaitNode
 from scenarios.launch import launch
 from scenarios.negotiation import views
 from tests.widgets.main_view.support import inks_of, text_lines

@@ -1,6 +1,6 @@
 """Blocks of text."""
 
-from engine.views.main_view import Words
+from engine.base.viewdata.main_view import Words
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view import words
 

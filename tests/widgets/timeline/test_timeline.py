@@ -16,8 +16,8 @@ from textual.message import Message
 from textual.pilot import Pilot
 from textual.widgets import Static
 
-from engine.views.panes import BranchView, KeyEvent, TimelineView
-from engine.views.tone import Tone
+from engine.base.tone import Tone
+from engine.base.viewdata.panes import BranchView, KeyEvent, TimelineView
 from tests.support.paths import ROOT
 from widgets.kit.glyphs import POSITION
 from widgets.kit.text import line_cells

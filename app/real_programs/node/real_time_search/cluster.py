@@ -14,7 +14,7 @@ from app.real_programs.realtime.processes import ProgramError
 from app.real_programs.realtime.run import RealTimeRun
 from engine.base.duration import NEVER, seconds
 from engine.base.errors import CommandError
-from engine.scenario import Scenario
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.schedule import current_phase

@@ -6,8 +6,8 @@ import re
 
 from msgspec.structs import asdict, replace
 
-from engine.hunt.trial import NO_CODE_RAISES, TrialOptions, TrialResult, Violation, safety_violation
 from engine.simulation import Simulation
+from engine.tools.hunt.trial import NO_CODE_RAISES, TrialOptions, TrialResult, Violation, safety_violation
 from scenarios.real_programs.node.calibration import AVAILABLE
 from scenarios.real_programs.node.invariants import violations
 

@@ -21,14 +21,14 @@ from app.real_programs.node.real_time_search.trials import RealTimeSpace, TrialR
 from app.real_programs.node.search import ClusterHuntSpec, exempt_invariants
 from app.system.worker_pool import available_cores
 from engine.base.plural import plural
-from engine.evidence import Evidence
-from engine.hunt.hunter import Hunter
-from engine.hunt.schedule import Fault, Schedule
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.strategies import TrialPlan, run_plan
-from engine.hunt.trial import NO_CODE_RAISES, TrialOptions, TrialResult
-from engine.params import read_params
-from engine.scenario import Scenario
+from engine.declarations.params import read_params
+from engine.declarations.scenario import Scenario
+from engine.runtime.observers.evidence import Evidence
+from engine.tools.hunt.hunter import Hunter
+from engine.tools.hunt.schedule import Fault, Schedule
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.strategies import TrialPlan, run_plan
+from engine.tools.hunt.trial import NO_CODE_RAISES, TrialOptions, TrialResult
 from scenarios.launch import read_script
 from scenarios.real_programs.node.calibration import Calibration, Clock, calibrate, stretched_search
 from scenarios.real_programs.node.search import DEFAULT_FAULTS, SearchedRealNodes

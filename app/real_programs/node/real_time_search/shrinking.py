@@ -8,9 +8,9 @@ from contextlib import closing
 from msgspec.structs import replace
 
 from app.real_programs.node.real_time_search.trials import TrialRunner
-from engine.hunt.schedule import Fault, Schedule, as_command
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.trial import TrialResult
+from engine.tools.hunt.schedule import Fault, Schedule, as_command
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.trial import TrialResult
 from scenarios.real_programs.node.calibration import AVAILABLE
 from scenarios.real_programs.node.virtual_time.shrinking import NodeShrinker
 

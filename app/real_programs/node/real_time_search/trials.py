@@ -18,12 +18,19 @@ from app.real_programs.node.real_time_search.results import RealTimeResult, real
 from app.real_programs.node.real_time_search.throttle import Slot, Throttle
 from app.real_programs.realtime.processes import ProgramError
 from engine.base.duration import MILLISECOND
-from engine.evidence import Evidence
-from engine.hunt.schedule import Schedule
-from engine.hunt.search_space import SearchSpace
-from engine.hunt.survey import Survey, take_survey
-from engine.hunt.trial import NO_CODE_RAISES, TrialOptions, TrialResult, Violation, new_simulation, safety_violation
-from engine.params import read_params
+from engine.declarations.params import read_params
+from engine.runtime.observers.evidence import Evidence
+from engine.tools.hunt.schedule import Schedule
+from engine.tools.hunt.search_space import SearchSpace
+from engine.tools.hunt.survey import Survey, take_survey
+from engine.tools.hunt.trial import (
+    NO_CODE_RAISES,
+    TrialOptions,
+    TrialResult,
+    Violation,
+    new_simulation,
+    safety_violation,
+)
 
 POLL_INTERVAL_S = 0.1
 MAX_ATTEMPTS = 4  # to run a failing schedule without a delay

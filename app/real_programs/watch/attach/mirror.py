@@ -11,16 +11,16 @@ from typing import TypeVar
 
 import msgspec
 
+from app.config.watch_limits import MAX_BODIES_CHARS
 from app.real_programs.realtime.run import RealTimeRun, Source, renumbered
 from app.real_programs.watch.attach.protocol import Answer, AttachRequest, Hello, Update, encode
 from app.real_programs.watch.attach.sockets import AttachError, connect
-from app.real_programs.watch.limits import MAX_BODIES_CHARS
 from app.real_programs.watch.proxy.framing import LINE_END, Splitter
 from app.real_programs.watch.proxy.pipes import READ_BYTES
 from app.version import __version__
+from engine.base.commands.grammar import parse_script
+from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse_script
-from engine.commands.vocabulary import ScheduledCommand, Stop
 
 T = TypeVar("T")
 

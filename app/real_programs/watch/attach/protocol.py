@@ -7,7 +7,7 @@ from typing import Any
 import msgspec
 from msgspec import Struct
 
-from engine.history.attachments import Attachment
+from engine.base.viewdata.attachments import Attachment
 
 
 class AttachRequest(Struct, frozen=True):

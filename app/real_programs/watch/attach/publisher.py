@@ -16,10 +16,10 @@ from app.real_programs.watch.attach.protocol import Answer, AttachRequest, Hello
 from app.real_programs.watch.attach.sockets import RelaySocket
 from app.real_programs.watch.history import WatchSource
 from app.version import __version__
+from engine.base.commands.grammar import parse
 from engine.base.duration import parse_duration
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from engine.history.attachments import Attachment
+from engine.base.viewdata.attachments import Attachment
 from engine.simulation import Simulation
 
 UPDATE_INTERVAL_S = 0.04

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any, NamedTuple
 
-from app.real_programs.watch.limits import MAX_EXCERPT_CHARS
+from app.config.watch_limits import MAX_EXCERPT_CHARS
 from app.real_programs.watch.redaction import Redactor
 from engine.base.partial_json import CUT
 from engine.base.printable import clean, escape_unprintable

@@ -7,13 +7,13 @@ from collections import deque
 from collections.abc import Callable
 from typing import NamedTuple
 
+from app.config.watch_limits import DEFAULT_BODY_CHARS, MAX_BODIES_CHARS, MAX_UNREDACTED_BYTES
 from app.real_programs.realtime.run import RealTimeRun
 from app.real_programs.watch.bodies.body import Body
 from app.real_programs.watch.bodies.worker import RedactionJob, RedactionWorker, RedactionWorkerError
-from app.real_programs.watch.limits import DEFAULT_BODY_CHARS, MAX_BODIES_CHARS, MAX_UNREDACTED_BYTES
 from app.real_programs.watch.redaction import Redactor
 from engine.base.sizes import format_size
-from engine.history.attachments import Attachment
+from engine.base.viewdata.attachments import Attachment
 
 CLOSE_TIMEOUT_S = 10.0  # for the bodies that still wait at the end of a run
 OVERLOADED = "Long bodies arrive faster than they can be redacted, so only the start of some is kept"

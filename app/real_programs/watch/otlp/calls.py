@@ -15,8 +15,8 @@ from typing import NamedTuple
 
 from app.real_programs.watch.otlp.conventions import Traits
 from app.real_programs.watch.otlp.hand_offs import HandOffs, Sender
-from engine.commands.vocabulary import Duration, ScenarioCommand
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
+from engine.base.commands.vocabulary import Duration, ScenarioCommand
 from scenarios.real_programs.otlp.spans import EXTERNAL, Span
 
 MAX_PLACED_SPANS = 100_000  # remembered for children that end after their parent

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from scenarios.real_programs.otlp.spans import Span, span_key
 
 MAX_REMEMBERED = 100_000  # spans

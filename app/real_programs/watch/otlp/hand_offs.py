@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 
 MAX_SCOPES = 10_000
 MAX_STEPS = 32  # the latest agents of one graph

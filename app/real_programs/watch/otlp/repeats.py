@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 
 from app.real_programs.watch.otlp.conventions import Attributes, tool_call_signs
 from app.real_programs.watch.redaction.words import looks_generated
+from engine.base.bounded import Recent
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import SECOND
-from engine.commands.vocabulary import ScenarioCommand
-from engine.protocols.bounded import Recent
 from scenarios.real_programs.otlp.spans import Span, span_key
 
 MAX_REMEMBERED = 100_000  # spans, signs of calls and traces

@@ -10,9 +10,9 @@ from aiohttp import web
 from msgspec.structs import replace
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
+from app.config.watch_limits import DEFAULT_BODY_CHARS
 from app.real_programs.realtime.run import RealTimeRun
 from app.real_programs.watch.bodies.keeper import BodyKeeper
-from app.real_programs.watch.limits import DEFAULT_BODY_CHARS
 from app.real_programs.watch.listener import Listener
 from app.real_programs.watch.observing import ObservingSource
 from app.real_programs.watch.otlp import wire
@@ -22,8 +22,8 @@ from app.real_programs.watch.otlp.failures import FailureTracer
 from app.real_programs.watch.otlp.repeats import RepeatFinder
 from app.real_programs.watch.otlp.spans import INVALID_IDS, Converted, SpanConverter, has_valid_ids, spans_in
 from app.real_programs.watch.redaction import Redactor
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import NEVER
-from engine.commands.vocabulary import ScenarioCommand
 
 SPANS_PER_TURN = 50  # of the event loop, so that a large request does not freeze the screen
 

@@ -11,16 +11,16 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTrace
 from opentelemetry.proto.common.v1.common_pb2 import AnyValue, KeyValue
 from opentelemetry.proto.trace.v1 import trace_pb2
 
+from app.config.watch_limits import MAX_EXCERPT_CHARS
 from app.real_programs.watch.bodies.body import Body, redact_body
-from app.real_programs.watch.limits import MAX_EXCERPT_CHARS
 from app.real_programs.watch.otlp.blind_spots import missing_arguments
 from app.real_programs.watch.otlp.conventions import MAIN_ATTRIBUTES, Traits, tokens_of
 from app.real_programs.watch.otlp.frameworks import read_span, with_standard_names, without_traceback
 from app.real_programs.watch.otlp.repeats import ToolCall
 from app.real_programs.watch.redaction import Redactor
+from engine.base.bounded import Recent
 from engine.base.partial_json import CUT
 from engine.base.printable import clean
-from engine.protocols.bounded import Recent
 from scenarios.real_programs.blind_spots import BlindSpot
 from scenarios.real_programs.otlp.calls import arguments_of
 from scenarios.real_programs.otlp.spans import MAX_VALUE_CHARS, Span, SpanEvent, span_key

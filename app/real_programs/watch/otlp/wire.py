@@ -19,7 +19,7 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
     ExportTraceServiceResponse,
 )
 
-from app.real_programs.watch.limits import MAX_MESSAGE_BYTES
+from app.config.watch_limits import MAX_MESSAGE_BYTES
 
 TRACES_PATH = "/v1/traces"
 PROTOBUF = "application/x-protobuf"

@@ -8,7 +8,7 @@ from typing import Any
 
 import aiohttp
 
-from app.real_programs.watch.limits import MAX_MESSAGE_BYTES
+from app.config.watch_limits import MAX_MESSAGE_BYTES
 from app.real_programs.watch.proxy.observer import parse_json
 from app.real_programs.watch.redaction.binary import describe_binary
 

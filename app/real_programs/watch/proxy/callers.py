@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.wire.fields import JsonObject, as_object, as_text
 from engine.protocols.wire.mcp import CLIENT_INFO_KEY
 

@@ -14,7 +14,7 @@ import aiohttp
 from aiohttp import web
 from yarl import URL
 
-from app.real_programs.watch.limits import MAX_MESSAGE_BYTES
+from app.config.watch_limits import MAX_MESSAGE_BYTES
 from app.real_programs.watch.proxy.blind_spots import bypassing_card, unreachable_card
 from app.real_programs.watch.proxy.bodies import describe_unread, parse_body, read_up_to_limit
 from app.real_programs.watch.proxy.connections import explain_failure, forward_proxy_for

@@ -8,7 +8,7 @@ import secrets
 from collections.abc import Hashable
 from typing import Any, NamedTuple
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.wire import WireSummary
 from engine.protocols.wire.fields import as_object
 from engine.protocols.wire.mcp import CLIENT_INFO_KEY

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 from typing import Any, Literal, NamedTuple
 
-from app.real_programs.watch.limits import MAX_MESSAGE_BYTES
+from app.config.watch_limits import MAX_MESSAGE_BYTES
 
 LINE_END = re.compile(rb"\n")
 # A line feed at the start is the rest of a CRLF that was split between two reads.

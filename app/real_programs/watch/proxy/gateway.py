@@ -9,23 +9,23 @@ from typing import Any, Literal
 import msgspec
 from msgspec.structs import replace
 
-from app.real_programs.realtime.run import RealTimeRun
-from app.real_programs.watch.bodies.keeper import BodyKeeper
-from app.real_programs.watch.history import WatchSource
-from app.real_programs.watch.limits import (
+from app.config.watch_limits import (
     DEFAULT_BODY_CHARS,
     MAX_HELD_BYTES,
     MAX_MESSAGE_BYTES,
     HistoryBudget,
 )
+from app.real_programs.realtime.run import RealTimeRun
+from app.real_programs.watch.bodies.keeper import BodyKeeper
+from app.real_programs.watch.history import WatchSource
 from app.real_programs.watch.proxy import blind_spots
 from app.real_programs.watch.proxy.observer import Observed, Observer
 from app.real_programs.watch.redaction import Redactor
 from app.reports.plaintext import print_error
+from engine.base.commands.vocabulary import Duration, ScenarioCommand
 from engine.base.duration import SECOND
 from engine.base.printable import clean
-from engine.commands.vocabulary import Duration, ScenarioCommand
-from engine.history.trace import Noted
+from engine.runtime.trace.trace import Noted
 from scenarios.real_programs.proxy.failures import Failure
 from scenarios.real_programs.proxy.messages import Message, Side
 from scenarios.real_programs.proxy.notes import Forward

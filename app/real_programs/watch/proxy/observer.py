@@ -15,9 +15,9 @@ from app.real_programs.watch.proxy.callers import Callers
 from app.real_programs.watch.proxy.fingerprints import Fingerprinter, Fingerprints
 from app.real_programs.watch.proxy.pairing import RequestTable
 from app.real_programs.watch.redaction import Redactor
+from engine.base.bounded import Recent
 from engine.base.errors import abbreviate
 from engine.base.printable import clean
-from engine.protocols.bounded import Recent
 from engine.protocols.wire import WireKind, WireSummary, decode, decode_http_request, is_json_rpc, unbatch
 from engine.protocols.wire.fields import MAX_TEXT, as_id, as_object, as_text
 from engine.protocols.wire.mcp import questions_in

@@ -8,9 +8,9 @@ from http import HTTPStatus
 from typing import Any
 
 from engine.base.errors import abbreviate
+from engine.base.viewdata.short_forms import short_form
 from engine.protocols.wire import WireSummary
 from engine.protocols.wire.fields import JsonObject, as_id, as_object
-from engine.views.short_forms import short_form
 from scenarios.real_programs.proxy.summaries import first_text
 
 INCONCLUSIVE_STATUSES = (HTTPStatus.BAD_GATEWAY, HTTPStatus.GATEWAY_TIMEOUT, 520, 524)

@@ -7,7 +7,7 @@ from collections.abc import Hashable
 from itertools import count
 from typing import TYPE_CHECKING
 
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from scenarios.real_programs.proxy.messages import Side
 
 if TYPE_CHECKING:

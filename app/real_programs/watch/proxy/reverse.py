@@ -8,8 +8,8 @@ from collections.abc import Collection
 import aiohttp
 from aiohttp import web
 
+from app.config.watch_limits import DEFAULT_BODY_CHARS, MAX_MESSAGE_BYTES
 from app.real_programs.realtime.run import RealTimeRun
-from app.real_programs.watch.limits import DEFAULT_BODY_CHARS, MAX_MESSAGE_BYTES
 from app.real_programs.watch.listener import MAX_HEADER_BYTES, Listener
 from app.real_programs.watch.proxy.bodies import read_up_to_limit
 from app.real_programs.watch.proxy.exchange import Exchange, ProxyContext

@@ -6,7 +6,7 @@ from collections.abc import Hashable
 from urllib.parse import parse_qsl, urlsplit
 
 from app.real_programs.watch.proxy.observer import Observed
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 
 MAX_ENTRIES = 10_000  # of each table
 

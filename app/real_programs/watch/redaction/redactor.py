@@ -9,7 +9,7 @@ from functools import lru_cache
 from typing import Any
 from urllib.parse import unquote
 
-from app.real_programs.watch.limits import MAX_EXCERPT_CHARS
+from app.config.watch_limits import MAX_EXCERPT_CHARS
 from app.real_programs.watch.redaction.assignments import find_assignments
 from app.real_programs.watch.redaction.encoded import find_encoded
 from app.real_programs.watch.redaction.escapes import search_all_levels

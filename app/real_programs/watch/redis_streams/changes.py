@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 import msgspec
 
-from app.real_programs.watch.limits import MAX_EXCERPT_CHARS
+from app.config.watch_limits import MAX_EXCERPT_CHARS
 from app.real_programs.watch.redaction import Redactor
 from app.real_programs.watch.redis_streams.groups import GroupTracker, Outcomes
 from app.real_programs.watch.redis_streams.snapshots import (
@@ -19,10 +19,10 @@ from app.real_programs.watch.redis_streams.snapshots import (
     StreamSnapshot,
     format_id,
 )
+from engine.base.commands.vocabulary import Duration, ScenarioCommand
 from engine.base.duration import MILLISECOND
 from engine.base.errors import abbreviate
 from engine.base.printable import clean
-from engine.commands.vocabulary import Duration, ScenarioCommand
 from scenarios.real_programs.redis_streams.agents import GroupInfo, StreamInfo
 
 MAX_NAME_CHARS = 100

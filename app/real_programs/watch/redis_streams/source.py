@@ -19,10 +19,10 @@ from app.real_programs.watch.redis_streams.reader import (
     StreamReader,
 )
 from app.real_programs.watch.redis_streams.workers import WorkerProcesses
+from engine.base.commands.vocabulary import Command, Crash, Freeze, Restart, ScenarioCommand, Thaw
 from engine.base.errors import CommandError, SwarmscopeError
-from engine.commands.vocabulary import Command, Crash, Freeze, Restart, ScenarioCommand, Thaw
-from engine.conditions import agents_selected_by
-from engine.history.trace import Noted
+from engine.runtime.execution.conditions import agents_selected_by
+from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 
 POLL_INTERVAL_S = 0.1

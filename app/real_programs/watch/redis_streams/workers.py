@@ -10,8 +10,8 @@ from itertools import dropwhile
 from app.real_programs.realtime.processes import STDERR_LINES, ProgramError, Supervisor, decode_log_line
 from app.real_programs.realtime.run import RealTimeRun
 from app.real_programs.watch.redaction import Redactor
-from engine.commands.vocabulary import ScenarioCommand
-from engine.history.trace import Noted
+from engine.base.commands.vocabulary import ScenarioCommand
+from engine.runtime.trace.trace import Noted
 from scenarios.real_programs.redis_streams.notes import WorkerStarts
 
 URL_VARIABLE = "REDIS_URL"

@@ -15,9 +15,9 @@ from textual.widgets.option_list import Option
 from app.rewinding.branches import Branch
 from app.screens.checkboxes import MarkedSelectionList
 from app.screens.dialog import Dialog
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import brief_duration, format_duration
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScheduledCommand
 
 
 class NewBranchDialog(Dialog):

@@ -13,9 +13,9 @@ from textual.widgets.option_list import Option
 
 from app.screens.dialog import CommandDialog
 from app.screens.form import Form, FormRow
-from engine.commands.values import quote
-from engine.misbehaviour import Dictated, Misbehaviour
-from engine.runtime.control import HONEST
+from engine.base.commands.values import quote
+from engine.declarations.misbehaviour import Dictated, Misbehaviour
+from engine.runtime.execution.executor import HONEST
 
 
 class ByzantineDialog(CommandDialog):

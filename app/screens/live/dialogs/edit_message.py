@@ -11,7 +11,7 @@ from textual.widgets import Input
 from app.screens.dialog import CommandDialog
 from app.screens.form import Form, FormRow
 from engine.base.errors import CommandError
-from engine.runtime.naming import EventCommands
+from engine.runtime.execution.naming import EventCommands
 
 
 class EditMessageDialog(CommandDialog):

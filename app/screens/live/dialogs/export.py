@@ -30,10 +30,10 @@ from app.screens.live.shown_run import ShownRun
 from app.storage.files import check_new_file, expand_home, unused_file_name
 from app.storage.temporary import temporary_folder
 from app.system.platforms import IS_BROWSER, needs_terminal
-from engine.authoring.overrides import declared_by
+from engine.base.commands import vocabulary as c
 from engine.base.duration import SECOND, format_duration, parse_duration
 from engine.base.errors import ParameterError, SwarmscopeError
-from engine.commands import vocabulary as c
+from engine.declarations.authoring.overrides import declared_by
 from engine.runtime.events import TIME
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import runs_by_label

@@ -16,13 +16,13 @@ from textual.widgets import Input, Select
 
 from app.screens.dialog import CommandDialog
 from app.screens.form import Form, FormRow
-from engine.authoring.overrides import declared_by
+from engine.base.commands.grammar import parse
+from engine.base.commands.specs import ArgSpec, CommandSpec
+from engine.base.commands.values import quote
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from engine.commands.specs import ArgSpec, CommandSpec
-from engine.commands.values import quote
-from engine.commands.vocabulary import ScenarioCommand
-from engine.scenario import Scenario
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 
 AGENT_ARGUMENT_KINDS = ("agent", "who")

@@ -13,9 +13,9 @@ from textual.widgets import Button, Input, Select
 from app.guides.repairs import link_command, link_resets
 from app.screens.dialog import CommandDialog
 from app.screens.form import Form, FormRow
-from engine.commands.grammar import parse
-from engine.commands.values import quote
-from engine.commands.vocabulary import Command
+from engine.base.commands.grammar import parse
+from engine.base.commands.values import quote
+from engine.base.commands.vocabulary import Command
 from engine.simulation import Simulation
 
 

@@ -12,9 +12,9 @@ from textual.widgets import Checkbox, SelectionList, Static
 
 from app.screens.checkboxes import MarkedCheckbox, MarkedSelectionList
 from app.screens.dialog import SPACIOUS_ROWS, CommandDialog
+from engine.base.commands.values import quote
 from engine.base.errors import CommandError
 from engine.base.plural import plural
-from engine.commands.values import quote
 
 MIN_LIST_ROWS = 3
 MAX_LIST_ROWS = 20

@@ -13,9 +13,9 @@ from app.live.runs import Runs
 from app.live.scripts import ScriptLine, dry_run_script, read_lines
 from app.screens.dialog import CommandDialog
 from app.screens.timers import call_after
+from engine.base.commands.specs import CommandSpec
 from engine.base.errors import CommandError
 from engine.base.plural import plural
-from engine.commands.specs import CommandSpec
 
 MAX_ERRORS_SHOWN = 4
 DRY_RUN_DELAY_S = 0.4  # after the last key

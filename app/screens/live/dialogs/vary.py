@@ -14,15 +14,15 @@ from app.live.session import Session
 from app.live.variation import TimedCommand, Variation, timed_commands, vary_command, vary_parameter
 from app.screens.dialog import Dialog
 from app.screens.fields import SEED, ChoiceInput, ParameterField
+from engine.base.commands.grammar import parse
+from engine.base.commands.values import quote
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import format_duration
 from engine.base.errors import CommandError, SwarmscopeError
 from engine.base.plural import plural
-from engine.commands.grammar import parse
-from engine.commands.values import quote
-from engine.commands.vocabulary import ScheduledCommand
-from engine.params import ParamSpec, read_params, specs
+from engine.declarations.params import ParamSpec, read_params, specs
+from engine.runtime.topology.placement import overridden_params
 from engine.simulation import Simulation
-from engine.topology.placement import overridden_params
 
 MAX_EDITABLE_COMMANDS = 20  # the latest ones
 EXAMPLE_TIME_STEP_US = 10_000

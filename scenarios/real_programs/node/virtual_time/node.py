@@ -7,7 +7,7 @@ from collections.abc import Hashable, Sequence
 from typing import NamedTuple
 
 from engine.base.duration import MILLISECOND, SECOND
-from engine.display import AgentDisplay
+from engine.declarations.display import AgentDisplay
 from scenarios.real_programs.node.node import Node
 from scenarios.real_programs.node.protocol import Output
 from scenarios.real_programs.node.virtual_time.notes import ProgramRuns, SetupTimedOut

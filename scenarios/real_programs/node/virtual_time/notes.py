@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.notes import Note, Quiet
+from engine.declarations.notes import Note, Quiet
 from scenarios.real_programs.node.virtual_time.programs import Stimulus
 
 

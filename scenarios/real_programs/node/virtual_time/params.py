@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from engine.params import param
+from engine.declarations.params import param
 from scenarios.real_programs.node.params import LATEST_REVISION, NodeParams
 
 FIRST_REVISION = 2  # that had virtual time

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any, ClassVar, Self
 
-from engine.agent import Agent
 from engine.base.errors import CommandError
-from engine.declarations import command, hears, one_of
+from engine.base.viewdata.panes import Headline
+from engine.declarations.agent import Agent
+from engine.declarations.decorators import command, hears, one_of
 from engine.simulation import Simulation
-from engine.views.panes import Headline
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.cluster import Cluster, parse_output, send_outputs
 from scenarios.real_programs.node.notes import Completed, Initialized, ProgramExited, RequestDue, SetupRefused

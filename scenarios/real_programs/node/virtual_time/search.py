@@ -6,7 +6,7 @@ import gc
 from typing import Any, ClassVar
 from weakref import WeakSet
 
-from engine.declarations import hears
+from engine.declarations.decorators import hears
 from engine.simulation import Simulation
 from scenarios.real_programs.node.notes import PhaseStarted
 from scenarios.real_programs.node.search import SearchedCluster

@@ -10,9 +10,9 @@ from msgspec.structs import replace
 
 from engine.base.duration import MILLISECOND, SECOND, ceil_div, seconds
 from engine.base.numbers import MAX_SEED
-from engine.hunt.schedule import Fault, Schedule
-from engine.hunt.shrinking import Shrinker
-from engine.params import read_params
+from engine.declarations.params import read_params
+from engine.tools.hunt.schedule import Fault, Schedule
+from engine.tools.hunt.shrinking import Shrinker
 from scenarios.real_programs.node.virtual_time.params import VirtualTimeParams
 
 TIME_GRID = 100 * MILLISECOND

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
+from engine.base.commands.selection import suggest
 from engine.base.errors import ParameterError, abbreviate
-from engine.commands.selection import suggest
 
 Order = Literal["process", "realtime"]
 

@@ -4,7 +4,7 @@ import pytest
 
 from app.live.tutorials.placeholders import fill_condition, fill_text, measure
 from engine.base.errors import CommandError
-from engine.conditions import read_condition
+from engine.runtime.execution.conditions import read_condition
 from scenarios.launch import launch
 
 

@@ -5,8 +5,8 @@ import pytest
 from app.live.tutorials.headless import complete_step, play_headless, run_command, start_headless
 from engine.base.duration import brief_duration
 from engine.base.errors import ScenarioError
-from engine.declarations import Experiment
-from engine.tutorials import Question, Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Question, Step
 from scenarios.registry import find
 
 ALL_KNOW = Step("all know", "", "all-know", "{took}")

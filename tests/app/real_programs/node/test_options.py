@@ -4,7 +4,7 @@ import pytest
 
 from app.real_programs.node.options import plan_test
 from engine.base.errors import ParameterError
-from engine.params import read_params
+from engine.declarations.params import read_params
 from scenarios.real_programs.node.params import NodeParams
 
 

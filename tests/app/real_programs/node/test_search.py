@@ -12,7 +12,7 @@ from app.real_programs.node.search import choose_faults, plan_search
 from app.real_programs.node.virtual_time import ProgramUnderTest, run_to_end
 from app.real_programs.virtual.program import recognize_program
 from engine.base.streams import Stream
-from engine.hunt.strategies import TrialPlan, run_plan
+from engine.tools.hunt.strategies import TrialPlan, run_plan
 from scenarios.launch import launch
 from scenarios.real_programs.node.virtual_time import search
 from tests.support.cli import refused, told

@@ -14,9 +14,9 @@ from app.live.session import LiveProgram, Session
 from app.real_programs.node.virtual_time import ProgramUnderTest, TimedStandardError, run_to_end
 from app.real_programs.virtual.program import recognize_program
 from app.rewinding.history import History
+from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
-from engine.commands.grammar import parse
-from engine.history.causes import causal_chain
+from engine.views.causal_chains import causal_chain
 from scenarios.launch import launch
 from tests.support.app import forward, live, press
 from tests.support.cli import refused, told

@@ -4,10 +4,10 @@ import pytest
 
 from app.real_programs.realtime.follower import FollowingDriver
 from app.real_programs.realtime.run import RealTimeRun, Source
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScenarioCommand, ScheduledCommand
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import ScenarioCommand, ScheduledCommand
 from scenarios.launch import launch, read_script
 from scenarios.registry import find
 

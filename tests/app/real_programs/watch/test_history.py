@@ -14,16 +14,16 @@ from aiohttp.test_utils import RawTestServer
 
 from app.application import SwarmscopeApp
 from app.commandline.cli import main
+from app.config.watch_limits import HistoryBudget
 from app.live.session import Session
 from app.real_programs.realtime.launch import launch_real_time
 from app.real_programs.watch.history import MAX_ROW_MESSAGES, WatchSource
-from app.real_programs.watch.limits import HistoryBudget
 from app.recordings.reader import read
+from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from scenarios.common.snapshots.scenario import omitted_rows
 from scenarios.launch import launch
+from scenarios.real_programs.continuation.scenario import omitted_rows
 from tests.support.app import shown
 from tests.support.processes import until
 from tests.support.watching import NO_TIMEOUT, Conversation, anomalies, http_proxy, tool_call, tool_result

@@ -14,16 +14,16 @@ from app.live.comparison_frames import BranchesFramer
 from app.live.driver import Driver
 from app.screens.live.compare import CompareScreen, create_comparison
 from app.screens.live.why import WhyScreen
+from engine.base.commands.grammar import parse
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
-from engine.commands.vocabulary import ScheduledCommand
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from tests.support.app import Clock, forward, live, playing, press, send, settle, shown, toasts
 from tests.support.live_screen import FIRST_END, FORK, SECOND_END, branch_off
 from widgets.kit.text import line_cells
-from widgets.sparkline import two_sparklines
+from widgets.metrics.sparkline import two_sparklines
 
 PARAMS = {"agents": 6, "topology": "ring", "interval": 0.5, "timing": "poisson"}
 OWN = {spec.name: spec for spec in Gossip.commands}

@@ -14,8 +14,8 @@ from app.links.reader import read_link
 from app.links.writer import write_link
 from app.live.replays import ensure_checked, open_replay_session
 from app.screens.live.compare import CompareScreen
+from engine.base.commands.grammar import parse_script
 from engine.base.duration import SECOND
-from engine.commands.grammar import parse_script
 from scenarios.launch import read_script
 from scenarios.registry import find
 from swarmscope import simulate

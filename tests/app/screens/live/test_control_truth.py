@@ -8,8 +8,8 @@ import pytest
 
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import CommandError
-from engine.runtime.stalls import stall_of
-from engine.views.formatting import format_metric
+from engine.base.viewdata.formatting import format_metric
+from engine.runtime.liveness.stalls import stall_of
 from scenarios.launch import launch
 from swarmscope import simulate
 from tests.support.app import NARROW, WIDE, until

@@ -9,12 +9,12 @@ from itertools import cycle, groupby, pairwise, repeat
 import pytest
 
 from app.screens.live.screen import LiveScreen
-from engine.views.main_view import Journeys, Lifelines, SpaceTime, Spread
+from engine.base.viewdata.main_view import Journeys, Lifelines, SpaceTime, Spread
 from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
 from tests.support.app import play_to, playing, shown, within
 from tests.support.cases import cases
-from widgets.banner import BAR
+from widgets.status.banner import BAR
 
 FRAMES_PER_SECOND = 8  # frames per second, as in the main view
 FRAMES = 20 * FRAMES_PER_SECOND

@@ -13,18 +13,18 @@ import pytest
 
 from app.bindings.actions import INSPECT
 from app.screens.live.inspector import InspectScreen
-from engine.history.causes import last_event_of_agent
-from engine.history.ring import CAPACITY
+from engine.base.viewdata.panes import Item
+from engine.runtime.trace.ring import CAPACITY
 from engine.simulation import Simulation
+from engine.views.causal_chains import last_event_of_agent
 from engine.views.framing import Framer
-from engine.views.panes import Item
 from engine.views.state import MAX_ENTRIES, MAX_NESTED_ENTRIES
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find, names
 from tests.support.app import forward, live, playing, press, shown
 from tests.support.engine import Parcel, theatre
 from tests.support.paths import ROOT
-from widgets.value_diff import pair_items
+from widgets.inspector.value_diff import pair_items
 
 EXAMPLES = sorted(str(path) for path in (ROOT / "docs" / "examples").glob("*.py"))
 AWHILE = {"auction": 20.0, "pow": 90.0, "finality": 90.0, "scaling": 20.0}

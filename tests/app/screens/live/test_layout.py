@@ -18,7 +18,7 @@ from app.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from scenarios.registry import SCENARIOS
 from tests.support.app import forward, playing, press, settle, shown
 from tests.support.live_screen import branch_off, regions
-from widgets.messages import MessagesPane
+from widgets.messages.pane import MessagesPane
 
 pytestmark = pytest.mark.integration
 

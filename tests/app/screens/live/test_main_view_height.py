@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.views.main_view import StageView
+from engine.base.viewdata.main_view import StageView
 from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
 from tests.support.app import play_to, playing, press, shown, within

@@ -12,8 +12,8 @@ from engine.runtime.events import IN_FLIGHT, KIND, NUMBER
 from scenarios.pow.chain import decode_target
 from scenarios.pow.cluster import canonical_chain
 from tests.support.app import forward, playing, press, settle, shown
+from widgets.inspector.message_details import page_lines
 from widgets.kit.text import line_cells
-from widgets.message_details import page_lines
 
 pytestmark = pytest.mark.integration
 

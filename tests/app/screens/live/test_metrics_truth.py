@@ -6,9 +6,9 @@ from collections import Counter, defaultdict
 
 import pytest
 
+from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
-from engine.commands.grammar import parse
-from engine.recent import Percentile, Ratio
+from engine.declarations.recent import Percentile, Ratio
 from engine.simulation import Simulation
 from scenarios.pow import cluster as pow_cluster
 from scenarios.pow.chain import short_id

@@ -9,7 +9,7 @@ from textual.pilot import Pilot
 
 from app.bindings.keymap import KeyBindings
 from app.screens.live.screen import LiveScreen
-from engine.runtime.matching import pending_messages
+from engine.runtime.execution.matching import pending_messages
 from tests.support.app import playing, press, settle, shown, toasts, write
 
 MINERS = {"miners": 3, "transactions": 0}

@@ -30,8 +30,8 @@ from app.screens.live.screen import LiveScreen
 from app.screens.live.why import WhyScreen
 from app.screens.menu.hunt import HuntScreen
 from app.screens.menu.screen import MenuScreen
-from engine.invariants import FirstViolation
-from engine.views.tone import Health
+from engine.base.tone import Health
+from engine.runtime.observers.invariants import FirstViolation
 from tests.support.app import (
     NARROW,
     WIDE,
@@ -49,13 +49,13 @@ from tests.support.app import (
     write,
 )
 from tests.support.paths import ROOT
-from widgets.agents import AgentsPane
+from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
-from widgets.inspector import Inspector
+from widgets.inspector.pane import Inspector
 from widgets.kit.pane import Pane
 from widgets.main_view.pane import StagePane
-from widgets.messages import MessagesPane
-from widgets.network import NetworkPane
+from widgets.messages.network import NetworkPane
+from widgets.messages.pane import MessagesPane
 
 # --- every key --------------------------------------------------------------------------------------
 
@@ -1229,7 +1229,7 @@ async def test_virtual_time_follows_the_clock() -> None:
 
 @pytest.mark.integration
 async def test_a_failed_script_command_is_reported_and_the_run_continues() -> None:
-    from engine.commands.grammar import parse_script
+    from engine.base.commands.grammar import parse_script
 
     clock = Clock()
     script = tuple(parse_script("at 100ms crash a-02\nat 200ms crash a-02\nat 300ms crash a-03", {}))

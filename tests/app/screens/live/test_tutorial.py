@@ -13,8 +13,8 @@ from textual.widgets._toast import Toast, ToastRack
 from app.live.driver import Driver
 from app.live.tutorials.runner import TutorialRunner
 from app.screens.live.screen import LiveScreen
-from engine.declarations import Experiment
-from engine.tutorials import Step
+from engine.declarations.decorators import Experiment
+from engine.declarations.tutorials import Step
 from scenarios.launch import launch
 from scenarios.pbft.scenario import Pbft
 from tests.support.app import NARROW, WIDE, forward, playing, press, shown

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from app.screens.live.view_filter import filter_view
+from engine.base.viewdata.main_view import Lifelines
 from engine.views.framing import Framer
-from engine.views.main_view import Lifelines
 from scenarios.launch import launch
 from widgets.kit.viewport import DEFAULT_VIEWPORT
 from widgets.main_view.layout import compose

@@ -15,7 +15,7 @@ from app.config.settings import Settings
 from app.live.replays import ensure_checked, open_replay_session
 from app.rewinding.explainer import Explainer
 from app.screens.live.violation import ViolationScreen
-from engine.invariants import FirstViolation
+from engine.runtime.observers.invariants import FirstViolation
 from tests.support.app import NARROW, WIDE, Clock, forward, live, opened, playing, press, settle, shown
 from tests.support.explanations import assert_tells, checked_summary, replayed
 

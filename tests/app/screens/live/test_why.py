@@ -14,21 +14,21 @@ from textual.pilot import Pilot
 from app.screens.live.playback import PlaybackController
 from app.screens.live.why import CauseList, WhyScreen
 from engine.base.duration import NEVER, SECOND
-from engine.history.causes import ROOT_KINDS, causal_chain, describe_cause, last_change_of_agent
-from engine.history.trace import TraceEvent
+from engine.base.viewdata.panes import NarrationLine, SequenceArrow
 from engine.runtime.events import IN_FLIGHT
+from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
+from engine.views.causal_chains import ROOT_KINDS, causal_chain, describe_cause, last_change_of_agent
 from engine.views.framing import Framer
-from engine.views.panes import NarrationLine, SequenceArrow
-from engine.views.sequence import sequence_of
+from engine.views.messages.sequence import sequence_of
 from scenarios.registry import SCENARIOS
 from tests.support.app import NARROW, forward, live, playing, press, settle, shown, toasts
 from tests.support.engine import MS, Do, S, hive, theatre
 from tests.support.widgets import bench, posted
 from widgets.events import EventsPane
 from widgets.main_view.pane import Stage
-from widgets.messages import MessagesPane
-from widgets.sequence import SequencePane
+from widgets.messages.pane import MessagesPane
+from widgets.messages.sequence import SequencePane
 
 # --- chains -----------------------------------------------------------------------------------------
 

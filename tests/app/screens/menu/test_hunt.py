@@ -15,7 +15,7 @@ from app.config.settings import Settings
 from app.hunts.runner import HuntSpec
 from app.screens.menu.hunt import HuntScreen
 from app.screens.menu.screen import MenuScreen
-from engine.views.hunt import TrialSummary
+from engine.base.viewdata.hunt import TrialSummary
 from tests.app.screens.menu.support import enter
 from tests.support.app import NARROW, WIDE, Clock, choosing, live, opened, press, settle, shown, toasts
 from widgets.hunt import MAX_ROWS, ScheduleList

@@ -23,7 +23,7 @@ from app.screens.fields import ParameterField
 from app.screens.help.screen import HelpScreen
 from app.screens.menu.preview import FRAMES, MAX_AGENTS, Preview
 from app.screens.menu.screen import MenuScreen
-from engine.params import read_params, specs
+from engine.declarations.params import read_params, specs
 from scenarios.catalog import CATALOG
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import read_script
@@ -630,4 +630,4 @@ asyncio.run(main())
 def test_the_first_paint_imports_neither_click_nor_the_engine_nor_a_scenario() -> None:
     text, modules = subprocess.check_output([sys.executable, "-c", FIRST_PAINT], encoding="utf-8").splitlines()
     assert "Dynamic scaling" in text and "Demers" in text
-    assert not {"click", "engine.simulation", "engine.scenario"} & set(modules.split())
+    assert not {"click", "engine.simulation", "engine.declarations.scenario"} & set(modules.split())

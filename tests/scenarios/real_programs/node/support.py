@@ -8,8 +8,8 @@ from itertools import count
 
 from msgspec.structs import replace
 
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import MILLISECOND, NEVER
-from engine.commands.vocabulary import ScenarioCommand
 from scenarios.launch import launch
 from scenarios.real_programs.node.calls import Call
 from scenarios.real_programs.node.notes import LineForProgram

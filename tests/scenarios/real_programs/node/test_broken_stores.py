@@ -2,7 +2,7 @@
 
 import pytest
 
-from engine.evidence import evidence_of
+from engine.runtime.observers.evidence import evidence_of
 from scenarios.real_programs.node.workloads.registry import WORKLOADS
 from tests.scenarios.real_programs.node.support import Store, run_with
 

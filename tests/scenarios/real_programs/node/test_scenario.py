@@ -6,11 +6,11 @@ from statistics import mean
 
 import pytest
 
+from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import ScenarioCommand
-from engine.history.causes import causal_chain
-from engine.topology.latency import quantiles
+from engine.runtime.topology.latency import quantiles
+from engine.views.causal_chains import causal_chain
 from scenarios.launch import launch
 from scenarios.real_programs.node.metrics import advice_given
 from scenarios.real_programs.node.params import LATEST_REVISION, NodeParams

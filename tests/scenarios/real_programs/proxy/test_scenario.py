@@ -2,10 +2,10 @@
 
 import pytest
 
+from engine.base.commands.vocabulary import Duration, ScenarioCommand
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
-from engine.commands.vocabulary import Duration, ScenarioCommand
-from engine.views.traffic import latest_messages
+from engine.views.messages.traffic import latest_messages
 from scenarios.launch import launch
 from scenarios.real_programs.proxy.messages import Message
 from scenarios.real_programs.proxy.notes import Forward

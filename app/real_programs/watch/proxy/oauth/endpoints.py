@@ -27,7 +27,7 @@ from app.real_programs.watch.proxy.oauth.servers import (
     is_secure,
     origin_of,
 )
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.wire.fields import JsonObject, as_object, as_text
 
 MAX_CLIENTS = 1_000

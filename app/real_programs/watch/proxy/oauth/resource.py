@@ -10,7 +10,7 @@ import aiohttp
 from app.real_programs.watch.proxy.oauth.issuer import Issuer
 from app.real_programs.watch.proxy.oauth.servers import OPENID_METADATA, OPTION, SERVER_METADATA, AuthorizationServers
 from app.real_programs.watch.proxy.upstream import Upstream, address_of, host_of, target_of
-from engine.protocols.bounded import Recent
+from engine.base.bounded import Recent
 from engine.protocols.wire.fields import JsonObject, as_text
 
 RESOURCE_METADATA = "/.well-known/oauth-protected-resource"

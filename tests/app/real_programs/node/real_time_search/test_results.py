@@ -4,8 +4,8 @@ import pytest
 from msgspec.structs import replace
 
 from app.real_programs.node.real_time_search.results import real_time_result
-from engine.hunt.schedule import Schedule
-from engine.hunt.trial import TrialOptions, TrialResult, safety_violation
+from engine.tools.hunt.schedule import Schedule
+from engine.tools.hunt.trial import TrialOptions, TrialResult, safety_violation
 from tests.scenarios.real_programs.node.support import Store, run_with
 
 

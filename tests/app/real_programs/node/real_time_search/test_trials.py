@@ -7,8 +7,8 @@ import pytest
 
 from app.real_programs.node.real_time_search.results import RealTimeResult
 from app.real_programs.node.real_time_search.trials import TrialRunner
-from engine.hunt.schedule import Schedule
-from engine.hunt.trial import Violation
+from engine.tools.hunt.schedule import Schedule
+from engine.tools.hunt.trial import Violation
 
 LOST_VALUE = Violation("no-lost-values", 1, 1, "lost value")
 

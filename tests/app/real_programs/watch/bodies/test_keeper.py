@@ -7,8 +7,8 @@ import subprocess
 import pytest
 
 from app.commandline.cli import main
+from app.config.watch_limits import HistoryBudget
 from app.real_programs.watch.bodies.keeper import BodyKeeper
-from app.real_programs.watch.limits import HistoryBudget
 from app.recordings.reader import read
 from app.recordings.replay import start_replay
 from engine.base.duration import NEVER

@@ -6,7 +6,7 @@ import msgspec
 import pytest
 
 from app.real_programs.watch.otlp.failures import FailureTracer
-from engine.commands.vocabulary import ScenarioCommand
+from engine.base.commands.vocabulary import ScenarioCommand
 from scenarios.real_programs.otlp.spans import Span
 from tests.support.observing import feed, new_sim
 

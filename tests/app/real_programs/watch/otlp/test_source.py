@@ -8,9 +8,9 @@ import pytest
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
 from app.application import SwarmscopeApp
+from app.config.watch_limits import MAX_MESSAGE_BYTES, HistoryBudget
 from app.live.session import Session
 from app.real_programs.realtime.launch import launch_real_time
-from app.real_programs.watch.limits import MAX_MESSAGE_BYTES, HistoryBudget
 from app.real_programs.watch.otlp.source import OtlpSource
 from app.real_programs.watch.redaction import Redactor
 from engine.base.duration import SECOND

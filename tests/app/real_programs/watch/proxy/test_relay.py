@@ -16,16 +16,16 @@ import pytest
 
 from app.application import SwarmscopeApp
 from app.commandline.cli import main
+from app.config.watch_limits import MAX_MESSAGE_BYTES
 from app.live.session import Session
 from app.real_programs.realtime.launch import launch_real_time
 from app.real_programs.watch.attach import sockets
 from app.real_programs.watch.attach.mirror import Mirror
 from app.real_programs.watch.attach.protocol import AttachRequest, encode
 from app.real_programs.watch.attach.publisher import MAX_REPLAYED_COMMANDS, Publisher
-from app.real_programs.watch.limits import MAX_MESSAGE_BYTES
 from app.system.platforms import IS_WINDOWS
+from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError
-from engine.commands.grammar import parse
 from tests.support.app import shown
 from tests.support.processes import status_of, until
 from tests.support.watching import SWARMSCOPE, calls_in, tool_call

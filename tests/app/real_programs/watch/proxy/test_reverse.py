@@ -9,7 +9,7 @@ import pytest
 from aiohttp import web
 
 from app.commandline.cli import main
-from app.real_programs.watch.limits import MAX_MESSAGE_BYTES
+from app.config.watch_limits import MAX_MESSAGE_BYTES
 from app.real_programs.watch.listener import Listener
 from app.real_programs.watch.proxy.upstream import Upstream
 from scenarios.launch import read_script

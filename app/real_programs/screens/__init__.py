@@ -1,0 +1,1 @@
+"""The live screens and the dialogs of runs with real programs."""

@@ -1,0 +1,1 @@
+"""The command language: command types, the parser, completion and agent selectors."""

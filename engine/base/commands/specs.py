@@ -1,0 +1,72 @@
+"""The declarations of a scenario's own commands and their arguments."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Literal
+
+from msgspec import Struct
+
+from engine.base.commands.reference import BUILTIN, REPLACEABLE_COMMANDS
+from engine.base.commands.values import BARE_WORD
+from engine.base.errors import ScenarioError
+
+ArgKind = Literal["who", "agent", "word", "text", "int", "number", "duration", "factor"]
+
+
+class ArgSpec(Struct, frozen=True):
+    """An argument of a scenario command.
+
+    The kind `agent` is one name, `who` a selector, `text` the rest of the line, and `factor` a multiple such as `x3`. A
+    `word` with `choices` must be one of them. With a single choice it is a fixed keyword, such as `for` in `spike x3
+    for 20s`.
+    """
+
+    name: str
+    kind: ArgKind
+    help: str = ""
+    optional: bool = False
+    choices: tuple[str, ...] = ()
+    may_have_left: bool = False  # whether an `agent` argument may name an agent that has left
+    has_quoted_words: bool = False  # whether a `text` may begin with a quoted word, and continue after it
+
+    @property
+    def shown(self) -> str:
+        """The argument in help texts: its name in capitals, or its fixed keyword."""
+        return self.choices[0] if len(self.choices) == 1 else self.name.upper()
+
+    def derive(self, earlier: Sequence[object]) -> str | None:
+        """Return a value for this optional argument when it is omitted, given the `earlier` ones, or None.
+
+        The value becomes part of the command. A subclass can read a file here, so that a run never has to.
+        """
+        return None
+
+
+class CommandSpec(Struct, frozen=True):
+    """The declaration of a scenario command.
+
+    Creating one raises ScenarioError if the name is invalid or built in, if a required argument follows an optional
+    one, or if any argument follows a `text`.
+    """
+
+    name: str
+    args: tuple[ArgSpec, ...] = ()
+    help: str = ""
+    example: str = ""
+
+    def __post_init__(self) -> None:
+        if not BARE_WORD.fullmatch(self.name):
+            raise ScenarioError(f"{self.name!r} cannot name a command; use letters, digits, '-' and '_'")
+        if self.name in {"at", *(usage.name for usage in BUILTIN)} - REPLACEABLE_COMMANDS:
+            raise ScenarioError(f"the command {self.name!r} is built in; a scenario's own needs another name")
+        for arg, following in zip(self.args, self.args[1:], strict=False):
+            if arg.kind == "text" or (arg.optional and not following.optional):
+                why = "text, which takes the rest of the line" if arg.kind == "text" else "optional"
+                raise ScenarioError(f"argument {arg.name!r} of {self.name!r} is {why}, and so must come last")
+
+    @property
+    def syntax(self) -> str:
+        """The command as help shows it, such as `rumour AGENT [TEXT]`."""
+        words = (f"[{arg.shown}]" if arg.optional else arg.shown for arg in self.args)
+        return " ".join([self.name, *words])

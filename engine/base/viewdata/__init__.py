@@ -1,0 +1,1 @@
+"""The immutable records that panes draw. Scenarios and `engine.views` build them."""

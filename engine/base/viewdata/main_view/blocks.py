@@ -1,0 +1,132 @@
+"""The data of the block tree."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, ClassVar, Literal
+
+from msgspec import Struct
+
+from engine.base import deprecation
+from engine.base.viewdata import chart_guides
+from engine.base.viewdata.guide import ChartGuide
+from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.passages import Cause
+
+if TYPE_CHECKING:
+    from engine.views.causes import CauseFinder
+
+_MAX_TRACED_BLOCKS = 4  # in a causal trace, including the selected one
+_MAX_REORG_AGE = 12  # blocks after which even a deep reorg is old
+
+BlockStatus = Literal["canonical", "stale", "hidden", "invalid", "orphan"]
+"""The status of a block: on the canonical chain; valid but off that chain; withheld by its miner; rejected by honest
+agents; or waiting for a parent that its holders lack."""
+
+
+class ChainBlock(Struct, frozen=True):
+    """A block in the block tree."""
+
+    id: str  # the hash, in hex
+    parent: str  # the parent's id; empty for the genesis block
+    height: int
+    label: str  # the displayed prefix of the id
+    status: BlockStatus
+    maker: int = -1  # the agent that mined or proposed it, whose colour it has; −1 for the genesis block
+    mark: str = ""  # that agent's name in one to three characters
+    note: str = ""  # a short remark, such as "left by 6 and 7 at 176.3s"
+    signs: tuple[str, str] = ("", "")  # the miner and the time, for the large tiles of a short chain
+    side: int = -1  # the index in `Chain.sides` of the side whose branch it is on; −1 if it precedes the partition
+    by_attacker: bool = False  # in an open fork, its branch is drawn below the honest ones
+
+
+class ChainSide(Struct, frozen=True):
+    """A side of a partition, which has its own band of rows in the block tree."""
+
+    agents: tuple[int, ...]
+    label: str = ""  # its letter in the other panes
+
+
+class Tip(Struct, frozen=True):
+    """A block that `agents` regard as the head of the chain."""
+
+    block: str
+    agents: tuple[int, ...]
+    marks: tuple[str, ...]  # the agents' names in one to three characters each
+    note: str = ""
+    group: int = 0  # the side of a partition that the agents are on
+
+
+class Reorganisation(Struct, frozen=True):
+    """A switch of `agents` from one branch to another."""
+
+    time: int
+    left: str  # the id of the old tip
+    joined: str  # the id of the new tip
+    depth: int  # the number of reverted blocks
+    agents: tuple[int, ...]
+    age: int = 0  # the number of blocks mined since
+
+    @property
+    def is_recent(self) -> bool:
+        """Whether the tree still marks the reverted blocks. It marks those of a deeper reorg for longer."""
+        return self.age <= min(2 * self.depth, _MAX_REORG_AGE)
+
+
+class Chain(StagePart, frozen=True):
+    """A block tree with the tips of the agents.
+
+    `blocks` is sorted by height, and then by age. It must contain each block's parent, unless that parent is below the
+    lowest height.
+    """
+
+    title: str
+    blocks: tuple[ChainBlock, ...]
+    tips: tuple[Tip, ...]
+    reorganisations: tuple[Reorganisation, ...] = ()  # the latest few, oldest first
+    final: int = -1  # the height up to which blocks cannot be reverted; −1 without finality
+    hidden_note: str = ""  # describes the withheld branch, such as "1 ahead"
+    checkpoint_every: int = 0  # the checkpoint interval in blocks; if set, a line is drawn after `final`
+    justified: frozenset[str] = frozenset()  # the ids of justified checkpoints
+    finalised: frozenset[str] = frozenset()  # the ids of checkpoints that any agent has finalized, on any branch
+    now: int = 0  # deprecated, and not drawn
+    role: str = ""  # the word before marks that are numbers, such as "miner"
+    sides: tuple[ChainSide, ...] = ()  # from the top; if empty, the groups of the tips are the sides
+    is_healed: bool = False  # the partition into `sides` has ended, but its fork is still of interest
+
+    is_comparable: ClassVar[bool] = True
+    guide: ClassVar[ChartGuide] = chart_guides.BLOCK_TREE
+
+    def __post_init__(self) -> None:
+        if self.now:
+            deprecation.warn("Chain(now=…)", "Chain() without it")
+
+    def has_item(self, key: str) -> bool:
+        """Return whether `key` is the id of a block."""
+        return any(block.id == key for block in self.blocks)
+
+    def explain(self, key: str, event: int, finder: CauseFinder) -> Explanation:
+        """Return the block `key` and its ancestors, each with the path from its parent's miner to its own miner."""
+        blocks = {block.id: block for block in self.blocks}
+        steps: list[Cause] = []
+        block = blocks.get(key)
+        while block is not None and block.maker >= 0 and len(steps) < _MAX_TRACED_BLOCKS:
+            index, mining = finder.first_event_about(block.id)
+            parent = blocks.get(block.parent)
+            way = [block.maker]
+            if parent is not None and parent.maker >= 0 and parent.maker != block.maker:
+                deliveries = finder.steps_to(mining.cause) if mining is not None and mining.cause else []
+                way = _without_loops([parent.maker, *[agent for one in deliveries for agent in one.way], block.maker])
+            time = mining.time if mining is not None else 0
+            steps.append(Cause(time, tuple(way), time, index, thing=block.id))
+            block = parent
+        return Explanation(event, steps[::-1])
+
+
+def _without_loops(path: list[int]) -> list[int]:
+    """Remove the loops from `path`. They arise because an agent requests a block after it is announced."""
+    result: list[int] = []
+    for agent in path:
+        if agent in result:
+            del result[result.index(agent) :]
+        result.append(agent)
+    return result

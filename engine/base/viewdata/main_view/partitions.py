@@ -1,0 +1,50 @@
+"""The data of a partitioned log: a strip of offsets for each partition, with its reader and its replicas."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view.part import StagePart
+
+
+class StripReplica(Struct, frozen=True):
+    """A broker that stores a copy of a partition."""
+
+    name: str
+    leads: bool = False
+    is_in_sync: bool = True
+    is_down: bool = False
+
+
+class PartitionStrip(Struct, frozen=True):
+    """The strip of a partition. Its selection key has the form `partition t0-3`.
+
+    It holds the offsets from `start` up to `end`. Its reader has committed those below `committed` and processed those
+    below `processed`. Those from `high_watermark` on are not yet replicated.
+    """
+
+    name: str
+    start: int
+    committed: int
+    processed: int
+    high_watermark: int
+    end: int
+    replicas: tuple[StripReplica, ...] = ()
+    lost: int = 0  # the number of acknowledged records that it has lost
+    owner: int = -1  # the agent that reads it, and whose colour it has; −1 for none
+    owner_name: str = ""
+    owner_health: Health = Health.UP
+    previous_owner: str = ""  # the name of the agent from which it has just moved
+
+
+class Partitions(StagePart, frozen=True):
+    """The partitions of a log as strips, each in the colour of its owner. `outputs` are shown only if there is room."""
+
+    title: str
+    strips: tuple[PartitionStrip, ...]
+    outputs: tuple[PartitionStrip, ...] = ()
+    status: str = ""  # the state of the consumer group, such as "generation 2"
+    status_tone: Tone = "dim"
+    others: int = 0  # the number of partitions that have no strip
+    is_brief: bool = False  # it shows only the lag, and omits offsets and the followers that are in sync

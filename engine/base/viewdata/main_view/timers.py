@@ -1,0 +1,22 @@
+"""The data of running timers, which several kinds of parts show."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from engine.base.tone import Tone
+
+
+class Countdown(Struct, frozen=True):
+    """A running timer, in µs of virtual time. It has expired if nothing remains."""
+
+    remaining: int
+    duration: int  # from its latest reset to its expiry
+
+
+class Wait(Struct, frozen=True):
+    """A timer that progress depends on, and what happens when it expires."""
+
+    texts: tuple[str, ...]  # longest first; each leads up to the remaining time, as in "r1 requests view 1 in"
+    timer: Countdown
+    tone: Tone = "warn"

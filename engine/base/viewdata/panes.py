@@ -1,0 +1,547 @@
+"""The immutable view data that panes draw. It is built when a frame is due.
+
+Scenarios build views and panes draw them; neither knows the other. Times are integer microseconds of virtual time.
+Positions are fractions of the drawing area, from 0 to 1, with y pointing down.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Literal
+
+from msgspec import Struct
+
+from engine.base.duration import seconds
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN, WITHOUT
+from engine.base.viewdata.main_view import MessageKind, StageView
+from engine.base.viewdata.passages import Cause, Fate, Lane, MessageSummary, Passage
+
+HOLD_GLYPH = "▷"
+
+
+class Column(Struct, frozen=True):
+    """A column that the scenario adds to the Agents pane. `key` is the attribute that it shows by default.
+
+    A column that `is_pinned` follows the agent's name, and stays when the pane has no room for the others. One that
+    `is_secondary` appears only in a wide pane, such as a zoomed one, and during a tutorial.
+    """
+
+    key: str
+    title: str
+    align: Literal["left", "right"] = "left"
+    width: int = 8
+    help: str = ""
+    is_pinned: bool = False
+    is_secondary: bool = False
+
+
+class AgentRow(Struct, frozen=True):
+    """An agent's row in the Agents pane. `cells` follow the view's columns, and `load` is 0 to 1 or None."""
+
+    id: int
+    name: str
+    role: str
+    health: Health
+    state: str
+    cells: tuple[str, ...] = ()
+    load: float | None = None
+    tone: Tone = "plain"
+    is_first: bool = False  # whether it is listed above the other agents, as a coordinator is; constant for an agent
+    selector_state: str = ""  # the state that `state:` selects by, if that is not `state`
+
+
+class AgentsView(Struct, frozen=True):
+    """All rows of the agents pane; each row's cells follow `columns`."""
+
+    columns: tuple[Column, ...]
+    rows: tuple[AgentRow, ...]
+    sides: Mapping[int, str] = {}  # by agent id: the label of its side of a partition
+    marks: Mapping[int, str] = {}  # by agent id: glyphs for degraded links and clock skew
+
+
+class Item(Struct, frozen=True):
+    """A formatted value in the inspector: an attribute, a field of a record or an entry of a collection."""
+
+    name: str  # empty for entries of a list or a set
+    text: str  # the value; the size of a collection; the type of a record
+    parts: tuple[Item, ...] = ()  # its children; only the newest of a large collection
+    left_out: int = 0  # the number of older children that are omitted
+    is_many: bool = False  # whether it is a collection, with its newest child last
+    tone: Tone = "plain"
+    agent: int = -1  # the agent that the value refers to
+    meaning: str = ""  # a few words, if the value is a declared field
+    attribute: str = ""  # the agent's attribute that holds it; empty if it is computed or nested
+    is_whole: bool = True  # false if it is only a part of that attribute
+    is_summarized: bool = False  # whether `text` already summarizes the children
+
+
+class StateChange(Struct, frozen=True):
+    """A changed value at a `path` such as `nextIndex[s2]`. `before` is empty if it was added, `after` if removed."""
+
+    path: str
+    before: str = ""
+    after: str = ""
+    more: int = 0  # if set, it stands for this many further changes
+
+
+class Effects(Struct, frozen=True):
+    """The effects of one event on its agent. Each timer and each sent message is described in a line."""
+
+    changes: tuple[StateChange, ...] = ()
+    timers: tuple[str, ...] = ()
+    sent: tuple[str, ...] = ()
+
+
+class MessageDetails(Struct, frozen=True):
+    """The data of the message dialog. `kind` and `number` name the message in scripts and commands."""
+
+    number: int
+    label: str
+    kind: str
+    sender: str
+    receiver: str
+    outcome: str
+    tone: Tone
+    is_delivered: bool
+    purpose: str  # a sentence about messages of this kind; may be empty
+    fields: tuple[Item, ...]
+    rule: str  # what the receiver does with it; may be empty
+    effects: Effects | None = None  # of its delivery
+
+
+class Inspection(Struct, frozen=True):
+    """The inspector's data for one agent."""
+
+    row: AgentRow
+    now: int
+    state: tuple[Item, ...]  # the declared fields, which have a meaning, and then the other attributes
+    durable: tuple[str, ...]  # the attributes that survive a crash
+    timers: tuple[tuple[str, int], ...]  # label, when it fires
+    mail: tuple[MovingMessage, ...]  # messages in flight to the agent, soonest first
+    senders: Mapping[int, str]  # the names of their senders
+    events: tuple[LogLine, ...]  # its last events, oldest first
+    reach: str = ""  # a description of the agents that it cannot reach; empty if there are none
+    run: str = ""  # the name of its run, in a comparison
+    before: tuple[Item, ...] = ()  # its state before its last event; empty if unknown
+    changed_by: LogLine | None = None  # that event
+    changes: tuple[StateChange, ...] = ()  # what that event changed
+
+
+class Side(Struct, frozen=True):
+    """The agents on one side of a partition, and the centre of their area in the diagram."""
+
+    members: frozenset[int]
+    centre: tuple[float, float]
+
+
+class Layout(Struct, frozen=True):
+    """The agents' positions in the network diagram. `version` grows when positions or edges change, so panes can cache.
+
+    In a large network, `clusters` holds the label and the member ids of each cluster. `edges` are the id pairs to draw,
+    ascending; they are empty if there are too many, and `edges_total` is their number. During a partition, `sides` are
+    placed from left to right with gaps between them.
+    """
+
+    version: int
+    positions: Mapping[int, tuple[float, float]]
+    edges: tuple[tuple[int, int], ...]
+    edges_total: int
+    clusters: tuple[tuple[str, tuple[int, ...]], ...] = ()
+    is_round: bool = False  # whether the agents are on a circle, or on arcs of one
+    sides: tuple[Side, ...] = ()
+    gaps: tuple[float, ...] = ()  # the x position of each gap
+
+
+class News(Struct, frozen=True):
+    """The spread of an update, for the network diagram. `words` follows the count, as in `19 of 40 informed`."""
+
+    words: str
+    tellers: Mapping[int, int]  # receiver → sender of the update; -1 for its origin
+
+
+class NetworkNode(Struct, frozen=True):
+    """An agent in the network diagram. `label` is one or two characters from the scenario, or empty."""
+
+    id: int
+    name: str
+    health: Health
+    tone: Tone = "plain"
+    label: str = ""
+    group: int = 0  # agents that reach one another share a group; all 0 without a partition
+
+
+class MovingMessage(Struct, frozen=True):
+    """A message in flight to an inspected agent. `number` names it in commands."""
+
+    number: int
+    source: int
+    target: int
+    summary: MessageSummary
+    sent: int
+    due: int
+    lost: bool = False  # whether it will be lost or blocked
+
+
+class PendingItem(Struct, frozen=True):
+    """A message that is in flight to `agent` or held, or a timer of `agent`. Only a message has a `summary`."""
+
+    number: int
+    agent: str
+    sender: str
+    label: str
+    timer_name: str  # as in commands
+    summary: MessageSummary | None
+    due: int
+    cause: int  # the index of the event that sent or set it
+    is_held: bool  # whether it is held, or will be when it is due
+    is_new: bool  # whether it is a message that the latest event sent
+
+    @property
+    def is_timer(self) -> bool:
+        return self.summary is None
+
+
+class PendingView(Struct, frozen=True):
+    """The first of `total` pending messages and timers, by agent. In manual mode, all of them are held."""
+
+    items: tuple[PendingItem, ...]
+    total: int
+    now: int
+    is_manual: bool
+
+
+class NetworkView(Struct, frozen=True):
+    """The agents and their latest messages at one moment."""
+
+    layout: Layout
+    nodes: tuple[NetworkNode, ...]
+    names: Sequence[str]  # by id, including agents that have left
+    now: int
+    moving: tuple[Passage, ...] = ()  # in flight: the few hundred that are due first
+    ended: tuple[Passage, ...] = ()  # the latest that were delivered or dropped, oldest first
+    kinds: tuple[MessageKind, ...] = ()
+    cuts: tuple[str, ...] = ()  # descriptions of the active partitions
+    causes: tuple[Cause, ...] = ()  # the trace of the selection, if one was asked for
+    news: News | None = None
+    loss_rates: tuple[int | None, ...] = ()  # the default, then those of single links; a change refreshes the list
+    recent_since: int = 0  # a drop after this time keeps a row of the list among newer messages
+    is_in_main_view: bool = False  # whether the main view draws these messages, so that a small pane has only lanes
+    lanes: tuple[Lane, ...] = ()  # one for each kind of message, in the protocol's order
+    hubs: tuple[int, ...] = ()  # the agents that take part in nearly all messages
+    has_broadcasts: bool = False  # whether much of the traffic is broadcasts, which would tangle a small picture
+    roles: Sequence[str] = ()  # a noun for each agent, by id, including agents that have left
+    has_newcomers: bool = False  # whether agents have joined since the start
+    default_speed: float = 1.0  # virtual seconds per real second
+
+
+class CallsView(Struct, frozen=True):
+    """The exchange matrix. Agents are grouped by partition side, and `sides` holds the size of each side."""
+
+    agents: tuple[str, ...]
+    ids: tuple[int, ...]
+    sides: tuple[int, ...]
+    calls: tuple[tuple[int, int, float, bool], ...]
+    """Each exchange as (sender index, receiver index, age from 0 for in flight to 1, whether it was lost or blocked).
+    """
+    window: int  # the period shown, in µs
+
+
+class LogLine(Struct, frozen=True):
+    """An event of the trace. `cause` is the index of the event that led to this one, or None."""
+
+    index: int
+    time: int
+    kind: str  # deliver, lost, drop, timer, start, crash, restart, command, note, failed …
+    agent: str
+    peer: str
+    summary: str  # the label of a message or a note; the text of any other event
+    cause: int | None = None
+    tone: Tone = "plain"
+    fields: tuple[str, ...] = ()  # of a message or a note; a narrow pane drops them from the end
+    message_kind: str = ""  # the name of a message or a note in scripts, which filters also match
+    short_label: str = ""  # for a pane in which the label does not fit
+
+
+class LogView(Struct, frozen=True):
+    """The event log. `lines` formats a line when it is accessed, so slicing off the end is cheap."""
+
+    lines: Sequence[LogLine]
+    total: int  # events since the start, of which the last len(lines) are kept
+
+
+class NarrationLine(Struct, frozen=True):
+    """A line of the Events pane."""
+
+    time: int
+    text: str
+    tone: Tone = "plain"
+    index: int = 0  # of the event that it describes; 0 for the run's setup
+    is_summary: bool = False  # whether it sums up many events, and is highlighted
+
+
+class Trend(Struct, frozen=True):
+    """The latest samples of a metric for a sparkline, and the index of the first sample after each fault."""
+
+    points: tuple[float, ...] = ()
+    faults: tuple[int, ...] = ()
+
+
+class ControlHeading(Struct, frozen=True):
+    """The control run's heading in Metrics. Each tuple has one text at several lengths, longest first."""
+
+    omits: tuple[str, ...] = ()  # the faults that it leaves out; empty unless it keeps earlier ones
+    problem: tuple[str, ...] = ()  # why it has no values
+    key: str = ""  # the key that opens it beside the run
+
+    @property
+    def label(self) -> str:
+        """The name of the control run. It is `no fault` only if it has had none."""
+        return WITHOUT if self.omits else NO_FAULT
+
+
+class MetricView(Struct, frozen=True):
+    """A row of the Metrics pane: the formatted value, the theoretical value and their time series.
+
+    All series cover the first `span` µs of the run, which end about now. NaN marks a sample without a value. In a
+    comparison, `rival` and `rival_series` are the same metric in the other run.
+    """
+
+    name: str
+    label: str
+    value: str
+    theory: str = ""
+    unit: str = ""
+    help: str = ""
+    series: tuple[float, ...] = ()
+    theory_series: tuple[float, ...] = ()
+    rival: str = ""
+    rival_series: tuple[float, ...] = ()
+    span: int = 0
+    marks: tuple[tuple[int, str, Tone], ...] = ()  # the time (µs), glyph and tone of each command
+    is_share: bool = False  # whether the values are fractions of 1
+    window: int = 0  # the µs that a recent value covers
+    cumulative: bool = False  # whether the value covers the whole run
+    whole_run: str = ""  # the whole-run value of a row that shows a recent one
+    earlier: str = ""  # accepted for compatibility, and not drawn
+    trend: Trend | None = None  # default: the end of `series`
+    secondary: bool = False  # whether only a large pane lists the row, as it does not apply or repeats another
+    control: str = ""  # the value without the fault, PENDING or UNKNOWN; empty if there is no control run
+    control_series: tuple[float, ...] = ()  # NaN before the fault
+    control_heading: ControlHeading = ControlHeading()
+
+    @property
+    def period(self) -> str:
+        """The time that the value covers, such as `last 3s` or `so far`; empty for a current value."""
+        if self.window:
+            return f"last {seconds(self.window):.10g}s"
+        return WHOLE_RUN if self.cumulative else ""
+
+    @property
+    def description(self) -> str:
+        """The help text, after the time that the value covers."""
+        return f"{self.period}: {self.help or self.name}" if self.period else self.help or self.name
+
+
+class OtherSeeds(Struct, frozen=True):
+    """A metric in runs that differ from this one only in their seed, to separate chance from trend.
+
+    The series cover the first `span` µs, and 80% of the runs lie between `low` and `high`. They are empty while there
+    are too few runs.
+    """
+
+    runs: int  # the number of finished runs
+    wanted: int  # the number of planned runs
+    span: int
+    low: tuple[float, ...] = ()
+    median: tuple[float, ...] = ()
+    high: tuple[float, ...] = ()
+    words: tuple[str, ...] = ()  # how this run compares, longest text first; or why there are no other runs
+
+
+class Histogram(Struct, frozen=True):
+    """The counts of a distribution in equal-width bins from `low` to `high`."""
+
+    counts: tuple[float, ...]
+    low: float
+    high: float
+    total: int
+    of: str  # the name of the distribution
+    value: float  # the value of the percentile metric
+
+
+class FigureView(Struct, frozen=True):
+    """The extra data for a zoomed metric: other seeds and a histogram."""
+
+    name: str
+    others: OtherSeeds | None = None
+    histogram: Histogram | None = None
+
+
+PARTITION = "partition"
+"""The kind of the `ActiveFault` for a partition."""
+
+
+class ActiveFault(Struct, frozen=True):
+    """All active faults of one kind, described at three lengths: `✕ 2 crashed`, `2 crashed` and `✕ 2`."""
+
+    kind: str
+    text: str
+    brief: str
+    symbol: str
+    tone: Tone
+    run: str = ""  # in side-by-side runs, the run that has the fault, unless it is the selected one
+
+
+class StatusView(Struct, frozen=True):
+    """The run, its progress, its invariants and its active faults, for the header and the status line."""
+
+    scenario: str
+    title: str
+    about: str  # "40 agents · small world"
+    seed: int
+    now: int
+    events: int
+    holding: int
+    broken: tuple[str, ...]  # names of violated safety invariants
+    waiting: tuple[str, ...] = ()  # invariants that are pending or undecided
+    over: str = ""  # why the run is over; empty while it continues
+    faults: tuple[ActiveFault, ...] = ()
+    stalled_on: str = ""  # the pending liveness invariant that the status line reports
+
+    @property
+    def is_partitioned(self) -> bool:
+        """Whether a partition is active."""
+        return any(fault.kind == PARTITION for fault in self.faults)
+
+
+class Headline(Struct, frozen=True):
+    """A candidate for the status line: one sentence, without a full stop, about the run's current state."""
+
+    texts: tuple[str, ...]  # longest first; the first that fits is shown
+    tone: Tone = "accent"
+    rank: int = 40  # the highest rank is shown; ranks above 60 are for errors
+    answer: str = ""  # the id of the action to suggest, such as `heal`; `cause` traces the event
+    index: int = 0  # of the event at which it became true; 0 if unknown
+    invariant: str = ""  # the pending liveness invariant of a stalled run, which `cause` explains instead
+
+
+class Frame(Struct, frozen=True):
+    """The view data of all panes for one moment. A part that was not requested is None."""
+
+    status: StatusView
+    agents: AgentsView | None = None
+    network: NetworkView | None = None
+    calls: CallsView | None = None
+    sequence: SequenceView | None = None
+    log: LogView | None = None
+    stage: StageView | None = None
+    metrics: tuple[MetricView, ...] | None = None
+    narration: tuple[NarrationLine, ...] | None = None
+    headline: Headline | None = None
+    pending: PendingView | None = None
+
+
+class KeyEvent(Struct, frozen=True):
+    """A key event on the timeline, just after the event `index` (0 is the run's setup)."""
+
+    index: int
+    time: int
+    kind: str  # a short name for legends, such as crash, fork or view change
+    glyph: str  # one cell
+    text: str  # a few words: `m-3 crashes`, `fork at 12`
+    tone: Tone = "plain"
+
+
+Landmark = KeyEvent  # its former name
+
+
+class BranchView(Struct, frozen=True):
+    """A branch of a run. It shares its parent's history up to `start`, and has run until `end`."""
+
+    number: int  # from 1
+    parent: int  # 0 for the first one
+    start: int  # µs; 0 for the first one
+    end: int  # µs: how far it has been run
+    commands: tuple[tuple[int, str], ...]  # the time and text of each command since `start`, oldest first
+    key_events: tuple[KeyEvent, ...]  # the key events since `start`
+
+
+class OddsView(Struct, frozen=True):
+    """The estimated probability of a condition at points of the current branch."""
+
+    condition: str
+    dots: tuple[tuple[int, float], ...]  # (time in µs, share of sample runs that met the condition), earliest first
+    turned: int = -1  # the time in µs of the largest change
+    note: str = ""  # the progress or the result of the estimate
+
+
+class TimelineView(Struct, frozen=True):
+    """The branches, ordered by number, and the current position."""
+
+    now: int
+    current: int  # number of the branch that is shown
+    branches: tuple[BranchView, ...]
+    odds: OddsView | None = None
+
+
+class SequenceLane(Struct, frozen=True):
+    """An agent of the sequence diagram."""
+
+    id: int
+    name: str
+    health: Health
+    down: tuple[tuple[int, int], ...] = ()  # downtimes as (first event, last event); 0 if still down
+    born: int = 0  # the event at which it joined; 0 for an initial agent
+    gone: bool = False  # whether it has left
+
+
+class SequenceArrow(Struct, frozen=True):
+    """A message in the sequence diagram, at the time of its delivery or loss."""
+
+    index: int  # of its delivery or loss event; 0 while it is in flight
+    time: int
+    number: int  # identifies it in commands
+    source: int
+    target: int
+    sender: str
+    receiver: str
+    label: str
+    summary: MessageSummary
+    sent: int
+    cause: int | None  # the event during which it was sent
+    fate: Fate = "arrived"
+    reason: str = ""  # why it was not delivered
+
+
+class SequenceMark(Struct, frozen=True):
+    """A timer, start, note or command in the sequence diagram. `agent` is -1 if it concerns all agents."""
+
+    index: int
+    serial: int  # of a note; 0 for an event
+    time: int
+    agent: int
+    who: str
+    kind: str
+    text: str
+    cause: int | None = None
+    tone: Tone = "plain"
+
+
+SequenceItem = SequenceArrow | SequenceMark
+
+
+class SequenceView(Struct, frozen=True):
+    """The sequence diagram: the latest events in order, then the messages in flight, soonest first.
+
+    `lanes` lists the most relevant agents first, and a pane shows as many as fit. `items` holds the messages between
+    these lanes, and all messages of the agents in `chosen`.
+    """
+
+    lanes: tuple[SequenceLane, ...]
+    items: tuple[SequenceItem, ...]
+    chosen: tuple[int, ...]
+    agents: int  # the number of agents that match the filter
+    total: int  # events since the start
+    now: int
+    only: str = ""  # the filter on agent names; empty for all

@@ -1,0 +1,76 @@
+"""Messages and causal steps, as diagrams draw them."""
+
+from __future__ import annotations
+
+from typing import Literal, Protocol
+
+from msgspec import Struct
+
+from engine.base.tone import Tone
+
+Fate = Literal["arrived", "moving", "held", "lost", "cut", "dropped"]
+"""A message's outcome: delivered, in flight, queued for a frozen agent, lost, blocked by a partition, or dropped by the
+receiver.
+"""
+DROPPED = frozenset({"lost", "cut", "dropped"})
+"""The fates of a message that its receiver never handles."""
+
+
+class MessageSummary(Protocol):
+    """A message as a label and a list of fields, which are formatted only when a pane draws them."""
+
+    @property
+    def label(self) -> str: ...
+
+    @property
+    def short_label(self) -> str: ...
+
+    @property
+    def fields(self) -> tuple[str, ...]: ...
+
+    @property
+    def text(self) -> str: ...
+
+
+class Passage(Struct, frozen=True):
+    """A message between two agents, in flight or completed."""
+
+    sent: int
+    due: int  # the time of its delivery or loss
+    source: int
+    target: int
+    kind: str
+    fate: Fate = "arrived"
+    index: int = 0  # of its delivery or loss event; 0 while it is in flight
+    cause: int = 0  # the event during which it was sent
+    number: int = 0  # identifies it in commands
+    label: str = ""  # the name to display; by default its kind
+    summary: MessageSummary | None = None  # for a view that also shows its fields
+    is_past: bool = False  # it was dropped by a fault that has ended
+
+
+class Lane(Struct, frozen=True):
+    """The latest messages of one kind: those that have ended, oldest first, and then those in flight."""
+
+    kind: str
+    label: str
+    short_label: str  # for a pane in which the label does not fit
+    tone: Tone = "accent"
+    is_background: bool = False  # such as heartbeats
+    is_declared: bool = True  # whether the scenario lists this kind
+    messages: tuple[Passage, ...] = ()
+    rate: float = 0.0  # messages per virtual second
+    drop_rate: float = 0.0  # the part of that rate that is dropped
+
+
+class Cause(Struct, frozen=True):
+    """A step of a causal trace: a message or an agent's own action. Steps are numbered from 1, where they began."""
+
+    time: int  # when it took effect
+    way: tuple[int, ...]  # the agents along its path, ending with the receiver or the actor
+    sent: int  # when it began
+    index: int = 0  # of its event; 0 while it is in flight
+    number: int = 0  # of the message, if it is one
+    thing: str = ""  # the key of its item in the main view, if it is neither a message nor an agent
+    label: str = ""  # of the message, if it is one
+    is_proof: bool = False  # a step of a proof, which the main view shows even if no message is involved

@@ -1,1 +1,0 @@
-"""Protocol declarations, and the monitor that checks delivered messages against them."""

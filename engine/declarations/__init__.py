@@ -1,0 +1,5 @@
+"""What the author of a scenario declares: agents, messages, notes, parameters, metrics and invariants.
+
+Start with `agent.py`, `scenario.py` and `decorators.py`. `authoring/` checks the author's classes, and `compat.py`
+keeps the names of earlier releases working.
+"""

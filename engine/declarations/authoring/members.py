@@ -1,0 +1,282 @@
+"""The members of the base classes that authors extend, and the form that an override of each must have.
+
+The form comes from the member's annotation or signature, so a new member needs no entry here.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import sys
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
+from functools import cache, lru_cache, partialmethod
+from numbers import Real
+from types import MemberDescriptorType
+from typing import Any
+
+from msgspec import Struct
+
+ORIGINAL_MEMBERS = {
+    "engine.declarations.agent.Agent": (
+        "durable mode on_acknowledged on_crash on_message on_misbehave on_no_reply on_reply on_request on_restart "
+        "on_start on_timer on_topic on_unacknowledged state"
+    ),
+    "engine.declarations.compat.DeprecatedScenario": "pace still still_params teaches",
+    "engine.declarations.messages.Message": "but",
+    "engine.declarations.messages.Wrapped": "content",
+    "engine.declarations.misbehaviour.Misbehaviour": "help name",
+    "engine.declarations.notes.Note": "get items keys landmark mark marks mood says sentence tells tone",
+    # `degree` has its own rule.
+    "engine.declarations.params.NetworkParams": "degree latency latency_model loss topology",
+    "engine.protocols.workload.LoadParams": (
+        "arrival_rate arrivals horizon loop period spike_every spike_factor spike_length swing think trace users"
+    ),
+    "engine.declarations.scenario.Scenario": (
+        "Params agent_row begin columns commands create detail experiments family horizon invariants landmark measure "
+        "metric_views metrics misbehaviours name narrate next_name population sample sources stage title"
+    ),
+}
+"""The members that each base class has had in every release. Never add one: an author may use any other name."""
+
+_FAULT_MODEL = ("hunt_params", "hunt_roles", "hunt_variations", "max_byzantine", "unsafe")
+"""The members of `Scenario` that `hunt` reads before it has an instance."""
+
+_SERIES = ("tuple", "frozenset", "Collection", "Iterable", "Sequence")
+
+_ACCEPTED: dict[str, type | tuple[type, ...]] = {
+    "Any": object,
+    "Hashable": Hashable,
+    "None": type(None),
+    "Self": Struct,
+    "bool": (int, type(None)),
+    "bytes": (bytes, bytearray),
+    "dict": Mapping,
+    "float": Real,
+    "int": Real,
+    "Mapping": Mapping,
+    "str": (str, type(None)),
+}
+"""The types that work where an annotation has each of these names."""
+
+
+class BaseMember(Struct, frozen=True):
+    """An attribute, property or method of the base class `owner`. `annotation` is the type of its value or result."""
+
+    owner: type
+    name: str
+    annotation: str
+
+    @property
+    def default(self) -> Any:
+        """The base class's own definition."""
+        return vars(self.owner)[self.name]
+
+    @property
+    def is_method(self) -> bool:
+        """Whether it is a method of any kind."""
+        return function_of(self.default) is not None
+
+    @property
+    def is_field(self) -> bool:
+        """Whether it is a field of a struct."""
+        return isinstance(self.default, MemberDescriptorType)
+
+    @property
+    def is_original(self) -> bool:
+        """Whether every release has had it, so that no author's class can be older."""
+        return self.name in original_members(self.owner)
+
+    @property
+    def returns_series(self) -> bool:
+        """Whether it returns a series of items, which a generator can yield."""
+        return self.annotation.startswith(_SERIES)
+
+    def accepts(self, value: object) -> bool:
+        """Return whether `value` works as the member's value or result. A list works as a tuple, for example."""
+        return _matches(value, _parse(self.annotation), vars(sys.modules[self.owner.__module__]))
+
+    def mismatch(self, definition: object) -> str:
+        """Return why `definition`, an attribute of a class, cannot override this member; empty if it can."""
+        if self.is_method:
+            return self._method_mismatch(definition)
+        if isinstance(self.default, property) and isinstance(definition, MemberDescriptorType):
+            return "it must be a property, not a field"
+        return "" if is_computed(definition) and self.name not in _FAULT_MODEL else self._value_mismatch(definition)
+
+    def instance_mismatch(self, value: object) -> str:
+        """Return why `value`, an attribute of an instance, cannot override this member; empty if it can."""
+        if self.name in _FAULT_MODEL:
+            return "it must be a class attribute"
+        if self.is_method:
+            return self._method_mismatch(staticmethod(value) if inspect.isfunction(value) else value)
+        return self._value_mismatch(value)
+
+    def _value_mismatch(self, value: object) -> str:
+        if self.accepts(value):
+            return ""
+        found = "a method" if function_of(value) else "a property" if is_computed(value) else f"{value!r:.40}"
+        return f"it must be {self.annotation}, not {found}"
+
+    def _method_mismatch(self, definition: object) -> str:
+        names = [one.name for one in parameters_of(self.default)]
+        if inspect.isfunction(self.default):
+            reason = f"it must be a method {self.name}({', '.join(['self', *names])})"
+        else:
+            reason = f"it must be a @{type(self.default).__name__} that takes ({', '.join(names)})"
+        if function_of(definition) is None:
+            is_wrapped = callable(definition) and not isinstance(definition, type)
+            return "" if is_wrapped or isinstance(definition, partialmethod) else reason
+        if isinstance(self.default, (classmethod, staticmethod)) and inspect.isfunction(definition):
+            definition = staticmethod(definition)  # it is called on the class
+        if deferred := deferred_kind(definition, is_series_allowed=self.returns_series):
+            return f"it must not {deferred}"
+        return "" if can_take(definition, len(names)) else reason
+
+
+class ListAndMethod(tuple[Any, ...]):
+    """A list such as `Scenario.commands`, which can also be called as the decorated method that has the same name.
+
+    The original lists can therefore be read without `declared_by`.
+    """
+
+    def __new__(cls, items: tuple[Any, ...], method: Any) -> ListAndMethod:
+        return super().__new__(cls, items)
+
+    def __init__(self, items: tuple[Any, ...], method: Any) -> None:
+        self.__func__ = method
+
+    def __get__(self, instance: object, kind: type) -> ListAndMethod:
+        return ListAndMethod(self, self.__func__.__get__(instance, kind))
+
+    def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        return self.__func__(*args, **kwargs)
+
+
+def base_members(kind: type) -> dict[str, BaseMember]:
+    """Return the members that the class `kind` inherits from the base classes in `ORIGINAL_MEMBERS`, by name."""
+    return {name: member for base in reversed(kind.__mro__) for name, member in _members(base).items()}
+
+
+@lru_cache(maxsize=256)
+def _members(base: type) -> dict[str, BaseMember]:
+    return {member.name: member for member in _members_of(base)} if _key(base) in ORIGINAL_MEMBERS else {}
+
+
+def _key(base: type) -> str:
+    return f"{base.__module__}.{base.__qualname__}"
+
+
+@cache
+def original_members(base: type) -> frozenset[str]:
+    """Return the names of the members that the base class `base` has had in every release."""
+    return frozenset(ORIGINAL_MEMBERS[_key(base)].split())
+
+
+def _members_of(owner: type) -> Iterator[BaseMember]:
+    """Yield the members that the class `owner` itself defines, except special ones such as `__init__`."""
+    annotations = inspect.get_annotations(owner)
+    for name, default in vars(owner).items():
+        if not name.startswith("__"):
+            function = default.fget if isinstance(default, property) else function_of(default)
+            annotation = function.__annotations__.get("return") if function else annotations.get(name)
+            if annotation and annotation.startswith("ClassVar["):
+                annotation = annotation.removeprefix("ClassVar[").removesuffix("]")
+            yield BaseMember(owner, name, annotation or "Any")
+
+
+def function_of(definition: object) -> Callable[..., Any] | None:
+    """Return the function behind a method, a class method or a static method; None for any other `definition`."""
+    function = definition.__func__ if isinstance(definition, (classmethod, staticmethod)) else definition
+    return function if inspect.isfunction(function) else None
+
+
+def deferred_kind(definition: object, *, is_series_allowed: bool = False) -> str:
+    """Return "be async" or "use yield" if a call of the method `definition` does not run its body; otherwise ""."""
+    function = function_of(definition)
+    if inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function):
+        return "be async"
+    return "use yield" if inspect.isgeneratorfunction(function) and not is_series_allowed else ""
+
+
+def is_computed(definition: object) -> bool:
+    """Return whether `definition` is a property or a field, whose value only an instance has."""
+    is_method = callable(definition) or isinstance(definition, (classmethod, partialmethod))
+    return hasattr(type(definition), "__get__") and not is_method
+
+
+def is_built_in(module: str) -> bool:
+    """Return whether the module with this name is part of Swarmscope."""
+    return module.partition(".")[0] in ("app", "engine", "scenarios", "swarmscope", "widgets")
+
+
+def is_users_module(module: str) -> bool:
+    """Return whether the module with this name is part of neither Swarmscope nor the standard library."""
+    return not is_built_in(module) and module.partition(".")[0] not in sys.stdlib_module_names
+
+
+def author_definitions(kind: type) -> dict[str, Any]:
+    """Return what the author's classes in the MRO of `kind` define, by name."""
+    bases = [base for base in reversed(kind.__mro__[:-1]) if not is_built_in(base.__module__)]
+    return {name: written(definition) for base in bases for name, definition in vars(base).items()}
+
+
+def written(definition: Any) -> Any:
+    """Return what the author wrote for a `definition` in the namespace of a class."""
+    return definition.__func__ if isinstance(definition, ListAndMethod) else definition
+
+
+def can_take(method: object, count: int) -> bool:
+    """Return whether `method` can be called with `count` positional arguments."""
+    try:
+        inspect.Signature(parameters_of(method)).bind(*range(count))
+    except TypeError:
+        return False
+    return True
+
+
+def parameters_of(method: Any) -> list[inspect.Parameter]:
+    """Return the parameters of `method` that a caller passes."""
+    function = function_of(method)
+    assert function is not None
+    parameters = list(inspect.signature(function, follow_wrapped=False).parameters.values())
+    is_bound = (
+        not isinstance(method, staticmethod) and parameters and parameters[0].kind != parameters[0].VAR_POSITIONAL
+    )
+    return parameters[1:] if is_bound else parameters
+
+
+@cache
+def _parse(annotation: str) -> ast.expr:
+    return ast.parse(annotation, mode="eval").body
+
+
+def _matches(value: Any, annotation: ast.expr, namespace: Mapping[str, Any]) -> bool:
+    """Return whether `value` matches `annotation`, which is not evaluated because it may name unimported classes."""
+    if isinstance(annotation, ast.BinOp):
+        return _matches(value, annotation.left, namespace) or _matches(value, annotation.right, namespace)
+    if isinstance(annotation, ast.Subscript):
+        arguments = annotation.slice.elts if isinstance(annotation.slice, ast.Tuple) else [annotation.slice]
+        return _container_matches(value, ast.unparse(annotation.value), arguments, namespace)
+    name = ast.unparse(annotation)
+    if name not in _ACCEPTED and name not in namespace:
+        return any(base.__name__ == name for base in type(value).__mro__)
+    expected = _ACCEPTED.get(name) or namespace[name]
+    return isinstance(value, expected) if isinstance(expected, (type, tuple)) else True
+
+
+def _container_matches(value: Any, container: str, arguments: list[ast.expr], namespace: Mapping[str, Any]) -> bool:
+    if container in ("dict", "Mapping"):
+        keys, values = arguments
+        return isinstance(value, Mapping) and all(
+            _matches(key, keys, namespace) and _matches(one, values, namespace) for key, one in value.items()
+        )
+    if container not in _SERIES:
+        return True
+    if not isinstance(value, Iterable) or isinstance(value, (str, bytes, Mapping)):
+        return False
+    if not isinstance(value, Collection):  # reading the items of an iterator would use them up
+        return True
+    if len(arguments) > 1 and ast.unparse(arguments[1]) != "...":
+        pairs = zip(value, arguments, strict=False)
+        return len(value) == len(arguments) and all(_matches(one, kind, namespace) for one, kind in pairs)
+    return all(_matches(one, arguments[0], namespace) for one in value)

@@ -1,0 +1,95 @@
+"""Reads the source of an author's modules, to tell a mistake from a definition that the author's own code uses.
+
+Nothing is reported as a mistake if its source is unavailable, as in an interactive session.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import sys
+import warnings
+from collections.abc import Iterator
+from functools import lru_cache
+from types import FunctionType, ModuleType
+
+from msgspec import Struct
+
+from engine.base.garbage_collection import gc_paused
+from engine.declarations.authoring import SOURCE
+from engine.declarations.authoring.members import is_users_module
+
+
+def definition_of(function: FunctionType) -> ast.FunctionDef | None:
+    """Return the `def` statement of `function`, or None if it is unknown."""
+    for node in syntax_nodes(sys.modules.get(function.__globals__.get("__name__", ""))) or ():
+        if isinstance(node, ast.FunctionDef) and node.name == function.__code__.co_name:
+            first_line = (node.decorator_list[0] if node.decorator_list else node).lineno
+            if first_line == function.__code__.co_firstlineno:
+                return node
+    return None
+
+
+def may_mention(function: FunctionType, name: str) -> bool:
+    """Return whether `function` may mention the attribute `name`. A lambda cannot assign one, and does not count."""
+    definition = definition_of(function)
+    if definition is None:
+        return function.__name__ != "<lambda>"
+    return any(isinstance(node, ast.Attribute) and node.attr == name for node in ast.walk(definition))
+
+
+def may_use(kind: type, name: str, *, as_timer: bool = False) -> bool:
+    """Return whether an author's module that defines the class `kind` or one of its bases may read `name`.
+
+    A `getattr` in those classes may read it, unless it names another attribute. With `as_timer`, so may a string.
+    """
+    bases = users_bases(kind)
+    classes = {base.__name__ for base in bases}
+    for module in {base.__module__ for base in bases}:
+        if (nodes := syntax_nodes(sys.modules.get(module))) is None:
+            return True
+        for node in nodes:
+            match node:
+                case ast.Attribute(attr=attribute, ctx=ast.Load()) if attribute == name:
+                    return True
+                case ast.Constant(value=str(text)) if as_timer and text.replace(" ", "_") == name:
+                    return True
+                case ast.ClassDef() if node.name in classes and {name, None} & set(
+                    literal_arguments(node, "getattr", 1)
+                ):
+                    return True
+    return False
+
+
+def literal_arguments(tree: ast.AST, function: str, position: int) -> Iterator[str | None]:
+    """Yield the literal string at `position` in each call of `function` in `tree`, and None for any other use."""
+    literals = {
+        node.func: argument.value
+        for node in ast.walk(tree)
+        if isinstance(node, ast.Call)
+        for argument in node.args[position : position + 1]
+        if isinstance(argument, ast.Constant) and isinstance(argument.value, str)
+    }
+    for node in ast.walk(tree):
+        match node:
+            case ast.Name(id=name) | ast.Attribute(attr=name) if name == function:
+                yield literals.get(node)
+
+
+def users_bases(kind: type) -> list[type]:
+    return [base for base in kind.__mro__ if is_users_module(base.__module__) and base not in Struct.__mro__]
+
+
+@lru_cache(maxsize=16)
+def syntax_nodes(module: ModuleType | None) -> tuple[ast.AST, ...] | None:
+    """Return all nodes of the syntax tree of `module`, or None if its source is unavailable."""
+    if module is None:
+        return None
+    try:
+        source = getattr(module, SOURCE, None) or inspect.getsource(module)
+        # Python gave the warnings when it compiled the module. Early releases of Python 3.11 raise SystemError if a
+        # finalizer parses code during this call, as it does when it logs a traceback.
+        with warnings.catch_warnings(action="ignore"), gc_paused():
+            return tuple(ast.walk(ast.parse(source)))
+    except (OSError, SyntaxError, TypeError):
+        return None

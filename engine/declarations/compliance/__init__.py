@@ -1,0 +1,1 @@
+"""Protocol declarations: which role sends which message, and which reply it expects."""

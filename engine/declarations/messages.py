@@ -1,0 +1,39 @@
+"""The base classes of messages. Messages are immutable, because the sender and the receiver share one object."""
+
+from __future__ import annotations
+
+from typing import Any, ClassVar, TypeVar, dataclass_transform
+
+from msgspec import Struct, field
+from msgspec.structs import replace
+
+from engine.declarations.authoring.overrides import check_overrides
+from engine.declarations.display import MessageDisplay
+
+M = TypeVar("M", bound="Message")
+
+
+@dataclass_transform(frozen_default=True, field_specifiers=(field,))
+class Message(Struct, frozen=True):
+    """Base class of messages. An agent handles a `RequestVote` in its method `on_request_vote(sender, message)`."""
+
+    display: ClassVar[MessageDisplay]
+    """The label, the fields and the receiver's rule. Without it, the screen shows the class name and all fields."""
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        check_overrides(cls)
+
+    def but(self: M, **changes: Any) -> M:
+        """Return a copy of the message with the fields in `changes` replaced."""
+        return replace(self, **changes)
+
+
+class Wrapped(Message, frozen=True):
+    """A message that wraps `content`. The screen shows the content, followed by the wrapper's own fields."""
+
+    content: Any
+
+    def name_in_content(self, agent: int) -> str:
+        """Return the name for an `agent` id in the content, or an empty string if it means an agent of the run."""
+        return ""

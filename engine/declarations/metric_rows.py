@@ -1,0 +1,203 @@
+"""The default of `Scenario.metric_views`: each metric's value, the time that it covers and its theory."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+from msgspec.structs import replace
+
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.note_glyphs import GLYPHS
+from engine.base.viewdata.panes import MetricView, Trend
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.decorators import MetricSpec
+from engine.declarations.recent import recent_value
+from engine.declarations.theory import HARMLESS, Theory
+
+if TYPE_CHECKING:
+    from engine.runtime.observers.meters import Series
+    from engine.simulation import Simulation
+
+
+SERIES_POINTS = 64
+TREND_POINTS = 36
+TREND_WINDOWS = 3  # a sparkline covers at least this many recent windows
+
+
+MESSAGE_COUNTS = {
+    "sent": "messages sent",
+    "delivered": "messages delivered",
+    "dropped": "messages that were lost, blocked by a partition or undeliverable",
+    "duplicated": "extra copies of messages that the network made",
+}
+
+
+MARKS: dict[str, tuple[str, Tone]] = {
+    **GLYPHS,
+    "partition": ("╱", "bad"),
+    "heal": ("✓", "good"),
+    "slow": GLYPHS["slowed"],
+    "skew": GLYPHS["clock"],
+    **dict.fromkeys(("latency", "loss", "duplicate", "reorder", "bandwidth"), GLYPHS["link"]),
+}
+"""The glyph and tone that mark a built-in command on metric charts, by its first word."""
+OWN_MARK: tuple[str, Tone] = ("◆", "accent")
+"""The mark for a scenario's own commands."""
+
+
+def metric_rows(sim: Simulation) -> tuple[MetricView, ...]:
+    """Return the rows of the Metrics pane, with the scenario's labels and in its order.
+
+    A metric shows its recent value if it declares one and the run is recorded. A scenario without metrics gets the
+    message counts.
+    """
+    scenario = sim.scenario
+    if not scenario.metrics and not sim.declared.live_metrics:
+        return _message_counts(sim)
+    measured = declared_by(scenario).measure(sim)
+    builder = _RowBuilder(sim, _theories(sim, measured))
+    rows = {}
+    for spec in scenario.metrics:
+        if spec.recent and sim.record:
+            view = builder.row(spec, recent_value(sim, spec), sim.series.recent.get(spec.name, ()), is_recent=True)
+            view = replace(view, whole_run=format_metric(measured.get(spec.name), percent=spec.is_share))
+        else:
+            view = builder.row(spec, measured.get(spec.name), sim.series.measured_samples(spec.name))
+        rows[spec.name] = view
+    values = declared_by(scenario).measure_live(sim)
+    for live in declared_by(scenario).live_metrics:
+        spec, samples = MetricSpec(live.name, live.help, live.unit), sim.series.measured_samples(live.name)
+        view = builder.row(spec, values[live.name], samples, is_recent=live.unit.endswith("/s"))
+        whole_run = rows[live.replaces].value if view.window and live.replaces in rows else ""
+        rows[live.row_name] = replace(
+            view, name=live.row_name, label=live.row_name.replace("_", " "), whole_run=whole_run
+        )
+    labels = declared_by(scenario).metric_labels
+    order = dict.fromkeys([*declared_by(scenario).foremost, *labels, *rows])
+    return tuple([replace(rows[name], label=labels.get(name, rows[name].label)) for name in order if name in rows])
+
+
+def _message_counts(sim: Simulation) -> tuple[MetricView, ...]:
+    """Return a row for each of the message counts that `swarmscope run` prints."""
+    return tuple(
+        [
+            MetricView(
+                f"messages_{fate}", f"msgs {fate}", format_metric(sim.messages[fate]), help=help, cumulative=True
+            )
+            for fate, help in MESSAGE_COUNTS.items()
+        ]
+    )
+
+
+class _RowBuilder:
+    """Builds the rows of one frame, which share their marks and the time axis of their sparklines."""
+
+    def __init__(self, sim: Simulation, theories: Mapping[str, Theory]) -> None:
+        self._series = series = sim.series
+        self._window = sim.meters.window
+        self._theories = theories
+        self._marks = _command_marks(sim)
+        span = TREND_WINDOWS * self._window
+        if period := sim.fault_log.open_period:  # keep the fault in view, with a part of the time before it
+            span = max(span, (sim.now - period.start.time) * 3 // 2)
+        count = max(TREND_POINTS // 2, min(len(series.times), span // series.interval))
+        stride = max(1, count // TREND_POINTS)
+        self._trend = slice(max(0, len(series.times) - count) // stride * stride, None, stride)
+        times = series.times[self._trend]
+        faults = [mark.time for mark in series.command_marks if mark.verb not in HARMLESS]
+        self._faults = tuple(sorted({bisect_left(times, time) for time in faults} - {0}))
+
+    def row(self, spec: MetricSpec, value: Any, samples: Sequence[float], *, is_recent: bool = False) -> MetricView:
+        """Return the row of a metric that has `value` after `samples`."""
+        view = metric_view(spec, value, self._series, self._theories.get(spec.name), self._marks, samples)
+        latest = float(value) if isinstance(value, (int, float)) else math.nan
+        return replace(
+            view,
+            window=self._window if is_recent else 0,
+            cumulative=spec.cumulative and not is_recent,
+            trend=Trend((*samples[self._trend], latest), self._faults) if samples else None,
+        )
+
+
+def metric_views(sim: Simulation) -> tuple[MetricView, ...]:
+    """Return the whole-run metrics in declaration order."""
+    measured = sim.declared.measure(sim)
+    theories, marks = _theories(sim, measured), _command_marks(sim)
+    return tuple(
+        [
+            metric_view(spec, measured.get(spec.name), sim.series, theories.get(spec.name), marks)
+            for spec in sim.scenario.metrics
+        ]
+    )
+
+
+def _theories(sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
+    """Return the scenario's `theories`, or else the declared theory texts."""
+    theories = sim.declared.theories(sim, measured)
+    return {spec.name: Theory(words=spec.theory) for spec in sim.scenario.metrics} if theories is None else theories
+
+
+def _command_marks(sim: Simulation) -> tuple[tuple[int, str, Tone], ...]:
+    """Return the time, glyph and tone of each command so far."""
+    return tuple([(command.time, *MARKS.get(command.verb, OWN_MARK)) for command in sim.series.command_marks])
+
+
+def metric_view(
+    spec: MetricSpec,
+    value: Any,
+    series: Series,
+    theory: Theory | None = None,
+    marks: tuple[tuple[int, str, Tone], ...] = (),
+    samples: Sequence[float] | None = None,
+) -> MetricView:
+    """Return the row for one metric, with its `samples` (default: its series) and the theoretical value at each."""
+    if samples is None:
+        samples = series.measured_samples(spec.name)
+    step = max(1, len(samples) // SERIES_POINTS)
+    points = tuple(samples[::step])
+    theory = theory or Theory()
+    expected = theory.words or (
+        "" if theory.value is None else format_metric(float(theory.value), percent=spec.is_share)
+    )
+    theory_points = tuple(series.expected.get(spec.name, ())[::step])
+    if not series.expected and theory.number is not None:  # a declared constant
+        theory_points = (theory.number,) * len(points)
+    unit = _singular(spec.unit) if value == 1 else spec.unit
+    return MetricView(
+        name=spec.name,
+        label=spec.name.replace("_", " "),
+        value=format_metric(value, percent=spec.is_share),
+        theory=expected,
+        unit="" if spec.is_share else unit,
+        help=spec.help + _theory_caveat(theory, percent=spec.is_share),
+        series=points,
+        theory_series=theory_points if points else (),
+        span=len(points) * series.interval * step,
+        marks=marks if points else (),
+        is_share=spec.is_share,
+    )
+
+
+def _theory_caveat(theory: Theory, *, percent: bool) -> str:
+    """Return the help text's suffix that says why no theory applies, and the current trend if there is one."""
+    if not theory.withheld:
+        return ""
+    onwards = (
+        ""
+        if theory.trend is None
+        else f"; under current conditions it tends to {format_metric(theory.trend, percent=percent)}"
+    )
+    return f"; no theory: {theory.withheld}{onwards}"
+
+
+def _singular(unit: str) -> str:
+    """Return the singular of `unit`: `block` for `blocks`, `entry` for `entries`."""
+    if unit.endswith("ies"):
+        return f"{unit[:-3]}y"
+    if len(unit) < 3:
+        return unit
+    return unit.removesuffix("es" if unit.endswith("shes") else "s")

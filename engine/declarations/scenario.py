@@ -1,0 +1,420 @@
+"""The base class of scenarios: a protocol's agents, parameters, metrics, invariants and views."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from keyword import iskeyword
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
+
+from engine.base import deprecation
+from engine.base.commands.specs import CommandSpec
+from engine.base.errors import CommandError
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline, KeyEvent, MetricView, NarrationLine, News
+from engine.declarations import compat
+from engine.declarations.authoring.inheritance import (
+    SPEC_TYPES,
+    declare_overrides,
+    listed_or_inherited,
+    merge,
+    own_specs,
+    wrap_single_items,
+)
+from engine.declarations.authoring.overrides import checking_overrides, declared_by
+from engine.declarations.authoring.scenario_rules import ignore_invalid_declarations
+from engine.declarations.compliance.declaration import ProtocolSpec
+from engine.declarations.decorators import (
+    Experiment,
+    InvariantSpec,
+    LiveMetricSpec,
+    MetricSpec,
+    ObserverSpec,
+    Role,
+    Title,
+    is_declared,
+    method_named,
+)
+from engine.declarations.metric_rows import metric_rows
+from engine.declarations.misbehaviour import Misbehaviour
+from engine.declarations.notes import Note, tone_of
+from engine.declarations.params import NetworkParams, SwarmParams
+from engine.declarations.partitions import ProposedPartition, split_by_role
+from engine.declarations.theory import Theory
+
+if TYPE_CHECKING:
+    from engine.analysis.findings import Observations, Recommendation
+    from engine.base.viewdata.guide import Guide
+    from engine.declarations.agent import Agent
+    from engine.declarations.profile_spec import ProfileSpec
+    from engine.runtime.trace.trace import Noted, TraceEvent
+    from engine.simulation import Simulation
+
+
+class ComparedSide(NamedTuple):
+    """One run of a scenario: its label on the screen, its configured scenario, and the metrics to compare."""
+
+    label: str
+    scenario: Scenario
+    metric_names: tuple[str, ...] = ()
+
+
+class Scenario(compat.DeprecatedScenario):
+    """Base class of all scenarios. A subclass sets the class attributes and overrides the methods that it needs.
+
+    An instance serves one run, but holds no state except `params`. State lives in the agents, so that a checkpoint is
+    complete without the scenario.
+    """
+
+    name: ClassVar[str]
+    title: ClassVar[str]
+    family: ClassVar[str] = "Your own"
+    question: ClassVar[str] = ""  # the one-line question that a run answers; default: the start of `description`
+    description: ClassVar[str] = ""  # default: the class docstring
+    goal: ClassVar[str] = ""  # if set, the run ends with this message once all liveness invariants hold
+    sources: ClassVar[tuple[str, ...]] = ()
+    guide: ClassVar[Guide | None] = None  # for the help screen; a built-in scenario has it in guide.py
+    Params: ClassVar[type[NetworkParams]] = NetworkParams
+    presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {}  # named sets of parameter values; the menu runs "demo"
+    horizon: float = 60.0  # virtual seconds after which a headless run stops
+    default_speed: ClassVar[float] = 1.0  # virtual seconds per real second on the screen
+    preview_at: ClassVar[float] = 2.5  # virtual time in seconds that the menu's preview shows
+    preview_params: ClassVar[Mapping[str, Any]] = {}  # parameters for the preview, instead of the defaults
+    commands: ClassVar[tuple[CommandSpec, ...]] = ()
+    external_commands: ClassVar[frozenset[str]] = frozenset()
+    """The names of the `commands` that report what real programs did. Lists of the user's commands omit them."""
+    roles: ClassVar[tuple[Role, ...]] = ()
+    # parameters that a topology file sets, in order; "buyers sellers" sets two alike. Default: any that count agents
+    size_params: ClassVar[tuple[str, ...]] = ()
+    numbered_per_role: ClassVar[bool] = False  # whether agents that join are numbered within their own role
+    titles: ClassVar[tuple[Title, ...]] = ()
+    misbehaviours: ClassVar[tuple[Misbehaviour, ...]] = ()
+    max_byzantine: ClassVar[Mapping[str, int | str]] = {}  # the Byzantine agents that the protocol tolerates, by role
+    # faults and values outside the fault model; `hunt` skips them by default
+    unsafe: ClassVar[tuple[str, ...]] = ("leave",)
+    hunt_params: ClassVar[Mapping[str, Any]] = {}  # the parameters of the small runs that `hunt` uses
+    hunt_variations: ClassVar[tuple[str, ...]] = ()  # parameters that `hunt` varies: "reads", "batch=1,4"
+    hunt_roles: ClassVar[tuple[str, ...]] = ()  # if set, `hunt` affects only these roles and the links among them
+    hunt_window: float = 0.0  # if set, the virtual seconds after which the scenario ends all faults and accepts none
+    metrics: tuple[MetricSpec, ...] = ()
+    foremost: ClassVar[tuple[str, ...]] = ()  # metrics to list first, even before those of a base class
+    live_metrics: ClassVar[tuple[LiveMetricSpec, ...]] = ()
+    metric_labels: ClassVar[Mapping[str, str]] = {}  # short labels by metric name, in the order of the Metrics pane
+    key_event_labels: ClassVar[Mapping[str, str]] = {}  # labels in the timeline's legend, by note kind
+    rate_window: float = 10.0  # virtual seconds that `sim.meters.rate` and the recent values of metrics cover
+    invariants: ClassVar[tuple[InvariantSpec, ...]] = ()
+    observers: ClassVar[tuple[ObserverSpec, ...]] = ()
+    experiments: ClassVar[tuple[Experiment, ...]] = ()
+    columns: ClassVar[tuple[Column, ...]] = ()
+    renamed_states: ClassVar[Mapping[str, str]] = {}
+    """Maps the former wording of agent states to the current one, so that existing `state:` selectors keep working.
+    Words that follow are kept: with `{"hides": "hiding"}`, `"state:hides 2"` selects an agent that is `hiding 2`."""
+    message_kinds: ClassVar[tuple[MessageKind, ...]] = ()  # the colours of the main message kinds
+    background_work: ClassVar[tuple[str, ...]] = ()  # names of work that never runs out, so is no bottleneck
+    reports_pattern: ClassVar[bool] = True  # whether the findings name the communication pattern
+    phases: ClassVar[tuple[str, ...]] = ()  # the message kinds of one round, in order, for stepping by phase
+    protocol_spec: ClassVar[ProtocolSpec | None] = None  # default: derived from the agents' handlers
+    profile_spec: ClassVar[ProfileSpec | None] = None  # how `swarmscope profile` loads it
+    switchable: ClassVar[tuple[str, ...]] = ()  # the parameters that the `switch` command can change
+    side_labels: ClassVar[tuple[str, ...]] = ("",)  # a label for each of `list_sides`; an only side has none
+
+    def __init__(self, params: Any = None) -> None:
+        self.params: Any = self.Params() if params is None else params
+        self._requested_params = self.params  # for warnings; a subclass may replace `params` with derived values
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        wrap_single_items(cls)
+        declare_overrides(cls)
+        inherited = {name: listed_or_inherited(cls, name, Scenario) for name in SPEC_TYPES}
+        own = own_specs(cls)
+        with checking_overrides(cls, compat.SCENARIO_ALIASES, is_declared, has_instance_attributes=True):
+            deprecation.link_aliases(cls, compat.SCENARIO_ALIASES)
+            _set_declarations(cls, inherited, own)
+            _set_defaults(cls)
+        ignore_invalid_declarations(cls)
+        compat.warn_of_renamed_methods(cls)
+
+    @staticmethod
+    def has_enough_agents(params: Any) -> bool:
+        """Return False if `params` has too few agents for the protocol's guarantees.
+
+        `hunt` does not minimize below that.
+        """
+        return True
+
+    @classmethod
+    def user_command_specs(cls) -> tuple[CommandSpec, ...]:
+        """Return the `commands` that are not `external_commands`."""
+        return tuple([spec for spec in cls.commands if spec.name not in declared_by(cls).external_commands])
+
+    # Setup and execution
+
+    def list_sides(self) -> tuple[ComparedSide, ...]:
+        """Return the runs that are played side by side. An ordinary scenario is its own only side."""
+        return (ComparedSide("", self),)
+
+    def population(self) -> Sequence[tuple[str, str]]:
+        """Return the (name, role) of each initial agent, in id order."""
+        return [
+            (role.named(number, count), role.name)
+            for role in declared_by(self).roles
+            for count in [declared_by(self)._initial_count(role)]
+            for number in range(role.first, role.first + count)
+        ]
+
+    def count_nodes(self) -> int:
+        """Return the number of nodes that a topology file needs for this run: one for each initial agent."""
+        return len(list(declared_by(self).population()))
+
+    def _initial_count(self, role: Role) -> int:
+        return role.count if isinstance(role.count, int) else int(getattr(self.params, role.count))
+
+    def create(self, name: str, role: str) -> Agent:
+        """Return a new agent in its initial state, for the start, a join or a restart.
+
+        The default passes the parameters to the role's class.
+        """
+        return declared_by(self)._role_named(role).kind(self.params)
+
+    def _role_named(self, name: str) -> Role:
+        return next(role for role in declared_by(self).roles if role.name == name)
+
+    def newcomer(self, role: str) -> str:
+        """Return the role for an agent that asks to join as `role`.
+
+        A role whose name pattern has no number cannot grow, so the default then returns the first role that can.
+        """
+        can_grow = {one.name: one.names.format("#") != one.names for one in declared_by(self).roles}
+        return role if can_grow.get(role, True) else next((other for other, grows in can_grow.items() if grows), role)
+
+    def next_name(self, role: str, number: int) -> str:
+        """Return the name of an agent that joins with `role`. `number` counts all agents so far, including this one."""
+        declared = declared_by(self)
+        if not declared.roles:
+            return f"{role}-{number}"
+        spec = declared._role_named(role)
+        if declared.numbered_per_role:
+            number -= sum([declared._initial_count(one) for one in declared.roles if one is not spec])
+        return spec.named(spec.first + number - 1, declared._initial_count(spec))
+
+    def begin(self, sim: Simulation) -> None:
+        """Set up the run. This is called once, when all agents exist and before the first event."""
+
+    def run_command(self, sim: Simulation, name: str, args: Sequence[Any]) -> None:
+        """Execute the scenario's command `name`. In `args`, agents are ids and durations are microseconds."""
+        method = method_named(self, f"{name}_" if iskeyword(name) else name.replace("-", "_"))
+        if is_declared(method):
+            method(sim, *args)
+        elif compat.overrides(type(self), "perform"):
+            declared_by(self).perform(sim, name, args)
+        else:
+            raise CommandError(f"{self.name} has no command {name!r}")
+
+    def apply_switch(self, sim: Simulation, parameter: str, value: Any) -> None:
+        """Tell the agents that `switch` has changed one of the `switchable` parameters, or raise CommandError.
+
+        `sim.current_params` already has the new `value`. Agents that always read `ctx.current_params` need no notice.
+        """
+
+    def finished(self, sim: Simulation) -> str:
+        """Return why the run is over, or an empty string while it continues."""
+        pending = (method_named(self, one.method)(sim) for one in self.invariants if one.kind == "liveness")
+        goal = declared_by(self).goal
+        return "" if not goal or any(pending) else goal
+
+    if TYPE_CHECKING:
+
+        @property
+        def is_endless(self) -> bool:
+            """Whether the parameters ask for continuous load. If so, the screen does not show the run as over while
+            nothing happens because agents are down."""
+
+    else:
+        is_endless: bool = False  # a property would refuse an author's own `self.is_endless = …`
+
+    def is_enough(self, sim: Simulation) -> bool:
+        """Return whether the run has reached its target, even if it is not over yet. Agents read `ctx.is_enough`."""
+        return False
+
+    def default_partition(self, sim: Simulation) -> ProposedPartition:
+        """Return the partition that the partition dialog preselects. The base class splits each role in half."""
+        return split_by_role(sim)
+
+    def program_states(self, sim: Simulation) -> tuple[str, ...]:
+        """Return the states of the real programs that run in virtual time. A recording stores what led to them."""
+        return ()
+
+    def abstract_state(self, sim: Simulation) -> Hashable:
+        """Return a coarse description of the current state. `hunt` counts these to measure its coverage.
+
+        Build it from strings, small numbers, tuples and frozensets, and leave out names and counters that only grow.
+        With None, `hunt` uses the agents' roles, health and states. Overriding it also favours fault chains.
+        """
+        return None
+
+    # Metrics and views
+
+    def _count_note(self, sim: Simulation, noted: Noted) -> None:
+        sim.meters.count(noted.kind)
+
+    def measure(self, sim: Simulation) -> dict[str, Any]:
+        """Return the value of each of `metrics` by name; None if a metric has no value yet."""
+        methods = {spec.name: method_named(self, spec.name) for spec in self.metrics}
+        return {name: method(sim) for name, method in methods.items() if is_declared(method)}
+
+    def measure_live(self, sim: Simulation) -> dict[str, float | None]:
+        """Return the value of each of `live_metrics`, by name."""
+        return {spec.name: method_named(self, spec.name)(sim) for spec in declared_by(self).live_metrics}
+
+    def result_tables(self, sim: Simulation) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+        """Return lists of records that `run` prints besides the metrics. Each name becomes a key of `--json`."""
+        return {}
+
+    def result_rows(self, sim: Simulation) -> Mapping[str, Sequence[Sequence[str]]]:
+        """Return the rows of text that `run` prints for some of `result_tables`, instead of their first records."""
+        return {}
+
+    def sample(self, sim: Simulation) -> Mapping[str, float]:
+        """Return the values to record at regular virtual times. They become `sim.series[name]`."""
+        values = declared_by(self).measure(sim)
+        return {name: float(value) for name, value in values.items() if isinstance(value, (int, float))}
+
+    def states(self, sim: Simulation) -> bytes:
+        """Return one state number per agent id, with 0 for none.
+
+        The states are recorded with each sample, and `lifelines` draws them over time.
+        """
+        return b""
+
+    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow | None:
+        """Return the row of `agent` in the Agents pane.
+
+        With None, the pane shows its title and the attributes in `columns`.
+        """
+        return None
+
+    def node_style(self, sim: Simulation, agent: Agent) -> tuple[Tone, str]:
+        """Return the tone and a short label for `agent` in the network diagram."""
+        return declared_by(self).node_look(sim, agent) if compat.overrides(type(self), "node_look") else ("plain", "")
+
+    def news(self, sim: Simulation) -> News | None:
+        """Return which agents have the update that is being spread, and from whom; None if there is no such update.
+
+        The network diagram counts these agents on each side of a partition.
+        """
+        return None
+
+    def stage(self, sim: Simulation) -> StageView | None:
+        """Return the scenario's main view, or None for the default."""
+        return None
+
+    def detail(self, sim: Simulation, key: str) -> Words | None:
+        """Return the details of the main view's selected item `key`, such as a block or a task.
+
+        Return None if the item no longer exists or has no details.
+        """
+        return None
+
+    def item_event(self, sim: Simulation, key: str) -> int:
+        """Return the index of the event that created or last changed the main view's item `key`, for a causal trace.
+
+        With 0, the trace starts from the first note that names the item.
+        """
+        return 0
+
+    def headlines(self, sim: Simulation) -> Iterable[Headline]:
+        """Return the candidates for the status line, such as `2 of 4 replicas requested view 1`.
+
+        This is called many times a second, so it must be fast.
+        """
+        return ()
+
+    def compare_sides(self, runs: Sequence[Simulation]) -> Iterable[Headline]:
+        """Return status lines that compare the `runs` of several sides; see `headlines`."""
+        return ()
+
+    def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory] | None:
+        """Return the theoretical values of metrics by name, given the `measured` values.
+
+        With None, the Metrics pane shows the `theory` texts of the declarations. This is called at every sample, so it
+        must be fast.
+        """
+        return None
+
+    def recommend(self, sim: Simulation, observed: Observations) -> Iterable[Recommendation]:
+        """Return the parameter changes that would improve this run, given the `observed` traffic and the metrics.
+
+        This is called at intervals while the run is analyzed, and must not change it.
+        """
+        return ()
+
+    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+        """Return the rows of the Metrics pane. The default combines `measure`, `theories` and the live metrics."""
+        return metric_rows(sim)
+
+    def key_event(self, sim: Simulation, note: Noted) -> KeyEvent | None:
+        """Return the key event for `note`, or None. The default uses the note's `key_event`.
+
+        Faults, heals and violations are key events already. This is called once per note, some time after the note was
+        recorded, so the result must depend only on the note.
+        """
+        if not isinstance(note.data, Note):
+            return None
+        declared = declared_by(note.data)
+        if not (declared.get_key_event() and declared.is_shown(sim.params)):
+            return None
+        glyph, text = note.data.mark(sim.name_of(note.agent), sim.name_of)
+        kind = declared_by(self).key_event_labels.get(note.kind) or note.kind.replace("-", " ")
+        return KeyEvent(note.index, note.time, kind, glyph, text, tone_of(note.data)) if glyph else None
+
+    def narrate(self, sim: Simulation, event: TraceEvent) -> NarrationLine | str | None:
+        """Return the line for `event` in the Events pane, or None. The default uses the note's `event_text`."""
+        note = event.message
+        if not (event.note and isinstance(note, Note) and declared_by(note).is_shown(sim.params)):
+            return None
+        text = note.sentence(event.agent, sim.name_of)
+        return NarrationLine(event.time, text, tone_of(note)) if text else None
+
+
+deprecation.link_aliases(Scenario, compat.SCENARIO_ALIASES)
+
+
+class LazyMetrics(Mapping[str, Any]):
+    """A lazy mapping of a run's current metrics. A theory needs few of them, so each is computed on access."""
+
+    def __init__(self, sim: Simulation) -> None:
+        self._sim = sim
+
+    def __getitem__(self, name: str) -> Any:
+        method = method_named(self._sim.scenario, name)
+        return method(self._sim) if is_declared(method) else self._sim.declared.measure(self._sim)[name]
+
+    def __iter__(self) -> Iterator[str]:
+        return (spec.name for spec in self._sim.scenario.metrics)
+
+    def __len__(self) -> int:
+        return len(self._sim.scenario.metrics)
+
+
+def _set_declarations(
+    cls: type[Scenario], inherited: Mapping[str, Sequence[Any]], own: Mapping[str, Sequence[Any]]
+) -> None:
+    """Give `cls` its `inherited` and its `own` declarations, which are by the name of the attribute."""
+    for name in SPEC_TYPES:
+        setattr(cls, name, merge(inherited[name], own[name]))
+    if cls.foremost:
+        cls.metrics = tuple(sorted(cls.metrics, key=lambda one: one.name not in cls.foremost))
+    if counted := dict.fromkeys([one.counts for one in cls.metrics if isinstance(one, MetricSpec) and one.counts]):
+        counting = ObserverSpec("_count_note", "|".join(counted))
+        cls.observers = merge(inherited["observers"], [counting, *own["observers"]])
+
+
+def _set_defaults(cls: type[Scenario]) -> None:
+    """Derive the attributes that `cls` leaves out. An empty one is not set, as it would hide another base class's."""
+    if description := vars(cls).get("description") or " ".join((cls.__doc__ or "").split()) or cls.description:
+        cls.description = description
+        cls.question = vars(cls).get("question") or re.split(r"[.:;](?:\s|$)", description, maxsplit=1)[0]
+    if cls.Params is NetworkParams and any(role.count == "agents" for role in cls.roles):
+        cls.Params = SwarmParams

@@ -1,0 +1,113 @@
+"""The progress of a run: how much work it has completed, and how much waits.
+
+def measure_work(sim):
+    waiting = sum(client.request is not None for client in sim.alive(Client))
+    return Work("request", "committed", sim.meters.value("committed"), waiting)
+
+class Bank(Scenario):
+    @liveness(work=measure_work)
+    def requests_commit(self, sim): ...
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+
+from engine.base.errors import ScenarioError
+from engine.base.plural import plural
+from engine.declarations.decorators import method_named
+from engine.declarations.exceptions import SCENARIO_ERRORS
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+LONGEST_EXPONENTIAL = 12
+"""An exponentially distributed time exceeds this many times its mean once in 160,000 draws."""
+
+
+class Harm(Struct, frozen=True):
+    """A count of something that went wrong since the start of a run, as in "3 tasks expired"."""
+
+    noun: str
+    """The name of what is counted, in the singular."""
+    verb: str
+    """The words that follow the noun. They must suit any count."""
+    count: int
+    is_fraud: bool = False
+    """Whether it is a successful attack, which ranks with a violated invariant. Otherwise it is failed work."""
+    origins: tuple[int, ...] | None = None
+    """The times (µs) at which the latest ones became possible, such as the start of the fork that reverted a block.
+    One that originates after a repair is not charged to the fault."""
+
+    def __post_init__(self) -> None:
+        if not isinstance(self.count, int):
+            raise ScenarioError("Harm.count must be a whole number")
+
+
+class Work(Struct, frozen=True):
+    """The work of a run at one moment, as in "24 requests committed, 2 waiting"."""
+
+    noun: str
+    """The name of a unit of work, in the singular."""
+    verb: str
+    """The past participle that says that a unit is complete."""
+    done: int
+    """The units that have been completed since the start. Work that failed, expired or was refused does not count."""
+    waiting: int | None
+    """The units that have arrived and are not complete. None means that there is work but no queue to count, as in
+    mining. With 0 the system has no work, and is never stalled."""
+    longest_gap: float = 0.0
+    """The seconds for which a healthy run may complete nothing while work waits, if that exceeds `rate_window`."""
+    harms: tuple[Harm, ...] = ()
+    """The counts of failed work and of frauds, the worst first. The verdict on a fault compares them."""
+    delay: str = ""
+    """The name of the distribution in `sim.meters` that has the seconds for which each unit has waited."""
+
+    def __post_init__(self) -> None:
+        if not isinstance(self.done, int) or not isinstance(self.waiting, int | None):
+            raise ScenarioError("Work.done must be a whole number, and Work.waiting a whole number or None")
+        if not isinstance(self.harms, tuple | list) or not all(isinstance(one, Harm) for one in self.harms):
+            raise ScenarioError("Work.harms must be a tuple of Harm; a single one needs a comma after it")
+
+    def describe(self, count: int) -> str:
+        """Return a phrase for `count` completed units, such as `24 requests committed`."""
+        return f"{plural(count, self.noun)} {self.verb}"
+
+
+def declares_work(sim: Simulation) -> bool:
+    """Return whether a liveness invariant of the scenario has a function that measures its work."""
+    return any(spec.work is not None for spec in sim.scenario.invariants)
+
+
+def work_of(sim: Simulation) -> Work | None:
+    """Return the work of `sim` now, or None if its scenario measures none.
+
+    An exception in scenario code also gives None, and is kept in `sim.sample_error`.
+    """
+    try:
+        for spec in reversed(sim.scenario.invariants):
+            if spec.work is not None:
+                work = spec.work(sim)
+                if not isinstance(work, Work | None):
+                    raise TypeError(f"the work of {spec.name} must be a Work or None, not {type(work).__name__}")
+                return work
+        return _operations(sim)
+    except SCENARIO_ERRORS as error:
+        sim.sample_error = sim.sample_error or error
+        return None
+
+
+def _operations(sim: Simulation) -> Work | None:
+    """Return the operations of the history, or else of the metrics that count operations.
+
+    Those metrics do not say what waits, so a pending liveness invariant stands for it.
+    """
+    scenario, operations = sim.scenario, sim.operations
+    if operations.count:
+        return Work("operation", "completed", operations.completed or 0, operations.count_open())
+    counts = [method_named(scenario, spec.name)(sim) or 0 for spec in scenario.metrics if spec.counts_operations]
+    if not counts:
+        return None
+    return Work("operation", "completed", int(sum(counts)), None if sim.invariant_checker.pending_liveness() else 0)

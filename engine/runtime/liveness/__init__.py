@@ -1,0 +1,1 @@
+"""Decides whether a run is stuck, by continuing it. Start reading at `follow_up.py`."""

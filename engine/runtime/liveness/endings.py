@@ -1,0 +1,104 @@
+"""Describes what the end of a single run has cut off: pending work, or a failure that would have followed."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from engine.base.duration import SECOND, brief_duration, ceil_div
+from engine.base.plural import plural
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, TARGET, TIME, Event, Kind
+from engine.runtime.liveness.follow_up import CHEAP_EVENTS, LONG_WATCH_EVENTS, Conclusion, horizon_of, is_watched
+from engine.runtime.liveness.outlook import Outlook, can_look_ahead, look_ahead
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+ENDLESS_LOAD_ADVICE = "the protocol does not settle, or its load is endless and needs is_endless = True"
+
+
+def until_option(time: int) -> str:
+    """Return the option that makes a run reach `time` (µs)."""
+    return f"--until {ceil_div(time, SECOND)}s"
+
+
+def work_in_flight(sim: Simulation) -> str:
+    """Return a sentence about what a run that stopped at its goal has left, or an empty string."""
+    if not (sim.calendar and sim.over and is_watched(sim)):
+        return ""
+    counts = Counter([_noun_of(sim, event) for event in sim.calendar])
+    left = ", ".join([plural(count, noun) for noun, count in counts.items()])
+    last = max(event[TIME] for event in sim.calendar)
+    return f"The run stopped at its goal with work in flight ({left}); add {until_option(last)} to continue it"
+
+
+def _noun_of(sim: Simulation, event: Event) -> str:
+    if event[KIND] == Kind.TIMER:
+        return "job" if event[MESSAGE] in sim.agents[event[TARGET]].ctx.works else "timer"
+    return "message" if event[KIND] in IN_FLIGHT else "other event"
+
+
+def ending_problem(sim: Simulation) -> str:
+    """Return why a run without a violation that has reached its end or its horizon is no pass, and what to change."""
+    if sim.declared.is_endless or not (sim.over or sim.now >= horizon_of(sim)):
+        return ""
+    pending = sim.invariant_checker.pending_liveness()
+    if not (is_watched(sim) and can_look_ahead(sim)):
+        return _pending_problem(sim, pending, None) if pending and sim.has_missed_goal else ""
+    if not sim.calendar:
+        return _pending_problem(sim, pending, None) if pending else ""
+    outlook = look_ahead(sim, CHEAP_EVENTS, LONG_WATCH_EVENTS)
+    if not pending:
+        return _later_problem(sim, outlook)
+    if sim.over:  # the scenario's own `finished` has ended it
+        return _pending_problem(sim, pending, outlook) if outlook.outcome is Conclusion.STUCK else ""
+    is_under_load = outlook.outcome is Conclusion.LOADED and not sim.has_missed_goal
+    return "" if is_under_load else _pending_problem(sim, pending, outlook)
+
+
+def _pending_problem(sim: Simulation, pending: dict[str, str], outlook: Outlook | None) -> str:
+    """Describe a run that ends with `pending` liveness invariants."""
+    name, detail = next(iter(pending.items()))
+    ended = "the run ended before it reached its goal," if sim.has_missed_goal else "the run ended"
+    return f"{ended} with {name} pending ({detail}); {_pending_cause(sim, outlook)}"
+
+
+def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
+    horizon = _describe_horizon(sim)
+    if not sim.calendar:
+        return "no event is left, so the run is stuck, or a fault is still active"
+    if outlook is None or outlook.outcome in (Conclusion.UNKNOWN, Conclusion.CHANGING):
+        return f"the run reached {horizon}; it is stuck, or needs a longer --until, or a fault is still active"
+    if outlook.outcome is Conclusion.STUCK:
+        return f"continuing past {horizon} does not help, so the run is stuck, or a fault is still active"
+    if outlook.outcome is Conclusion.RELAPSING:
+        return f"the invariant keeps failing again after {horizon}; {ENDLESS_LOAD_ADVICE}"
+    if outlook.outcome is Conclusion.FAILED:
+        return f"the run reached {horizon}, and {_describe_failure(outlook)}"
+    advice = f"add {until_option(outlook.time)}" if outlook.outcome is Conclusion.SETTLED else "use a longer --until"
+    return f"the run was still working at {horizon}; raise horizon, or {advice}"
+
+
+def _later_problem(sim: Simulation, outlook: Outlook) -> str:
+    """Describe what goes wrong if a run that seems complete is continued, if anything does."""
+    ended = "the run stopped at its goal" if sim.over else f"the run reached {_describe_horizon(sim)}"
+    if outlook.outcome is Conclusion.FAILED:
+        return f"{ended} with work in flight, and {_describe_failure(outlook)}" if sim.over else ""
+    pending = outlook.pending
+    if pending is None or outlook.outcome in (Conclusion.SETTLED, Conclusion.LOADED):
+        return ""
+    if outlook.outcome is Conclusion.RELAPSING:
+        return f"{ended}, but {pending.invariant} keeps failing again after that; {ENDLESS_LOAD_ADVICE}"
+    return (
+        f"{ended}, but {pending.invariant} is pending again at {brief_duration(pending.time)} ({pending.detail}); "
+        f"add {until_option(max(pending.time, horizon_of(sim)))} to continue it"
+    )
+
+
+def _describe_horizon(sim: Simulation) -> str:
+    horizon = f"the horizon of {brief_duration(horizon_of(sim))}"
+    return horizon if sim.now <= horizon_of(sim) else f"{brief_duration(sim.now)} (after {horizon})"
+
+
+def _describe_failure(outlook: Outlook) -> str:
+    return f"{outlook.failure} at {brief_duration(outlook.time)}; add {until_option(outlook.time)} to see that"

@@ -1,0 +1,169 @@
+"""Finds out whether a run is stalled: work waits, and none has been completed for longer than a healthy run needs.
+
+In a scenario that does not measure its work, a pending liveness invariant is waiting work too.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from engine.base.duration import NEVER, SECOND
+from engine.declarations.work import Work, declares_work, work_of
+from engine.runtime.liveness.follow_up import Conclusion, Pending
+from engine.runtime.liveness.outlook import can_look_ahead, look_ahead
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+MIN_MESSAGE_DELAYS = 40  # a slow network is not a stall
+LONGEST_WAIT_FACTOR = 2
+LOOK_AHEAD_EVENTS = 20_000  # the screen waits for them
+
+
+class StallSpan(NamedTuple):
+    """The time (µs) from the last completion before a stall to the reading that found it over."""
+
+    start: int
+    end: int
+    """NEVER while the stall lasts."""
+    has_resumed: bool = False
+    """Whether a completion ended it. Otherwise the waiting work went away."""
+
+
+class WorkReading(NamedTuple):
+    """The latest reading of a run's work. Times are in µs.
+
+    A reading is due at the end of each step of the recent window in which an event has happened. It therefore depends
+    only on the run, and not on where the run was paused.
+    """
+
+    time: int = -1
+    events: int = -1
+    """The event count at `time`. While it stays the same, the work has not changed."""
+    done: int = 0
+    done_at: int = 0
+    """The time of the first reading after the latest completion, which is at most one step earlier."""
+    waiting_since: int = NEVER
+    """Every reading since this time has found waiting work, and no completion. NEVER if no work waits."""
+    longest_wait: int = 0
+    """The longest such wait that ended in a completion before the first fault. It shows what is normal in this run."""
+    stalls: tuple[StallSpan, ...] = ()
+    """The stalls that are over, oldest first."""
+    pending_since: int = NEVER
+    """Every reading since this time has found a pending liveness invariant. NEVER if the scenario declares its work."""
+
+
+class Stall(NamedTuple):
+    """The `work` of a stalled run, and the time (µs) since it last completed any."""
+
+    work: Work
+    duration: int
+
+
+class _Forecast(NamedTuple):
+    """The result of looking ahead from the time `start` (µs), after `commands`. It is valid until the time `end`."""
+
+    commands: list[str]
+    start: int
+    end: int
+    stuck: Pending | None
+    """The moment from which the run makes no progress."""
+
+
+def next_reading_time(sim: Simulation) -> int:
+    """Return the time (µs) at which `take_reading` is due."""
+    last, step = sim.series.work, sim.meters.step
+    start = sim.now if sim.events != last.events else sim.calendar.earliest
+    return NEVER if start == NEVER else (max(start, sim.now, last.time + 1) // step + 1) * step - 1
+
+
+def take_reading(sim: Simulation) -> WorkReading:
+    """Return the reading that follows `sim.series.work`."""
+    last, now = sim.series.work, sim.now
+    if sim.events == last.events:
+        return last._replace(time=now)
+    pending_since = min(last.pending_since, now) if pending_invariants(sim) else NEVER
+    work = work_of(sim)
+    if work is None:
+        return last._replace(time=now, events=sim.events, pending_since=pending_since)
+    _, _, done, done_at, waiting_since, longest_wait, stalls, _ = last
+    has_completed, has_work = work.done > done, _has_work(sim, work)
+    if (has_completed or not has_work or sim.holds.held) and now - waiting_since > max(
+        _normal_wait(sim), work.longest_gap * SECOND
+    ):
+        stalls = (*stalls, StallSpan(done_at, now, has_completed))
+    if has_completed:
+        if not sim.disturbed:
+            longest_wait = max(longest_wait, now - waiting_since)
+        done_at, waiting_since = now, NEVER
+    waiting_since = min(waiting_since, now) if has_work and not sim.holds.held else NEVER
+    return WorkReading(now, sim.events, work.done, done_at, waiting_since, longest_wait, stalls, pending_since)
+
+
+def stall_of(sim: Simulation) -> Stall | None:
+    """Return the stall of `sim`, or None if it makes progress, has no work or holds something for the user.
+
+    Only a run with `record` has readings.
+    """
+    if sim.holds.held:
+        return None
+    reading = sim.series.work
+    waited = sim.now - reading.waiting_since
+    if waited <= _normal_wait(sim):
+        return None
+    work = work_of(sim)
+    if work is None or work.done > reading.done or not _has_work(sim, work) or waited <= work.longest_gap * SECOND:
+        return None
+    return Stall(work, sim.now - reading.done_at)
+
+
+def pending_invariants(sim: Simulation) -> dict[str, str]:
+    """Return the detail of each pending liveness invariant that counts as waiting work, by name."""
+    return {} if sim.holds.held or declares_work(sim) else sim.invariant_checker.pending_liveness()
+
+
+def stuck_invariant(sim: Simulation) -> Pending | None:
+    """Return the liveness invariant that `sim` is stalled on, with the event after which nothing progresses, or None.
+
+    It must have been pending for long, and stay so when a copy of the run is continued. That is certain at once if no
+    event is left. The time of the result is that since which it is pending.
+    """
+    since = min(sim.series.work.pending_since, sim.now)
+    is_idle = not sim.calendar and not sim.pending
+    if not (is_idle or sim.now - since > _normal_wait(sim)) or not (pending := pending_invariants(sim)):
+        return None
+    if not can_look_ahead(sim):  # real programs can act at any time
+        return None
+    name, event = next(iter(pending)), sim.events
+    if not is_idle:
+        stuck = _forecast(sim).stuck
+        if stuck is None or sim.now < stuck.time or stuck.invariant not in pending:
+            return None
+        name, event = stuck.invariant, stuck.event
+    return Pending(name, event, since, pending[name])
+
+
+def _forecast(sim: Simulation) -> _Forecast:
+    """Look ahead, unless an earlier result still applies. Without a further command, the run goes as its copy did."""
+    forecast: _Forecast | None = sim.view_cache.get(_Forecast, (None, None))[1]
+    if forecast is None or forecast.commands != sim.commands or not forecast.start <= sim.now <= forecast.end:
+        outcome, end, pending, _ = look_ahead(sim, LOOK_AHEAD_EVENTS)
+        if outcome is not Conclusion.SETTLED:
+            end *= 2  # looking ahead takes a falling share of a long run
+        stuck = pending if outcome in (Conclusion.STUCK, Conclusion.CHANGING) else None
+        forecast = _Forecast(list(sim.commands), sim.now, end, stuck)
+        sim.view_cache[_Forecast] = None, forecast
+    return forecast
+
+
+def _normal_wait(sim: Simulation) -> float:
+    """Return the time (µs) for which work may wait in any scenario before the run is stalled."""
+    slow_network = MIN_MESSAGE_DELAYS * sim.params.latency * SECOND
+    return float(max(sim.meters.window, slow_network, LONGEST_WAIT_FACTOR * sim.series.work.longest_wait))
+
+
+def _has_work(sim: Simulation, work: Work) -> bool:
+    """Return whether work waits, or a continuous load has stopped because no agent is running."""
+    if work.waiting != 0:
+        return True
+    return work.done > 0 and sim.declared.is_endless and not any(map(sim.lifecycle.is_up, range(len(sim.agents))))

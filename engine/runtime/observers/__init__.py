@@ -1,0 +1,1 @@
+"""Watches a run without changing it: invariants, metrics, fault periods and protocol compliance."""

@@ -1,0 +1,276 @@
+"""Divides a run into fault periods, and lists the commands that are not faults.
+
+The application builds a control run from this log: the same run without the faults of one period. The log is part of
+each checkpoint, so it is the same after a rewind and in a replay. Only a run with `record` keeps it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from engine.base.commands import vocabulary as c
+from engine.base.duration import NEVER
+from engine.runtime.events import KIND, NUMBER, TIME, Kind
+from engine.runtime.observers.active_faults import BRIEF_FAULTS, NEVER_FAULTS, built_in_faults, is_offered_as_fault
+from engine.runtime.observers.totals import RunTotals, totals_of
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+_BRIEF = ""  # the name that all faults share which are over at once
+
+
+class SharedMoment(NamedTuple):
+    """A point that both a run and its control pass. An event number would not do, because theirs differ."""
+
+    time: int
+    """The virtual time in µs."""
+    rank: int
+    """How many events of that time have happened, not counting commands. NEVER means all of them."""
+    commands: int
+    """How many of `FaultPeriodLog.commands` have been executed."""
+
+
+class SharedCommand(NamedTuple):
+    """A command that a control run gets too, and the moment just before it."""
+
+    moment: SharedMoment
+    command: c.Command
+
+
+class Assessment(NamedTuple):
+    """A moment at which the run is to be compared with its control, and the state of the run there."""
+
+    moment: SharedMoment
+    events: int
+    faults: int
+    """How many of the period's faults have been injected."""
+    totals: RunTotals
+
+
+class FaultPeriod(NamedTuple):
+    """The time from a fault, while no other is active, until the run has recovered from the last one."""
+
+    faults: tuple[str, ...]
+    """The commands that the control leaves out, other than repairs."""
+    events: int
+    """The number of events before the first fault. It identifies the period on its branch."""
+    start: SharedMoment
+    """The moment just before the first fault."""
+    before: RunTotals
+    """The totals at `start`, which the control shares."""
+    assessments: tuple[Assessment, ...] = ()
+    """Taken after the first window, at each partial repair, `repair`, each later harm or recovery, and `end`."""
+    repair: Assessment | None = None
+    """The moment since which no fault has been active. Once it is set, another fault starts another period."""
+    end: SharedMoment | None = None
+    """The moment one window after work follows the repair, or just before the next period. None until then."""
+    has_brief_end: bool = False
+    """Whether `repair` only ends the window of a fault that is over at once, whose damage may continue."""
+
+    @property
+    def repaired(self) -> int:
+        """The time of `repair` in µs; NEVER before it."""
+        return NEVER if self.repair is None else self.repair.moment.time
+
+
+class FaultPeriodLog:
+    """The `periods` of one run, oldest first, and the shared `commands` since the first. Only the last can be open.
+
+    A command is a fault if it adds an active fault, so `kill 2`, which crashes agents, needs no declaration. A command
+    that disturbs the run in another way, such as `spike`, calls `start_fault`.
+    """
+
+    def __init__(self, sim: Simulation) -> None:
+        self._sim = sim
+        self.periods: list[FaultPeriod] = []
+        self.commands: list[SharedCommand] = []
+        self._part_of_setup: frozenset[Hashable] = frozenset()
+        """The faults from before the open period, such as a traitor that a parameter asks for. They need no repair."""
+        self._named: dict[str, int] = {}
+        """The active faults that the run's state does not show, with the time (µs) at which each ends, or NEVER."""
+        self._due = NEVER
+        """The time (µs) of the first assessment while a fault is active, and afterwards that of the period's end."""
+        self._is_recovering = False
+        """Whether, at the last update, the repaired run was stalled, or had work and had completed none."""
+        self._has_started_fault = False  # during the command that is running
+
+    @property
+    def open_period(self) -> FaultPeriod | None:
+        """The period that the run is in, or None."""
+        return self.periods[-1] if self.periods and self.periods[-1].end is None else None
+
+    @property
+    def next_time(self) -> int:
+        """The time (µs) at which `update` must be called even if nothing happens; NEVER if there is none."""
+        return min(self._due, *self._named.values()) if self._named else self._due
+
+    def present(self) -> SharedMoment:
+        """Return the moment at which the run stands."""
+        sim = self._sim
+        upcoming = next(iter(sim.calendar), None)
+        has_more = upcoming is not None and upcoming[TIME] == sim.now
+        return SharedMoment(sim.now, rank_at(sim, sim.now) if has_more else NEVER, len(self.commands))
+
+    def assess(self, moment: SharedMoment) -> Assessment:
+        """Return the assessment of the latest period at `moment`, where the run stands."""
+        sim, period = self._sim, self.periods[-1]
+        return Assessment(moment, sim.events, len(period.faults), totals_of(sim, period.start.time))
+
+    # Commands
+
+    def start_fault(self, name: str, duration: int | None) -> None:
+        """Make the running command a fault. See `Simulation.start_fault`."""
+        sim = self._sim
+        if not sim.record:
+            return
+        self._has_started_fault = True
+        if duration == 0:  # it needs time to have an effect
+            name, duration = _BRIEF, sim.meters.window
+        self._named[name] = NEVER if duration is None else sim.now + duration
+
+    def end_fault(self, name: str) -> None:
+        """Make the running command the repair of the fault `name`, if that is active."""
+        self._named.pop(name, None)
+
+    @contextmanager
+    def observe(self, command: c.Command) -> Iterator[None]:
+        """Log `command`, which the block executes as the latest event. If the block raises, log nothing."""
+        sim = self._sim
+        moment = SharedMoment(sim.now, rank_at(sim, sim.now), len(self.commands))
+        before, period = self._active_faults(), self.open_period
+        totals = totals_of(sim, period.start.time if period else sim.now)
+        self._has_started_fault = False
+        yield
+        after = self._active_faults()
+        repaired = before - after
+        if self._is_fault(command, has_added_fault=not after <= before):
+            if period is None or period.repair is not None or before <= self._part_of_setup:
+                self._end_period(moment, sim.events - 1, totals)
+                self.periods.append(FaultPeriod((), sim.events - 1, moment, totals))
+                self._part_of_setup, self._due = before, sim.now + sim.meters.window
+            self._change_period(faults=(*self.periods[-1].faults, str(command)))
+        elif isinstance(command, NEVER_FAULTS):
+            self._share(moment, command)
+        elif not repaired <= self._part_of_setup:
+            self._look_for_repair(moment.rank, is_partly_repaired=True)
+        elif repaired or isinstance(command, c.ScenarioCommand):
+            self._share(moment, command)
+
+    def _is_fault(self, command: c.Command, *, has_added_fault: bool) -> bool:
+        """Return whether `command`, which has just run, is a fault. One that is over at once gets a window."""
+        if self._has_started_fault:
+            return True
+        if isinstance(command, c.Skew):  # ending a drift leaves an offset, which is not a new fault
+            return bool(command.offset or command.rate)
+        if has_added_fault:
+            return not isinstance(command, NEVER_FAULTS)
+        if isinstance(command, BRIEF_FAULTS) or is_offered_as_fault(self._sim, command):
+            self.start_fault(_BRIEF, 0)
+        return self._has_started_fault
+
+    def _share(self, moment: SharedMoment, command: c.Command) -> None:
+        if self.periods:
+            self.commands.append(SharedCommand(moment, command))
+
+    def _active_faults(self) -> frozenset[Hashable]:
+        return frozenset((*built_in_faults(self._sim), *self._named))
+
+    # Time
+
+    def update(self) -> None:
+        """End the faults and the period that are due. Call this after the last event of the current time.
+
+        It also notices a repair that no command made, as when a coordinator terminates a slow worker.
+        """
+        now, period = self._sim.now, self.open_period
+        expired = [name for name, end in self._named.items() if end <= now]
+        for name in expired:
+            del self._named[name]
+        if period is None:
+            return
+        is_due = self._due <= now
+        if period.repair is not None:
+            if is_due or self._sim.series.work.time == now:  # nothing changes between two readings of the work
+                self._follow_recovery(period)
+            return
+        if is_due:
+            self._due = NEVER
+        self._look_for_repair(NEVER, is_partly_repaired=is_due or any(name != _BRIEF for name in expired))
+        if _BRIEF in expired and self.periods[-1].repair is not None:
+            self._change_period(has_brief_end=True)
+
+    def _look_for_repair(self, rank: int, *, is_partly_repaired: bool) -> None:
+        """Assess the open period if no fault is left, or if it `is_partly_repaired`."""
+        sim, period = self._sim, self.open_period
+        if period is None or period.repair is not None:
+            return
+        is_repaired = self._active_faults() <= self._part_of_setup
+        if is_repaired and sim.now == period.start.time:
+            self.start_fault(_BRIEF, 0)
+        elif is_repaired or is_partly_repaired:
+            assessment = self.assess(SharedMoment(sim.now, rank, len(self.commands)))
+            self._change_period(assessments=(*period.assessments, assessment))
+            if is_repaired:
+                self._change_period(repair=assessment)
+                self._due, self._is_recovering = sim.now + sim.meters.window, False
+
+    def _follow_recovery(self, period: FaultPeriod) -> None:
+        """Assess any new harm after the repair, and end `period` one window after work has resumed."""
+        sim = self._sim
+        assessment = self.assess(SharedMoment(sim.now, NEVER, len(self.commands)))
+        totals, was_recovering = assessment.totals, self._is_recovering
+        has_work = sim.series.work.waiting_since < NEVER
+        self._is_recovering = totals.is_stalled or (has_work and totals.done_at <= period.repaired)
+        if totals.is_stalled:
+            self._due = NEVER  # only an event can end a stall, and a reading follows each
+        elif self._is_recovering or was_recovering or self._due == NEVER:
+            self._due = sim.now + sim.meters.window
+        if self._due <= sim.now:
+            self._end_period(assessment.moment, sim.events, totals)
+        elif _news_since_repair(period, totals) != _news_since_repair(period, period.assessments[-1].totals):
+            self._change_period(assessments=(*period.assessments, assessment))
+
+    def _end_period(self, moment: SharedMoment, events: int, totals: RunTotals) -> None:
+        if period := self.open_period:
+            last = Assessment(moment, events, len(period.faults), totals)
+            self._change_period(assessments=(*period.assessments, last), repair=period.repair or last, end=moment)
+            self._due = NEVER
+
+    def _change_period(self, **fields: Any) -> None:
+        self.periods[-1] = self.periods[-1]._replace(**fields)
+
+    # Checkpoints
+
+    def state(self) -> tuple[Any, ...]:
+        """Return the log for a checkpoint."""
+        return self.periods, self.commands, self._part_of_setup, self._named, self._due, self._is_recovering
+
+    def load(self, state: tuple[Any, ...]) -> None:
+        """Restore the log from a checkpoint."""
+        self.periods, self.commands, self._part_of_setup, self._named, self._due, self._is_recovering = state
+
+
+def rank_at(sim: Simulation, time: int) -> int:
+    """Return how many events have happened at `time` (µs), not counting commands. No event may be later."""
+    rank, index = 0, sim.events
+    while index and (event := sim.trace.ring.at(index)) is not None and event[TIME] == time:
+        rank += event[KIND] != Kind.COMMAND or bool(event[NUMBER])  # a scenario's internal commands have a number
+        index -= 1
+    return rank
+
+
+def _news_since_repair(period: FaultPeriod, totals: RunTotals) -> tuple[object, ...]:
+    """Return a value that changes when a kind of harm first follows the repair, and when a stall starts or ends."""
+    assert period.repair is not None
+    at_repair = period.repair.totals
+    grown = totals.count_harms(period.repaired) - at_repair.count_harms()
+    return (
+        totals.violated,
+        totals.exceptions > at_repair.exceptions,
+        len(totals.stalls),
+        totals.is_stalled,
+        set(grown),
+    )

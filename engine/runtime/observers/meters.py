@@ -1,0 +1,336 @@
+"""Measurements during a run: counters, gauges, rates, histograms and bounded time series."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left
+from collections.abc import Callable, Iterable, Mapping
+from itertools import accumulate
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from engine.base.duration import SECOND
+from engine.runtime.liveness.stalls import WorkReading
+
+if TYPE_CHECKING:
+    from engine.runtime.calendar import Calendar
+
+RATE_BUCKETS = 10  # the recent window slides in this many steps
+SERIES_POINTS = 512
+FIRST_INTERVAL_US = 10_000  # µs between samples at the start of a run
+_SUB_BUCKETS = 64  # histogram buckets per power of two, for an error below 0.8%
+_SUB_BUCKET_BITS = _SUB_BUCKETS.bit_length()
+
+
+class Distribution:
+    """A histogram of non-negative values with buckets under 1.6% wide. It gives percentiles in bounded memory."""
+
+    __slots__ = ("buckets", "count", "highest", "lowest", "total")
+
+    def __init__(self) -> None:
+        self.buckets: dict[int, int] = {}
+        self.count = 0
+        self.total = 0.0
+        self.lowest = self.highest = 0.0
+
+    def add(self, value: float) -> None:
+        """Count `value`, which is finite and not negative."""
+        if not 0.0 <= value < math.inf:
+            raise ValueError(f"a distribution takes only finite, non-negative values, not {value}")
+        if value < self.lowest or not self.count:
+            self.lowest = value
+        if value > self.highest:
+            self.highest = value
+        self.count += 1
+        self.total += value
+        bucket = _bucket_of(value)
+        self.buckets[bucket] = self.buckets.get(bucket, 0) + 1
+
+    def merge(self, other: Distribution) -> None:
+        """Count the values of `other`, which is not empty."""
+        self.lowest = min(self.lowest, other.lowest) if self.count else other.lowest
+        self.highest = max(self.highest, other.highest)
+        self.count += other.count
+        self.total += other.total
+        buckets = self.buckets
+        for bucket, count in other.buckets.items():
+            buckets[bucket] = buckets.get(bucket, 0) + count
+
+    def percentile(self, share: float) -> float | None:
+        """Return the percentile `share` (0 to 1) by nearest rank, or None if there are no values."""
+        if not self.count:
+            return None
+        buckets = sorted(self.buckets)
+        index = bisect_left(list(accumulate(map(self.buckets.__getitem__, buckets))), share * self.count)
+        if index == len(buckets):
+            return self.highest
+        return min(max(_bucket_midpoint(buckets[index]), self.lowest), self.highest)
+
+    @property
+    def mean(self) -> float | None:
+        """The arithmetic mean; None while there are no values."""
+        return self.total / self.count if self.count else None
+
+    def histogram(self, bins: int) -> list[float]:
+        """Return the counts in `bins` equal-width bins from the minimum to the maximum.
+
+        A bucket that spans several bins is divided among them.
+        """
+        counts = [0.0] * bins
+        if self.highest <= self.lowest:
+            counts[0] = float(self.count)
+            return counts
+        scale = bins / (self.highest - self.lowest)
+        for bucket, count in self.buckets.items():
+            middle = _bucket_midpoint(bucket)
+            half = _bucket_width(bucket) / 2
+            left = min(bins - 1e-9, max(0.0, (middle - half - self.lowest) * scale))
+            right = min(float(bins), max(left + 1e-9, (middle + half - self.lowest) * scale))
+            for bin_index in range(int(left), min(bins, int(right) + 1)):
+                counts[bin_index] += count * max(0.0, min(right, bin_index + 1) - max(left, bin_index)) / (right - left)
+        return counts
+
+
+def _bucket_of(value: float) -> int:
+    micro = int(value * 1_000_000)
+    if micro < _SUB_BUCKETS:
+        return micro
+    shift = micro.bit_length() - _SUB_BUCKET_BITS
+    return shift * _SUB_BUCKETS + (micro >> shift)
+
+
+def _bucket_midpoint(bucket: int) -> float:
+    if bucket < 2 * _SUB_BUCKETS:
+        return bucket / 1_000_000
+    shift, rest = divmod(bucket - _SUB_BUCKETS, _SUB_BUCKETS)
+    return (((rest + _SUB_BUCKETS) << shift) + (1 << shift) / 2) / 1_000_000
+
+
+def _bucket_width(bucket: int) -> float:
+    return (1 if bucket < 2 * _SUB_BUCKETS else 1 << (bucket - _SUB_BUCKETS) // _SUB_BUCKETS) / 1_000_000
+
+
+class Meters:
+    """Named counters, gauges, rates and distributions of one run.
+
+    The recent window covers the last `rate_window` seconds, and slides in ten steps. Rates always cover it. With a
+    `clock`, the distributions of its steps are kept too.
+    """
+
+    def __init__(self, rate_window: float = 10.0, clock: Calendar | None = None) -> None:
+        self._clock = clock
+        self._bucket_length = max(1, round(rate_window * SECOND / RATE_BUCKETS))  # µs
+        self.counters: dict[str, int] = {}
+        self.gauges: dict[str, float] = {}
+        self.tables: dict[str, dict[int, tuple[int, ...]]] = {}  # rows of integers, in insertion order
+        self.distributions: dict[str, Distribution] = {}
+        self._recent: dict[str, dict[int, int]] = {}  # name → bucket number → count
+        self._recent_distributions: dict[str, dict[int, Distribution]] = {}  # name → step → its values
+        self._step_totals: dict[int, Mapping[str, tuple[float, float]]] = {}  # step → metric → totals at its start
+
+    def count(self, name: str, amount: int = 1) -> int:
+        """Add `amount` to the counter `name` and return its new value."""
+        self.counters[name] = total = self.counters.get(name, 0) + amount
+        return total
+
+    def gauge(self, name: str, value: float) -> None:
+        """Set a gauge."""
+        self.gauges[name] = value
+
+    def observe(self, name: str, value: float) -> None:
+        """Add a value ≥ 0 to a distribution."""
+        if name not in self.distributions:
+            self.distributions[name] = Distribution()
+        self.distributions[name].add(value)
+        if self._clock is not None:
+            steps = self._recent_distributions.setdefault(name, {})
+            step = self._clock.now // self._bucket_length
+            if step not in steps:
+                steps[step] = Distribution()
+                _drop_old_steps(steps)
+            steps[step].add(value)
+
+    def percentile(self, name: str, share: float) -> float | None:
+        """Return the percentile `share` (0 to 1) of the distribution `name`, or None if it is empty."""
+        return self.distributions[name].percentile(share) if name in self.distributions else None
+
+    def tick(self, name: str, now: int, amount: int = 1) -> None:
+        """Count `amount` occurrences at virtual time `now` (µs) towards the rate `name`."""
+        buckets = self._recent.setdefault(name, {})
+        current = now // self._bucket_length
+        buckets[current] = buckets.get(current, 0) + amount
+        _drop_old_steps(buckets)
+
+    def rate(self, name: str, now: int) -> float:
+        """Return the ticks per second within the sliding window, or since the start if the run is shorter."""
+        first = self._first_step(now)
+        total = sum(count for bucket, count in self._recent.get(name, {}).items() if bucket >= first)
+        span = now - self.window_start(now)
+        return total * SECOND / span if span else 0.0
+
+    @property
+    def window(self) -> int:
+        """The length of the recent window in µs."""
+        return RATE_BUCKETS * self._bucket_length
+
+    @property
+    def step(self) -> int:
+        """The time in µs by which the recent window slides."""
+        return self._bucket_length
+
+    def window_start(self, now: int) -> int:
+        """Return the time (µs) at which the window that ends at `now` starts."""
+        return self._first_step(now) * self._bucket_length
+
+    def _first_step(self, now: int) -> int:
+        return max(0, now // self._bucket_length - RATE_BUCKETS + 1)
+
+    def recent_distribution(self, names: Iterable[str], now: int) -> Distribution:
+        """Return the values that the distributions `names` have received within the window."""
+        first, merged = self._first_step(now), Distribution()
+        for name in names:
+            for step, values in self._recent_distributions.get(name, {}).items():
+                if step >= first:
+                    merged.merge(values)
+        return merged
+
+    def next_step_end(self, now: int, quiet_until: int) -> int:
+        """Return the last µs of the next step that `end_step` must record, if nothing reads it before `quiet_until`."""
+        recorded = next(reversed(self._step_totals), 0)
+        step = max(recorded + 1, now // self._bucket_length + 1, self._first_step(quiet_until))
+        return step * self._bucket_length - 1
+
+    def end_step(self, now: int, totals: Mapping[str, tuple[float, float]]) -> None:
+        """Record the running totals of each ratio at `now`, the last µs of a step."""
+        self._step_totals[now // self._bucket_length + 1] = totals
+        _drop_old_steps(self._step_totals, RATE_BUCKETS + 1)
+
+    def totals_before_window(self, name: str, now: int) -> tuple[float, float]:
+        """Return the running totals of the ratio `name` at the start of the window."""
+        return self._step_totals.get(self._first_step(now), {}).get(name, (0, 0))
+
+    def value(self, name: str) -> int:
+        """Return the counter `name`, or 0 if nothing was counted."""
+        return self.counters.get(name, 0)
+
+    def state(self) -> dict[str, Any]:
+        """Return all meters for a checkpoint."""
+        return {name: value for name, value in vars(self).items() if name != "_clock"}
+
+    def load(self, state: dict[str, Any]) -> None:
+        """Restore all meters from a checkpoint."""
+        vars(self).update(state)
+
+
+def _drop_old_steps(steps: dict[int, Any], limit: int = RATE_BUCKETS) -> None:
+    if len(steps) > limit:
+        del steps[next(iter(steps))]
+
+
+class CommandMark(NamedTuple):
+    """The time and verb of a command, for marking it on metric charts."""
+
+    time: int  # µs
+    verb: str  # the command's first word
+
+
+class Series:
+    """Metric values sampled at regular virtual times.
+
+    At 512 samples, every second one is dropped and the interval doubles. `command_marks` lists the commands of the
+    run. For each sample, `states` holds one byte per agent (`Scenario.states`), `expected` the theoretical values,
+    and `recent` the values over the recent window (NaN if there is none).
+    """
+
+    def __init__(self) -> None:
+        self.interval = FIRST_INTERVAL_US
+        self.times: list[int] = []
+        self.values: dict[str, list[float]] = {}
+        self.expected: dict[str, list[float]] = {}
+        self.first_times: dict[str, int] = {}  # name → time (µs) of its first value
+        self.command_marks: list[CommandMark] = []
+        self.states: list[bytes] = []
+        self.work = WorkReading()  # only the latest is kept
+        self.recent: dict[str, list[float]] = {}
+
+    @property
+    def next_time(self) -> int:
+        """The virtual time in µs at which the next sample is due."""
+        return self.times[-1] + self.interval if self.times else 0
+
+    def add(
+        self,
+        now: int,
+        sample: Mapping[str, float],
+        states: bytes = b"",
+        expected: Mapping[str, float] = {},
+        recent: Mapping[str, float | None] = {},
+    ) -> None:
+        """Append a sample taken at `now` (µs). A new metric is filled with zeros for earlier samples."""
+        for name in sample:
+            if name not in self.values:
+                self.values[name], self.first_times[name] = [0.0] * len(self.times), now
+        self._append_with_gaps(self.expected, expected)
+        self._append_with_gaps(self.recent, recent)
+        self.times.append(now)
+        self.states.append(states)
+        for name, values in self.values.items():
+            values.append(sample.get(name, values[-1] if values else 0.0))
+        if len(self.times) >= SERIES_POINTS:
+            self.interval *= 2
+            self.times, self.states = self.times[::2], self.states[::2]
+            self.values = {name: values[::2] for name, values in self.values.items()}
+            self.expected = {name: values[::2] for name, values in self.expected.items()}
+            self.recent = {name: values[::2] for name, values in self.recent.items()}
+
+    def _append_with_gaps(self, columns: dict[str, list[float]], sample: Mapping[str, float | None]) -> None:
+        for name in sample:
+            if name not in columns:
+                columns[name] = [math.nan] * len(self.times)
+        for name, values in columns.items():
+            value = sample.get(name)
+            values.append(math.nan if value is None else value)
+
+    def mark_command(self, now: int, verb: str) -> None:
+        """Record a command; identical ones with no sample between them are merged."""
+        last = self.command_marks[-1] if self.command_marks else None
+        if last is None or last.verb != verb or now - last.time >= self.interval:
+            self.command_marks.append(CommandMark(now, verb))
+
+    def __getitem__(self, name: str) -> tuple[float, ...]:
+        """Return the samples of the metric `name`, oldest first; empty for an unknown name."""
+        return tuple(self.values.get(name, ()))
+
+    def measured_samples(self, name: str) -> tuple[float, ...]:
+        """Return the samples of `name` with NaN before its first value, so that charts do not show unmeasured values as
+        0.
+        """
+        unknown = bisect_left(self.times, self.first_times.get(name, 0))
+        return (math.nan,) * unknown + self[name][unknown:]
+
+    def names(self) -> Iterable[str]:
+        """Return the names of the sampled metrics."""
+        return self.values
+
+    def state(self) -> dict[str, Any]:
+        """Return all samples for a checkpoint."""
+        return dict(vars(self))
+
+    def load(self, state: dict[str, Any]) -> None:
+        """Restore all samples from a checkpoint."""
+        vars(self).update(state)
+
+
+class ReplayedSeries(Series):
+    """The series of a run that finished without sampling.
+
+    Sampling costs about as much as the run itself, so `replay` repeats the run to get the samples on first access.
+    """
+
+    def __init__(self, replay: Callable[[], Series]) -> None:
+        self._replay = replay
+
+    def __getattr__(self, name: str) -> Any:
+        if name not in vars(Series()):
+            raise AttributeError(f"{Series.__name__!r} object has no attribute {name!r}")
+        self.load(self._replay().state())
+        return vars(self)[name]

@@ -1,0 +1,78 @@
+"""Samples a run's metrics: for its time series, and at each step of the recent window.
+
+Sampling must not affect the run, so an exception in scenario code gives an empty sample instead of a failure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+from engine.base.duration import NEVER
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.recent import Ratio, recent_values
+from engine.declarations.scenario import LazyMetrics
+from engine.runtime.liveness.stalls import next_reading_time, take_reading
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+
+class MetricSampler:
+    """Tells the event loop when to pause for a sample, and stores it in `sim.series` or `sim.meters`."""
+
+    def __init__(self, sim: Simulation) -> None:
+        self._sim = sim
+        self._ratios = {spec.name: spec.recent for spec in sim.scenario.metrics if isinstance(spec.recent, Ratio)}
+        self._step_end = self._reading_time = NEVER
+
+    def next_time(self, until: int) -> int:
+        """Return the time (µs) of the next sample, for a run that continues to `until`."""
+        sim = self._sim
+        sample_time = min(sim.series.next_time, sim.fault_log.next_time)
+        if self._ratios:  # skip the steps that leave the window before anything happens
+            self._step_end = sim.meters.next_step_end(sim.now, min(until, sample_time, sim.calendar.earliest))
+        self._reading_time = next_reading_time(sim)
+        return min(sample_time, self._step_end, self._reading_time)
+
+    def take(self) -> None:
+        """Take the samples that are due at `next_time`."""
+        sim = self._sim
+        if self._step_end <= sim.now:
+            sim.meters.end_step(sim.now, self._totals())
+        is_reading_due, is_sample_due = self._reading_time <= sim.now, sim.series.next_time <= sim.now
+        if is_reading_due:
+            sim.series.work = take_reading(sim)
+        if is_sample_due:
+            values, recent, states = self._measure()
+            sim.series.add(sim.now, values, states, self._theoretical_values(), recent)
+        if is_reading_due or is_sample_due or sim.fault_log.next_time <= sim.now:  # other calls depend on pauses
+            sim.fault_log.update()
+
+    def _measure(self) -> tuple[Mapping[str, Any], Mapping[str, float | None], bytes]:
+        """Return the metrics, their recent values and the agent states."""
+        sim, scenario = self._sim, self._sim.scenario
+        try:
+            live = {name: value for name, value in declared_by(scenario).measure_live(sim).items() if value is not None}
+            return {**declared_by(scenario).sample(sim), **live}, recent_values(sim), declared_by(scenario).states(sim)
+        except SCENARIO_ERRORS as error:
+            sim.sample_error = sim.sample_error or error
+            return {}, {}, b""
+
+    def _totals(self) -> dict[str, tuple[float, float]]:
+        sim = self._sim
+        try:
+            return {name: ratio.totals(sim) for name, ratio in self._ratios.items()}
+        except SCENARIO_ERRORS as error:
+            sim.sample_error = sim.sample_error or error
+            return {}
+
+    def _theoretical_values(self) -> dict[str, float]:
+        sim = self._sim
+        try:
+            theories = sim.declared.theories(sim, LazyMetrics(sim)) or {}
+            return {name: value for name, theory in theories.items() if (value := theory.drawn) is not None}
+        except SCENARIO_ERRORS as error:
+            sim.sample_error = sim.sample_error or error
+            return {}

@@ -1,0 +1,225 @@
+"""Selects the few events that explain a violation."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from itertools import islice
+from typing import NamedTuple
+
+from engine.base.plural import plural
+from engine.runtime.events import SOURCE, TARGET, TIME
+from engine.tools.explanation import causes
+from engine.tools.explanation.draft import ExplainedEvent, ReportDraft
+from engine.tools.explanation.fault_summary import FaultSummary
+from engine.tools.explanation.operations import checked_operations
+from engine.tools.explanation.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
+from engine.tools.explanation.run_log import RunLog
+from engine.tools.explanation.sentences import abbreviate, describe_message, describe_note, narrate_note, time_of
+from engine.tools.explanation.stall import add_stall
+from engine.tools.explanation.subject_events import story_of
+from engine.tools.explanation.subjects import COLLECTIONS, violated_subject
+
+# The limits of a summary, which should fit on a small screen
+MAX_REQUESTS = 6
+MAX_OVERTAKEN = 2
+MAX_SIDES = 3
+MAX_CAUSES = 8  # including the sides
+MAX_STORY_EVENTS = 5  # that changed the subject of the violation
+MAX_NARRATED = 2  # of those, for their sentence in the Events pane
+MAX_CAUSES_WITH_STORY = 10
+MAX_EVENTS_WITH_CONTEXT = 10
+
+
+class ViolationReport(NamedTuple):
+    """The `summary` of a violation, oldest event first. `details` adds the other messages and faults.
+
+    `remark` says what the summary leaves out.
+    """
+
+    summary: tuple[ExplainedEvent, ...]
+    details: tuple[ExplainedEvent, ...]
+    remark: str
+
+
+def explain(log: RunLog, needed: Mapping[int, bool]) -> ViolationReport:
+    """Explain the symptom with which `log` ends. `needed` says, by event index, whether the faults were needed."""
+    return _Builder(log, needed).build()
+
+
+class _Builder:
+    def __init__(self, log: RunLog, needed: Mapping[int, bool]) -> None:
+        self._log = log
+        self._symptom = log.symptom
+        self._needed = needed
+        self._disturbances = log.faults.disturbances
+        self._draft = ReportDraft(log)
+        if not log.symptom.is_overdue:
+            self._draft.values = causes.subject_of(log, log.symptom.index)
+
+    def build(self) -> ViolationReport:
+        log, draft = self._log, self._draft
+        scenario = log.sim.scenario
+        find = scenario.evidence_requests if isinstance(scenario, RequestEvidence) else checked_operations
+        requests = sorted(find(log, self._symptom.invariant), key=lambda request: request.end or request.start)
+        if requests:
+            self._add_requests(requests)
+        elif self._symptom.is_overdue:
+            add_stall(draft)
+        else:
+            self._add_conflict()
+        FaultSummary(draft, self._needed).add()
+        self._add_context(requests)
+        if not draft.summary:
+            draft.add(self._symptom.index, self._symptom.detail)
+        if self._symptom.is_overdue and log.skipped < log.states_start < self._symptom.index:
+            draft.remarks.append(f"Changes of state before {time_of(log, log.states_start)} were not examined.")
+        if log.skipped:
+            draft.remarks.append(f"Events before {time_of(log, log.skipped + 1)} were not examined.")
+        if earlier := log.skipped_commands:
+            draft.remarks.append(f"The last command before then was “{earlier[-1]}”.")
+        return ViolationReport(*draft.finish(), " ".join(draft.remarks))
+
+    def _add_requests(self, requests: Sequence[EvidenceRequest]) -> None:
+        """Add the outcome of each request, and the most relevant of its messages that a fault affected."""
+        log = self._log
+        if omitted := requests[:-MAX_REQUESTS]:
+            self._draft.remarks.append(f"The summary omits {plural(len(omitted), 'earlier request')}.")
+            self._draft.details |= {request.end or request.start: request.end_text for request in omitted}
+        messages = {request: messages_of(log, request) for request in requests[-MAX_REQUESTS:]}
+        last = requests[-1]
+        servers = {request: self._servers(request, messages[request]) for request in messages}
+        self._draft.agents.update(*servers.values())
+        ends = {request.end for request in messages}
+        for request, indices in messages.items():
+            self._draft.add(request.end or request.start, request.end_text)
+            for index in request.shown:
+                if index not in ends:
+                    self._draft.add_event(index)
+                self._draft.handled.add(index)
+            self._draft.add_details(indices)
+            disturbed = [index for index in indices if index in self._disturbances and not self._is_repetition(index)]
+            disturbed = [index for index in disturbed if index <= request.end or log[index][TARGET] != request.client]
+            disturbed = [index for index in disturbed if not self._is_harmless(index, request)]
+            if request is last and len(requests) > 1:  # it usually only observes what went wrong earlier
+                own = [index for index in disturbed if log.link_of(index)[0] in servers[last]]
+                disturbed = [] if self._draft.shown_disturbances else own
+            rank = partial(self._rank, client=request.client, witnesses=servers[last], messages=indices)
+            if chosen := request.suspect or min(disturbed, key=rank, default=0):
+                self._draft.add_disturbed(chosen, request)
+                if chosen < request.end and request.start_text:
+                    is_instant = indices[0] != chosen and log[indices[0]][TIME] == log[request.start][TIME]
+                    self._draft.add(indices[0] if is_instant else request.start, request.start_text)
+            if request.suspect:
+                self._draft.remarks.append("The evidence does not identify the update; this one is a likely example.")
+        self._add_reply_trigger(last)
+
+    def _add_context(self, requests: Sequence[EvidenceRequest]) -> None:
+        """Add the context of the `requests` to the details, and to the summary if it fits."""
+        context = {
+            index: text for request in requests for index, text in request.context if index not in self._draft.summary
+        }
+        self._draft.details |= context
+        if context and len(self._draft.summary) + len(context) <= MAX_EVENTS_WITH_CONTEXT:
+            self._draft.summary |= {index: [text] for index, text in context.items()}
+            self._draft.remarks.append("The evidence does not identify the update; recent ones are shown.")
+
+    def _servers(self, request: EvidenceRequest, messages: Sequence[int]) -> set[int]:
+        """Return the agents that answered `request` in time, or else those that it was sent to."""
+        log = self._log
+        in_time = [index for index in (*messages, request.end) if log.is_message(index) and index <= request.end]
+        replies = [index for index in in_time if log[index][TARGET] == request.client and log.is_delivered(index)]
+        receivers = {receiver for sender, receiver in map(log.link_of, messages) if sender == request.client}
+        return {log[index][SOURCE] for index in replies} or receivers
+
+    def _rank(self, index: int, client: int, witnesses: set[int], messages: Sequence[int]) -> tuple[int, ...]:
+        """Prefer a dropped message that none of `messages` made up for, and then one to the `witnesses`."""
+        log, receiver = self._log, self._log[index][TARGET]
+        received = [other for other in messages if log[other][TARGET] == receiver and log.is_delivered(other)]
+        is_informed = any(other >= index or log.label_of(other) == log.label_of(index) for other in received)
+        order = -index if log[index][SOURCE] == client else index  # a client sends its update in its last round
+        return is_informed, receiver not in witnesses, log.is_delivered(index), order
+
+    def _is_harmless(self, index: int, request: EvidenceRequest) -> bool:
+        """Return whether the message `index` changed nothing, or was dropped and replaced in time.
+
+        The loss of a reply may do harm if its request changed the server, which then receives that request again.
+        """
+        log = self._log
+        if not log.is_idle(index):
+            return False
+        if log.is_delivered(index):
+            return True
+        answered = log.answered_message(index)
+        if log[index][SOURCE] != request.client and answered:
+            return log.is_idle(answered)
+        return next(filter(log.is_delivered, repeats_of(log, index)), request.end) < request.end
+
+    def _is_repetition(self, index: int) -> bool:
+        """Return whether the summary already shows the same fault on the same link."""
+        return any(
+            (self._disturbances[shown], self._log.link_of(shown))
+            == (self._disturbances[index], self._log.link_of(index))
+            for shown in self._draft.shown_disturbances
+        )
+
+    def _add_reply_trigger(self, request: EvidenceRequest) -> None:
+        """Add the message on which the server answered `request`, unless that is the request itself."""
+        if self._log.is_message(request.end):
+            messages = [index for index in causes.chain_of(self._log, request.end)[:-1] if self._log.is_message(index)]
+            if messages and request.client not in self._log.link_of(messages[-1]):
+                self._draft.add_event(messages[-1])
+
+    def _add_conflict(self) -> None:
+        """Add the violating event, the events that it conflicts with, and the most relevant of their causes."""
+        log, draft, index = self._log, self._draft, self._symptom.index
+        sides = list(dict.fromkeys([index, *filter(log.__contains__, log.conflict.events)]))[:MAX_SIDES]
+        draft.subjects += filter(None, [violated_subject(log)])
+        values = causes.values_of(
+            (name, part)
+            for one in draft.subjects
+            for part, names in zip(one.parts, one.names, strict=True)
+            for name in names
+        )
+        checked = filter(None, [causes.differing_checked_note(log, values or draft.values)])
+        # Without a second side, the order of the messages since the start of the causal chain may show the mistake.
+        chain = causes.chain_of(log, index) if len(sides) == 1 else []
+        overtaken = dict(islice(causes.reorderings(log, chain), MAX_OVERTAKEN))
+        events = list(dict.fromkeys([*sides, *checked, *overtaken, *causes.ranked_causes(log, sides)]))
+        story = self._story(set(events[: MAX_CAUSES_WITH_STORY - MAX_STORY_EVENTS]))
+        draft.add_details([*events, *story, *[cause for side in sides for cause in causes.chain_of(log, side)]])
+        for event in (*events[: min(MAX_CAUSES, MAX_CAUSES_WITH_STORY - len(story))], *story):
+            draft.add_step(event)
+            if event in overtaken:
+                content = abbreviate(describe_message(log, overtaken[event]))
+                draft.add(event, f"{content}, sent earlier, has not arrived")
+        since = min(sides) if len(sides) > 1 else log.skipped
+        for note in causes.notes_about(log, draft.values, since, index):
+            draft.details[note.index] = describe_note(log.sim, note)
+            if note.index not in draft.summary and len(draft.summary) < MAX_CAUSES:
+                draft.add(note.index, draft.details[note.index])
+
+    def _story(self, known: set[int]) -> list[int]:
+        """Return other events than the `known` ones that changed entries about the subject of the violation.
+
+        They are at the agents of the `known` events. A duplicate, a lost message and notable events come first.
+        """
+        if not self._draft.subjects:
+            return []
+        log, subject = self._log, self._draft.subjects[0]
+        story = story_of(log, subject)
+
+        def changes_entry(index: int) -> bool:
+            changes = log.states.changes(log[index][TARGET], index) or ()
+            return any(isinstance(one.after, COLLECTIONS) and subject.is_changed_by(one) for one in changes)
+
+        disturbed = filter(self._disturbances.__contains__, reversed(story.everything))
+        duplicates = [one for one in disturbed if self._disturbances[one].verb == "duplicated" and not log.is_idle(one)]
+        violator = log[self._symptom.index][TARGET]
+        agents = {log[index][TARGET] for index in known}
+        changes = [index for index in story.changes if log[index][TARGET] in agents and changes_entry(index)]
+        changes.sort(key=lambda index: log[index][TARGET] != violator)
+        narrated = [one for one in story.changes if any(narrate_note(log.sim, note) for note in log.notes_of(one))]
+        narrated = [index for index in narrated if index not in known]
+        events = dict.fromkeys([*duplicates[:1], *story.lost[:1], *narrated[:MAX_NARRATED], *changes])
+        return [index for index in events if index not in known][:MAX_STORY_EVENTS]

@@ -1,0 +1,277 @@
+"""Finds the entries of collections that keep a liveness invariant pending.
+
+The invariant is checked again with one entry at a time removed, or given the value that another entry has reached. If
+it then lacks less, it waits for that entry. Its description is compared, and searched for keys, but not interpreted.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence, Set
+from contextlib import suppress
+from copy import copy
+from enum import Enum, IntEnum
+from itertools import islice
+from typing import Any, NamedTuple
+
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.events import MESSAGE, TARGET
+from engine.runtime.trace.value_text import SCALARS, ordered_items, record_fields
+from engine.tools.explanation.reads import Reads, recorded_reads
+from engine.tools.explanation.run_log import RunLog
+from engine.tools.explanation.states import is_equal
+from engine.tools.explanation.subjects import (
+    COLLECTIONS,
+    Parts,
+    TracedSubject,
+    are_alike,
+    changed_keys,
+    key_names,
+    message_fields,
+    parts_of,
+)
+
+MAX_AGENTS = 32
+MAX_COLLECTIONS = 12
+MAX_KEYS = 40  # of one collection
+MAX_VALUES = 3  # that are tried for one key
+MAX_SEARCHED_MESSAGES = 2_000
+
+_REMOVED = object()
+_NAMED_NUMBER = re.compile(r"([A-Za-z_]+)[ #:]+[\[(]?(\d+)")
+_FINISHED = re.compile(r"^(done|complete|finish|succe|commit|ack|ok$|resolved|closed)", re.IGNORECASE)
+_WORD = re.compile(r"[^\s,;()\[\]'\"]+")
+
+
+class PendingEvidence(IntEnum):
+    """The reasons to think that an invariant waits for an entry, the strongest first."""
+
+    LACKS_LESS = 0  # its description is shorter with another state of the entry
+    NAMED = 1  # its description has the key
+    DIFFERS = 2  # its description changes if the entry advances as others did
+    IN_COLLECTION = 3  # its description is shorter if the collection is empty, but not if this entry remains
+    LEFT_BEHIND = 4  # its status does not sound finished, or other entries have been removed
+
+
+class PendingEntry(NamedTuple):
+    """The entry for `subject` that the collection `attribute` of `agent` has, or lacks."""
+
+    agent: int
+    attribute: str
+    subject: TracedSubject
+    evidence: PendingEvidence
+
+
+def checked_attributes(log: RunLog) -> Reads:
+    """Return the attributes that the invariant reads. If it reads only the scenario's records, return all variables."""
+    with recorded_reads(log.sim.agents) as reads:
+        log.progress.check()
+    agents = log.sim.present()[:MAX_AGENTS]
+    return dict(islice(reads.items(), MAX_AGENTS)) or {agent: log.states.variables(agent) for agent in agents}
+
+
+def pending_entries(log: RunLog, checked: Reads) -> list[PendingEntry]:
+    """Return the entries with the strongest evidence, one for each subject."""
+    variables = {agent: log.states.variables(agent) for agent in log.sim.present()[:MAX_AGENTS]}
+    found = [entry for one in _collections(log, checked) for entry in one.awaited()]
+    if not found:
+        found = [
+            entry for one in _collections(log, checked | variables) for entry in (*one.named(), *one.left_behind())
+        ]
+    best = min((entry.evidence for entry in found), default=None)
+    entries: dict[Parts, PendingEntry] = {}
+    for entry in _furthest_first(log, [entry for entry in found if entry.evidence == best]):
+        entries.setdefault(entry.subject.parts, entry)
+    return list(entries.values())
+
+
+def narrowed(log: RunLog, entry: PendingEntry) -> TracedSubject:
+    """Return the part of the subject of `entry` that is left behind, such as one task of a run, or else the subject."""
+    own = entry.subject
+    parts = [
+        other
+        for one in _collections(log, {entry.agent: log.states.variables(entry.agent)})
+        for other in one.left_behind()
+        if len(other.subject.parts) > len(own.parts) and own.is_key(other.subject.parts)
+    ]
+    if not parts:
+        return own
+    part = _furthest_first(log, parts)[0].subject
+    return TracedSubject(part.parts, (*own.names, *part.names[len(own.names) :]))
+
+
+def _furthest_first(log: RunLog, entries: Sequence[PendingEntry]) -> list[PendingEntry]:
+    """Sort `entries` by how often their keys changed, and then by age. Leave out those that never changed, if possible.
+
+    Entries with few changes often only wait for their turn.
+    """
+    events: dict[tuple[int, Parts], list[int]] = {}
+    for agent in {entry.agent for entry in entries}:
+        for index, changes in log.states.history(agent):
+            for key in {key for change in changes for key in changed_keys(change)}:
+                events.setdefault((agent, key), []).append(index)
+
+    def rank(entry: PendingEntry) -> tuple[int, int]:
+        own = events.get((entry.agent, entry.subject.parts), [])
+        return -len(own), max(own, default=0)
+
+    return sorted([entry for entry in entries if rank(entry)[0]] or entries, key=rank)
+
+
+def _collections(log: RunLog, attributes: Reads) -> Iterator[_Collection]:
+    pairs = [(agent, name) for agent, names in attributes.items() for name in names]
+    pairs = [(agent, name) for agent, name in pairs if isinstance(vars(log.sim.agents[agent]).get(name), COLLECTIONS)]
+    return (_Collection(log, agent, name) for agent, name in pairs[:MAX_COLLECTIONS])
+
+
+class _Collection:
+    """A dict, a set or a list in the final state of an agent."""
+
+    def __init__(self, log: RunLog, agent: int, attribute: str) -> None:
+        self._log, self._agent, self._attribute = log, agent, attribute
+        self._value = vars(log.sim.agents[agent])[attribute]
+        self._keys = {parts: key for key in ordered_items(self._value) if (parts := parts_of(key))}
+        self._earlier: dict[Parts, list[Any]] = {}  # the values that each entry has had
+        for _, changes in log.states.history(agent):
+            for change in changes:
+                if change.attribute == attribute:
+                    before = change.before if isinstance(change.before, Mapping) else {}
+                    values = {parts_of(key): value for key, value in before.items()}
+                    for key in changed_keys(change):
+                        self._earlier.setdefault(key, []).append(values.get(key, _REMOVED))
+        length = max(map(len, [*self._keys, *self._earlier]), default=1)
+        self._names = [key_names(log, agent, attribute, position) for position in range(length)]
+        self._has_removals = bool(self._earlier.keys() - self._keys.keys())
+
+    def awaited(self) -> Iterator[PendingEntry]:
+        """Yield the entries that the invariant seems to wait for."""
+        detail = self._log.symptom.detail
+        named = self._named_keys(detail)
+        if_empty = self._check_only(None)
+        keys = list(dict.fromkeys([*named, *reversed(self._keys), *self._missing_keys()]))
+        for key in keys[:MAX_KEYS]:
+            results = [(value, self._check_entry(key, value)) for value in self._other_values(key)]
+            if any(self._lacks_less(result) for _, result in results):
+                evidence = PendingEvidence.LACKS_LESS
+            elif key in named and not any(len(result) > len(detail) for _, result in results):
+                evidence = PendingEvidence.NAMED
+            elif any(len(one) == len(detail) and one != detail and self._is_advance(key, to) for to, one in results):
+                evidence = PendingEvidence.DIFFERS
+            elif key in self._keys and self._lacks_less(if_empty) and self._check_only(key) != if_empty:
+                evidence = PendingEvidence.IN_COLLECTION
+            else:
+                continue
+            yield self._entry(key, evidence, named.get(key, ""))
+
+    def named(self) -> Iterator[PendingEntry]:
+        """Yield the present and former entries whose keys the invariant's description has."""
+        for key, word in self._named_keys(self._log.symptom.detail).items():
+            if key in self._keys or key in self._earlier:
+                yield self._entry(key, PendingEvidence.NAMED, word)
+
+    def left_behind(self) -> Iterator[PendingEntry]:
+        """Yield the entries that seem unfinished. Numeric keys that no message has, such as agent ids, are left out."""
+        for key in list(self._keys)[-MAX_KEYS:]:
+            status = _status(self._value[self._keys[key]]) if self._is_dict else ""
+            is_unfinished = not _FINISHED.search(status) if status else self._has_removals
+            if is_unfinished and (self._names[0] or isinstance(key[0], str)):
+                yield self._entry(key, PendingEvidence.LEFT_BEHIND)
+
+    @property
+    def _is_dict(self) -> bool:
+        return isinstance(self._value, Mapping)
+
+    def _entry(self, key: Parts, evidence: PendingEvidence, word: str = "") -> PendingEntry:
+        names = [*self._names, *[frozenset[str]()] * len(key)][: len(key)]
+        names[0] = (names[0] | {word} if word else names[0]) or frozenset([self._attribute])
+        return PendingEntry(self._agent, self._attribute, TracedSubject(key, tuple(names)), evidence)
+
+    def _named_keys(self, detail: str) -> dict[Parts, str]:
+        """Return the keys in `detail`, such as 2 in `run 2`, each with the word before it if it is a number."""
+        log = self._log
+        fields = {pair for pair in self._recent_fields() if type(pair[1]) in (int, str)}
+        names = {self._attribute, *self._names[0]}
+        keys: dict[Parts, str] = {}
+        for word, number in _NAMED_NUMBER.findall(detail):
+            is_field = any(are_alike(word, name) and value == int(number) for name, value in fields)
+            if is_field or any(are_alike(word, name) for name in names):
+                keys[int(number),] = word.removesuffix("s")
+        texts = {value for _, value in fields} | {key[0] for key in self._keys}
+        return keys | {(word,): "" for word in _WORD.findall(detail) if word in texts and word not in log.sim.ids}
+
+    def _missing_keys(self) -> list[Parts]:
+        """Return the keys that messages have mentioned, and that the collection never had."""
+        values = [value for name, value in self._recent_fields() if name in self._names[0] and len(self._names) == 1]
+        return [key for key in dict.fromkeys(map(parts_of, values)) if key and key not in self._earlier]
+
+    def _recent_fields(self) -> Iterator[tuple[str, Any]]:
+        log = self._log
+        for link, messages in log.links.items():
+            if self._agent in link:
+                limit = MAX_SEARCHED_MESSAGES // len(log.links) + 1
+                for index in dict.fromkeys([*messages[:limit], *messages[-limit:]]):
+                    yield from message_fields(log, log[index][MESSAGE], log[index][TARGET])
+
+    def _other_values(self, key: Parts) -> list[Any]:
+        """Return the states that the entry `key` does not have. For a set or a list, None means that it is present."""
+        values: list[Any] = [_REMOVED] if key in self._keys else []
+        if not self._is_dict:
+            return values or [None]
+        for value in islice(self._value.values(), MAX_KEYS):
+            if len(values) <= MAX_VALUES and not any(is_equal(value, other) for other in values):
+                values.append(value)
+        return values
+
+    def _is_advance(self, key: Parts, value: Any) -> bool:
+        """Return whether the entry `key` has yet to reach `value`."""
+        if value is _REMOVED:
+            return self._has_removals
+        was_removed = key in self._earlier and key not in self._keys
+        return not was_removed and not any(is_equal(value, earlier) for earlier in self._earlier.get(key, ()))
+
+    def _check_entry(self, parts: Parts, value: Any) -> str:
+        key = self._keys.get(parts, parts if len(parts) > 1 else parts[0])
+        with suppress(*SCENARIO_ERRORS):  # the collection may be immutable
+            changed = copy(self._value)
+            if self._is_dict and value is _REMOVED:
+                del changed[key]
+            elif self._is_dict:
+                changed[key] = value
+            elif value is _REMOVED:
+                changed.remove(key)
+            else:
+                (changed.add if isinstance(changed, set) else changed.append)(key)
+            return self._check_with(changed)
+        return self._log.symptom.detail
+
+    def _check_only(self, parts: Parts | None) -> str:
+        """Return the invariant's description if the collection has no entry other than `parts`."""
+        kept = [] if parts is None else [self._keys[parts]]
+        if self._is_dict:
+            return self._check_with({key: self._value[key] for key in kept})
+        return self._check_with(set(kept) if isinstance(self._value, Set) else kept)
+
+    def _check_with(self, value: Any) -> str:
+        """Return the invariant's description if the collection is `value`, or the real one if the check fails."""
+        namespace = vars(self._log.sim.agents[self._agent])
+        namespace[self._attribute] = value
+        try:
+            result = self._log.progress.check()
+        finally:
+            namespace[self._attribute] = self._value
+        return self._log.symptom.detail if result is None else result
+
+    def _lacks_less(self, result: str) -> bool:
+        """Return whether `result` is shorter than the description, other than by a digit or a plural ending."""
+        detail = self._log.symptom.detail
+        return len(_WORD.findall(result)) < len(_WORD.findall(detail))
+
+
+def _status(value: Any) -> str:
+    """Return the status in the value of an entry, such as `running`, or an empty string."""
+    if isinstance(value, str | Enum):
+        return value.name if isinstance(value, Enum) else value
+    if isinstance(value, SCALARS):
+        return ""
+    fields = list(value.items()) if isinstance(value, Mapping) else record_fields(value) or []
+    return next((_status(one) for name, one in fields if name in ("state", "status", "phase")), "")

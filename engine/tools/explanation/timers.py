@@ -1,0 +1,36 @@
+"""The timers that each event of a replay set or cancelled."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from engine.declarations.agent import Agent
+from engine.runtime.events import CAUSE, MESSAGE, TARGET, Event
+
+
+class TimerLog:
+    """A timer is its pending event, which has its agent, its name and its due time."""
+
+    def __init__(self) -> None:
+        self.started: dict[int, list[Event]] = {}
+        """The timers that each event set, and that were running at its end."""
+        self.ended: dict[int, list[Event]] = {}
+        """The timers that were running before each event and not after it, because they expired or were cancelled."""
+        self._running: dict[int, dict[object, Event]] = {}  # by agent and name
+
+    def record(self, index: int, agents: Iterable[Agent]) -> None:
+        """Record the timers that `agents` have after the event `index`."""
+        for agent in agents:
+            before, after = self._running.get(agent.id, {}), agent.ctx.timers
+            if started := [timer for timer in after.values() if timer[CAUSE] == index]:
+                self.started.setdefault(index, []).extend(started)
+            if ended := [timer for name, timer in before.items() if name not in after]:
+                self.ended.setdefault(index, []).extend(ended)
+            self._running[agent.id] = dict(after)
+
+    def lost(self, agent: int, crash: int, restart: int) -> list[Event]:
+        """Return the timers of `agent` that the event `crash` cancelled, and that `restart` did not set again."""
+        renewed = [timer[MESSAGE] for timer in self.started.get(restart, ()) if timer[TARGET] == agent]
+        return [
+            timer for timer in self.ended.get(crash, ()) if timer[TARGET] == agent and timer[MESSAGE] not in renewed
+        ]

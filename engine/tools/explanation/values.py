@@ -1,0 +1,42 @@
+"""Formats the values in an explanation: times with units, and of a collection the entries that matter."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from msgspec.structs import asdict
+
+from engine.declarations.display import Format
+from engine.runtime.trace.value_text import MAX_LISTED, ValueFormatter, ordered_items
+from engine.tools.explanation.run_log import RunLog
+from engine.tools.explanation.subjects import COLLECTIONS, TracedSubject
+
+
+class _Formatter(ValueFormatter, frozen=True):
+    times: frozenset[int] = frozenset()
+
+    def text(self, value: Any, format: Format = "") -> str:
+        is_time = not format and type(value) is int and value in self.times
+        return super().text(value, "time" if is_time else format)
+
+
+class _StateFormatter(_Formatter, frozen=True):
+    @property
+    def _max_listed(self) -> int:
+        return MAX_LISTED  # a record does not say that it leaves out fields
+
+
+def formatter_for(log: RunLog, agent: int, *, is_state: bool = False) -> ValueFormatter:
+    """Return the formatter for the messages to `agent`, or for its state."""
+    fields = asdict(ValueFormatter.for_agent(log.sim, agent)) | {"is_compact": True, "times": log.times}
+    return (_StateFormatter if is_state else _Formatter)(**fields)
+
+
+def relevant_items(value: Any, subjects: Sequence[TracedSubject]) -> Any:
+    """Return the entries or items of the collection `value` that are about `subjects`, or None for another value."""
+    if isinstance(value, Mapping):
+        return {key: one for key, one in value.items() if any(subject.is_entry(key, one) for subject in subjects)}
+    if isinstance(value, COLLECTIONS):
+        return [item for item in ordered_items(value) if any(subject.is_key(item) for subject in subjects)]
+    return None

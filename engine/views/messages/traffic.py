@@ -1,0 +1,270 @@
+"""Recent and in-flight messages, and the sequence diagram for main views."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from itertools import cycle, islice, takewhile
+from typing import TYPE_CHECKING, Any
+
+from engine.base.duration import SECOND
+from engine.base.tone import Health, Tone
+from engine.base.viewdata.main_view import MessageKind, SpaceTime, TimeLane, TimeMark
+from engine.base.viewdata.passages import Fate, Passage
+from engine.declarations.agent import Agent
+from engine.declarations.describe import kind_of
+from engine.declarations.labels import label_of
+from engine.declarations.notes import Note
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, TIME, Event, Kind
+from engine.runtime.topology.connectivity import reachability
+from engine.runtime.trace.ring import CAPACITY
+from engine.runtime.trace.trace import Noted
+from engine.runtime.trace.value_text import Formatters, ValueFormatter
+from engine.views.messages.drops import mark_past_drops
+from engine.views.summaries import Summary
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+MAX_MESSAGES = 300  # delivered or dropped messages in a sequence diagram
+MAX_BACKGROUND_MESSAGES = 100  # background messages in addition to those
+MAX_IN_FLIGHT = 200
+WINDOW_DELAYS = 8.4  # the default window of a sequence diagram, in message delays
+MIN_WINDOW_S = 0.01
+
+_STYLES: tuple[tuple[str, Tone], ...] = (
+    ("▲", "violet"),
+    ("○", "blue"),
+    ("●", "accent"),
+    ("◈", "rose"),
+    ("□", "plain"),
+    ("■", "good"),
+    ("◇", "warn"),
+    ("△", "blue"),
+    ("▽", "violet"),
+    ("▣", "accent"),
+)
+_LIFECYCLE_MARKS: dict[str, tuple[str, Tone]] = {
+    "crash": ("✕", "bad"),
+    "failed": ("✕", "bad"),
+    "restart": ("↻", "good"),
+}
+FATES: dict[int, Fate] = {
+    Kind.DELIVER: "arrived",
+    Kind.ENVELOPE: "arrived",
+    Kind.LOST: "lost",
+    Kind.CUT: "cut",
+    Kind.DROPPED: "dropped",
+    Kind.HELD: "held",
+}
+
+
+def recent_messages(sim: Simulation, since: int, limit: int = CAPACITY) -> list[Passage]:
+    """Return the messages completed after `since` (µs) among the last `limit` events, oldest first."""
+    passages: list[Passage] = []
+    for index, event in sim.trace.ring.newest(limit):
+        if event[TIME] < since:
+            break
+        if event[KIND] in FATES and event[SOURCE] != NOBODY and 0 <= event[TARGET] < len(sim.names):
+            passages.append(to_passage(event, index))
+    return passages[::-1]
+
+
+def ends_message(event: Event, agents: int) -> bool:
+    """Return whether `event` delivers, holds or drops a message between two of the run's `agents`.
+
+    A frozen agent's timer is held too, as an event from that agent to itself.
+    """
+    if event[KIND] not in FATES or event[SOURCE] == NOBODY or not 0 <= event[TARGET] < agents:
+        return False
+    return event[SOURCE] != event[TARGET] or event[KIND] != Kind.HELD
+
+
+def latest_messages(sim: Simulation, limit: int) -> list[Passage]:
+    """Return at most `limit` of the last messages that were delivered or dropped, oldest first."""
+    passages: list[Passage] = []
+    formatters = Formatters(sim)
+    for index, event in sim.trace.ring.newest():
+        if ends_message(event, len(sim.names)):
+            if len(passages) == limit:
+                # A broadcast that began before this message ended may be incomplete, so it is left out.
+                return [one for one in reversed(passages) if one.sent > event[TIME]] or passages[::-1]
+            passages.append(to_passage(event, index, formatters[event[TARGET]]))
+    return passages[::-1]
+
+
+def in_flight(sim: Simulation, limit: int) -> list[Passage]:
+    """Return up to `limit` messages in flight, soonest first."""
+    moving = (
+        one
+        for one in sim.calendar
+        if one[KIND] in IN_FLIGHT and one[SOURCE] != NOBODY and sim.network.is_agent(one[TARGET])
+    )
+    formatters = Formatters(sim)
+    return [to_passage(event, 0, formatters[event[TARGET]]) for event in islice(moving, limit)]
+
+
+def message_of(sim: Simulation, passage: Passage) -> Any:
+    """Return the message that `passage` carries, or None if it has left the trace."""
+    if passage.summary is not None:
+        return passage.summary.message
+    event = sim.trace.ring.at(passage.index)
+    return None if event is None else event[MESSAGE]
+
+
+def to_passage(event: Event, index: int = 0, formatter: ValueFormatter | None = None) -> Passage:
+    """Convert a message's event. With a `formatter`, the passage has a summary."""
+    due, number, target, source, kind, message, cause, sent = event
+    fate = FATES[kind]
+    if fate == "arrived" and not index:
+        fate = "moving"
+    summary = None if formatter is None else Summary(message, formatter)
+    return Passage(sent, due, source, target, kind_of(message), fate, index, cause, number, label_of(message), summary)
+
+
+def _latest_between(sim: Simulation, lanes: Collection[int], quiet: Collection[str]) -> list[Passage]:
+    """Return the last messages among some agents, oldest first. Background traffic does not displace the others."""
+    passages: list[Passage] = []
+    notable = background = 0
+    for index, event in sim.trace.ring.newest():
+        if event[KIND] not in FATES or event[TARGET] not in lanes or event[SOURCE] not in lanes:
+            continue
+        if quiet and kind_of(event[MESSAGE]) in quiet:
+            background += 1
+            if background > MAX_BACKGROUND_MESSAGES:
+                continue
+        else:
+            notable += 1
+            if notable > MAX_MESSAGES:
+                break
+        passages.append(to_passage(event, index))
+    return passages[::-1]
+
+
+def spacetime(
+    sim: Simulation,
+    lanes: Sequence[int] | None = None,
+    kinds: Sequence[MessageKind] = (),
+    marks: Mapping[str, tuple[str, Tone]] | None = None,
+    notes: Mapping[int, tuple[str, Tone, bool]] | None = None,
+    window: int = 0,
+) -> SpaceTime:
+    """Build the sequence diagram of the latest messages among the agents in `lanes`, by default among all.
+
+    `kinds` sets how messages are drawn. `marks` maps a kind of note to the glyph and tone that mark it on its agent's
+    lane; by default key events are marked. `notes` maps an agent to a short note, its tone, and whether the agent
+    leads; by default agents show their role selectors. A silence longer than half of `window` µs is marked; the default
+    window is about eight message delays.
+    """
+    lanes = sim.present() if lanes is None else lanes
+    kinds = kinds or kinds_of(sim)
+    lane_ids = frozenset(lanes)
+    moving = [one for one in in_flight(sim, MAX_IN_FLIGHT) if one.source in lane_ids and one.target in lane_ids]
+    passages = [*_latest_between(sim, lane_ids, {one.kind for one in kinds if one.quiet}), *moving]
+    return build_diagram(sim, lanes, passages, kinds, marks=marks, notes=notes, window=window)
+
+
+def build_diagram(
+    sim: Simulation,
+    lanes: Sequence[int],
+    passages: Sequence[Passage],
+    kinds: Sequence[MessageKind],
+    *,
+    marks: Mapping[str, tuple[str, Tone]] | None = None,
+    notes: Mapping[int, tuple[str, Tone, bool]] | None = None,
+    window: int = 0,
+) -> SpaceTime:
+    """Return the sequence diagram of `passages`, which are in the order of arrival. See `spacetime` for the rest."""
+    present, lane_ids = sim.present(), frozenset(lanes)
+    window = window or round(max(MIN_WINDOW_S, WINDOW_DELAYS * sim.params.latency) * SECOND)
+    since = passages[0].due if passages else 0  # older messages are incomplete
+    groups: dict[int, int] = {}
+    if sim.network.cuts:
+        sides = reachability(present, sim.topology, sim.network.cuts).groups  # an agent that is down keeps its side
+        groups = {agent: number for number, side in enumerate(sides) for agent in side}
+    cut = sim.network.outages[-1].start if sim.network.cuts else -1
+    recent = list(takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)))[::-1]
+    time_marks = [
+        TimeMark(note.time, note.agent, *sign, "crash" if note.kind == "failed" else note.kind)
+        for note in recent
+        if note.agent in lane_ids and (sign := _note_mark(sim, note, marks)) is not None
+    ]
+    down, outages = _down_since(sim, lanes), _outages(recent)
+    tracks = []
+    for agent in lanes:
+        label, tone, leads = _diagram_title(sim, agent) if notes is None else notes.get(agent, ("", "dim", False))
+        state = sim.health(agent)
+        down_since = down.get(agent, -1)
+        before = outages.get(agent, ())
+        tracks.append(
+            TimeLane(agent, sim.names[agent], state, label, tone, leads, down_since, groups.get(agent, 0), before)
+        )
+    return SpaceTime(
+        "Sequence diagram",
+        tuple(tracks),
+        tuple(mark_past_drops(sim, passages)),
+        tuple(time_marks),
+        tuple(kinds),
+        sim.now,
+        window,
+        cut,
+        len(present),
+    )
+
+
+def _down_since(sim: Simulation, agents: Sequence[int]) -> dict[int, int]:
+    """Return the crash time of each of `agents` that is down; 0 if it has left the trace."""
+    down = {agent: 0 for agent in agents if sim.health(agent) in (Health.CRASHED, Health.FAILED)}
+    for note in sim.trace.notes.after_serial(0, unless=lambda note_class: issubclass(note_class, Note)) if down else ():
+        if note.kind in ("crash", "failed") and note.agent in down:
+            down[note.agent] = note.time
+    return down
+
+
+def _outages(notes: Sequence[Noted]) -> dict[int, tuple[tuple[int, int], ...]]:
+    """Return the (crash time, restart time) pairs of each restarted agent.
+
+    The crash time is 0 if it precedes `notes`.
+    """
+    crash_times: dict[int, int] = {}
+    outages: dict[int, tuple[tuple[int, int], ...]] = {}
+    for note in notes:
+        if note.kind in ("crash", "failed"):
+            crash_times[note.agent] = note.time
+        elif note.kind == "restart":
+            outages[note.agent] = (*outages.get(note.agent, ()), (crash_times.get(note.agent, 0), note.time))
+    return outages
+
+
+def kinds_of(sim: Simulation) -> Sequence[MessageKind]:
+    """Return the style of each message kind: the scenario's, then automatic ones in the order of the handlers."""
+    declared = {one.kind: one for one in sim.declared.message_kinds}
+    taken = {one.glyph for one in declared.values()}
+    styles = [style for style in _STYLES if style[0] not in taken] or _STYLES
+    kinds_of_agents = [role.kind for role in sim.declared.roles] or dict.fromkeys(map(type, sim.agents))
+    classes = dict.fromkeys(base for kind in kinds_of_agents for base in reversed(kind.__mro__))
+    names = dict.fromkeys(name for one in classes if one is not Agent for name in vars(one) if name.startswith("on_"))
+    kinds = [name.removeprefix("on_").replace("_", "-") for name in names if not hasattr(Agent, name)]
+    others = [kind for kind in kinds if kind not in declared]
+    return [
+        *declared.values(),
+        *[MessageKind(kind, *style) for kind, style in zip(others, cycle(styles), strict=False)],
+    ]
+
+
+def _note_mark(sim: Simulation, note: Noted, marks: Mapping[str, tuple[str, Tone]] | None) -> tuple[str, Tone] | None:
+    """Return the glyph and tone that mark `note` on its agent's lane, or None."""
+    if note.kind in _LIFECYCLE_MARKS or marks is not None:
+        return _LIFECYCLE_MARKS.get(note.kind) or (marks or {}).get(note.kind)
+    mark = sim.declared.key_event(sim, note)
+    return None if mark is None else (mark.glyph, mark.tone)
+
+
+def _diagram_title(sim: Simulation, agent: int) -> tuple[str, Tone, bool]:
+    if not sim.lifecycle.is_alive(agent):
+        return "down", "bad", False
+    title = next((one.name for one in sim.declared.titles if one.holds(sim, sim.agents[agent])), "")
+    return title, "accent", False
+
+
+# Former name
+recent = recent_messages

@@ -1,0 +1,1 @@
+"""Places the agents in the picture of the network."""

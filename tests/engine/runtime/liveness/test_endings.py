@@ -1,0 +1,40 @@
+"""A single run says what its goal or its horizon has cut off, and does not pass if that matters."""
+
+import pytest
+
+from engine.runtime.liveness.endings import work_in_flight
+from swarmscope import simulate
+from tests.support.slow_and_stuck import Copy, LateReply, Reconcile
+
+
+def problem(kind, script="", until=None, **params):
+    return simulate(kind, params, 0, until, script=script).evidence()["inconclusive"]
+
+
+def test_a_run_that_the_horizon_cuts_names_the_time_that_it_needs():
+    assert problem(Copy, size=60).endswith("still working at the horizon of 60s; raise horizon, or add --until 126s")
+    assert problem(Copy, until=126, size=60) is None
+
+
+def test_a_run_that_only_polls_is_stuck():
+    assert "so the run is stuck" in problem(Copy, size=5, bug="last-page", backoff=2)
+
+
+def test_a_violation_after_the_goal_prevents_a_pass_and_leaves_the_run_as_it_is():
+    sim = simulate(LateReply)
+    before = sim.events, sim.digest
+    assert sim.evidence()["inconclusive"].endswith("one-outcome is violated at 2.08s; add --until 3s to see that")
+    assert (sim.events, sim.digest) == before and not sim.invariant_checker.broken
+
+
+def test_work_in_flight_at_the_goal_is_named():
+    assert work_in_flight(simulate(LateReply)).endswith("(1 job); add --until 3s to continue it")
+    assert work_in_flight(simulate(Copy)) == ""
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("until", [60, 67.5])  # the invariant holds at the first time, and is pending at the second
+def test_a_run_that_never_settles_does_not_pass(until):
+    script = "at 3s crash device\nat 4s restart device"
+    assert "keeps failing again" in problem(Reconcile, script, until, bug="restart")
+    assert problem(Reconcile, script, until) is None

@@ -1,0 +1,68 @@
+"""A follow-up tells a run that works from one that polls or never settles, by continuing it."""
+
+import pytest
+
+from engine.base.duration import NEVER, SECOND
+from engine.runtime.liveness import follow_up
+from engine.runtime.liveness.follow_up import Baseline, Checks, Conclusion, FollowUp
+from scenarios.launch import launch
+from swarmscope import counter
+from tests.support.slow_and_stuck import Applied, Copy, FlaggedCopy, LateReply, Reconcile
+
+RESTART = "at 3s crash origin\nat 4s restart origin"
+
+
+def followed(kind, script="", *, until=60, baseline=None, **params):
+    sim = launch(kind, params, 0, script)
+    sim.run(until=until)
+    checks = Checks(sim.invariant_checker.pending_liveness, lambda: sim.invariant_checker.broken)
+    result = FollowUp(sim, checks, sim.now, baseline=baseline, max_events=1_500)
+    result.finish()
+    return result
+
+
+@pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
+@pytest.mark.parametrize(("size", "unit"), [(300, 2), (3, 900)])
+def test_a_long_run_and_a_long_job_are_continued_to_their_end(kind, size, unit):
+    result = followed(kind, size=size, unit=unit)
+    assert result.outcome is Conclusion.SETTLED
+    assert result.settled_at[0] == pytest.approx(size * (unit + 0.1) * SECOND, rel=0.05)
+
+
+@pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
+@pytest.mark.parametrize("backoff", [1, 2])
+def test_a_run_that_counts_its_attempts_is_stuck_after_its_last_page(kind, backoff):
+    result = followed(kind, size=60, bug="last-page", backoff=backoff)
+    assert result.outcome is Conclusion.STUCK
+    assert 120 < result.pending.time / SECOND < 140
+
+
+@pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
+def test_a_run_that_outlasts_the_event_limit_is_still_working(kind):
+    assert followed(kind, size=10**8).outcome is Conclusion.WORKING
+
+
+@pytest.mark.parametrize(("needed", "outcome"), [(100 * SECOND, Conclusion.STUCK), (NEVER, Conclusion.CHANGING)])
+def test_a_changing_run_with_faults_is_stuck_only_if_the_run_without_faults_ends(needed, outcome):
+    assert followed(FlaggedCopy, RESTART, bug="restart", baseline=Baseline(needed, 0)).outcome is outcome
+
+
+def test_an_invariant_may_fail_again_until_the_load_ends():
+    result = followed(Reconcile, until=0, size=50)
+    assert (result.outcome, result.relapses) == (Conclusion.SETTLED, 50)
+
+
+def test_an_invariant_must_not_keep_failing_after_the_load():
+    result = followed(Reconcile, RESTART.replace("origin", "device"), bug="restart", baseline=Baseline(12 * SECOND, 20))
+    assert result.outcome is Conclusion.RELAPSING and result.relapses >= follow_up.MIN_RELAPSES
+
+
+def test_completed_operations_show_that_the_load_has_not_ended():
+    class Serving(Reconcile):
+        applied = counter(Applied, "settings applied", counts_operations=True)
+
+    assert followed(Serving, size=10**8).outcome is Conclusion.LOADED
+
+
+def test_work_in_flight_at_the_goal_is_checked():
+    assert followed(LateReply, until=1.5).outcome is Conclusion.FAILED

@@ -1,0 +1,31 @@
+"""A number counts as a time only if it was derived from a clock."""
+
+import pytest
+
+from engine.tools.explanation.clock_values import ClockValues
+
+NOW = 1_388_483
+
+
+@pytest.mark.parametrize(
+    ("clock", "name", "value", "times"),
+    [
+        (NOW, "x", NOW + 10_000_000, {NOW + 10_000_000}),
+        (NOW, "x", {"a": (7, NOW)}, {NOW}),
+        (NOW, "deadline", NOW + 1, set()),
+        (NOW, "x", [NOW, 50_001, 50_002], set()),  # a coincidence
+        (1_000_000, "balance", 2_000_000, set()),
+        (1_000_000, "deadline", 2_000_000, {2_000_000}),
+    ],
+)
+def test_a_value_is_a_time_if_it_is_the_clock_plus_a_round_duration(clock, name, value, times):
+    values = ClockValues()
+    values.observe(0, [clock], None, [(name, value)])
+    assert values.times() == times
+
+
+def test_a_time_may_be_derived_from_one_in_a_message():
+    values = ClockValues()
+    values.observe(0, [NOW], None, [("asked", NOW)])
+    values.observe(1, [NOW + 17], ("grant", NOW), [("x", NOW + 8_000_000)])
+    assert values.times() == {NOW, NOW + 8_000_000}

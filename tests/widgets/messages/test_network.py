@@ -1,0 +1,66 @@
+"""The network view as a widget: its repaints, clicks and keys."""
+
+import pytest
+from msgspec.structs import replace
+
+from tests.support.traffic import MS, message, network
+from tests.support.widgets import bench, posted, screen
+from widgets.messages.network import NetworkPane
+
+SMALL, MEDIUM = (30, 6), (46, 9)
+
+
+async def test_only_the_lines_that_change_are_repainted(monkeypatch):
+    pane, refreshed = NetworkPane(), []
+    view = network(message(1, 0, 4, took=100, fate="moving"), now=50)
+    async with bench(pane, size=MEDIUM) as (_, pilot):
+        pane.show(view)
+        await pilot.pause()
+        monkeypatch.setattr(NetworkPane, "refresh_lines", lambda _self, lines: refreshed.extend(lines))
+        pane.show(view)
+        assert refreshed == []
+        pane.show(replace(view, now=80 * MS))
+        assert refreshed == [y for y, line in enumerate(screen(pane)) if "▶" in line] == [pane.positions[0][1], 7]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("size", "rows"), [(MEDIUM, slice(0, 6)), (SMALL, slice(0, 2))], ids=["picture", "lanes"])
+async def test_a_click_reports_an_agent_a_message_in_flight_or_a_link(size, rows):
+    pane = NetworkPane()
+    async with bench(pane, size=size) as (app, pilot):
+        pane.show(network(message(1, 2, 6, "block"), message(77, 0, 4, took=100, fate="moving"), now=90))
+        await pilot.pause()
+        lines = screen(pane)[rows]
+        for name, text in (("miner-7", "miner-7"), ("miner-1", "▶"), ("miner-3", "▶")):
+            row = next(y for y, line in enumerate(lines) if name in line)
+            await pilot.click(NetworkPane, offset=(lines[row].index(text), row))
+        assert [event.agent_id for event in posted(app, NetworkPane.AgentClicked)] == [pane.selected] == [6]
+        assert [event.number for event in posted(app, NetworkPane.MessageClicked)] == [77]
+        assert [(event.a, event.b) for event in posted(app, NetworkPane.LinkClicked)] == [(2, 6)]
+
+
+@pytest.mark.integration
+async def test_without_animations_the_view_is_a_list_with_the_same_clicks():
+    pane = NetworkPane()
+    async with bench(pane, size=SMALL) as (app, pilot):
+        app.animation_level = "none"
+        pane.show(network(message(1, 6, 2), message(77, 0, 4, at=990, took=100, fate="moving")))
+        await pilot.pause()
+        for row, text in ((0, "miner-3"), (1, "▷"), (0, "→")):
+            await pilot.click(NetworkPane, offset=(screen(pane)[row].index(text), row))
+        assert [event.agent_id for event in posted(app, NetworkPane.AgentClicked)] == [2]
+        assert [event.number for event in posted(app, NetworkPane.MessageClicked)] == [77]
+        assert [(event.a, event.b) for event in posted(app, NetworkPane.LinkClicked)] == [(2, 6)]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("size", "second"), [(SMALL, 1), (MEDIUM, 4)])
+async def test_arrow_keys_select_agents_and_enter_inspects(size, second):
+    pane = NetworkPane()
+    async with bench(pane, size=size) as (app, pilot):
+        pane.show(network())
+        pane.focus()
+        await pilot.pause()
+        await pilot.press("right", "right", "enter")
+        assert [event.agent_id for event in posted(app, NetworkPane.Selected)] == [0, second]
+        assert [event.agent_id for event in posted(app, NetworkPane.Inspect)] == [second]

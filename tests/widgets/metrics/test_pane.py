@@ -1,0 +1,391 @@
+"""The Metrics pane: the table, the charts and the sparklines."""
+
+from __future__ import annotations
+
+import math
+import re
+
+import pytest
+from msgspec.structs import replace
+from textual.geometry import Region
+
+from engine.base.viewdata.formatting import NO_VALUE
+from engine.base.viewdata.panes import MetricView
+from engine.runtime.observers.meters import Series
+from tests.support import views as make
+from tests.support.widgets import bench, screen
+from widgets.kit.text import Line, cells
+from widgets.metrics.charts import GridShape, chart_order, choose_grid, draw_chart
+from widgets.metrics.pane import MetricsPane
+from widgets.metrics.sparkline import sparkline
+from widgets.metrics.table import MetricTable
+
+RISING = MetricView("done", "done", "8", series=tuple(map(float, range(1, 9))), span=8_000_000)
+
+
+def drawn(metric: MetricView, width: int = 9, height: int = 5, title_height: int = 1) -> list[str]:
+    """Return the lines of a chart as text."""
+    return [text_of(line) for line in draw_chart(metric, "accent", width, height, title_height)]
+
+
+def text_of(line: Line) -> str:
+    return "".join(text for text, _ in line)
+
+
+def inks(line: Line) -> list[str]:
+    """Return the ink of each cell."""
+    return [ink for text, ink in line for _ in text]
+
+
+def test_a_chart_is_a_filled_area_that_ends_at_now() -> None:
+    assert drawn(RISING) == [
+        " done   8",
+        "       ▄█",
+        "     ▄███",
+        "   ▄█████",
+        " ▄███████",
+    ]  # fmt: skip
+
+
+def test_the_area_fades_from_top_to_bottom() -> None:
+    lines = draw_chart(RISING, "accent", 9, 5)
+    faded = [int(inks(line)[8].partition("/")[0].removeprefix("accent~")) for line in lines[1:]]
+    assert faded == sorted(faded)
+    assert faded[0] < 25 < 55 < faded[-1]
+
+
+def test_zero_is_a_line_and_a_missing_value_is_blank() -> None:
+    assert drawn(replace(RISING, series=(0.0, 0.0)))[-1] == " ▁▁▁▁▁▁▁▁"
+    assert drawn(replace(RISING, series=(1.0, math.nan)))[-1] == " ████    "
+    assert drawn(replace(RISING, series=(), value="–"))[-1] == " ········"
+    assert drawn(replace(RISING, series=(), value="0"))[-3:] == ["   █▀█   ", "   █ █   ", "   ▀▀▀   "]
+
+
+def test_commands_are_marked_with_a_line_down_to_the_area() -> None:
+    lines = drawn(replace(RISING, marks=((1_000_000, "╱", "bad"), (5_000_000, "✓", "good"))))
+    assert [line[2] for line in lines[1:]] == ["╱", "┊", "┊", "█"]
+    assert [line[6] for line in lines[1:]] == ["✓", "█", "█", "█"]
+
+
+def test_theory_is_a_dotted_line_in_a_shaded_band_while_it_applies() -> None:
+    metric = replace(RISING, series=(1.0,) * 8, theory="4", theory_series=(4.0,) * 4 + (math.nan,) * 4)
+    lines = draw_chart(metric, "accent", 9, 5)
+    assert text_of(lines[1]) == " ⠄ ⠄     "
+    assert {ink.partition("/")[2] for ink in inks(lines[1])[1:5]} == {"plain~4"}
+    assert not any("/" in ink for ink in inks(lines[1])[5:])
+
+
+def test_dots_on_a_full_cell_use_its_colour_as_background() -> None:
+    lines = draw_chart(replace(RISING, theory="2", theory_series=(2.0,) * 8), "accent", 9, 5)
+    assert text_of(lines[3])[5:] == "⡀█⡀█"
+    full, background = inks(lines[3])[8].split("/")
+    assert full == background
+    assert inks(lines[3])[7].startswith("plain/accent~")
+
+
+def test_the_axis_of_a_percentage_ends_at_100() -> None:
+    half = replace(RISING, series=(0.5,) * 4, is_share=True)
+    assert drawn(half)[1:] == [" " * 9, " " * 9, " ████████", " ████████"]
+
+
+def test_a_long_label_wraps_onto_the_line_of_the_value() -> None:
+    metric = replace(RISING, label="messages per request", value="24.31", theory="24")
+    assert drawn(metric, 18, 6, 2)[:2] == [" messages per     ", " request     24.31"]
+    assert drawn(metric, 24, 6, 2)[:2] == [" messages per request   ", "        theory 24  24.31"]
+    assert drawn(replace(metric, label="sent", unit="s"), 25, 6)[0] == " sent  theory 24  24.31 s"
+
+
+@pytest.mark.parametrize(
+    ("size", "grid"),
+    [((58, 8), (3, 1)), ((70, 9), (3, 1)), ((118, 14), (3, 2)), ((54, 33), (2, 3)), ((30, 7), (1, 1))],
+)
+def test_the_grid_has_as_many_charts_as_stay_readable(size: tuple[int, int], grid: tuple[int, int]) -> None:
+    assert choose_grid(16, *size) == GridShape(*grid)
+    assert choose_grid(1, *size) == GridShape(1, 1)
+
+
+def test_constant_metrics_come_last_and_keep_their_colour() -> None:
+    constant, none = replace(RISING, name="still", series=(0.0, 0.0)), replace(RISING, name="none", series=())
+    order = chart_order((none, constant, RISING))
+    assert [(metric.name, tone) for metric, tone in order] == [("done", "blue"), ("still", "accent"), ("none", "dim")]
+
+
+def charts_pane():
+    pane = MetricsPane()
+    pane.prefers_charts = True
+    return pane
+
+
+@pytest.mark.integration
+async def test_arrows_select_a_chart_and_show_its_description() -> None:
+    pane = charts_pane()
+    async with bench(pane, size=(60, 11)) as (_, pilot):
+        pane.show(make.metrics_view())
+        pane.focus()
+        await pilot.pause()
+        assert screen(pane.charts)[-1] == " share of agents that know; theory: 97.3"
+        await pilot.press("right", "right")
+        lines = screen(pane.charts)
+        assert lines[-1] == " messages each agent sent"
+        assert "▸messages per" in lines[0]
+        assert "3 of 6" in screen(pane)[0]
+        await pilot.press("right")
+        assert "▸redundant" in screen(pane.charts)[0], "the grid scrolls to a hidden chart"
+
+
+@pytest.mark.integration
+async def test_a_click_selects_a_chart() -> None:
+    pane = charts_pane()
+    async with bench(pane, size=(60, 11)) as (_, pilot):
+        pane.show(make.metrics_view())
+        await pilot.pause()
+        await pilot.click(pane.charts, offset=(25, 4))
+        assert pane.charts.selected_metric == "residue"
+
+
+@pytest.mark.integration
+async def test_the_default_view_is_a_table_and_the_other_one_is_charts() -> None:
+    pane = MetricsPane()
+    async with bench(pane, size=(90, 11)) as (_, pilot):
+        pane.show(make.metrics_view())
+        pane.focus()
+        await pilot.pause()
+        assert pane.table.has_focus
+        assert re.match(r"▸coverage +[\d.]+%? .*[▁-▇]{8,} theory 97.3", screen(pane.table)[0])
+        await pilot.press("v")
+        assert pane.view_name == "charts"
+        assert pane.charts.has_focus
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("size", [(60, 5), (17, 20)])
+async def test_a_pane_too_small_for_charts_shows_the_table(size: tuple[int, int]) -> None:
+    pane = charts_pane()
+    async with bench(pane, size=size) as (_, pilot):
+        pane.show(make.metrics_view())
+        await pilot.pause()
+        assert pane.table.display
+        assert not pane.charts.display
+
+
+@pytest.mark.integration
+async def test_only_changed_lines_are_repainted() -> None:
+    pane = charts_pane()
+    async with bench(pane, size=(60, 11)) as (_, pilot):
+        coverage, *others = make.metrics_view()
+        pane.show((coverage, *others))
+        await pilot.pause()
+        pane.charts._repaint_regions.clear()
+        pane.show((replace(coverage), *others))
+        assert not pane.charts._repaint_regions
+        pane.show((replace(coverage, value="99.9"), *others))
+        assert pane.charts._repaint_regions == {Region(0, 1, 60, 1)}
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("width", range(18, 60, 7))
+async def test_lines_are_as_wide_as_the_pane(width: int) -> None:
+    pane = charts_pane()
+    async with bench(pane, size=(width, 12)) as (_, pilot):
+        pane.show(tuple(replace(metric, label=f"消息 {metric.label}") for metric in make.metrics_view()))
+        await pilot.pause()
+        assert {cells(pane.charts.render_line(y).text) for y in range(10)} == {width}
+
+
+@pytest.mark.integration
+async def test_a_comparison_uses_the_table_until_the_user_switches() -> None:
+    pane = MetricsPane()
+    async with bench(pane, size=(90, 11)) as (_, pilot):
+        coverage, *others = make.metrics_view()
+        coverage = replace(coverage, rival="12.0", rival_series=(0.1,) * 40)
+        pane.show((coverage, *others))
+        await pilot.pause()
+        assert " ≠ 12.0" in screen(pane.table)[0]
+        pane.focus()
+        await pilot.press("v")
+        assert " ≠ 12.0" in screen(pane.charts)[1]
+        assert any("⠂" in line or "⡀" in line or "⠄" in line for line in screen(pane.charts)[2:])
+
+
+def test_a_mark_leaves_the_top_of_the_area_intact() -> None:
+    flat = replace(RISING, series=(1.0,) * 8, marks=((1_000_000, "✕", "bad"),))
+    assert drawn(flat)[1:3] == [" ████████", " █✕██████"]
+
+
+def test_marks_in_one_column_are_stacked() -> None:
+    lines = drawn(replace(RISING, marks=((0, "✕", "bad"), (1, "╱", "bad"))))
+    assert [line[1] for line in lines[1:]] == ["✕", "╱", "┊", "▄"]
+
+
+def test_a_truncated_label_keeps_its_last_word() -> None:
+    metric = replace(RISING, label="PBFT: commit latency p50", value="0.26", unit="s")
+    assert drawn(metric, 18, 6, 2)[1] == " … p50      0.26 s"
+
+
+def test_a_chart_is_blank_before_its_first_value() -> None:
+    series = Series()
+    series.add(0, {})
+    series.add(1, {"latency": 2.0})
+    assert drawn(replace(RISING, series=series.measured_samples("latency")))[-1] == "     ████"
+
+
+@pytest.mark.integration
+async def test_a_narrow_table_keeps_seconds_and_gives_no_unit_to_no_value() -> None:
+    pane = MetricsPane()
+    async with bench(pane, size=(36, 5)) as (_, pilot):
+        slow = replace(RISING, label="mean interval of blocks", unit="s")
+        pane.show((slow, replace(slow, value=NO_VALUE), replace(RISING, unit="payments")))
+        await pilot.pause()
+        assert [line.split()[-2] for line in screen(pane.table)[:3]] == ["8s", NO_VALUE, "8"]
+
+
+@pytest.mark.integration
+async def test_a_row_shortens_its_sparkline_to_keep_its_whole_label():
+    pane = MetricsPane()
+    async with bench(pane, size=(24, 7)) as (_, pilot):
+        pane.show((replace(RISING, label="ballots/value", value="1.05"),))
+        await pilot.pause()
+        assert re.fullmatch(r" ballots/value 1.05 [▁-▇]{2,3}", screen(pane.table)[0])
+
+
+@pytest.mark.integration
+async def test_a_long_value_takes_the_place_of_its_own_sparkline():
+    pane = MetricsPane()
+    async with bench(pane, size=(24, 7)) as (_, pilot):
+        pane.show((replace(RISING, label="difficulty", value="12,048,576"), replace(RISING, label="height")))
+        await pilot.pause()
+        long, short = screen(pane.table)[:2]
+        assert long.split() == ["difficulty", "12,048,576"]
+        assert re.fullmatch(r" height +8 +[▁-▇]{4,}", short)
+
+
+@pytest.mark.integration
+async def test_a_narrow_pane_still_counts_its_charts() -> None:
+    pane = charts_pane()
+    async with bench(pane, size=(38, 11)) as (_, pilot):
+        pane.show(make.metrics_view())
+        await pilot.pause()
+        assert "2 of 6" in screen(pane)[0]
+
+
+@pytest.mark.integration
+async def test_a_narrow_table_still_labels_the_theory() -> None:
+    pane = MetricsPane()
+    async with bench(pane, size=(56, 5)) as (_, pilot):
+        pane.show(make.metrics_view())
+        await pilot.pause()
+        assert " theory " in screen(pane.table)[0] and "┈┈" not in screen(pane.table)[0]
+
+
+@pytest.mark.integration
+async def test_the_label_has_priority_over_the_theory() -> None:
+    pane, view = MetricsPane(), make.metrics_view()
+    async with bench(pane, size=(38, 5)) as (_, pilot):
+        pane.show((replace(view[0], label="commit latency p50", value="43.50", unit="s", theory="9"),))
+        await pilot.pause()
+        assert "commit latency p50" in screen(pane.table)[0]
+
+
+async def test_the_table_is_aligned_and_describes_the_selected_metric() -> None:
+    table = MetricTable()
+    async with bench(table) as (_, pilot):
+        table.show(make.metrics_view())
+        table.focus()
+        await pilot.press("down")
+        lines = screen(table)
+        assert lines[-1].strip() == "rounds until everybody knows"
+        assert lines[0].index(" theory") == lines[1].index(" theory")
+        assert "80.9" not in lines[1]
+
+
+async def test_a_long_description_uses_the_free_lines() -> None:
+    text = " ".join(f"word{number}" for number in range(40))
+    table = MetricTable()
+    async with bench(table) as (_, pilot):
+        table.show(tuple(replace(metric, help=text) for metric in make.metrics_view()))
+        table.focus()
+        await pilot.pause()
+        lines = screen(table)
+        assert " ".join(" ".join(lines[len(make.metrics_view()) :]).split()).endswith(text)
+
+
+@pytest.mark.parametrize(
+    ("series", "bars"),
+    [
+        ((), "    "),
+        ((0.0, 0.0), "  ▁▁"),
+        ((1.0, 6.0), "  ▂▆"),
+        ((-6.0, 0.0, float("nan"), 6.0), "▁▃ ▆"),
+        ((0.0, 0.01, 500.0, 1000.0), "▁▂▃▆"),
+        ((7.0,) * 9, "────"),
+        ((23.9, 24.0, 24.3, 24.0), "▃▃▃▃"),
+    ],
+)
+def test_a_sparkline_has_a_scale_that_includes_zero_and_keeps_a_steady_level_low(series, bars):
+    assert "".join(text for text, _ in sparkline(series, 4)) == bars
+
+
+@pytest.mark.parametrize(
+    ("faults", "width", "bars"),
+    [((20,), 9, "▂▂▂▂╎▆▆▆▆"), ((20,), 3, "▂╎▆"), ((20, 30), 10, "▂▂▂▂╎▆▆╎▆▆"), ((20, 40), 5, "▂▂▆╎▆")],
+)
+def test_a_sparkline_marks_the_latest_faults(faults, width, bars):
+    assert text_of(sparkline((1.0,) * 20 + (9.0,) * 20, width, faults)) == bars
+
+
+def test_the_sparkline_of_a_count_shows_its_growth():
+    assert text_of(sparkline((1000.0, 1010.0, 1020.0, 1050.0, 1050.0), 5, is_count=True)) == "▁▂▃▆▆"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("width", "rows"),
+    [
+        (38, ["now│no fault", "latency p50 1.01s│ 0.24s", "committed Σ 64│ =", "latency p95 –│ 0.30s"]),
+        (26, ["now/no fault", "latency p50 1.01s│0.24", "committed Σ 64│ =", "latency p95 –│0.30"]),
+    ],
+)
+async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width, rows):
+    recent = replace(RISING, label="latency p50", value="1.01", control="0.24", unit="s", window=3_000_000)
+    total = replace(RISING, label="committed", value="64", control="64", cumulative=True, earlier="12")
+    pane = MetricsPane()
+    async with bench(pane, size=(width, 5)) as (_, pilot):
+        pane.show((recent, total, replace(recent, label="latency p95", value=NO_VALUE, control="0.30")))
+        await pilot.pause()
+        assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table)[:4]] == rows
+        assert len({line.index("│") for line in screen(pane.table) if "│" in line}) == 1
+        assert pane.corner == "last 3s"
+
+
+@pytest.mark.parametrize(("width", "title"), [(25, "4 Metrics … 200s"), (60, "4 Metrics table · charts last 200s")])
+async def test_a_narrow_title_bar_shows_a_short_form_of_the_window(width, title):
+    pane = MetricsPane()
+    async with bench(pane, size=(width, 5)) as (_, pilot):
+        pane.show((replace(RISING, window=200_000_000),))
+        await pilot.pause()
+        assert " ".join(re.sub("[─━]", "", pane.render_line(0).text).split()) == title
+
+
+@pytest.mark.integration
+async def test_the_pane_lists_six_metrics_until_it_is_zoomed():
+    metrics = tuple(replace(RISING, name=name, label=name, secondary=name == "b") for name in "abcdefghi")
+    pane = MetricsPane()
+
+    def listed():
+        return "".join(line[1] for line in screen(pane.table)[: pane.table.rows])
+
+    async with bench(pane, size=(60, 14)) as (_, pilot):
+        pane.show(metrics)
+        pane.focus()
+        await pilot.pause()
+        assert (listed(), pane.corner) == ("acdefg", "z shows more")
+        pane.pin(("i", "b"))
+        pane.show(metrics)
+        await pilot.pause()
+        assert listed() == "ibacde"
+        pane.pin(())
+        pane.zoomed = True
+        await pilot.pause()
+        pane.action_next_view()
+        await pilot.pause()
+        assert (listed(), pane.corner) == ("abcdefghi", "")

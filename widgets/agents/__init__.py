@@ -1,0 +1,1 @@
+"""The Agents pane, with its table and its grid."""

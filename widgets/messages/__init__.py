@@ -1,0 +1,1 @@
+"""The Messages pane, and a module for each of its views."""

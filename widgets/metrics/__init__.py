@@ -1,0 +1,1 @@
+"""The Metrics pane, with its table and its charts."""

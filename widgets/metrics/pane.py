@@ -1,0 +1,219 @@
+"""The Metrics pane: a table with one row per metric, or charts."""
+
+from __future__ import annotations
+
+from typing import ClassVar
+
+from textual.binding import Binding, BindingType
+from textual.message import Message
+from textual.reactive import reactive
+
+from engine.base.viewdata.panes import FigureView, MetricView
+from widgets.kit.line_list import LineList
+from widgets.kit.pane import Pane
+from widgets.metrics.charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts
+from widgets.metrics.detail import MetricDetail
+from widgets.metrics.table import MetricTable
+
+TABLE, CHARTS = VIEWS = ("table", "charts")
+MAX_MAIN_METRICS = 6
+ROOMY_WIDTH, ROOMY_HEIGHT = 60, 14  # from this size on, the main metrics fit as charts
+
+
+def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> tuple[MetricView, ...]:
+    """Return the `pinned` rows and the first others that are not secondary, six in all, in their given order."""
+    names = {row.name for row in rows if row.name in pinned}
+    others = [row.name for row in rows if not row.secondary and row.name not in names]
+    names.update(others[: max(0, MAX_MAIN_METRICS - len(names))])
+    return tuple([row for row in rows if row.name in names])
+
+
+class MetricsPane(Pane):
+    """The metrics of a run. Arrows select one, and v or a click on a view's name switches the view.
+
+    Until the user picks a view, the pane shows the table, and charts when it is large, zoomed or `prefers_charts`.
+    Zoomed charts show the selected metric alone. A pane too small for charts always shows the table.
+    Unless it is zoomed or `prefers_charts` is set, the pane shows only the main metrics (see `main_metrics`).
+    """
+
+    PANE_TITLE: ClassVar[str] = "Metrics"
+    CORNER_MIN_WIDTH: ClassVar[int] = 12
+    CORNER_HIDES_VIEW_NAME: ClassVar[bool] = True
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("v", "next_view", "View", show=False, id="metrics.face", tooltip="Switch between table and charts"),
+    ]
+
+    class Selected(Message):
+        """The user selected another metric."""
+
+    view_name: reactive[str] = reactive(VIEWS[0], repaint=False, init=False)
+    """The current view: table or charts."""
+
+    def __init__(
+        self, *, number: int | None = 4, name: str | None = None, id: str | None = None, classes: str | None = None
+    ) -> None:
+        self.charts = MetricCharts()
+        self.table = MetricTable()
+        self.detail = MetricDetail()
+        self.charts.display = self.detail.display = False
+        self.prefers_charts = False
+        self.zoom_key = "z"  # for the hint that a zoomed pane shows more
+        self._metrics: tuple[MetricView, ...] = ()
+        self._selected_name = ""  # empty until the user selects a metric, although a cursor is always drawn
+        self._user_chose_view = False
+        super().__init__(
+            self.charts, self.table, self.detail, number=number, views=VIEWS, name=name, id=id, classes=classes
+        )
+
+    @property
+    def selected_metric(self) -> MetricView | None:
+        """The metric that the user selected, or None."""
+        return next((metric for metric in self._metrics if metric.name == self._selected_name), None)
+
+    def clear_selection(self) -> None:
+        self.charts.selected_metric = self._selected_name = ""
+
+    def show(self, metrics: tuple[MetricView, ...]) -> None:
+        """Draw `metrics`."""
+        self._metrics = metrics
+        self._update_visible_body()
+        self._visible_body.show(self._listed)
+        self._update_corner()
+
+    def pin(self, names: tuple[str, ...]) -> None:
+        """Show these metrics first from the next frame on, because a tutorial refers to them."""
+        self.charts.pinned = self.table.pinned = names
+
+    def show_details(self, view: FigureView) -> None:
+        """Draw the histogram and the runs with other seeds in the zoomed chart."""
+        self.detail.show_details(view)
+
+    @property
+    def detail_metric(self) -> str:
+        """The name of the metric in the zoomed chart, or "" if that chart is hidden."""
+        return self.detail.selected_metric if self.detail.display else ""
+
+    @property
+    def _listed(self) -> tuple[MetricView, ...]:
+        """The metrics that the pane shows at its current size."""
+        if self.zoomed or self.prefers_charts:
+            return self._metrics
+        return main_metrics(self._metrics, self.table.pinned)
+
+    @property
+    def _visible_body(self) -> MetricCharts | MetricTable | MetricDetail:
+        return next(body for body in (self.detail, self.table, self.charts) if body.display)
+
+    def on_resize(self) -> None:
+        """Switch to a view that fits."""
+        super().on_resize()
+        self.show(self._metrics)
+
+    def validate_view_name(self, view_name: str) -> str:
+        """Replace an unknown view name with the default."""
+        return view_name if view_name in VIEWS else VIEWS[0]
+
+    def watch_view_name(self, view_name: str) -> None:
+        """Show the named view."""
+        self.set_active_view(view_name)
+        self.show(self._metrics)
+
+    def _update_visible_body(self) -> None:
+        """Show the table, the charts or the zoomed chart, and move the focus and the selection there."""
+        if not self._user_chose_view:
+            is_compared = any(metric.rival for metric in self._metrics)
+            is_roomy = self.size.width >= ROOMY_WIDTH and self.size.height >= ROOMY_HEIGHT
+            self.view_name = CHARTS if self.zoomed or ((self.prefers_charts or is_roomy) and not is_compared) else TABLE
+        self.charts.keeps_order = not self.prefers_charts
+        is_table = self.view_name == TABLE or self.size.width < MIN_CHART_WIDTH or self.size.height < MIN_PANE_HEIGHT
+        before = self._visible_body
+        wanted: MetricCharts | MetricTable | MetricDetail = self.table
+        if not is_table:
+            wanted = self.detail if self.zoomed else self.charts
+        if wanted is before:
+            return
+        focused = self.has_focus_within
+        before.display = False
+        wanted.display = True
+        wanted.show(self._listed)
+        wanted.selected_metric = self._selected_name
+        if focused:
+            self.focus()
+
+    def on_descendant_focus(self) -> None:
+        """Move the focus to the visible body if it arrived at one that has since been hidden."""
+        if self.has_focus_within and self.screen.focused is not self._visible_body:
+            self.focus()
+        self._update_corner()
+
+    def on_descendant_blur(self) -> None:
+        """Hide the key hint."""
+        self._update_corner()
+
+    def watch_zoomed(self) -> None:
+        """Switch to or from the zoomed chart."""
+        if self.is_mounted:
+            self.show(self._metrics)
+
+    def action_next_view(self) -> None:
+        """Switch between the table and the charts."""
+        self._user_chose_view = True
+        self.view_name = VIEWS[(VIEWS.index(self.view_name) + 1) % len(VIEWS)]
+
+    def on_pane_view_selected(self, event: Pane.ViewSelected) -> None:
+        """Switch to the view whose name was clicked."""
+        event.stop()
+        self._user_chose_view = True
+        self.view_name = event.view
+
+    def on_metric_charts_count_changed(self, event: MetricCharts.CountChanged) -> None:
+        """Update the number of visible charts in the title bar."""
+        event.stop()
+        self._update_corner()
+
+    def on_metric_detail_selected(self, event: MetricDetail.Selected) -> None:
+        """Report the selection. `event` bubbles on, so that the screen supplies the metric's details."""
+        self._selected_name = self.detail.selected_metric
+        self.post_message(self.Selected())
+        self._update_corner()
+
+    def _update_corner(self) -> None:
+        if self.detail.display:
+            self.set_hint("{} of {} · `↑``↓` metric · `←``→` time".format(*self.detail.selected_number_and_total))
+            return
+        shown, total = self.charts.counts
+        if self.charts.display and shown < total:
+            self.set_corner(f"{shown} of {total}", f"{shown}/{total}")
+        else:
+            periods = {metric.period for metric in self._listed if metric.window}
+            period = periods.pop() if len(periods) == 1 else ""  # the help names the windows of several sides
+            has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
+            more = f"`{self.zoom_key}` shows more" if has_more else ""
+            usual = " · ".join(filter(None, (period, more))), more or period, period.removeprefix("last ")
+            self.set_hint(*self._control_hints(period), *usual)
+
+    def _control_hints(self, period: str) -> list[str]:
+        """Return what the table's header says about the control run, for the charts, the longest first."""
+        if not (self.charts.display and self._metrics and self._metrics[0].control):
+            return []
+        heading = self._metrics[0].control_heading
+        key = f"`{heading.key}` compare" if heading.key else ""
+        notes = heading.problem or [f"{heading.label} {faults.replace('`', '')}" for faults in heading.omits] or [""]
+        return [" · ".join(filter(None, (note, *rest))) for rest in ((key, period), (key,), ()) for note in notes]
+
+    def on_line_list_moved(self, event: LineList.Moved) -> None:
+        """Report the metric that was selected in the table."""
+        event.stop()
+        if self.table.selected_metric:
+            self.charts.selected_metric = self._selected_name = self.table.selected_metric
+            self.post_message(self.Selected())
+
+    def on_metric_charts_selected(self, event: MetricCharts.Selected) -> None:
+        """Report the metric that was selected in the charts."""
+        event.stop()
+        self._selected_name = self.charts.selected_metric
+        self.post_message(self.Selected())
+
+    def on_line_list_activated(self, event: LineList.Activated) -> None:
+        """Ignore a double click, because a row has nothing to open."""
+        event.stop()

@@ -1,0 +1,111 @@
+"""The status line: the active faults, then the most important headline. It is a banner in the lecture layout."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from engine.base.viewdata.panes import PARTITION, ActiveFault, Headline
+from widgets.kit.clickable import clickable
+from widgets.kit.drawing import Drawing
+from widgets.kit.glyphs import NO
+from widgets.kit.strips import LeanStrip
+from widgets.kit.text import Line, cells, clean, clip_words, line_cells
+from widgets.status.banner import BAR, compose_banner
+from widgets.status.faults import fault_badges
+
+MIN_HEADLINE_WIDTH = 12  # with fewer cells left, only the faults are shown
+
+
+class StatusLine(Drawing):
+    """A badge for each active fault, a headline, and at the right the key that responds to the headline."""
+
+    DEFAULT_CSS = "StatusLine { height: 1; width: 1fr; }"
+
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
+        self._shown: tuple[Headline, str, str] | None = None
+        self._faults: tuple[ActiveFault, ...] = ()
+        self._lines: list[LeanStrip] = []
+
+    def show(self, headline: Headline, key: str = "", label: str = "") -> None:
+        """Draw `headline`, with a hint for the `key` that responds to it and that key's `label`."""
+        if (headline, key, label) != self._shown:
+            self._shown = headline, key, label
+            self._lines = []
+            self.refresh()
+
+    def show_faults(self, faults: tuple[ActiveFault, ...]) -> None:
+        """Draw these faults before the headline."""
+        if faults != self._faults:
+            self._faults = faults
+            self._lines = []
+            self.refresh()
+
+    def show_error(self, sentence: str) -> None:
+        """Show an error in place of the headline. The faults stay visible."""
+        if sentence:
+            self.show(Headline((f"{NO} {sentence}",), "bad", rank=0))
+
+    def clear_cache(self) -> None:
+        self._lines = []
+
+    def draw_line(self, y: int) -> LeanStrip:
+        width, height = self.size
+        if self._shown is None:
+            return self.strip([], width)
+        if not self._lines:
+            lines = compose_status(self._faults, *self._shown, width, is_banner=height > 1)
+            self._lines = [self.strip(line, width) for line in lines]
+        return self._lines[y] if y < len(self._lines) else self.strip([], width)
+
+
+def compose_status(
+    faults: tuple[ActiveFault, ...], headline: Headline, key: str, label: str, width: int, *, is_banner: bool = False
+) -> list[Line]:
+    """Return the status line, or the lines of the banner. A headline is never green during a partition."""
+    if headline.tone == "good" and any(fault.kind == PARTITION for fault in faults):
+        headline = replace(headline, tone="accent")
+    badges = fault_badges(faults, width)
+    room = width - line_cells(badges)
+    if is_banner:
+        first, *rest = compose_banner(headline, key, label, width)
+        if badges:
+            first = [*badges, *compose_banner(headline, key, label, max(room, MIN_HEADLINE_WIDTH))[0]]
+        return [first, *rest]
+    if room < MIN_HEADLINE_WIDTH:
+        return [badges]
+    if badges and headline.rank:
+        badges.append((" ", "plain"))
+        room -= 1
+    return [[*badges, *compose_headline(headline, key, label, room)]]
+
+
+def compose_headline(headline: Headline, key: str, label: str, width: int) -> Line:
+    """Return the longest text of `headline` that fits in `width` cells, with the key hint if there is room."""
+    texts = [clean(text) for text in headline.texts]
+    if not headline.rank:
+        text = next((text for text in texts if cells(text) + 3 <= width), _shorten(texts[-1], width - 3))
+        return [(f"  {text}", headline.tone)]
+    hint_width = _key_hint_width(key, label) if key else 0
+    text = next((text for text in texts if cells(text) + hint_width + 3 <= width), "")
+    if not text:  # drop the key hint before shortening the sentence
+        hint_width = 0
+        text = next((text for text in texts if cells(text) + 3 <= width), _shorten(texts[-1], width - 3))
+    background = f"{headline.tone}~3"
+    line: Line = [(BAR, f"{headline.tone}/{background}"), (f" {text}", f"title!/{background}")]
+    line.append((" " * (width - 2 - cells(text) - hint_width), f"plain/{background}"))
+    if hint_width:
+        line += clickable(key, [(f" {key}", f"accent!/{background}"), (f" {label} ", f"plain/{background}")])
+    return line
+
+
+def _shorten(text: str, width: int) -> str:
+    """Cut `text` at the last colon or semicolon that fits in `width` cells, or else at a word."""
+    head = text
+    while cells(head) > width and (end := max(head.rfind(": "), head.rfind("; "))) > 0:
+        head = head[:end]
+    return head if cells(head) <= width else clip_words(text, width)
+
+
+def _key_hint_width(key: str, label: str) -> int:
+    return cells(f" {key} {label} ")
