@@ -9,7 +9,7 @@ from widgets.agents.grid import AgentGrid
 from widgets.call.viewer import CallViewer
 from widgets.inspector.pane import Inspector
 from widgets.kit.line_list import LineList
-from widgets.main_view.pane import Stage
+from widgets.main_view.pane import MainViewBody
 from widgets.messages.exchanges import ExchangesPane
 from widgets.messages.network import NetworkPane
 from widgets.messages.pending import PendingPane
@@ -19,7 +19,7 @@ from widgets.metrics.detail import MetricDetail
 from widgets.timeline.timeline import Timeline
 
 PANES: dict[str, type[Widget]] = {
-    "In the main view": Stage,
+    "In the main view": MainViewBody,
     "On the timeline": Timeline,
     "In lists": LineList,
     "In the grid of agents": AgentGrid,

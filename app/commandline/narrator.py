@@ -12,7 +12,7 @@ from engine.base.viewdata.panes import NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.observers.evidence import Evidence
-from engine.views.events import engine_event_line, is_routine, narration_error_line, scenario_event_line
+from engine.views.events import engine_event_line, event_error_line, is_routine, scenario_event_line
 from engine.views.metrics import listed_metric_views
 
 if TYPE_CHECKING:
@@ -69,7 +69,7 @@ class Narrator:
             if event.kind in self._failed_kinds:
                 return None
             self._failed_kinds.add(event.kind)
-            return narration_error_line(event, error)
+            return event_error_line(event, error)
 
     def _print_unless_repeated(self, kind: str, line: NarrationLine) -> None:
         if kind != self._kind and not is_routine(kind, line):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 
-from app.control_run.controls import Controls
+from app.control_run.controls import ControlRuns
 from app.control_run.frames import heading_of, with_control
 from app.control_run.run import ControlRun
 from app.control_run.wording import list_faults
@@ -67,7 +67,7 @@ class ControlFramer(BranchesFramer):
         return with_control(run.declared.metric_views(run), self._runs.control, self._runs.heading)
 
 
-def create_control_driver(driver: Driver, controls: Controls | None) -> tuple[Driver, RunAndControl]:
+def create_control_driver(driver: Driver, controls: ControlRuns | None) -> tuple[Driver, RunAndControl]:
     """Return a paused driver for the run of `driver` and its current control, at its moment and speed.
 
     Raise CommandError if there is no control, or if it is far behind, has failed or is too large.

@@ -22,7 +22,7 @@ def has_control_runs(sim: Simulation) -> bool:
     return sim.twins is None and not sim.declared.external_commands
 
 
-class Controls:
+class ControlRuns:
     """The control runs of the fault periods of `history`, up to its position. They move only when given time.
 
     With `ends_here`, the run counts as over at that position, as it is at the end of a recording.

@@ -6,7 +6,7 @@ import math
 
 from msgspec.structs import replace
 
-from app.control_run.controls import Controls
+from app.control_run.controls import ControlRuns
 from app.control_run.run import TOO_LARGE, ControlRun
 from app.recovery.watchdog import raise_if_stuck
 from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, PENDING, UNKNOWN
@@ -28,7 +28,7 @@ def heading_of(log: FaultPeriodLog, key: str = "") -> ControlHeading:
     return ControlHeading((faults[0], f"last {faults[0].split()[0]}", "last fault"), key=key)
 
 
-def with_current_control(rows: Rows, controls: Controls, heading: ControlHeading, quoted: tuple[str, ...]) -> Rows:
+def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHeading, quoted: tuple[str, ...]) -> Rows:
     """Return the run's `rows` with the values of its current control, if that stands at the same moment."""
     control = controls.current
     if control is None:

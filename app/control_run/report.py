@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from app.control_run.controls import Controls, has_control_runs
+from app.control_run.controls import ControlRuns, has_control_runs
 from app.control_run.verdicts import Verdict
 from app.control_run.wording import describe
 from app.rewinding.history import History
@@ -22,7 +22,7 @@ def fault_costs(history: History, on_progress: Callable[[int], None] = lambda no
     """
     if not has_control_runs(history.sim):
         return []
-    controls = Controls(history, ends_here=True)
+    controls = ControlRuns(history, ends_here=True)
     while controls.has_missing_verdict:
         controls.work(PROGRESS_INTERVAL_S)
         on_progress(controls.latest_time)

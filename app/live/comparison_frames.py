@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from app.live.comparison import TwoBranches
 from app.live.side_by_side_frames import RunsFramer
-from engine.base.viewdata.main_view import StagePart, StageView
+from engine.base.viewdata.main_view import MainViewPart, StageView
 from engine.base.viewdata.panes import AgentRow, AgentsView, Column, Inspection, MetricView, NarrationLine, StatusView
 from engine.views.framing import Framer
 from widgets.kit.text import format_seconds
@@ -123,12 +123,12 @@ class BranchesFramer(RunsFramer):
             shown.append(view)
         return tuple(shown)
 
-    def narration(self) -> tuple[NarrationLine, ...]:
+    def event_lines(self) -> tuple[NarrationLine, ...]:
         """Return the event lines of both branches, merged by time, with the divergence point.
 
         A line that both have appears once. Lines of the unselected branch have a negated index, for causal traces.
         """
-        per_run = self.event_lines()
+        per_run = self.event_lines_by_run()
         own, other = per_run[self.shown], per_run[1 - self.shown]
         both = {(line.time, line.text) for line in own} & {(line.time, line.text) for line in other}
         mine, others = self.names[self.shown], self.names[1 - self.shown]
@@ -153,7 +153,7 @@ class BranchesFramer(RunsFramer):
 def _with_axes_of(view: StageView, other: StageView) -> StageView:
     """Return `view` with axes that also cover `other`, in each part whose counterpart is of the same kind."""
 
-    def pair_up(own: tuple[StagePart, ...], others: tuple[StagePart, ...]) -> tuple[StagePart, ...]:
+    def pair_up(own: tuple[MainViewPart, ...], others: tuple[MainViewPart, ...]) -> tuple[MainViewPart, ...]:
         pairs = zip_longest(own, others[: len(own)])
         return tuple([part.with_axes_of(twin) if type(twin) is type(part) else part for part, twin in pairs])
 

@@ -29,7 +29,7 @@ from engine.views.headline import headline
 from engine.views.metrics import with_whole_run
 
 STATE_WIDTH = 13  # columns for the state of an agent in another run
-COMBINED = frozenset({"agents", "metrics", "narration", "headline"})
+COMBINED = frozenset({"agents", "metrics", "events", "headline"})
 """The parts of a frame that combine all runs. The others come from the selected run alone."""
 
 
@@ -79,7 +79,7 @@ class RunsFramer(Framer):
             status=self.status(),
             agents=self.agents() if "agents" in parts else None,
             metrics=self.metrics() if "metrics" in parts else None,
-            narration=self.narration() if "narration" in parts else None,
+            events=self.event_lines() if "events" in parts else None,
             headline=self.headline() if "headline" in parts else None,
         )
 
@@ -161,7 +161,7 @@ class RunsFramer(Framer):
         """Return the main view of each run, reduced to its comparable parts and the selection's details unless `whole`
         is set.
         """
-        views = [one.stage(key) for one, key in zip(self.framers, chosen, strict=True)]
+        views = [one.main_view(key) for one, key in zip(self.framers, chosen, strict=True)]
         return tuple(
             map(_view_with_label, views, self.headings)
             if whole
@@ -194,7 +194,7 @@ class RunsFramer(Framer):
         speed = max(sim.declared.default_speed for sim in self.sims) if self.is_playing else 0
         headlines = [
             (label, headline(sim, lines[-1] if lines else None, is_playing=self.is_playing, speed=speed))
-            for label, sim, lines in zip(self.labels, self.sims, self.event_lines(), strict=True)
+            for label, sim, lines in zip(self.labels, self.sims, self.event_lines_by_run(), strict=True)
         ]
         label, best = max(headlines, key=lambda item: item[1].rank)
         if all(one.texts == best.texts for _, one in headlines):
@@ -207,16 +207,16 @@ class RunsFramer(Framer):
         """Return the rows of the Metrics pane."""
         raise NotImplementedError
 
-    def event_lines(self) -> tuple[tuple[NarrationLine, ...], ...]:
+    def event_lines_by_run(self) -> tuple[tuple[NarrationLine, ...], ...]:
         """Return the event lines of each run."""
-        return tuple([framer.narration() for framer in self.framers])
+        return tuple([framer.event_lines() for framer in self.framers])
 
-    def narration(self) -> tuple[NarrationLine, ...]:
+    def event_lines(self) -> tuple[NarrationLine, ...]:
         """Return the events of all runs in one list, each labelled with its runs unless all of them have it.
 
         Only the events of the selected run have an index, so only those can be traced.
         """
-        per_run = self.event_lines()
+        per_run = self.event_lines_by_run()
         indexes = {(line.time, line.text): line.index for line in per_run[self.shown]}
         merged: dict[tuple[int, str], tuple[NarrationLine, dict[str, None]]] = {}
         for label, run_lines in zip(self.labels, per_run, strict=True):

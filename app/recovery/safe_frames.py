@@ -19,15 +19,15 @@ SCENARIO_METHODS = {
     "status": "finished",
     "agents": "agent_row",
     "network": "node_style",
-    "stage": "stage",
+    "main_view": "stage",
     "metrics": "metric_views",
-    "narration": "narrate",
+    "events": "narrate",
     "headline": "headlines",
 }
 """The method of the scenario that each part of a frame depends on."""
 
-_VIEW_TYPES: dict[str, type] = {"agents": AgentsView, "stage": StageView}
-_ITEM_TYPES: dict[str, type] = {"metrics": MetricView, "narration": NarrationLine}
+_VIEW_TYPES: dict[str, type] = {"agents": AgentsView, "main_view": StageView}
+_ITEM_TYPES: dict[str, type] = {"metrics": MetricView, "events": NarrationLine}
 
 
 class ViewTypeError(TypeError):
@@ -62,13 +62,13 @@ def _build_each_part(
     builders: dict[str, Callable[[], Any]] = {
         "agents": framer.agents,
         "network": framer.network,
-        "calls": lambda: exchange_matrix(framer.sim, framer.layout()),
+        "exchanges": lambda: exchange_matrix(framer.sim, framer.layout()),
         "sequence": lambda: sequence(framer.sim, framer.watched, framer.only),
         "log": framer.log,
         "pending": lambda: pending_view(framer.sim, framer.only),
-        "stage": lambda: framer.stage(selected),
+        "main_view": lambda: framer.main_view(selected),
         "metrics": framer.metrics,
-        "narration": framer.narration,
+        "events": framer.event_lines,
         "headline": framer.headline,
     }
     views: dict[str, Any] = {}

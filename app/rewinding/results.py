@@ -37,7 +37,7 @@ def collect_results(sim: Simulation, key_events: Iterable[KeyEvent]) -> BranchRe
     from engine.views.framing import Framer  # Imported here because most headless runs draw no frames.
 
     lines = with_older_key_events(
-        Framer(sim).narration(), sim.trace, [mark for mark in key_events if mark.index <= sim.events]
+        Framer(sim).event_lines(), sim.trace, [mark for mark in key_events if mark.index <= sim.events]
     )
     return BranchResults(
         sim.events,

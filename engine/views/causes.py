@@ -1,7 +1,7 @@
 """Builds the numbered steps of a causal trace for the selected item.
 
 If the main view knows more than the events do, such as which block builds on which, its data is used first. See
-`StagePart.explain`.
+`MainViewPart.explain`.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from engine.base.viewdata.passages import Cause
 from engine.declarations.labels import label_of
 from engine.runtime.events import NOBODY, TARGET, TIME
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 MAX_STEPS = 9  # steps in a trace, so that each is numbered with one digit
 
 
-def causes_of(sim: Simulation, view: StagePart | None, key: str, index: int, find: Find) -> tuple[Cause, ...]:
+def causes_of(sim: Simulation, view: MainViewPart | None, key: str, index: int, find: Find) -> tuple[Cause, ...]:
     """Return the last steps that led to the item `key` of the part `view`, oldest first.
 
     If the part does not explain the item, trace the event `index` instead. The result is empty if neither is known.

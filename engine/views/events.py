@@ -113,7 +113,7 @@ def scenario_event_line(sim: Simulation, event: TraceEvent) -> NarrationLine | N
     return NarrationLine(event.time, result) if isinstance(result, str) else result
 
 
-def narration_error_line(event: TraceEvent, error: BaseException) -> NarrationLine:
+def event_error_line(event: TraceEvent, error: BaseException) -> NarrationLine:
     """Return the line that reports that the scenario's `narrate` raised `error` for `event`."""
     return NarrationLine(event.time, f"narrate() failed for {event.kind}: {format_error(error)}", "bad", event.index)
 

@@ -44,8 +44,8 @@ from engine.views.details import detail_of
 from engine.views.events import (
     EventLines,
     engine_event_line,
+    event_error_line,
     is_silent,
-    narration_error_line,
     never_narrated,
     scenario_event_line,
 )
@@ -62,7 +62,7 @@ from engine.views.metrics import with_whole_run
 from engine.views.parts.attribute_table import AttributeTable
 from engine.views.parts.counterexample import counterexample_view, find_operation
 from engine.views.parts.default_diagram import default_diagram
-from engine.views.parts.without_theory import metrics_without_theory, stage_without_theory
+from engine.views.parts.without_theory import main_view_without_theory, metrics_without_theory
 from engine.views.placement.layout import make_layout
 from engine.views.placement.partition_layout import MAX_SIDES, merge_lone_agents, partitioned_layout
 from engine.views.rows import plain_row
@@ -80,7 +80,7 @@ RECENT_DROP_S = 2  # real seconds at the default speed for which a drop keeps a 
 MAX_EVENT_LINES = 200
 LAST_EVENTS = 40  # of one agent, in its inspection
 
-PARTS = ("agents", "network", "calls", "sequence", "log", "pending", "stage", "metrics", "narration", "headline")
+PARTS = ("agents", "network", "exchanges", "sequence", "log", "pending", "main_view", "metrics", "events", "headline")
 
 
 class Framer:
@@ -128,24 +128,24 @@ class Framer:
     def frame(self, parts: Collection[str] = PARTS, *, about: str = "", chosen: str = "") -> Frame:
         """Return a frame with the requested `parts`. `chosen` is the key of the main view's selected item."""
         sim = self.sim
-        stage = self.stage(chosen) if "stage" in parts else None  # the network view depends on it
+        main_view = self.main_view(chosen) if "main_view" in parts else None  # the network view depends on it
         return Frame(
             status=self.status(about),
             agents=self.agents() if "agents" in parts else None,
             network=self.network() if "network" in parts else None,
-            calls=exchange_matrix(sim, self.layout()) if "calls" in parts else None,
+            exchanges=exchange_matrix(sim, self.layout()) if "exchanges" in parts else None,
             sequence=sequence(sim, self.watched, self.only) if "sequence" in parts else None,
             log=self.log() if "log" in parts else None,
             pending=pending_view(sim, self.only) if "pending" in parts else None,
-            stage=stage,
+            main_view=main_view,
             metrics=self.metrics() if "metrics" in parts else None,
-            narration=self.narration() if "narration" in parts else None,
+            events=self.event_lines() if "events" in parts else None,
             headline=self.headline() if "headline" in parts else None,
         )
 
     def headline(self) -> Headline:
         """Return the text of the status line."""
-        lines = self.narration()
+        lines = self.event_lines()
         return headline(
             self.sim, lines[-1] if lines else None, ignore_end=self.has_tutorial, is_playing=self.is_playing
         )
@@ -284,7 +284,7 @@ class Framer:
     def trace_back(self, key: str, index: int, find: Find) -> None:
         """Compute the causal trace of the main view's item or the agent `key`, or else of the event `index`."""
         try:
-            view = self._scenario_stage()
+            view = self._scenario_main_view()
         except SCENARIO_ERRORS:  # the main view reports the error itself
             view = StageView("", ())
         parts = (default_diagram(self.sim),) if view is None else view.parts
@@ -302,13 +302,13 @@ class Framer:
         """Return the steps of the causal trace, except those that lie in the future after a rewind."""
         return tuple([cause for cause in self.causes if cause.sent <= self.sim.now])
 
-    def stage(self, chosen: str = "") -> StageView:
+    def main_view(self, chosen: str = "") -> StageView:
         """Return the main view.
 
         A consistency violation and the details of the item `chosen` replace plots and texts. A violation also replaces
         secondary sequence diagrams, unless a causal trace is shown.
         """
-        view = self._scenario_stage() or self._default_stage()
+        view = self._scenario_main_view() or self._default_main_view()
         self._draws_messages = view.draws_messages
         detail = self._details(view, chosen) if chosen else None
         broken = counterexample_view(self.sim)
@@ -319,10 +319,10 @@ class Framer:
         if extra_parts:
             rest = tuple([part for part in view.parts if not part.yields_to_details])
             view = replace(view, parts=(*rest, *extra_parts))
-        view = stage_without_theory(view) if self.hides_theory else view
+        view = main_view_without_theory(view) if self.hides_theory else view
         return replace(view, causes=self._causes_so_far()) if self.causes else view
 
-    def _default_stage(self) -> StageView:
+    def _default_main_view(self) -> StageView:
         """Return a sequence diagram above the agents' attributes.
 
         If the Agents pane has columns for them, or there are none, the description and the experiments replace them.
@@ -336,7 +336,7 @@ class Framer:
         lines += [(f"Try: {experiment.title}. {experiment.watch}", "accent") for experiment in scenario.experiments]
         return StageView(scenario.title, (diagram, Words(scenario.title, tuple(lines))), draws_messages=True)
 
-    def _scenario_stage(self) -> StageView | None:
+    def _scenario_main_view(self) -> StageView | None:
         view = self.sim.declared.stage(self.sim)
         return view and (view.zoomed() if self.is_zoomed else view.for_pane(*self.main_view_size))
 
@@ -355,13 +355,13 @@ class Framer:
 
         `whole` says whether several runs have room for their full views.
         """
-        return tuple(map(self.stage, chosen))
+        return tuple(map(self.main_view, chosen))
 
     def log(self) -> LogView:
         """Return the event log."""
         return LogView(LogLines(self.sim), self.sim.trace.total)
 
-    def narration(self) -> tuple[NarrationLine, ...]:
+    def event_lines(self) -> tuple[NarrationLine, ...]:
         """Return the lines of the Events pane, oldest first."""
         sim = self.sim
         trace = sim.trace
@@ -385,7 +385,7 @@ class Framer:
             indexed = None
             if event.kind not in self.raised:
                 self.raised[event.kind] = error
-                indexed = narration_error_line(event, error)
+                indexed = event_error_line(event, error)
         if indexed is not None:
             self._event_lines.add(event.kind, indexed)
 

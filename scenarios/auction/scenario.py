@@ -272,7 +272,7 @@ class Auction(AuctionMetrics, AuctionInvariants):
         *(MessageKind(kind, "·", "dim", quiet=True) for kind in ("heartbeat", "heartbeat-ack", "update", "copied")),
     )
     phases = "call", "bid", "award", "result", "payment"
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(details.detail)
     headlines = staticmethod(headlines.headlines)
 

@@ -85,7 +85,7 @@ def _open_bid_count(contractor: Contractor) -> int:
 # --- the main view --------------------------------------------------------------------------------
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the task timeline; in a sale, also the measured and expected revenue. Zooming adds the board.
 
     Neighbours have no rounds of bidding, so the board always shows their quotes.

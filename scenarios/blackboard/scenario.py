@@ -215,7 +215,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
             for row in rows
         )
 
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     agent_row = staticmethod(views.agent_row)
     headlines = staticmethod(views.headlines)

@@ -32,7 +32,7 @@ OUTAGE_RANK = 45
 _STATUS_BY_KIND: dict[Kind, EntryStatus] = {"clue": "given", "guess": "assumed"}
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the main view: the board with its agenda, and the sequence diagram."""
     is_sudoku = sim.params.problem == "sudoku"
     board = Blackboard(

@@ -112,7 +112,7 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
             for row in super().metric_views(sim)
         )
 
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     item_event = staticmethod(views.item_event)
     agent_row = staticmethod(views.agent_row)

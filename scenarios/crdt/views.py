@@ -36,7 +36,7 @@ STATUS_RANK = 15  # below the headlines about recent key events and partitions
 _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-based"}
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the main view: the replicas with their merges, and the sequence diagram."""
     replicas = replicas_of(sim)
     rows = [

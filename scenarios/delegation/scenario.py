@@ -135,7 +135,7 @@ class CentralSide(Scheduling):
     top_messages = counter("work messages", TOP_MESSAGES_HELP, unit="messages")
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.central_stage(sim, len(self.file_tasks) or self.params.count, super().stage(sim))
+        return views.central_main_view(sim, len(self.file_tasks) or self.params.count, super().stage(sim))
 
 
 class HierarchySide(Hierarchy):
@@ -166,7 +166,7 @@ class HierarchySide(Hierarchy):
         return {}  # the formulas assume tasks of equal size
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.hierarchy_stage(sim, len(self.file_tasks) or self.params.count, super().stage(sim))
+        return views.hierarchy_main_view(sim, len(self.file_tasks) or self.params.count, super().stage(sim))
 
 
 class Delegation(SideBySide):

@@ -30,7 +30,7 @@ Row = tuple[TableCell, ...]
 Pieces = tuple[tuple[str, Tone], ...]
 
 
-def central_stage(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
+def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
     """Return the tasks of the scheduler and of its workers. `chart` is shown when the pane is zoomed."""
     scheduler = scheduler_of(sim)
     workers = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, CentralWorker)]
@@ -47,7 +47,7 @@ def central_stage(sim: Simulation, batch_size: int, chart: StageView) -> StageVi
     return _stage(rows, len(workers), chart)
 
 
-def hierarchy_stage(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
+def hierarchy_main_view(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
     """Return the tasks of the root and of each team's workers. `chart` is shown when the pane is zoomed."""
     root = root_of(sim)
     members = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Delegator)]

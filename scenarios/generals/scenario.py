@@ -221,7 +221,7 @@ class Generals(Scenario):
         return next((f"{general.name} has not decided yet" for general in waiting), "")
 
     agent_row = staticmethod(views.agent_row)
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     headlines = staticmethod(views.headlines)
 

@@ -200,7 +200,7 @@ class Gossip(GossipMetrics, GossipInvariants):
 
     message_kinds = views.MESSAGE_KINDS
     news = staticmethod(views.informed_agents)
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     headlines = staticmethod(headlines.headlines)
 

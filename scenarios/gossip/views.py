@@ -109,7 +109,7 @@ def informed_agents(sim: Simulation) -> News | None:
 # --- the main view --------------------------------------------------------------------------------
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the propagation view. Zooming adds a matrix while agents may differ in other updates or versions."""
     update = propagation.followed_update(sim)
     live = cluster.live_count(sim)

@@ -261,7 +261,7 @@ class Hierarchy(HierarchyInvariants):
     # Views
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
+        return views.main_view(sim)
 
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)

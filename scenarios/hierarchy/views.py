@@ -132,7 +132,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     return ("good", "") if agent.running else ("dim", "")
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the tree as it is now, above a sequence diagram."""
     return StageView("Delegation tree", (org_chart(sim), spacetime(sim)), height=MAIN_VIEW_HEIGHT)
 

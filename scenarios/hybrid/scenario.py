@@ -73,7 +73,7 @@ class Hybrid(ProofOfWork):
     hunt_variations = ("mode", "miners=2,4", "checkpoint_every=1,2", "window=4,6", "latency=50ms,5s")
     foremost = ("finalised_height", "justified_height", "finality_delay")
     message_kinds = (MessageKind("vote", "●", "good"), MessageKind("entry", "●", "good"), *ProofOfWork.message_kinds)
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     headlines = staticmethod(headlines.headlines)
     key_event_labels: ClassVar[Mapping[str, str]] = {
         **ProofOfWork.key_event_labels,

@@ -18,7 +18,7 @@ LEGEND = (MatrixCell("·", "unsigned", "dim"), MatrixCell("●", "signed", "good
 UNSIGNED, SIGNED, SLASHABLE = range(len(LEGEND))
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the block tree, the signatures, and either the slashable validators or a chart of finality."""
     node = canonical_node(sim)
     assert isinstance(node, (GadgetNode, CommitteeNode))

@@ -168,7 +168,7 @@ class Interop(InteropInvariants):
         return views.agent_row(sim, agent)
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
+        return views.main_view(sim)
 
     def detail(self, sim: Simulation, key: str) -> Words | None:
         word, _, number = key.partition(" ")

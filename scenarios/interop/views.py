@@ -44,7 +44,7 @@ _MARKS: dict[str, tuple[str, Tone]] = {
 _MEANINGS = {"◆": "executed", "!": "repeated", "=": "deduplicated", "✗": "invalid signature"}
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Build the main view: the routes of the tasks. Zoomed, it has the sequence diagram and the decoded messages."""
     by_role: dict[str, list[int]] = {}
     for agent in sim.present():

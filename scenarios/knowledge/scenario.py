@@ -165,7 +165,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
 
     # Views
 
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     agent_row = staticmethod(views.agent_row)
     headlines = staticmethod(views.headlines)

@@ -44,7 +44,7 @@ class _Origin(NamedTuple):
     proof: Proof | None = None
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the main view: what the running agents have inferred. Zoomed, it has the graph and the messages."""
     known = census(sim)
     title = f"{len(known.stated):,} stated, {len(known.inferred):,} inferred"

@@ -203,7 +203,7 @@ class Market(MarketMetrics, MarketInvariants):
     # Views
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim) if self.params.is_trading else solver_views.stage(sim)
+        return views.main_view(sim) if self.params.is_trading else solver_views.main_view(sim)
 
     def detail(self, sim: Simulation, key: str) -> Words | None:
         return views.detail(sim, key) if self.params.is_trading else solver_views.detail(sim, key)

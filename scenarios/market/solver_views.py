@@ -22,7 +22,7 @@ MAX_ROWS = 60
 MAX_LANES = 12  # agents in the sequence diagram
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the main view: the answers to the latest questions in each round, and the sequence diagram."""
     solvers = tuple([solver.name for solver in solvers_of(sim)])
     polls = [

@@ -27,7 +27,7 @@ OUTAGE_RANK = 45
 PLOT_STEP_TRADES = 10  # the price plot's axis moves in steps of this many trades, so that its ticks rarely move
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the main view: the book, the tape and the schedules, and below them the recent prices."""
     maker = maker_of(sim)
     demand, supply, equilibrium = schedules_of(sim)

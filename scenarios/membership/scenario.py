@@ -163,7 +163,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
 
     # Views
 
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     item_event = staticmethod(views.item_event)
     agent_row = staticmethod(views.agent_row)

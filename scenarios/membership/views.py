@@ -36,7 +36,7 @@ MAX_COMPARED_VIEWS = 8
 FAILURE_RANK, DISPUTE_RANK, STEADY_RANK = 50, 45, 20
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return what the group believes about each member. Zoomed, it has each view and the healthy instances."""
     group = census(sim)
     table, views = _beliefs(sim, group), (_matrix(sim, group), _routing(sim, group))

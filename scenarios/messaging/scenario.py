@@ -244,7 +244,7 @@ class Messaging(MessagingInvariants):
 
     message_kinds = MessageKind("letter", "▸"), MessageKind("receipt", "◂", "good")  # ◆ is taken by brokers
     agent_row = staticmethod(views.agent_row)
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     headlines = staticmethod(views.headlines)
     experiments = EXPERIMENTS

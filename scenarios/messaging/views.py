@@ -66,7 +66,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return row_of(sim, agent, state, *cells, tone=tone)
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the view of recent messages, with the workers of a queue or the receivers of a one-to-many pattern."""
     match sim.params.pattern:
         case "queue":

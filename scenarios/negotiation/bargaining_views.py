@@ -21,7 +21,7 @@ _OUTCOMES: dict[int, tuple[str, Tone]] = {
 }
 
 
-def stage(sim: Simulation, discounts: tuple[float, float]) -> StageView:
+def main_view(sim: Simulation, discounts: tuple[float, float]) -> StageView:
     """Build the main view: a bar for each offer, newest first, and the discounted value of the resource."""
     rows = []
     for deal, number, millionths, outcome in reversed(latest_offers(sim)):

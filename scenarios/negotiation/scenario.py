@@ -221,8 +221,8 @@ class Negotiation(NegotiationInvariants):
 
     def stage(self, sim: Simulation) -> StageView:
         if self.params.mode == "bargaining":
-            return bargaining_views.stage(sim, self.configuration.discounts)
-        return views.stage(sim, self.configuration)
+            return bargaining_views.main_view(sim, self.configuration.discounts)
+        return views.main_view(sim, self.configuration)
 
     def detail(self, sim: Simulation, key: str) -> Words | None:
         agent = sim.agents[sim.ids[key]] if key in sim.ids else None

@@ -84,7 +84,7 @@ def owner_row(sim: Simulation, owner: Owner) -> AgentRow:
     return row_of(sim, owner, state, "", "", tone="dim" if free == capacity else "plain", load=1 - free / capacity)
 
 
-def stage(sim: Simulation, configuration: Configuration) -> StageView:
+def main_view(sim: Simulation, configuration: Configuration) -> StageView:
     """Build the main view: the wait-for graph, and beside it who holds what."""
     params = configuration.params
     if params.has_demands and params.policy == "banker":

@@ -375,7 +375,7 @@ class Paxos(Scenario):
     # Views
 
     agent_row = staticmethod(views.agent_row)
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     headlines = staticmethod(headlines.headlines)
 

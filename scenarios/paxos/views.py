@@ -64,7 +64,7 @@ _PHASE_LABELS = {PREPARING: "preparing", PROPOSING: "proposing", LEADING: "leadi
 BallotKey = tuple[int, int, int]  # slot, round, owner
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Build the main view: the latest ballots and the sequence diagram."""
     params = sim.params
     fast = f", {params.fast_quorum} if fast" if params.variant == "fast" else ""

@@ -99,7 +99,7 @@ class Pbft(PbftMetrics, PbftInvariants):
 
     message_kinds = views.MESSAGE_KINDS
     phases = tuple([kind.kind for kind in views.MESSAGE_KINDS if not kind.quiet])
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(details.detail)
     headlines = staticmethod(headlines.headlines)
     theories = staticmethod(theory.expected_metrics)

@@ -113,7 +113,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 # --- main view ------------------------------------------------------------------------------------
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the vote matrix above the sequence diagram. Zooming adds the committed chain and the request latencies.
 
     A chain that has forked is always shown.

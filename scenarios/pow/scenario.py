@@ -306,7 +306,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
     message_kinds: ClassVar[tuple[MessageKind, ...]] = views.MESSAGE_KINDS
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(details.detail)
     headlines = staticmethod(headlines.headlines)
 

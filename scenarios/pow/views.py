@@ -117,7 +117,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 # --- main view --------------------------------------------------------------------------------------
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the main view. Its chart shows block intervals until there is a stale block or an attacker."""
     suffix = " (sampled mining)" if sim.params.mining == "sampled" else ""
     forked = cluster.block_counts(sim).stale or cluster.attackers(sim)

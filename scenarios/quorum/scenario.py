@@ -255,7 +255,7 @@ class QuorumStore(QuorumInvariants):
         return "plain", ""
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
+        return views.main_view(sim)
 
     def detail(self, sim: Simulation, key: str) -> Words | None:
         return views.detail(sim, key)

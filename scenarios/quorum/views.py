@@ -56,7 +56,7 @@ def _hint_count(node: Node) -> int:
 # The main view
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Build the main view. In a large run, it has the first keys and the nodes that replicate them."""
     params, ring, all_keys = sim.params, current_ring(sim), known_keys(sim)
     keys = all_keys[:MAX_KEYS]

@@ -420,7 +420,7 @@ class Raft(StoreScenario):
 
     message_kinds = views.MESSAGE_KINDS
     phases = "request-vote", "vote", "ask", "append-entries", "appended", "answer"
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     headlines = staticmethod(views.headlines)
 

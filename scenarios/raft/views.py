@@ -71,7 +71,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     return "warn", "?"
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Build the main view: the logs, and a sequence diagram of the servers without the clients."""
     log_view = logs_view(sim)
     lane_notes = {row.id: ("", row.tone, row.leads) for row in log_view.rows}

@@ -505,7 +505,7 @@ class Scaling(ScalingInvariants):
     states = staticmethod(views.states)
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(details.detail)
     headlines = staticmethod(headlines.headlines)
     theories = staticmethod(theory.theories)

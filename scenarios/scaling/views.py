@@ -15,11 +15,11 @@ from engine.base.viewdata.main_view import (
     Curve,
     Lifelines,
     LifeState,
+    MainViewPart,
     Period,
     Plot,
     Pool,
     PoolWorker,
-    StagePart,
     StageView,
 )
 from engine.base.viewdata.panes import AgentRow
@@ -123,9 +123,9 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 # The main view
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the worker timelines, plus the pool if there is no central queue, and the forecast if there is one."""
-    parts: list[StagePart] = [timelines(sim)]
+    parts: list[MainViewPart] = [timelines(sim)]
     if cluster.routing(sim) != "central" or sim.params.lead_count:
         parts.append(pool_view(sim))
     if cluster.managers(sim)[0].forecasts:

@@ -285,7 +285,7 @@ class Scheduling(SchedulingInvariants):
         return gantt.window_length(self.params, self.fleet, self.file_tasks)
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim, self.fleet, self._window)
+        return views.main_view(sim, self.fleet, self._window)
 
     def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
         return views.agent_row(sim, agent, self.fleet)

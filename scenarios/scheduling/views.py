@@ -9,7 +9,7 @@ from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_decimal, format_percent
-from engine.base.viewdata.main_view import BarRow, Bars, StagePart, StageView, Wait, Words
+from engine.base.viewdata.main_view import BarRow, Bars, MainViewPart, StageView, Wait, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
@@ -76,9 +76,9 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     return ("good", "") if agent.task else ("dim", "")
 
 
-def stage(sim: Simulation, fleet: Fleet, window: int) -> StageView:
+def main_view(sim: Simulation, fleet: Fleet, window: int) -> StageView:
     """Return the Gantt chart, above the workers' costs and the queue, or the analysis of periodic tasks."""
-    parts: tuple[StagePart, ...]
+    parts: tuple[MainViewPart, ...]
     if sim.params.source == "periodic" and theory.is_textbook_model(sim.params, fleet.specs(sim.params.workers)):
         parts = (_analysis(sim), _queue(sim))
     else:

@@ -54,7 +54,7 @@ SHARE_LEGEND = (
 )
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the newest decisions with the checks behind them, or who holds which shares."""
     if sim.params.mode == "mpc":
         return StageView("Secret sharing", (_share_matrix(sim), _mpc_summary(sim)), height=MAIN_VIEW_HEIGHT)

@@ -229,7 +229,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
     node_style = staticmethod(views.node_style)
     message_kinds = views.MESSAGE_KINDS
     phases = "produce", "fetch-response", "produce-response"
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     states = staticmethod(views.states)
     detail = staticmethod(views.detail)
     headlines = staticmethod(headlines.headlines)

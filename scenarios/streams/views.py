@@ -125,7 +125,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 # The main view
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Build the main view: the owner and the lag of each partition. Zoomed, it has all offsets and the timeline."""
     log = partitions(sim)
     return StageView(

@@ -259,6 +259,6 @@ class Voting(VotingInvariants):
 
     theories = staticmethod(views.theories)
     agent_row = staticmethod(views.agent_row)
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(views.detail)
     headlines = staticmethod(views.headlines)

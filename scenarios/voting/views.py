@@ -49,7 +49,7 @@ def sincere_tally(sim: Simulation) -> PollVotes:
     )
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the main view: the result under three rules. Zoomed, it has all rules, the rankings and the messages."""
     poll = chair_of(sim).poll
     tally = current_tally(sim)

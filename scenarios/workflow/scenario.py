@@ -206,7 +206,7 @@ class Workflow(WorkflowCommands):
 
     # Views
 
-    stage = staticmethod(views.stage)
+    stage = staticmethod(views.main_view)
     detail = staticmethod(details.detail)
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)

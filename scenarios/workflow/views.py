@@ -25,7 +25,7 @@ OLDER_DEFINITION_RANK = 40
 WAITING_RANK = 25
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Return the state graph, with the executions and one history below it."""
     return StageView(
         "State machine",

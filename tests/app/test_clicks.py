@@ -17,15 +17,15 @@ from tests.support.app import (
     NARROW,
     WIDE,
     Clock,
-    choosing,
     forward,
     live,
     mouse,
-    opened,
-    playing,
+    open_application,
+    open_live_screen,
+    open_menu,
     press,
+    screen_text,
     settle,
-    shown,
     toasts,
 )
 from widgets.kit.clickable import hint_line
@@ -33,7 +33,7 @@ from widgets.kit.clickable import hint_line
 
 def position(pilot, pattern):
     """Return the cell at which `pattern` starts on the lowest line that has it."""
-    text = shown(pilot.app)
+    text = screen_text(pilot.app)
     found = [(match.start(), y) for y, line in enumerate(text.splitlines()) if (match := re.search(pattern, line))]
     assert found, text
     return found[-1]
@@ -70,13 +70,13 @@ def test_a_label_belongs_to_its_key_only_if_the_hint_has_one_key():
 @pytest.mark.parametrize("size", [WIDE, NARROW])
 async def test_the_keys_and_the_answers_of_a_tutorial(size):
     app = SwarmscopeApp(read_link("#gossip?tutorial=first"), clock=Clock(), settings=Settings())
-    async with opened(app, size) as pilot:
+    async with open_application(app, size) as pilot:
         runner = live(app).tutorial.runner
         for _ in range(20):
             if not runner.is_asking:
                 await click(pilot, "T  (faster|skip|next|do it)")
         await click(pilot, "only some of them")
-        assert not runner.is_asking and re.search(r"only some of them +you", shown(app))
+        assert not runner.is_asking and re.search(r"only some of them +you", screen_text(app))
         await click(pilot, "E  leave")
         assert live(app).tutorial is None
 
@@ -84,7 +84,7 @@ async def test_the_keys_and_the_answers_of_a_tutorial(size):
 @pytest.mark.integration
 @pytest.mark.parametrize("layout", ["overview", "lecture"])
 async def test_the_key_of_the_status_line_acts_even_while_a_prompt_is_open(layout):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen.action_layout(layout)
         await press(pilot, "p", "enter")
         forward(screen, 200)
@@ -98,21 +98,21 @@ async def test_the_key_of_the_status_line_acts_even_while_a_prompt_is_open(layou
 
 @pytest.mark.integration
 async def test_the_hints_of_the_timeline_and_a_caption():
-    async with playing(size=(200, 40)) as (screen, pilot):
+    async with open_live_screen(size=(200, 40)) as (screen, pilot):
         forward(screen, 50)
         await press(pilot, "t")
         await click(pilot, "←")
         assert 0 < screen.sim.events < 50
         await press(pilot, "escape")
         await click(pilot, r"(?<= )N \w")
-        assert "q Quit" not in shown(pilot.app)
+        assert "q Quit" not in screen_text(pilot.app)
         await click(pilot, r"(?<=^ )\S")
-        assert "q Quit" in shown(pilot.app)
+        assert "q Quit" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_the_hints_in_the_title_of_a_pane():
-    async with playing(scenario="pow", size=(200, 40)) as (screen, pilot):
+    async with open_live_screen(scenario="pow", size=(200, 40)) as (screen, pilot):
         forward(screen, 2000)
         await press(pilot, "3", "left")
         assert screen.panes.main_view.selected
@@ -125,7 +125,7 @@ async def test_the_hints_in_the_title_of_a_pane():
 
 @pytest.mark.integration
 async def test_a_key_in_the_help_closes_it_and_acts_on_the_run():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await click(pilot, r"\? Help")
         await click(pilot, "5 Keys")
         x, y = position(pilot, "p +Partition the network")
@@ -139,14 +139,14 @@ async def test_a_key_in_the_help_closes_it_and_acts_on_the_run():
 
 @pytest.mark.integration
 async def test_the_keys_of_the_menu():
-    async with choosing(size=(160, 50)) as (menu, pilot):
+    async with open_menu(size=(160, 50)) as (menu, pilot):
         await click(pilot, "y Copy")
         assert pilot.app.clipboard == "swarmscope play gossip"
         await click(pilot, "/ Search")
         await click(pilot, "esc Clear")
         await click(pilot, "p Parameters")
         await click(pilot, "esc Close")
-        assert "esc Cl" not in shown(pilot.app)
+        assert "esc Cl" not in screen_text(pilot.app)
         await press(pilot, "?", "3")
         await click(pilot, r"N(?= runs)")
         assert toasts(pilot.app)[-1] == "Start the scenario to use these keys."

@@ -15,18 +15,27 @@ from engine.base.errors import CommandError
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.support.cases import cases
-from tests.support.engine import FAULTS, Bee, Hive, hive, in_flight, picture, theatre, try_command
+from tests.support.engine import (
+    FAULTS,
+    BusyAgent,
+    BusyScenario,
+    busy_run,
+    in_flight,
+    observable_state,
+    puppet_run,
+    try_command,
+)
 from tests.support.paths import ROOT
 
 PROGRAM = """
 from scenarios.launch import launch
-from tests.support.engine import hive
+from tests.support.engine import busy_run
 
 sim = launch("gossip", {"agents": 60, "timing": "poisson", "latency_model": "lognormal", "loss": 0.1}, 7,
              "at 1s crash 30%\\nat 2s byzantine 2 liar\\nat 2s partition 30% of a-0*,a-1* | 30% of a-2*\\n"
              "at 3s rumour a-60 news\\nat 4s heal\\nat 5s join 3")
 sim.finish(until=8.0)
-bees = hive(20, seed=3)
+bees = busy_run(20, seed=3)
 for at, command in enumerate(["crash 30%", "join 2", "freeze 30%", "thaw *", "leave 2", "restart *"], 1):
     bees.schedule(f"at {at * 50}ms {command}")
 bees.run(until=0.5)
@@ -52,7 +61,7 @@ def test_nothing_depends_on_the_hash_seed_or_the_process() -> None:
 def test_the_digests_of_these_runs_never_change() -> None:
     # Whoever sees this fail has changed what every recording and every published digest means. There may be good
     # reason to; then say so in the changelog.
-    sim = hive(seed=7)
+    sim = busy_run(seed=7)
     for at, command in enumerate(("crash 30%", "latency lognormal 5ms 0.5", "duplicate 10%", "restart *", "join"), 1):
         sim.schedule(f"at {at * 20}ms {command}")
     sim.run(events=3_000)
@@ -61,12 +70,12 @@ def test_the_digests_of_these_runs_never_change() -> None:
 
 @pytest.mark.integration
 def test_disabling_the_digest_does_not_change_a_run() -> None:
-    plain, quick = hive(), hive(digest=False)
+    plain, quick = busy_run(), busy_run(digest=False)
     for sim in (plain, quick):
         sim.schedule("at 40ms crash 30%")
         sim.run(events=2_000)
     assert quick.digest == ""
-    pictures = picture(plain), picture(quick)
+    pictures = observable_state(plain), observable_state(quick)
     for one in pictures:
         del one["digest"]
     assert pictures[0] == pictures[1]
@@ -75,7 +84,7 @@ def test_disabling_the_digest_does_not_change_a_run() -> None:
 @pytest.mark.integration
 def test_seed_parameters_and_commands_all_affect_the_digest() -> None:
     def digest(seed: int = 1, command: str = "", **params: Any) -> str:
-        sim = hive(seed=seed, **params)
+        sim = busy_run(seed=seed, **params)
         if command:
             sim.schedule(command)
         sim.run(events=500)
@@ -97,7 +106,7 @@ def test_seed_parameters_and_commands_all_affect_the_digest() -> None:
 
 
 def test_a_draw_in_one_place_does_not_shift_another() -> None:
-    class Dice(Bee):
+    class Dice(BusyAgent):
         """Draws more often than other bees."""
 
         def on_start(self) -> None:
@@ -106,11 +115,11 @@ def test_a_draw_in_one_place_does_not_shift_another() -> None:
                     self.rng.word()
             super().on_start()
 
-    class Casino(Hive):
-        def create(self, name: str, role: str) -> Bee:
+    class Casino(BusyScenario):
+        def create(self, name: str, role: str) -> BusyAgent:
             return Dice()
 
-    plain, casino = hive(), Simulation(Casino(hive().params), 1)
+    plain, casino = busy_run(), Simulation(Casino(busy_run().params), 1)
     for sim in (plain, casino):
         sim.run(until=0)
     first = {event[2]: event[0] for event in plain.calendar}
@@ -119,7 +128,10 @@ def test_a_draw_in_one_place_does_not_shift_another() -> None:
 
 
 def test_a_join_or_crash_does_not_shift_the_random_draws_of_others() -> None:
-    plain, crowded = theatre(4, latency_model="lognormal", loss=0.3), theatre(5, latency_model="lognormal", loss=0.3)
+    plain, crowded = (
+        puppet_run(4, latency_model="lognormal", loss=0.3),
+        puppet_run(5, latency_model="lognormal", loss=0.3),
+    )
     crowded.apply("join")
     for number in range(50):
         for sim in (plain, crowded):
@@ -140,7 +152,7 @@ def test_a_join_or_crash_does_not_shift_the_random_draws_of_others() -> None:
 def test_replaying_the_commands_reproduces_a_run(
     acts: list[str | int | float], script: list[tuple[str, int]], seed: int
 ) -> None:
-    sim = hive(seed=seed)
+    sim = busy_run(seed=seed)
     for command, at in script:
         sim.schedule(f"at {at}ms {command}")
     for act in acts:
@@ -148,7 +160,7 @@ def test_replaying_the_commands_reproduces_a_run(
             try_command(sim, act)
         else:
             go(sim, act)
-    again = hive(seed=seed)
+    again = busy_run(seed=seed)
     for command in sim.commands:
         again.schedule(command)
     again.run(events=sim.events)
@@ -186,7 +198,7 @@ def go(sim: Simulation, act: int | float) -> None:
     ],
 )
 def test_a_command_is_logged_in_a_form_that_can_be_replayed(steps: list[int | float], text: str) -> None:
-    sim = hive()
+    sim = busy_run()
     for step in steps:
         go(sim, step)
     sim.apply("crash b-1")
@@ -195,15 +207,15 @@ def test_a_command_is_logged_in_a_form_that_can_be_replayed(steps: list[int | fl
     assert text in sim.commands[0]
     assert sim.commands[1] == f"at event {at + 1} restart b-1"
     sim.run(until=1)
-    again = hive()
+    again = busy_run()
     for command in sim.commands:
         again.schedule(command)
     again.run(until=1)
-    assert picture(again) == picture(sim)
+    assert observable_state(again) == observable_state(sim)
 
 
 def test_a_command_between_events_of_one_time_is_logged_by_event_number() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     for number in range(3):
         sim.agent(0).ctx.send(1, number)
     sim.run(events=2)
@@ -211,7 +223,7 @@ def test_a_command_between_events_of_one_time_is_logged_by_event_number() -> Non
     sim.schedule("freeze p-3")
     sim.run(until=1)
     assert sim.commands == ["at event 5 crash p-2", "at event 6 freeze p-3"]
-    again = theatre(3)
+    again = puppet_run(3)
     for number in range(3):
         again.agent(0).ctx.send(1, number)
     for command in sim.commands:
@@ -222,7 +234,7 @@ def test_a_command_between_events_of_one_time_is_logged_by_event_number() -> Non
 
 def test_typed_commands_and_scripts_are_equivalent() -> None:
     script = ["at 30ms crash 2", "at 45ms restart *", "at 45ms join", "at 60ms latency 1ms..2ms b-1 - *"]
-    scripted, typed = hive(), hive()
+    scripted, typed = busy_run(), busy_run()
     for line in script:
         scripted.schedule(line)
     for pause, line in zip((0.0, 0.044, 0.044999, 0.0599), script, strict=True):
@@ -230,7 +242,7 @@ def test_typed_commands_and_scripts_are_equivalent() -> None:
         typed.apply(line)
     for sim in (scripted, typed):
         sim.run(until=0.2)
-    assert picture(typed) == picture(scripted)
+    assert observable_state(typed) == observable_state(scripted)
     assert typed.commands == script
 
 

@@ -14,13 +14,24 @@ from engine.base.numbers import MAX_SEED
 from engine.declarations.agent import Agent
 from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
-from tests.support.engine import MS, Do, S, Theatre, heard, hive, log_of, picture, puppet, theatre
+from tests.support.engine import (
+    MS,
+    Do,
+    PuppetScenario,
+    S,
+    busy_run,
+    log_of,
+    observable_state,
+    puppet,
+    puppet_run,
+    received_messages,
+)
 
 # --- until ----------------------------------------------------------------------------------------
 
 
 def test_a_run_until_a_time_includes_that_time_and_ends_there() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for delay in (5 * MS - 1, 5 * MS, 5 * MS + 1):
         sim.agent(0).ctx.set_timer(delay, delay)
     sim.run(until=0.005)
@@ -33,7 +44,7 @@ def test_a_run_until_a_time_includes_that_time_and_ends_there() -> None:
 
 
 def test_zero_delay_events_at_the_end_time_are_included() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("later", 1 * MS + 1)
     sim.agent(0).ctx.send(0, Do((("set_timer", "now", 0), ("cancel_timer", "later"), ("set_timer", "next", 1))))
     sim.run(until=0.001)
@@ -44,7 +55,7 @@ def test_zero_delay_events_at_the_end_time_are_included() -> None:
 
 def test_a_cancelled_timer_does_not_let_a_later_event_run_early() -> None:
     # All lie in one bucket of the calendar, and the command stands between them.
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.send(0, Do((("cancel_timer", "never"),)))
     sim.agent(0).ctx.set_timer("never", 1_010)
     sim.agent(0).ctx.set_timer("late", 1_020)
@@ -57,7 +68,7 @@ def test_a_cancelled_timer_does_not_let_a_later_event_run_early() -> None:
 
 
 def test_an_event_limit_is_exact_and_the_clock_stays_at_the_last_event() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for number in range(5):
         sim.agent(0).ctx.set_timer(number, (number + 1) * MS)
     sim.run(events=3)
@@ -71,7 +82,7 @@ def test_an_event_limit_is_exact_and_the_clock_stays_at_the_last_event() -> None
 
 
 def test_an_unlimited_run_stops_when_no_events_are_left() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("tea", 5 * MS)
     assert sim.over == ""
     sim.run()
@@ -83,7 +94,7 @@ def test_an_unlimited_run_stops_when_no_events_are_left() -> None:
 
 @pytest.mark.parametrize("until", [-1, -0.001, math.nan])
 def test_an_invalid_end_time_is_rejected(until: float) -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for go in (sim.run, sim.finish, sim.stop_at):
         with pytest.raises(ParameterError, match="is not a time to run until"):
             go(until=until)
@@ -91,7 +102,7 @@ def test_an_invalid_end_time_is_rejected(until: float) -> None:
 
 @pytest.mark.parametrize("events", [1.5, "3"])
 def test_an_invalid_event_count_is_rejected(events: Any) -> None:
-    for run in (theatre(2).run, theatre(2).finish):
+    for run in (puppet_run(2).run, puppet_run(2).finish):
         with pytest.raises(ParameterError, match="is not a number of events to run for; use a whole number"):
             run(events=events)
 
@@ -99,20 +110,20 @@ def test_an_invalid_event_count_is_rejected(events: Any) -> None:
 @pytest.mark.parametrize("command", [7, b"heal"])
 def test_a_value_that_is_not_a_command_is_rejected(command: Any) -> None:
     with pytest.raises(CommandError, match="is not a command; pass a string such as 'crash a-01'"):
-        theatre(2).apply(command)
+        puppet_run(2).apply(command)
 
 
 @pytest.mark.parametrize("seed", [-1, MAX_SEED + 1, 1.0, "1", True, None])
 def test_an_invalid_seed_is_rejected(seed: Any) -> None:
     with pytest.raises(ScenarioError, match=r"invalid seed .*: a seed is a whole number from 0 to 1844"):
-        Simulation(Theatre(), seed)
+        Simulation(PuppetScenario(), seed)
 
 
 # --- to the end -----------------------------------------------------------------------------------
 
 
 def test_finish_leaves_the_clock_at_the_last_event_when_idle() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("tea", 5 * MS)
     sim.schedule("at 7ms crash p-2")
     sim.finish()
@@ -122,25 +133,25 @@ def test_finish_leaves_the_clock_at_the_last_event_when_idle() -> None:
 
 
 def test_finish_with_until_advances_the_clock_to_that_time() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("tea", 5 * MS)
     sim.finish(until=2)
     assert sim.now == 2 * S
 
 
 def test_finish_stops_at_the_horizon_with_events_pending() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("tea", 11 * S)
     sim.finish()
     assert (sim.now, sim.over) == (10 * S, "")
-    other = theatre(2)
+    other = puppet_run(2)
     other.schedule("at 12s crash p-1")
     other.finish()
     assert (other.now, other.over, other.commands) == (10 * S, "", [])
 
 
 def test_events_at_the_horizon_are_included() -> None:
-    sims = [theatre(2), theatre(2)]
+    sims = [puppet_run(2), puppet_run(2)]
     for sim in sims:
         for number in range(5):
             sim.agent(0).ctx.set_timer(number, 10 * S)
@@ -152,12 +163,12 @@ def test_events_at_the_horizon_are_included() -> None:
 
 
 def test_finish_stops_when_the_scenario_is_over() -> None:
-    sim = hive(goal=10)
+    sim = busy_run(goal=10)
     sim.finish()
     assert sim.over == "enough flowers"
     assert sim.seconds < 1.0
     assert sim.metrics()["flowers"] == 10
-    sim = hive(goal=10)
+    sim = busy_run(goal=10)
     sim.schedule("at 900ms heal")
     sim.finish()
     assert sim.commands == ["at 900ms heal"]  # what is to come is waited for
@@ -171,7 +182,7 @@ def test_finish_stops_when_the_scenario_is_over() -> None:
     ids=["over", "until", "events", "until first", "events first"],
 )
 def test_the_end_does_not_depend_on_slicing(chunk: int, end: dict[str, Any]) -> None:
-    whole, pieces = hive(goal=20), hive(goal=20)
+    whole, pieces = busy_run(goal=20), busy_run(goal=20)
     for sim in (whole, pieces):
         sim.schedule("at 100ms crash 2")
         sim.schedule("at 150ms restart *")
@@ -179,16 +190,16 @@ def test_the_end_does_not_depend_on_slicing(chunk: int, end: dict[str, Any]) -> 
     pieces.stop_at(**end)
     while pieces.advance(chunk):
         assert 0.0 <= pieces.progress <= 1.0
-    assert picture(pieces) == picture(whole)
+    assert observable_state(pieces) == observable_state(whole)
     assert not pieces.advance(chunk)
-    assert picture(pieces) == picture(whole)
+    assert observable_state(pieces) == observable_state(whole)
 
 
 @pytest.mark.integration
 @settings(max_examples=40)
 @given(st.lists(st.integers(1, 400) | st.floats(0.0005, 0.1), min_size=1, max_size=30))
 def test_a_sliced_run_equals_a_single_run(pieces: list[int | float]) -> None:
-    whole, cut = hive(), hive()
+    whole, cut = busy_run(), busy_run()
     for sim in (whole, cut):
         sim.schedule("at 33ms latency 1ms..90ms")
         sim.schedule("at 44ms crash 30%")
@@ -206,7 +217,7 @@ def test_a_sliced_run_equals_a_single_run(pieces: list[int | float]) -> None:
 
 
 def test_progress_goes_from_zero_to_one() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("tea", 60 * S)
     sim.stop_at(until=20)
     assert sim.progress == 0.0
@@ -222,14 +233,14 @@ def test_progress_goes_from_zero_to_one() -> None:
 
 @pytest.mark.integration
 def test_recording_changes_nothing() -> None:
-    plain, recorded = hive(goal=25), hive(goal=25, record=True)
+    plain, recorded = busy_run(goal=25), busy_run(goal=25, record=True)
     for sim in (plain, recorded):
         sim.schedule("at 40ms crash 1")
         sim.schedule("at 60ms restart *")
         sim.finish()
     assert len(recorded.series["flowers"]) > 10
     assert not plain.series["flowers"]
-    pictures = picture(plain), picture(recorded)
+    pictures = observable_state(plain), observable_state(recorded)
     for one in pictures:
         del one["series"]
     assert pictures[0] == pictures[1]
@@ -237,14 +248,14 @@ def test_recording_changes_nothing() -> None:
 
 @pytest.mark.parametrize("record", [False, True])
 def test_a_command_runs_while_no_events_are_pending(record: bool) -> None:
-    sim = Simulation(theatre(2).scenario, 1, record=record)
+    sim = Simulation(puppet_run(2).scenario, 1, record=record)
     sim.schedule("at 3s crash p-1")
     sim.run()
     assert (sim.commands, sim.now) == (["at 3s crash p-1"], 3 * S)
 
 
 def test_samples_are_taken_at_regular_times() -> None:
-    sim = hive(record=True)
+    sim = busy_run(record=True)
     sim.run(until=0.1)
     assert sim.series.times == [number * 10 * MS for number in range(11)]
     assert sim.series["flowers"][0] == 0.0
@@ -252,7 +263,7 @@ def test_samples_are_taken_at_regular_times() -> None:
 
 
 def test_sampling_continues_while_an_unfinished_run_is_idle() -> None:
-    sim = Simulation(theatre(2).scenario, 1, record=True)
+    sim = Simulation(puppet_run(2).scenario, 1, record=True)
     sim.run(until=0.05)
     assert sim.series.times[-1] == 50 * MS
     sim.run()
@@ -263,16 +274,16 @@ def test_sampling_continues_while_an_unfinished_run_is_idle() -> None:
 
 
 def test_an_interrupted_run_can_continue() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for message in ("a", "interrupt", "b"):
         sim.agent(0).ctx.send(1, message)
     with pytest.raises(KeyboardInterrupt):
         sim.run(until=1)
-    assert (sim.events, sim.trace.total, heard(sim, 1)) == (4, 4, ["a", "interrupt"])
+    assert (sim.events, sim.trace.total, received_messages(sim, 1)) == (4, 4, ["a", "interrupt"])
     assert sim.messages == {"sent": 3, "delivered": 2, "dropped": 0, "duplicated": 0}
     checkpoint = sim.checkpoint()
     sim.run(until=1)
-    assert heard(sim, 1) == ["a", "interrupt", "b"]
+    assert received_messages(sim, 1) == ["a", "interrupt", "b"]
     digest = sim.digest
     sim.restore(checkpoint)
     sim.run(until=1)
@@ -280,17 +291,17 @@ def test_an_interrupted_run_can_continue() -> None:
 
 
 def test_an_error_in_one_agent_does_not_affect_the_others() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     for number in range(20):
         sim.agent(0).ctx.send(1 + number % 2, "stumble" if number == 10 else number)
     sim.run(until=1)
-    assert heard(sim, 2) == list(range(1, 20, 2))
-    assert heard(sim, 1) == [0, 2, 4, 6, 8, "stumble"]
+    assert received_messages(sim, 2) == list(range(1, 20, 2))
+    assert received_messages(sim, 1) == [0, 2, 4, 6, 8, "stumble"]
     assert sim.events == 3 + 20
 
 
 def test_a_scenario_whose_create_returns_no_agent_is_rejected() -> None:
-    class Empty(Theatre):
+    class Empty(PuppetScenario):
         def create(self, name: str, role: str) -> Agent:
             return None  # type: ignore[return-value]
 
@@ -319,7 +330,7 @@ def test_a_scenario_needs_only_a_population() -> None:
 
 
 def test_others() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.apply("leave p-2")
     sim.apply("crash p-3")
     assert sim.others(0) == [2, 3]
@@ -332,11 +343,11 @@ def test_others() -> None:
 
 @pytest.mark.parametrize("goal", [1, 2, 10, 63, 64, 65])
 def test_a_run_ends_at_the_event_that_finishes_it(goal: int) -> None:
-    stepped = hive(goal=goal)
+    stepped = busy_run(goal=goal)
     while not stepped.over:
         assert stepped.step()
     for chunk in (1, 3, 64, 10_000):
-        sim = hive(goal=goal)
+        sim = busy_run(goal=goal)
         sim.stop_at()
         while sim.advance(chunk):
             pass
@@ -346,7 +357,7 @@ def test_a_run_ends_at_the_event_that_finishes_it(goal: int) -> None:
 
 
 def test_a_run_ends_at_the_command_that_finishes_it_but_not_while_one_is_pending() -> None:
-    class Fall(Theatre):
+    class Fall(PuppetScenario):
         def finished(self, sim: Simulation) -> str:
             return "" if sim.lifecycle.is_alive(0) else "it has fallen"
 
@@ -363,7 +374,7 @@ def test_a_run_ends_at_the_command_that_finishes_it_but_not_while_one_is_pending
 
 
 def test_a_briefly_true_end_condition_is_not_missed() -> None:
-    class Blink(Theatre):
+    class Blink(PuppetScenario):
         def finished(self, sim: Simulation) -> str:
             return "it blinked" if sim.events == 7 else ""
 
@@ -392,7 +403,7 @@ def test_gossip_between_two_agents_ends_after_one_exchange() -> None:
 
 
 def test_failures_are_kept_with_agent_event_time_and_error() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.run(until=1.0)
     sim.agent(0).ctx.send(1, "stumble")
     sim.run(until=2.0)
@@ -401,14 +412,14 @@ def test_failures_are_kept_with_agent_event_time_and_error() -> None:
     assert found is not None
     assert (failure.agent, failure.time, failure.error) == ("p-2", found.time, "ValueError: stumbled")
     checkpoint = sim.checkpoint()
-    other = theatre(3)
+    other = puppet_run(3)
     other.restore(checkpoint)
     assert other.failures == sim.failures
     assert other.failure_count == 1
 
 
 def test_the_first_failures_are_stored_and_all_are_counted() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.run(until=1.0)
     for _ in range(130):
         sim.agent(0).ctx.send(1, "stumble")
@@ -429,7 +440,7 @@ def test_an_agent_fails_on_system_exit_or_an_unprintable_exception() -> None:
                 raise SystemExit(0)
             raise UnspeakableError if message == "speak" else ValueError("x" * 10_000)
 
-    class Autosave(Theatre):
+    class Autosave(PuppetScenario):
         def create(self, name: str, role: str) -> Agent:
             return Leaver()
 

@@ -29,13 +29,15 @@ from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 from scenarios.registry import find, names
 from tests.support.crash_points import Payments
-from tests.support.engine import Hive, Theatre
+from tests.support.engine import BusyScenario, PuppetScenario
 from tests.support.paths import SCENARIO_TESTS
 
 ENGINE_FILES = {path.stem: path for path in Path(__file__).with_name("transcripts").glob("*.txt")}
 SCENARIO_FILES = {path.parent.name: path for path in SCENARIO_TESTS.glob("*/transcript.txt")}
 FILES = dict(sorted((ENGINE_FILES | SCENARIO_FILES).items()))
-KINDS: dict[str, type[Scenario]] = {kind.name: kind for kind in (Theatre, Hive, Payments, *map(find, names()))}
+KINDS: dict[str, type[Scenario]] = {
+    kind.name: kind for kind in (PuppetScenario, BusyScenario, Payments, *map(find, names()))
+}
 TOLD = 12  # lines of narration that one command shows
 
 
@@ -49,7 +51,7 @@ class Player:
         seed = int(given.pop("seed", "0"))
         self.sim = launch(KINDS[name], given, seed)
         self.framer = Framer(self.sim)
-        self.told = self.framer.narration()
+        self.told = self.framer.event_lines()
 
     def play(self, line: str) -> Iterator[str]:
         """What one line says."""
@@ -78,7 +80,7 @@ class Player:
 
     def news(self) -> Iterator[str]:
         """What the narration says that it did not say before."""
-        before, self.told = self.told, self.framer.narration()
+        before, self.told = self.told, self.framer.event_lines()
         lines = [line for line in self.told if line not in before]
         yield from (f"{format_duration(line.time)}  {line.text}" for line in lines[:TOLD])
         if len(lines) > TOLD:

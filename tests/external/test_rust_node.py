@@ -4,7 +4,7 @@ import json
 
 from app.commandline.cli import main
 from app.real_programs.node.real_time_search.cluster import LiveCluster
-from tests.support.cli import refused
+from tests.support.cli import command_error
 from tests.support.planted_nodes import Node, build
 from tests.support.recordings import recorded_violations
 
@@ -28,6 +28,6 @@ def test_a_node_that_sends_each_value_once_loses_values(capsys, tmp_path, monkey
 
 def test_the_correct_node_needs_real_time_and_passes(capsys, tmp_path):
     program = build(NODE.source, tmp_path / NODE.file, is_native=True)
-    assert "--real-time" in refused(capsys, *SEARCH, "--", *program)
+    assert "--real-time" in command_error(capsys, *SEARCH, "--", *program)
     result = search(capsys, program, "--budget", "4", status=0)
     assert (result["runs"], result["invariant"]) == (4, None)

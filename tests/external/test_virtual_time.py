@@ -9,7 +9,7 @@ import pytest
 
 from app.real_programs.realtime.processes import ProgramError
 from app.real_programs.virtual.program import recognize_program
-from tests.support.cli import told
+from tests.support.cli import command_output
 from tests.support.processes import EXAMPLE_NODES
 from tests.support.virtual_time import loaded
 
@@ -61,7 +61,9 @@ def test_the_example_survives_faults_and_repeats_its_run(capsys, tmp_path, monke
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     (tmp_path / "faults.txt").write_text(FAULTS, encoding="utf-8")
     options = ["-w", "broadcast", "--nodes", "3", "--time-limit", "3", "--script", str(tmp_path / "faults.txt")]
-    first, again = (json.loads(told(capsys, "node", "--virtual-time", "--json", *options, *program)) for _ in range(2))
+    first, again = (
+        json.loads(command_output(capsys, "node", "--virtual-time", "--json", *options, *program)) for _ in range(2)
+    )
     assert first["valid"] is True and len(first["commands"]) == 4
     assert first["digest"] == again["digest"]
 

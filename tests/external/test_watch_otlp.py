@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from tests.support.cli import told
+from tests.support.cli import command_output
 from tests.support.observing import result_after, watching
 from tests.support.paths import ROOT
 from tests.support.processes import PATIENCE_S
@@ -34,5 +34,5 @@ def test_the_example_is_shown_and_its_recording_verifies(capsys, tmp_path, setti
     ]
     assert [problem["kind"] for problem in result["problems"]] == ["error", "repeated tool call"]
     assert result["metrics"]["tokens"] == 150
-    verified = told(capsys, "replay", recording, "--verify")
+    verified = command_output(capsys, "replay", recording, "--verify")
     assert "is complete and was not changed" in verified and f"up to event {result['events']:,} " in verified

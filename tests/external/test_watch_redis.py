@@ -21,8 +21,8 @@ from app.real_programs.watch.redis_streams.reader import StreamReader
 from app.real_programs.watch.redis_streams.source import RedisSource
 from engine.base.commands.grammar import parse
 from scenarios.real_programs.redis_streams.agents import server_of
-from tests.support.app import shown
-from tests.support.cli import refused, told
+from tests.support.app import screen_text
+from tests.support.cli import command_error, command_output
 from tests.support.observing import feed, new_sim, result_after, served, watching
 from tests.support.paths import ROOT
 from tests.support.processes import PATIENCE_S, status_of, until
@@ -264,13 +264,13 @@ def test_a_recording_has_no_credentials_and_verifies_without_the_server(server, 
     text = announcement + str(result) + recording.read_text(encoding="utf-8")
     assert result["metrics"]["lag"] == 6 and "api_key" in text
     assert PASSWORD not in text and "key-123456" not in text
-    verified = told(capsys, "replay", str(recording), "--verify")
+    verified = command_output(capsys, "replay", str(recording), "--verify")
     assert "is complete and was not changed" in verified and f"up to event {result['events']:,} " in verified
 
 
 def test_connection_errors_name_the_cause_and_leave_no_recording(server, capsys, tmp_path):
     def error(url):
-        return refused(capsys, "watch", "redis", url, "--record", str(tmp_path / "run.swarm"))
+        return command_error(capsys, "watch", "redis", url, "--record", str(tmp_path / "run.swarm"))
 
     address = f"127.0.0.1:{server.port}"
     expected = f"cannot watch Redis at {address}: it rejected the user name or the password; check them in the URL"
@@ -344,8 +344,8 @@ async def test_the_footer_offers_only_the_keys_that_work(server, workers, expect
     run = launch_real_time("watch-redis", {"workers": workers}, 0, (), source, is_headless=False)
     app = SwarmscopeApp(Session("watch-redis", {"workers": workers}, 0, real_time=run))
     async with app.run_test(size=(200, 40)):
-        await until(lambda: run.sim.commands and "Quit" in shown(app))
-        footer = shown(app).splitlines()[-1]
+        await until(lambda: run.sim.commands and "Quit" in screen_text(app))
+        footer = screen_text(app).splitlines()[-1]
         labels = ("Crash", "Restart", "Partition", "Heal", "Links", "Byzantine", "Scenario command", "Reset", "Stderr")
         assert [label for label in labels if label in footer] == expected
         assert ("crash" in app.screen.unavailable_actions) == (not workers)

@@ -17,7 +17,7 @@ import networkx
 import pytest
 
 import swarmscope
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from tests.support.paths import ROOT
 
 PACKAGES = ("app", "engine", "scenarios", "styles", "widgets")
@@ -245,7 +245,7 @@ def test_public_class_names_are_unique() -> None:
 
 # --- the kinds of part in the main view -----------------------------------------------------------
 
-PART_KINDS = {kind.__name__ for kind in StagePart.__subclasses__()}
+PART_KINDS = {kind.__name__ for kind in MainViewPart.__subclasses__()}
 
 
 def type_tests_of_parts(tree: ast.Module) -> list[int]:
@@ -286,7 +286,7 @@ def type_tests_of_parts(tree: ast.Module) -> list[int]:
 
 
 def test_no_code_tests_the_type_of_a_view_part() -> None:
-    """Declare a rule in the kind's `StagePart` subclass or in its `Renderer` instead."""
+    """Declare a rule in the kind's `MainViewPart` subclass or in its `Renderer` instead."""
     found = [f"{path}:{line}" for path, tree in modules(*PACKAGES) for line in type_tests_of_parts(tree)]
     assert found == []
 

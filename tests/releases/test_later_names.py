@@ -98,7 +98,7 @@ def outcome(kind):
     sim.finish()
     frame = Framer(sim).frame()
     assert not sim.failures
-    return sim.digest, sim.over, sim.metrics(), sim.result_tables(), sim.result_rows(), frame.narration, frame.headline
+    return sim.digest, sim.over, sim.metrics(), sim.result_tables(), sim.result_rows(), frame.events, frame.headline
 
 
 @pytest.fixture(scope="module")

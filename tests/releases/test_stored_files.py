@@ -22,7 +22,19 @@ from app.screens.menu.sweep import SweepScreen
 from app.storage import state
 from app.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from app.storage.state import state_directory
-from tests.support.app import Clock, choosing, forward, live, opened, playing, press, settle, shown, toasts, write
+from tests.support.app import (
+    Clock,
+    forward,
+    live,
+    open_application,
+    open_live_screen,
+    open_menu,
+    press,
+    screen_text,
+    settle,
+    toasts,
+    write,
+)
 
 HERE = Path(__file__).parent
 RELEASE = HERE / "71bdb66"
@@ -62,7 +74,7 @@ async def test_settings_apply_without_a_warning(name):
     shutil.copytree(RELEASE / "themes", settings_file().parent / "themes")
     shutil.copy(HERE / name, settings_file())
     app = SwarmscopeApp(Session("gossip", {"agents": 4}, 7, paused=True), clock=Clock())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         assert keys.items() <= app.key_overrides.items()
         assert (app.theme, toasts(app)) == (theme or "swarmscope", [])
         await press(pilot, "1")
@@ -80,7 +92,10 @@ def test_signs_and_trusted_folders():
 
 
 async def test_the_key_of_a_removed_action_leaves_the_comparison_and_still_edits_text():
-    async with playing(settings=read_settings(HERE / "fd11aa0/settings/compare-leave.toml")) as (screen, pilot):
+    async with open_live_screen(settings=read_settings(HERE / "fd11aa0/settings/compare-leave.toml")) as (
+        screen,
+        pilot,
+    ):
         forward(screen, 20)
         await press(pilot, ":")
         await write(pilot, "crash a-024")
@@ -224,10 +239,10 @@ def test_python_returns_the_rows_of_the_sweep(folder):
 
 
 async def test_the_menu_shows_the_sweep(folder):
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await menu.app.push_screen(SweepScreen(str(folder)))
         await settle(pilot)
-        assert "8 runs" in shown(menu.app) and "agents=20  mode=pull" in shown(menu.app)
+        assert "8 runs" in screen_text(menu.app) and "agents=20  mode=pull" in screen_text(menu.app)
 
 
 def test_the_sweep_resumes(folder):

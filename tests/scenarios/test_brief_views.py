@@ -13,7 +13,7 @@ from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
 from scenarios.streams import cluster
 from scenarios.voting.views import current_tally
-from tests.support.app import play_to, playing, press, settle, shown
+from tests.support.app import open_live_screen, play_to, press, screen_text, settle
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
 
@@ -160,7 +160,7 @@ def check_random_frames(name, seed):
     for sim in sides:
         for _ in random_moments(sim, seed):
             for size in SIZES if len(sides) == 1 else SIDE_SIZES:
-                CHECKS[name](sim, text_lines(compose(Framer(sim).stage().parts, *size)))
+                CHECKS[name](sim, text_lines(compose(Framer(sim).main_view().parts, *size)))
 
 
 @pytest.mark.integration
@@ -186,10 +186,10 @@ def test_zooming_gives_each_side_its_own_chart():
 
 @pytest.mark.integration
 async def test_the_title_bar_names_the_keys_that_show_more():
-    async with playing({}, scenario="voting") as (screen, pilot):
-        assert "copeland" not in shown(screen.app).split("press 3, then z, to see more")[1]
+    async with open_live_screen({}, scenario="voting") as (screen, pilot):
+        assert "copeland" not in screen_text(screen.app).split("press 3, then z, to see more")[1]
         await press(pilot, "3", "z")
-        assert "shows more" not in shown(screen.app) and "pairwise votes" in shown(screen.app)
+        assert "shows more" not in screen_text(screen.app) and "pairwise votes" in screen_text(screen.app)
 
 
 @pytest.mark.integration
@@ -205,26 +205,34 @@ async def test_the_title_bar_names_the_keys_that_show_more():
     ],
 )
 async def test_a_large_pane_shows_what_a_smaller_one_leaves_to_the_zoom(name, kept, added):
-    async with playing(dict(find(name).presets["demo"]), scenario=name, size=(200, 55)) as (screen, pilot):
+    async with open_live_screen(dict(find(name).presets["demo"]), scenario=name, size=(200, 55)) as (screen, pilot):
         regions = [pane.region for pane in screen.panes.by_number.values()]
         await play_to(screen, pilot, 10, everything=True)
-        assert kept in shown(screen.app) and added in shown(screen.app) and "then z" not in shown(screen.app)
+        assert (
+            kept in screen_text(screen.app)
+            and added in screen_text(screen.app)
+            and "then z" not in screen_text(screen.app)
+        )
         assert [pane.region for pane in screen.panes.by_number.values()] == regions
         await pilot.resize_terminal(120, 40)
         await settle(pilot)
-        assert kept in shown(screen.app) and added not in shown(screen.app) and "then z" in shown(screen.app)
+        assert (
+            kept in screen_text(screen.app)
+            and added not in screen_text(screen.app)
+            and "then z" in screen_text(screen.app)
+        )
 
 
 def test_a_table_that_fills_a_large_pane_keeps_its_hint():
     framer = Framer(launch(find("membership"), {"agents": 20}, 1))
     framer.main_view_size = 200, 23
-    assert len(framer.stage().parts) == 1 and framer.stage().zoomed_parts
+    assert len(framer.main_view().parts) == 1 and framer.main_view().zoomed_parts
 
 
 def test_each_security_check_is_named_above_its_column():
     sim = launch(find("security"), {**find("security").presets["demo"], "signatures": False}, 1)
     sim.run(until=20)
-    lines = text_lines(compose(Framer(sim).stage().parts, 79, 12))
+    lines = text_lines(compose(Framer(sim).main_view().parts, 79, 12))
     names = ("encryption", "signature", "replay", "access")
     columns = [line.index(name) for line, name in zip(lines, names, strict=False)]
     marks = {"✓ accepted": "✓○✓✓", "✗ nonce already used": "✓○✗·"}
@@ -238,7 +246,7 @@ def test_each_security_check_is_named_above_its_column():
 def test_the_order_book_keeps_the_orders_of_the_last_trades_when_a_period_opens():
     _, sim = demo_sides("market", 7)
     sim.run(until=19.85)
-    book = [line.split("│")[0].split() for line in text_lines(compose(Framer(sim).stage().parts, 79, 12))]
+    book = [line.split("│")[0].split() for line in text_lines(compose(Framer(sim).main_view().parts, 79, 12))]
     trades = [note.data for note in sim.trace.notes if note.kind == "traded"][::-1]
     assert ["no", "open", "orders"] in book and len(trades) == 3
     assert book[-3:] == [

@@ -7,10 +7,10 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.views.headline import headline
-from tests.support.app import playing, press
+from tests.support.app import open_live_screen, press
 from tests.support.countdowns import MAIN_VIEW_SIZES, drawn_lines, random_states, time_of_next, timers_in
 from tests.support.demos import demo, finality_demo
-from widgets.main_view.pane import Stage
+from widgets.main_view.pane import MainViewBody
 
 pytestmark = pytest.mark.integration
 
@@ -41,8 +41,8 @@ def status_timer(sim):
 
 @pytest.mark.parametrize("terminal", MAIN_VIEW_SIZES)
 async def test_the_property_tests_draw_pbft_at_its_size_on_the_screen(terminal):
-    async with playing(scenario="pbft", size=terminal) as (screen, _):
-        assert tuple(screen.query_one(Stage).size) == MAIN_VIEW_SIZES[terminal]
+    async with open_live_screen(scenario="pbft", size=terminal) as (screen, _):
+        assert tuple(screen.query_one(MainViewBody).size) == MAIN_VIEW_SIZES[terminal]
 
 
 @each_seed
@@ -140,7 +140,7 @@ def test_scalings_chart_shows_the_step_from_three_workers_to_four(height, until)
 
 
 async def test_scaling_starts_with_a_worker_selected():
-    async with playing(scenario="scaling") as (screen, pilot):
+    async with open_live_screen(scenario="scaling") as (screen, pilot):
         await press(pilot, "c")
         assert [name for name in screen.sim.names if screen.sim.lifecycle.is_down(screen.sim.ids[name])] == ["w-1"]
 

@@ -5,7 +5,7 @@ import pytest
 from scenarios.launch import launch
 from scenarios.pow import cluster as pow_cluster
 from scenarios.raft.cluster import current_leader
-from tests.support.app import NARROW, playing, press, shown
+from tests.support.app import NARROW, open_live_screen, press, screen_text
 from tests.support.demos import assert_safe, demo, finality_demo, partition_command, watch
 from tests.support.examples import COMMIT
 from tests.support.scenarios import SINGLE
@@ -195,8 +195,8 @@ def test_finality_forks_on_one_run_and_stalls_on_another(seed):
     ],
 )
 async def test_the_dialog_preselects_the_proposal(scenario, description, command):
-    async with playing(scenario=scenario, size=NARROW) as (screen, pilot):
+    async with open_live_screen(scenario=scenario, size=NARROW) as (screen, pilot):
         await press(pilot, "p")
-        assert description in shown(screen.app)
+        assert description in screen_text(screen.app)
         await press(pilot, "enter")
         assert screen.sim.commands[-1].endswith(command)

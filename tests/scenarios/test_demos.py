@@ -15,7 +15,7 @@ from scenarios.launch import launch_sides
 from scenarios.registry import find
 from swarmscope import simulate
 from tests.support.cases import by_scenario
-from tests.support.cli import told
+from tests.support.cli import command_output
 from tests.support.demos import assert_safe, demo, finality_demo, partition_command, watch
 from tests.support.scenarios import NAMES, SINGLE
 
@@ -48,14 +48,14 @@ def test_every_case_measures_the_progress_of_its_demo(name):
 @pytest.mark.integration
 @each_single
 def test_a_headless_demo_stops_at_the_horizon(capsys, name):
-    found = json.loads(told(capsys, "run", name, "--preset", "demo", "--json"))
+    found = json.loads(command_output(capsys, "run", name, "--preset", "demo", "--json"))
     assert found["time"] == pytest.approx(demo(name).scenario.horizon, rel=0.03)
     assert all(one["holds"] for one in found["invariants"] if one["kind"] == "safety")
 
 
 @pytest.mark.integration
 def test_the_headless_finality_demo_stops_at_the_horizon(capsys):
-    found = json.loads(told(capsys, "run", "finality", "--preset", "demo", "--json"))
+    found = json.loads(command_output(capsys, "run", "finality", "--preset", "demo", "--json"))
     assert [side["time"] for side in found.values()] == [600, 600, 600]
 
 

@@ -84,11 +84,11 @@ def outputs(sim: Simulation) -> dict[str, Any]:
     if sim.failures:
         return {"raises": True}
     try:
-        stage = Framer(sim).stage()
-        seen = [sim.scenario.detail(sim, item.key) for item in compose(stage.zoomed().parts, 118, 30).items]
+        main_view = Framer(sim).main_view()
+        seen = [sim.scenario.detail(sim, item.key) for item in compose(main_view.zoomed().parts, 118, 30).items]
         rows = [sim.scenario.agent_row(sim, agent) for agent in sim.agents]
         notes = [(note.agent, note.kind, note.data) for note in sim.trace.notes]
-        return {"raises": False, **sim.metrics(), "notes": notes, "views": (rows, stage, seen)}
+        return {"raises": False, **sim.metrics(), "notes": notes, "views": (rows, main_view, seen)}
     except (KeyError, ScenarioError):
         return {"raises": True}
 

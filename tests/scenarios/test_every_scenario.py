@@ -147,8 +147,8 @@ def test_a_run_is_active_from_the_start(name: str) -> None:
     sim = launch(name, {}, 1, record=True)
     sim.run(until=10 * sim.scenario.default_speed)
     framer = Framer(sim)
-    assert len(framer.narration()) >= 2, "give early notes an `event_text`"
-    assert any(getattr(part, "title", "") for part in framer.stage().zoomed().parts)
+    assert len(framer.event_lines()) >= 2, "give early notes an `event_text`"
+    assert any(getattr(part, "title", "") for part in framer.main_view().zoomed().parts)
     assert not broken(sim)
 
 
@@ -217,7 +217,7 @@ def test_the_main_view_fits_any_pane(name: str, size: tuple[int, int]) -> None:
         framer = Framer(sim)
         for moment in (0.0, 0.2, 1.0):
             sim.run(until=kind.preview_at * (1 + moment) if moment else 0.0)
-            view = framer.stage()
+            view = framer.main_view()
             for parts in filter(None, (view.parts, view.zoomed_parts)):
                 picture = compose(parts, *size)
                 assert len(picture.lines) == size[1]
@@ -228,7 +228,7 @@ def test_the_main_view_fits_any_pane(name: str, size: tuple[int, int]) -> None:
 @each_single
 def test_main_view_items_have_details(name: str) -> None:
     sim = default_run(name)
-    view = Framer(sim).stage()
+    view = Framer(sim).main_view()
     parts = (*view.parts, *view.zoomed_parts)
     items = compose(view.parts, 118, 30).items[:10] + compose(view.zoomed_parts, 118, 30).items[:10]
     if all(isinstance(part, (Plot, Words)) or (isinstance(part, Matrix) and not part.is_selectable) for part in parts):
@@ -245,7 +245,7 @@ def test_main_view_items_have_details(name: str) -> None:
 @pytest.mark.integration
 def test_the_block_tree_is_consistent() -> None:
     """Every block has its parent in the view, or lies at its lowest height; the canonical blocks are a chain."""
-    part = next(one for one in Framer(default_run("pow")).stage().parts if isinstance(one, Chain))
+    part = next(one for one in Framer(default_run("pow")).main_view().parts if isinstance(one, Chain))
     blocks = {block.id: block for block in part.blocks}
     assert len(blocks) == len(part.blocks) > 2
     lowest = min(block.height for block in part.blocks)

@@ -72,7 +72,7 @@ def frames(kind, seed):
 def unexplained_symbols(kind, seed):
     guide, missing = declared_guide(kind), {}
     for sim in frames(kind, seed):
-        view = Framer(sim).stage()
+        view = Framer(sim).main_view()
         for part in (*view.parts, *view.zoomed_parts):
             for size in SIZES:
                 for line in draw(part, *size, Viewport()).lines:

@@ -3,7 +3,7 @@
 import pytest
 
 from scenarios.launch import launch
-from tests.support.app import playing, toasts
+from tests.support.app import open_live_screen, toasts
 from tests.support.cases import by_scenario
 
 PROGRESS = by_scenario("slow_network")
@@ -48,7 +48,7 @@ def test_raft_explains_overdue_requests_after_a_latency_command(run_cli, tmp_pat
 
 @pytest.mark.integration
 async def test_raft_warns_on_the_screen():
-    async with playing({"latency": 0.26}, scenario="raft") as (screen, _):
+    async with open_live_screen({"latency": 0.26}, scenario="raft") as (screen, _):
         assert RAFT_ADVICE in " ".join(toasts(screen.app))
 
 

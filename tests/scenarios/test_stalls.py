@@ -9,7 +9,7 @@ from engine.declarations.work import work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.views.headline import headline
 from scenarios.launch import launch
-from scenarios.pbft.views import stage
+from scenarios.pbft.views import main_view
 from scenarios.registry import find
 from tests.support.demos import recorded_demo
 from tests.support.scenarios import NAMES, SINGLE
@@ -134,7 +134,7 @@ def test_a_stalled_pbft_shows_no_full_vote_and_no_countdown():
     (sim,) = recorded_demo("pbft", script="at 2s crash r0\nat 2s byzantine r1 silent")
     for until in (14, 300):
         sim.run(until=until)
-        grid = next(part for part in stage(sim).parts if hasattr(part, "banner"))
+        grid = next(part for part in main_view(sim).parts if hasattr(part, "banner"))
         assert grid.banner == "view 0 → 1: its primary r1 is silent"
         assert grid.wait is None and not any(row.timer for row in grid.rows)
         assert not [text for text in (*headline(sim).texts, *(row.note for row in grid.rows)) if "3 of 3" in text]

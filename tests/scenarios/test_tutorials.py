@@ -60,7 +60,7 @@ def assert_fits_the_panel(runner):
 def assert_symbols_are_drawn(runner):
     """Check that the main view has each symbol that the panel names at this pause."""
     if symbols := named_symbols(runner):
-        views = [Framer(history.sim).stage() for history in runner.runs.histories]
+        views = [Framer(history.sim).main_view() for history in runner.runs.histories]
         for size in MAIN_VIEW_SIZES:
             drawn = "\n".join(line for view in views for line in text_lines(compose(view.parts, *size)))
             assert symbols <= set(drawn), f"{runner.tutorial.name}, {runner.step.goal}:\n{drawn}"
@@ -248,7 +248,7 @@ def test_the_first_sale_pauses_on_the_bids_that_it_explains(name):
     runner = start_headless(find("auction"), tutorial, tutorial.seed)
     complete_step(runner)
     bid, price = re.findall(r"\d\.\d\d", runner.attempt.result.explanation)
-    lines = text_lines(compose(Framer(runner.sim).stage().parts, *MAIN_VIEW_SIZES[1]))
+    lines = text_lines(compose(Framer(runner.sim).main_view().parts, *MAIN_VIEW_SIZES[1]))
     assert any(f"{bid} wins, pays {price}" in line for line in lines), lines
 
 

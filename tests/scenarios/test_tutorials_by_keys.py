@@ -18,7 +18,7 @@ from engine.base.duration import SECOND
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Step
 from scenarios.registry import find, names
-from tests.support.app import playing, press, shown, write
+from tests.support.app import open_live_screen, press, screen_text, write
 from tests.support.tutorials import named_symbols
 from widgets.metrics.table import MIN_LABEL_WIDTH
 
@@ -38,7 +38,7 @@ def cases() -> Iterator[Any]:
 
 def assert_visible(screen: LiveScreen, runner: TutorialRunner) -> None:
     """Check that the step's text, symbols, pane and metric are visible."""
-    view, whole, place = tutorial_view(runner), shown(screen.app), screen.query_one("#tutorial").region
+    view, whole, place = tutorial_view(runner), screen_text(screen.app), screen.query_one("#tutorial").region
     panel_words = " ".join(line[place.x :] for line in whole.splitlines()[place.y :]).split()
     asked = [view.question, *(one.text for one in view.choices)] if runner.is_asking else []
     words = " ".join([view.text, view.next_suggestion, *asked]).split()
@@ -68,7 +68,7 @@ async def press_keys_of(pilot: Pilot[Any], step: Step) -> None:
 async def test_a_tutorial_is_played_by_its_keys(scenario: str, tutorial: Experiment, size: tuple[int, int]) -> None:
     script = "" if tutorial.is_by_hand else tutorial.script
     clock = count(100.0, 0.0005).__next__  # The run advances only at max speed, and each slice still ends.
-    run = playing(
+    run = open_live_screen(
         dict(tutorial.params),
         scenario=scenario,
         tutorial=tutorial.name,

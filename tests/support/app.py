@@ -47,7 +47,7 @@ class Clock:
 
 
 @asynccontextmanager
-async def opened(
+async def open_application(
     app: SwarmscopeApp, size: tuple[int, int] = WIDE, *, notifications: bool = False
 ) -> AsyncIterator[Pilot[Any]]:
     """Run the application in a terminal of this size. Notifications are drawn only with `notifications`."""
@@ -57,7 +57,7 @@ async def opened(
 
 
 @asynccontextmanager
-async def playing(
+async def open_live_screen(
     params: dict[str, Any] | None = None,
     *,
     scenario: str = "gossip",
@@ -71,17 +71,17 @@ async def playing(
     given = {"seed": 7, "paused": True, **options}
     clock = given.pop("clock", None) or Clock()
     app = SwarmscopeApp(Session(scenario, chosen, **given), clock=clock, settings=settings or Settings())
-    async with opened(app, size, notifications=notifications) as pilot:
+    async with open_application(app, size, notifications=notifications) as pilot:
         yield live(app), pilot
 
 
 @asynccontextmanager
-async def choosing(
+async def open_menu(
     *, size: tuple[int, int] = WIDE, settings: Settings | None = None, scenario: str = "gossip"
 ) -> AsyncIterator[tuple[MenuScreen, Pilot[Any]]]:
     """Open the menu with `scenario` selected in the Scenarios tab."""
     app = SwarmscopeApp(clock=Clock(), settings=settings or Settings())
-    async with opened(app, size) as pilot:
+    async with open_application(app, size) as pilot:
         assert isinstance(app.screen, MenuScreen)
         await select(pilot, scenario)
         yield app.screen, pilot
@@ -168,7 +168,7 @@ def forward(screen: LiveScreen, events: int) -> Simulation:
     return screen.sim
 
 
-def shown(app: App[Any]) -> str:
+def screen_text(app: App[Any]) -> str:
     """Return the text of the current screen."""
     return "\n".join(strip.text.rstrip() for strip in render_screen(app.screen))
 

@@ -9,7 +9,7 @@ from app.commandline.cli import main
 ERRORS = 2
 
 
-def told(capsys: pytest.CaptureFixture[str], *args: str, status: int = 0) -> str:
+def command_output(capsys: pytest.CaptureFixture[str], *args: str, status: int = 0) -> str:
     """Run a command and return its output. It must exit with `status` and print nothing on standard error."""
     found = main(args)
     out, err = capsys.readouterr()
@@ -17,7 +17,7 @@ def told(capsys: pytest.CaptureFixture[str], *args: str, status: int = 0) -> str
     return out
 
 
-def refused(capsys: pytest.CaptureFixture[str], *args: str) -> str:
+def command_error(capsys: pytest.CaptureFixture[str], *args: str) -> str:
     """Run a command that must exit with status 2, and return its one-line error message."""
     status = main(args)
     out, err = capsys.readouterr()

@@ -33,7 +33,7 @@ class DrawnTimer(NamedTuple):
 
 
 def drawn_picture(sim, size):
-    return compose(Framer(sim).stage().parts, *size)
+    return compose(Framer(sim).main_view().parts, *size)
 
 
 def drawn_lines(sim, size):

@@ -106,19 +106,19 @@ class Puppet(Agent):
         self.write("topic", topic, sender, message)
 
 
-class TheatreParams(NetworkParams, frozen=True, kw_only=True):
+class PuppetParams(NetworkParams, frozen=True, kw_only=True):
     agents: Annotated[int, param("how many puppets", low=2, high=1000)] = 3
     extras: Annotated[int, param("how many of them are extras", low=0, high=1000)] = 0
 
 
-class Theatre(Scenario):
+class PuppetScenario(Scenario):
     """Puppets p-1, p-2, … and extras x-1, …, which stay idle until a test sends them something."""
 
     name = "theatre"
     title = "Puppet theatre"
     description = "Nothing moves by itself."
     sources = ("nobody, nowhere, 1900",)
-    Params = TheatreParams
+    Params = PuppetParams
     horizon = 10.0
     commands = (
         CommandSpec("tell", (ArgSpec("puppet", "agent"), ArgSpec("what", "text")), "have a puppet hear something"),
@@ -195,25 +195,25 @@ def log_of(sim: Simulation, agent: int, what: str | None = None) -> list[tuple[A
     return [entry for entry in puppet(sim, agent).log if (entry[1] == what if what else entry[1] != "start")]
 
 
-def heard(sim: Simulation, agent: int) -> list[Any]:
+def received_messages(sim: Simulation, agent: int) -> list[Any]:
     """Return the plain messages that an agent received, in order."""
     return [entry[3] for entry in log_of(sim, agent, "message")]
 
 
-def theatre(agents: int = 3, seed: int = 1, *, digest: bool = True, **params: Any) -> Simulation:
+def puppet_run(agents: int = 3, seed: int = 1, *, digest: bool = True, **params: Any) -> Simulation:
     """Return a run of puppets that have just started. Every link has a latency of exactly 1 ms."""
     given: dict[str, Any] = {"latency": 0.001, "latency_model": "constant", **params}
-    sim = Simulation(Theatre(TheatreParams(agents=agents, **given)), seed, digest=digest)
+    sim = Simulation(PuppetScenario(PuppetParams(agents=agents, **given)), seed, digest=digest)
     sim.run(until=0)
     return sim
 
 
-class BeeParams(NetworkParams, frozen=True, kw_only=True):
+class BusyParams(NetworkParams, frozen=True, kw_only=True):
     agents: Annotated[int, param("how many bees", low=2, high=1000)] = 6
     goal: Annotated[int, param("flowers to visit before the run is over", low=1)] = 10**9
 
 
-class Bee(Agent):
+class BusyAgent(Agent):
     """An agent that uses a random feature of its context at random intervals."""
 
     durable = ("honey",)
@@ -269,12 +269,12 @@ class Bee(Agent):
         self.ctx.send_neighbours(("buzz", mode))
 
 
-class Hive(Scenario):
+class BusyScenario(Scenario):
     """Bees b-1, b-2, …, which together exercise every messaging feature."""
 
     name = "hive"
-    title = "Bee hive"
-    Params = BeeParams
+    title = "BusyAgent hive"
+    Params = BusyParams
     horizon = 1.0
     misbehaviours = (Misbehaviour("wasp", "buzzes at its neighbours"),)
     metrics = (MetricSpec("honey", "honey in the hive"), MetricSpec("flowers", "flowers visited"))
@@ -287,7 +287,7 @@ class Hive(Scenario):
         return [(f"b-{i + 1}", "bee") for i in range(self.params.agents)]
 
     def create(self, name: str, role: str) -> Agent:
-        return Bee()
+        return BusyAgent()
 
     def next_name(self, role: str, number: int) -> str:
         return f"b-{number}"
@@ -301,7 +301,7 @@ class Hive(Scenario):
         return "enough flowers" if sim.meters.value("flowers") >= self.params.goal else ""
 
     def measure(self, sim: Simulation) -> dict[str, Any]:
-        honey = [agent.honey for agent in sim.agents if isinstance(agent, Bee)]
+        honey = [agent.honey for agent in sim.agents if isinstance(agent, BusyAgent)]
         return {"honey": sum(honey), "flowers": sim.meters.value("flowers")}
 
     def sample(self, sim: Simulation) -> Mapping[str, float]:
@@ -319,10 +319,10 @@ class Hive(Scenario):
         return f"{event.agent} visits a flower." if event.kind == "flower" else None
 
 
-def hive(agents: int = 6, seed: int = 1, *, record: bool = False, digest: bool = True, **params: Any) -> Simulation:
+def busy_run(agents: int = 6, seed: int = 1, *, record: bool = False, digest: bool = True, **params: Any) -> Simulation:
     """Return a run of bees, before its first event."""
     given: dict[str, Any] = {"latency": 0.005, "loss": 0.05, **params}
-    return Simulation(Hive(BeeParams(agents=agents, **given)), seed, record=record, digest=digest)
+    return Simulation(BusyScenario(BusyParams(agents=agents, **given)), seed, record=record, digest=digest)
 
 
 FAULTS = (
@@ -363,7 +363,7 @@ def try_command(sim: Simulation, text: str) -> bool:
     return True
 
 
-def picture(sim: Simulation) -> dict[str, Any]:
+def observable_state(sim: Simulation) -> dict[str, Any]:
     """Return the observable state of a run, for comparing two runs."""
     return {
         "events": sim.events,
@@ -401,7 +401,7 @@ def held(sim: Simulation) -> Iterator[Event]:
         yield from (event for event in events if event[4] in (Kind.DELIVER, Kind.ENVELOPE))
 
 
-def why(sim: Simulation, index: int) -> list[TraceEvent]:
+def causes_of_event(sim: Simulation, index: int) -> list[TraceEvent]:
     """Return the causes of an event, oldest first, following timers as far back as the trace goes."""
     found = causal_chain(index, sim.trace.event)
     while found and found[0].cause and (earlier := causal_chain(found[0].cause, sim.trace.event)):

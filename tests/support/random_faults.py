@@ -13,7 +13,7 @@ from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
-from tests.support.app import playing, settle, shown, within
+from tests.support.app import open_live_screen, screen_text, settle, within
 from tests.support.demos import partition_command
 
 STOPS = 5
@@ -65,7 +65,7 @@ async def read(screen, pilot):
     screen.control.finish()
     screen.draw(everything=True)
     await settle(pilot, 1)
-    lines = [line.ljust(screen.size.width) for line in shown(pilot.app).split("\n")]
+    lines = [line.ljust(screen.size.width) for line in screen_text(pilot.app).split("\n")]
     panes = screen.panes
     cells = [within(pane, lines) for pane in (panes.status_line, panes.main_view, panes.agents, panes.metrics)]
     return Drawn(screen.sim.now, *cells)
@@ -88,7 +88,7 @@ async def rewind(screen, pilot, now):
 
 
 def demo_screen(name, seed, size, **options):
-    return playing(with_preset(find(name), DEMO, {}), scenario=name, size=size, seed=seed, **options)
+    return open_live_screen(with_preset(find(name), DEMO, {}), scenario=name, size=size, seed=seed, **options)
 
 
 def fault_and_repair(sim, random):

@@ -247,7 +247,7 @@ def plot(tick: int = 40, points: int = 200) -> Plot:
     )
 
 
-def stage_view(agents: int = 40, tick: int = 40, facts: int = 4) -> StageView:
+def main_view(agents: int = 40, tick: int = 40, facts: int = 4) -> StageView:
     """Return a main view with a matrix, a plot and a text."""
     words = Words(
         "rounds",
@@ -277,7 +277,7 @@ def metrics_view(tick: int = 40) -> tuple[MetricView, ...]:
     )
 
 
-def narration(lines: int = 12) -> tuple[NarrationLine, ...]:
+def event_lines(lines: int = 12) -> tuple[NarrationLine, ...]:
     """Return event lines, oldest first."""
     texts: tuple[tuple[str, Tone], ...] = (
         ("a-01 starts a rumour: “the bridge is closed”.", "accent"),

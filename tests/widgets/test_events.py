@@ -15,11 +15,11 @@ from widgets.kit.line_list import LineList
 async def test_the_newest_sentence_stays_visible() -> None:
     pane = EventsPane()
     async with bench(pane, size=(40, 12)) as (_, pilot):
-        pane.show(make.narration(30))
+        pane.show(make.event_lines(30))
         await pilot.pause()
         lines = screen(pane.children[0])
         assert "Everybody knows." in "".join(lines[-2:])
-        pane.show((*make.narration(30), NarrationLine(60_000_000, "word " * 30, "bad")))
+        pane.show((*make.event_lines(30), NarrationLine(60_000_000, "word " * 30, "bad")))
         await pilot.pause()
         body = pane.children[0]
         assert isinstance(body, LineList)

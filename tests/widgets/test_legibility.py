@@ -11,7 +11,7 @@ from textual.color import Color
 from textual.pilot import Pilot
 
 from engine.base.duration import NEVER, SECOND
-from tests.support.app import live, playing, press, settle, shown
+from tests.support.app import live, open_live_screen, press, screen_text, settle
 from widgets.kit.drawing import Drawing
 from widgets.kit.palette import agent_colour
 from widgets.kit.sheet import Sheet
@@ -23,7 +23,7 @@ async def shown_at(pilot: Pilot[Any], seconds: float, *, everything: bool = True
     screen.driver.history.advance(round(seconds * SECOND), NEVER)
     screen.draw(everything=everything)
     await settle(pilot)
-    return shown(pilot.app)
+    return screen_text(pilot.app)
 
 
 @pytest.mark.parametrize(
@@ -39,7 +39,7 @@ def test_trace_numbers_do_not_touch_other_numbers(before: str, columns: tuple[in
 
 @pytest.mark.integration
 async def test_the_lanes_of_pbft_are_evenly_spaced() -> None:
-    async with playing(scenario="pbft") as (_, pilot):
+    async with open_live_screen(scenario="pbft") as (_, pilot):
         await press(pilot, "f2")
         lines = (await shown_at(pilot, 1.0)).splitlines()
     lanes = [y for y, line in enumerate(lines) if re.match(r".{4}(c-|r)\d +[┈●]", line)][:6]
@@ -48,15 +48,15 @@ async def test_the_lanes_of_pbft_are_evenly_spaced() -> None:
 
 @pytest.mark.integration
 async def test_a_tree_expands_to_fill_the_view_and_keys_collapse_it() -> None:
-    async with playing(scenario="generals", size=(200, 60)) as (_, pilot):
+    async with open_live_screen(scenario="generals", size=(200, 60)) as (_, pilot):
         assert (await shown_at(pilot, 0.33)).count("says g0 said") == 20
         await press(pilot, "3", "down", "left", "down", "left")
-        assert shown(pilot.app).count("says g0 said") == 10
+        assert screen_text(pilot.app).count("says g0 said") == 10
 
 
 @pytest.mark.integration
 async def test_the_headline_counts_the_sides_as_the_ring_does_in_every_frame() -> None:
-    async with playing({"agents": 40}, paused=False) as (screen, pilot):
+    async with open_live_screen({"agents": 40}, paused=False) as (screen, pilot):
         await shown_at(pilot, 1.0)
         screen.sim.apply("crash a-01")
         screen.sim.apply("partition a-0*,a-1* | *")
@@ -71,18 +71,18 @@ async def test_the_headline_counts_the_sides_as_the_ring_does_in_every_frame() -
 @pytest.mark.integration
 @pytest.mark.parametrize(("scenario", "longest"), [("pow", "stale rate"), ("pbft", "msgs/request")])
 async def test_compared_metrics_keep_their_full_labels(scenario: str, longest: str) -> None:
-    async with playing(scenario=scenario) as (_, pilot):
+    async with open_live_screen(scenario=scenario) as (_, pilot):
         await shown_at(pilot, 2.0)
         await press(pilot, ",", "c", "d", "enter")
-        assert re.search(f"{longest} .* [=≠] ", shown(pilot.app))
+        assert re.search(f"{longest} .* [=≠] ", screen_text(pilot.app))
 
 
 @pytest.mark.integration
 async def test_a_narrow_pane_says_what_its_filter_hides() -> None:
-    async with playing(scenario="pbft") as (_, pilot):
+    async with open_live_screen(scenario="pbft") as (_, pilot):
         await shown_at(pilot, 1.0)
         await press(pilot, "5", "/", *"r2", "enter")
-        assert re.search(r"/r2  \d+ of \d+ hidden", shown(pilot.app))
+        assert re.search(r"/r2  \d+ of \d+ hidden", screen_text(pilot.app))
 
 
 @pytest.mark.integration
@@ -90,7 +90,7 @@ async def test_without_colour_nothing_bad_or_selected_is_dim(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("NO_COLOR", "1")
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         ink = screen.query(Drawing).first().ink
         assert ink("bad") == ink("plain") != ink("dim")
         assert ink("dim/cursor") == ink("plain/cursor")

@@ -19,7 +19,7 @@ from widgets.kit.drawing import Drawing
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import agent_colour, ansi_colour
 from widgets.kit.text import cells
-from widgets.main_view.pane import Stage, StagePane
+from widgets.main_view.pane import MainViewBody, MainViewPane
 from widgets.messages.network import NetworkPane
 from widgets.messages.pane import MessagesPane
 from widgets.metrics.charts import MetricCharts
@@ -29,9 +29,9 @@ from widgets.status.header import HeaderBar
 
 @pytest.mark.integration
 async def test_the_main_view_shows_its_title_and_its_parts() -> None:
-    pane = StagePane()
+    pane = MainViewPane()
     async with bench(pane, size=(120, 16)) as (_, pilot):
-        pane.show(make.stage_view())
+        pane.show(make.main_view())
         await pilot.pause()
         assert "3 Who knows what" in screen(pane)[0]
         first = pane.children[0].render_line(0).text
@@ -51,7 +51,7 @@ async def test_a_title_bar_without_room_for_a_view_name_has_no_gap() -> None:
 @pytest.mark.integration
 async def test_a_heading_and_a_corner_are_drawn_when_they_change() -> None:
     """`screen` always draws afresh, so this test checks the repainted regions instead."""
-    pane = StagePane()
+    pane = MainViewPane()
     async with bench(pane, size=(60, 10)) as (_, pilot):
         await pilot.pause()
         pane._repaint_regions.clear()
@@ -118,7 +118,7 @@ async def test_category_colours_have_light_theme_variants() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(1, 1), (5, 3), (20, 5), (60, 18)])
 async def test_panes_fit_any_size(size: tuple[int, int]) -> None:
-    panes: list[Drawing] = [AgentsPane(), StagePane(), MetricsPane(), EventsPane(), MessagesPane(), HeaderBar()]
+    panes: list[Drawing] = [AgentsPane(), MainViewPane(), MetricsPane(), EventsPane(), MessagesPane(), HeaderBar()]
     for pane in panes:
         async with bench(pane, size=size) as (_, pilot):
             show_anything(pane)
@@ -131,12 +131,12 @@ async def test_panes_fit_any_size(size: tuple[int, int]) -> None:
 def show_anything(pane: Widget) -> None:
     if isinstance(pane, AgentsPane):
         pane.show(make.agents_view(9))
-    elif isinstance(pane, StagePane):
-        pane.show(make.stage_view())
+    elif isinstance(pane, MainViewPane):
+        pane.show(make.main_view())
     elif isinstance(pane, MetricsPane):
         pane.show(make.metrics_view())
     elif isinstance(pane, EventsPane):
-        pane.show(make.narration(9))
+        pane.show(make.event_lines(9))
     elif isinstance(pane, MessagesPane):
         pane.show_network(make.network_view(9, 0))
         pane.show_log(make.log_view(9))
@@ -144,7 +144,9 @@ def show_anything(pane: Widget) -> None:
         pane.show(make.status(), "4×", False)
 
 
-@pytest.mark.parametrize("kind", [LineList, NetworkPane, MessagesPane, Stage, MetricCharts, MetricsPane, Inspector])
+@pytest.mark.parametrize(
+    "kind", [LineList, NetworkPane, MessagesPane, MainViewBody, MetricCharts, MetricsPane, Inspector]
+)
 def test_every_binding_has_an_id_of_its_own_and_says_what_it_does(kind: type[Widget]) -> None:
     bindings = [binding for binding in kind.BINDINGS if isinstance(binding, Binding)]
     assert len(bindings) == len(kind.BINDINGS)

@@ -11,7 +11,7 @@ from engine.base.viewdata.tutorial import Choice, TutorialView
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.registry import find, names
-from tests.support.app import NARROW, playing
+from tests.support.app import NARROW, open_live_screen
 from widgets.kit.text import Line
 from widgets.tutorial import COMPACT_HEIGHT, PANEL_WIDTH, STRIP_HEIGHT, lay_out_panel, lay_out_strip
 
@@ -75,9 +75,9 @@ def test_theory_is_hidden_while_a_question_is_open() -> None:
     framer.sim.run(until=1.0)
 
     def theories() -> list[object]:
-        frame = framer.frame(("stage", "metrics"))
-        assert frame.stage is not None and frame.metrics is not None
-        drawn = [part.theory for part in frame.stage.parts if isinstance(part, Spread) and part.theory]
+        frame = framer.frame(("main_view", "metrics"))
+        assert frame.main_view is not None and frame.metrics is not None
+        drawn = [part.theory for part in frame.main_view.parts if isinstance(part, Spread) and part.theory]
         return [*drawn, *[one.theory for one in frame.metrics if one.theory]]
 
     assert theories()
@@ -87,7 +87,7 @@ def test_theory_is_hidden_while_a_question_is_open() -> None:
 
 @pytest.mark.integration
 async def test_a_question_holds_the_run_until_it_is_answered() -> None:
-    async with playing({"agents": 40}, tutorial="partition") as (screen, pilot):
+    async with open_live_screen({"agents": 40}, tutorial="partition") as (screen, pilot):
         controller = screen.tutorial
         assert controller is not None
         while not controller.runner.is_asking:
@@ -101,7 +101,7 @@ async def test_a_question_holds_the_run_until_it_is_answered() -> None:
 
 @pytest.mark.integration
 async def test_the_strip_is_below_the_panes_and_covers_no_pane() -> None:
-    async with playing({"agents": 40}, tutorial="partition", size=NARROW) as (screen, _):
+    async with open_live_screen({"agents": 40}, tutorial="partition", size=NARROW) as (screen, _):
         assert screen.tutorial is not None
         top = screen.tutorial.pane.region.y
         assert top == NARROW[1] - 6

@@ -31,7 +31,7 @@ from widgets.main_view.calls_navigation import CallNavigator, CallWindow
 from widgets.main_view.renderer import Parts, Primary, Renderer, Room, Width
 
 if TYPE_CHECKING:
-    from widgets.main_view.layout import StageLayout
+    from widgets.main_view.layout import MainViewLayout
 
 MIN_WIDTH = 40
 _WIDE = 100  # from this width on, the columns have more room
@@ -193,7 +193,7 @@ def owner_of(calls: CallList, key: str) -> int | None:
     return None if row is None else row.agent
 
 
-def _arrange(layout: StageLayout, calls: CallList, others: Parts, height: int) -> Picture:
+def _arrange(layout: MainViewLayout, calls: CallList, others: Parts, height: int) -> Picture:
     """Leave out the details of the selection, because its row and the footer have them."""
     shown = others[:-1] if layout.shows_details else others
     layout.shows_details = False

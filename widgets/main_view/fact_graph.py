@@ -23,7 +23,7 @@ from widgets.main_view.renderer import (
 )
 
 if TYPE_CHECKING:
-    from widgets.main_view.layout import StageLayout
+    from widgets.main_view.layout import MainViewLayout
 
 MIN_WIDTH = 28
 FULL_HEIGHT = 24
@@ -184,7 +184,7 @@ def _proof_rows(part: FactGraph, root: GraphFact, room: int) -> list[_ProofRow]:
     return rows
 
 
-def _arrange(layout: StageLayout, part: FactGraph, others: Parts, height: int) -> Picture | None:
+def _arrange(layout: MainViewLayout, part: FactGraph, others: Parts, height: int) -> Picture | None:
     """In a wide pane, draw the last part beside the graph: the details of the selection, or else a diagram."""
     sidebar_width = layout.width - _FULL_WIDTH - GAP
     if not others or sidebar_width < _MIN_SIDEBAR_WIDTH:

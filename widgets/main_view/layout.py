@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from functools import cache
 
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from widgets.kit.text import Line, fit_line
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
 from widgets.main_view.parts import renderer_of
@@ -28,12 +28,12 @@ def compose(
     """Draw the `parts` that fit in `height` lines of `width` cells. `picture_cache` is reused between frames."""
     if not parts or width < 4 or height < 1:
         return Picture([[] for _ in range(height)], [])
-    layout = StageLayout(width - 2, viewport, {} if picture_cache is None else picture_cache)
+    layout = MainViewLayout(width - 2, viewport, {} if picture_cache is None else picture_cache)
     picture = layout.with_footer(parts, height)
     return picture._replace(lines=_pad(picture.lines, height))
 
 
-class StageLayout:
+class MainViewLayout:
     """The arrangements of one frame. `width` excludes the margins, and a `slot` is a part's key in the cache."""
 
     # A kind's own arrangement asks the layout about its neighbours, because the registry imports the kinds.
@@ -70,7 +70,7 @@ class StageLayout:
         widths = column_widths(parts, self.width, height)
         return self.stacked(parts, height) if widths is None else self.side_by_side(parts, widths, height)
 
-    def draw(self, part: StagePart, width: int, height: int, slot: int) -> Picture:
+    def draw(self, part: MainViewPart, width: int, height: int, slot: int) -> Picture:
         """Draw one part, without a margin."""
         return draw_cached(part, width, height, self.viewport, self._cache, slot)
 
@@ -123,11 +123,11 @@ class StageLayout:
             others = others[:-1]
         return indent(self.draw(primary, self.width, height, slot))
 
-    def with_sidebar(self, primary: StagePart, sidebar: StagePart, sidebar_width: int, height: int) -> Picture:
+    def with_sidebar(self, primary: MainViewPart, sidebar: MainViewPart, sidebar_width: int, height: int) -> Picture:
         """Draw `sidebar` in a column of `sidebar_width` cells to the right of `primary`."""
         return self.side_by_side((primary, sidebar), [self.width - sidebar_width - GAP, sidebar_width], height)
 
-    def _room_below(self, primary: StagePart, others: Parts, height: int, slot: int) -> int:
+    def _room_below(self, primary: MainViewPart, others: Parts, height: int, slot: int) -> int:
         """Return the number of lines that `primary` can leave to the `others`."""
         renderer = renderer_of(primary)
         room = Room(
@@ -140,7 +140,7 @@ class StageLayout:
         return renderer.primary.room_below(primary, room)
 
     def _with_row_below(
-        self, primary: StagePart, others: Parts, widths: list[int], height: int, room: int, slot: int
+        self, primary: MainViewPart, others: Parts, widths: list[int], height: int, room: int, slot: int
     ) -> Picture:
         """Draw `others` in up to `room` lines below `primary`. Each gets the lines that the other does not use."""
         draw_row = cache(lambda lines: self.side_by_side(others, widths, lines, slot + 1))
@@ -157,7 +157,7 @@ class StageLayout:
         return join_vertically(above, row._replace(lines=row.lines[:row_height]))
 
 
-def _is_readable(part: StagePart, height: int) -> bool:
+def _is_readable(part: MainViewPart, height: int) -> bool:
     return height >= renderer_of(part).height.readable(part)
 
 

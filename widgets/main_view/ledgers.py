@@ -25,7 +25,7 @@ from widgets.main_view.renderer import (
 )
 
 if TYPE_CHECKING:
-    from widgets.main_view.layout import StageLayout
+    from widgets.main_view.layout import MainViewLayout
 
 MIN_WIDTH = 40
 _SIDEBAR_WIDTH = 46  # or a third of the width, if that is more
@@ -199,7 +199,7 @@ def _draw_time_axis(sheet: Sheet, part: Ledgers, left: int, pitch: int, first: i
             sheet.put(x, y, label, "dim")
 
 
-def _arrange(layout: StageLayout, part: Ledgers, others: Parts, height: int) -> Picture | None:
+def _arrange(layout: MainViewLayout, part: Ledgers, others: Parts, height: int) -> Picture | None:
     """Put the block tree beside the ledgers in a wide, low pane, and all parts in tiers in a high one."""
     if not others or layout.shows_details:
         return None

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Generic, NamedTuple, TypeVar
 
-from engine.base.viewdata.main_view import OpenedCall, StagePart
+from engine.base.viewdata.main_view import MainViewPart, OpenedCall
 from widgets.kit.viewport import MAX_ZOOM, MIN_ZOOM, Hotspot, Viewport, next_item
 
-P = TypeVar("P", bound=StagePart)
+P = TypeVar("P", bound=MainViewPart)
 
 SCROLL_COLUMNS = 5  # per wheel step or page key
 

@@ -9,7 +9,7 @@ from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
-from engine.base.viewdata.main_view import OpenedCall, StagePart, StageView
+from engine.base.viewdata.main_view import MainViewPart, OpenedCall, StageView
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from widgets.main_view.renderer import Renderer
 
 
-class Stage(CachedDrawing, can_focus=True):
+class MainViewBody(CachedDrawing, can_focus=True):
     """The body of the main view pane."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -204,10 +204,10 @@ class Stage(CachedDrawing, can_focus=True):
         return _renderer_of(self._view.parts[0]).primary.navigator if self._view.parts else Navigator()
 
     @property
-    def _primary(self) -> StagePart:
+    def _primary(self) -> MainViewPart:
         """The first part, adapted to this pane."""
         first = self._view.parts[0]
-        adapted: StagePart = _renderer_of(first).primary.adapt(first, self.size.height, self._view.title)
+        adapted: MainViewPart = _renderer_of(first).primary.adapt(first, self.size.height, self._view.title)
         return adapted
 
     # Drawing
@@ -230,13 +230,13 @@ class Stage(CachedDrawing, can_focus=True):
         return picture.lines
 
 
-def _renderer_of(part: StagePart) -> Renderer[Any]:
+def _renderer_of(part: MainViewPart) -> Renderer[Any]:
     from widgets.main_view.parts import renderer_of  # imported late, so that the menu opens sooner
 
     return renderer_of(part)
 
 
-class StagePane(Pane):
+class MainViewPane(Pane):
     """The main view with its title bar. Arrow keys select, page keys scroll, and `<` and `>` zoom."""
 
     PANE_TITLE: ClassVar[str] = "Main view"
@@ -244,62 +244,62 @@ class StagePane(Pane):
     def __init__(
         self, *, number: int | None = 3, name: str | None = None, id: str | None = None, classes: str | None = None
     ) -> None:
-        self._stage = Stage()
+        self._body = MainViewBody()
         self.zoom_keys = "3", "z"
         """The keys that focus and zoom the pane, for the hint that a zoomed view shows more."""
         self._has_more_when_zoomed = False
-        super().__init__(self._stage, number=number, name=name, id=id, classes=classes)
+        super().__init__(self._body, number=number, name=name, id=id, classes=classes)
 
     @property
     def selected(self) -> str:
         """The key of the selected item, or ""."""
-        return self._stage.selected
+        return self._body.selected
 
     @property
     def selection_owner(self) -> int | None:
         """The id of the agent that owns the selected item, or None."""
-        return self._stage.selection_owner
+        return self._body.selection_owner
 
     @property
     def selection_details(self) -> tuple[str, ...]:
         """The title of the selected item, followed by its lines of details."""
-        return self._stage.selection_details
+        return self._body.selection_details
 
     @property
     def takes_focus(self) -> bool:
         """Whether the pane should have the focus when the screen opens."""
-        return self._stage.takes_focus
+        return self._body.takes_focus
 
     @property
     def opens_items(self) -> bool:
         """Whether enter opens the selected item."""
-        return self._stage.opens_items
+        return self._body.opens_items
 
     def open_selection(self) -> OpenedCall | None:
         """Return what enter shows for the selected item, or None."""
-        return self._stage.open_selection()
+        return self._body.open_selection()
 
     def move_selection(self, rows: int) -> None:
         """Select the item `rows` further down."""
-        self._stage.action_move(0, rows)
+        self._body.action_move(0, rows)
 
     def highlight_agent(self, agent: str) -> None:
         """Highlight the agent with this name, which is selected in another pane."""
-        self._stage.highlight_agent(agent)
+        self._body.highlight_agent(agent)
 
     def clear_selection(self) -> None:
         """Clear the selection without posting a message."""
-        self._stage.clear_selection()
+        self._body.clear_selection()
 
     def select_match(self, text: str, direction: int) -> bool:
-        """Select the next or previous item whose key contains `text`. See `Stage.select_match`."""
-        return self._stage.select_match(text, direction)
+        """Select the next or previous item whose key contains `text`. See `MainViewBody.select_match`."""
+        return self._body.select_match(text, direction)
 
     def show(self, view: StageView, *, is_playing: bool = False) -> None:
         """Draw `view`. While the run `is_playing`, rows are reassigned less often."""
         self.heading = view.title or self.PANE_TITLE
         self._has_more_when_zoomed = bool(view.zoomed_parts)
-        self._stage.show(view, is_playing=is_playing)
+        self._body.show(view, is_playing=is_playing)
         self._update_hint()
 
     def on_descendant_focus(self) -> None:
@@ -311,7 +311,7 @@ class StagePane(Pane):
         self._update_hint()
 
     def _update_hint(self) -> None:
-        hint = self._stage.hint if self.has_focus_within else ""
+        hint = self._body.hint if self.has_focus_within else ""
         focus_key, zoom_key = self.zoom_keys
         if self.selected or not self._has_more_when_zoomed:
             self.set_hint(hint)

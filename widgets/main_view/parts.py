@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from widgets.kit.viewport import Picture, Viewport
 from widgets.main_view import (
     allocations,
@@ -77,17 +77,17 @@ _ALL: tuple[Renderer[Any], ...] = (
 RENDERERS = {renderer.kind: renderer for renderer in _ALL}
 
 
-def renderer_of(part: StagePart) -> Renderer[Any]:
+def renderer_of(part: MainViewPart) -> Renderer[Any]:
     """Return the rules for showing `part`."""
     return RENDERERS[type(part)]
 
 
-def draw(part: StagePart, width: int, height: int, viewport: Viewport) -> Picture:
+def draw(part: MainViewPart, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw `part` in at most `height` lines of at most `width` cells."""
     return renderer_of(part).draw(part, width, height, viewport)
 
 
-def owner_of(part: StagePart, key: str) -> int | None:
+def owner_of(part: MainViewPart, key: str) -> int | None:
     """Return the id of the agent that owns the item `key` of `part`, or None. Fault keys target that agent."""
     owner = renderer_of(part).owner_of(part, key)
     return owner if owner is not None and owner >= 0 else None

@@ -5,13 +5,13 @@ from __future__ import annotations
 from bisect import bisect_right
 from typing import TYPE_CHECKING
 
-from engine.base.viewdata.main_view import PhaseGrid, StagePart
+from engine.base.viewdata.main_view import MainViewPart, PhaseGrid
 from widgets.kit.viewport import Picture
 from widgets.main_view.pictures import GAP, horizontal_rule, join_horizontally, join_vertically
 from widgets.main_view.renderer import MIN_PART_HEIGHT, Parts
 
 if TYPE_CHECKING:
-    from widgets.main_view.layout import StageLayout
+    from widgets.main_view.layout import MainViewLayout
 
 _HEADER_ROWS = 4  # title, legend, requests and phases
 _GRID_WIDTH = 76
@@ -20,7 +20,7 @@ _MAX_SPARE_ROWS = 4  # extra rows for the top row if the sequence diagram does n
 _MIN_WIDTHS_FOR_TOP_PARTS = (0, 52, 170)  # for one, two and three parts in the top row
 
 
-def arrange(layout: StageLayout, grid: PhaseGrid, others: Parts, height: int) -> Picture | None:
+def arrange(layout: MainViewLayout, grid: PhaseGrid, others: Parts, height: int) -> Picture | None:
     """Draw the grid beside a part that fits a sidebar, with a sequence diagram below and a chart in any room left.
 
     Text, such as the details of the selection, goes below if there is no diagram. Otherwise it replaces the sidebar
@@ -38,7 +38,7 @@ def arrange(layout: StageLayout, grid: PhaseGrid, others: Parts, height: int) ->
         diagram = None
     charts = [part for part in others[1:] if not part.shows_traffic and not part.is_text]
     text = others[-1] if others[-1].is_text else None
-    top: list[StagePart] = [grid, *sidebars, *charts]
+    top: list[MainViewPart] = [grid, *sidebars, *charts]
     bottom = diagram
     if text is not None and diagram is None and room_below >= MIN_PART_HEIGHT:
         bottom = text
@@ -60,7 +60,7 @@ def arrange(layout: StageLayout, grid: PhaseGrid, others: Parts, height: int) ->
 
 
 def _with_chart_below_sidebar(
-    layout: StageLayout, parts: list[StagePart], widths: list[int], height: int
+    layout: MainViewLayout, parts: list[MainViewPart], widths: list[int], height: int
 ) -> Picture | None:
     """Draw the third part below the sidebar, or return None if the sidebar may need those lines."""
     grid, sidebar, chart = parts[:3]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from widgets.kit.text import Line, cells
 from widgets.kit.viewport import Picture, Viewport
 from widgets.main_view.parts import renderer_of
@@ -15,7 +15,7 @@ DISPLACED_FRAMES = 16  # frames for which an item that lost its row ranks last; 
 class CachedPicture(NamedTuple):
     """The latest picture of a part."""
 
-    inputs: tuple[StagePart, int, int, Viewport]  # the part, width, height and viewport
+    inputs: tuple[MainViewPart, int, int, Viewport]  # the part, width, height and viewport
     picture: Picture
     recent_keys: list[frozenset[str]]  # the item keys of each recent frame, oldest first
 
@@ -25,7 +25,7 @@ PictureCache = dict[int, CachedPicture]
 
 
 def draw_cached(
-    part: StagePart, width: int, height: int, viewport: Viewport, cache: PictureCache, slot: int
+    part: MainViewPart, width: int, height: int, viewport: Viewport, cache: PictureCache, slot: int
 ) -> Picture:
     """Draw `part`, or return the picture in `cache[slot]` if it has the same inputs."""
     inputs = (part, width, height, viewport)

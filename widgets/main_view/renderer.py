@@ -1,7 +1,7 @@
 """The rules that each kind of part declares: how it is drawn, sized, placed and navigated.
 
 A kind states only the rules in which it differs from the defaults. The rules that depend only on its data, such as
-filtering and causal traces, are methods of `StagePart`.
+filtering and causal traces, are methods of `MainViewPart`.
 """
 
 from __future__ import annotations
@@ -10,15 +10,15 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from widgets.kit.viewport import Picture, Viewport
 from widgets.main_view.navigation import Navigator
 
 if TYPE_CHECKING:
-    from widgets.main_view.layout import StageLayout
+    from widgets.main_view.layout import MainViewLayout
 
-P = TypeVar("P", bound=StagePart)
-Parts = tuple[StagePart, ...]
+P = TypeVar("P", bound=MainViewPart)
+Parts = tuple[MainViewPart, ...]
 
 MIN_PART_HEIGHT = 5
 MIN_PRIMARY_HEIGHT = 8
@@ -84,7 +84,7 @@ class Primary(Generic[P]):
     adapt: Callable[[P, int, str], P] = lambda part, height, title: part
     navigator: Navigator[P] = field(default_factory=Navigator)
     # Takes the layout, the part, the other parts and the height. None selects the usual arrangement.
-    arrange: Callable[[StageLayout, P, Parts, int], Picture | None] = lambda layout, part, others, height: None
+    arrange: Callable[[MainViewLayout, P, Parts, int], Picture | None] = lambda layout, part, others, height: None
     takes_focus: bool = False  # the pane has the focus when the screen opens
     spans_width: bool = False  # the others go below it, usually because it has a time axis; this enables the rest
     room_below: Callable[[P, Room], int] = leave_a_share

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from widgets.main_view.parts import renderer_of
 from widgets.main_view.pictures import GAP
 from widgets.main_view.renderer import MIN_PART_HEIGHT, Parts
@@ -10,13 +10,13 @@ from widgets.main_view.renderer import MIN_PART_HEIGHT, Parts
 _WIDTH_BESIDE_FILLING_PART = 30  # of each other part; fixed, so that the filling part keeps its size as theirs changes
 
 
-def min_width(part: StagePart) -> int:
+def min_width(part: MainViewPart) -> int:
     """Return the width below which `part` is unreadable."""
     rules = renderer_of(part).width
     return max(rules.minimum, rules.requested(part))
 
 
-def min_height(part: StagePart) -> int:
+def min_height(part: MainViewPart) -> int:
     """Return the height below which `part` is not stacked with another part."""
     return renderer_of(part).height.minimum(part)
 

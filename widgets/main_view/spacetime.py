@@ -39,7 +39,7 @@ from widgets.main_view.versions import tag_ink
 from widgets.messages.traffic.flows import Flow
 
 if TYPE_CHECKING:
-    from widgets.main_view.layout import StageLayout
+    from widgets.main_view.layout import MainViewLayout
 
 MIN_WIDTH = 40
 _MIN_LANES = 5  # a layout that makes room for a secondary diagram gives it this many lanes, or all of them
@@ -327,7 +327,7 @@ def _room_below(part: SpaceTime, room: Room) -> int:
     return min(room.share, max(_MIN_HEIGHT_BELOW, room.height - natural_height(part)))
 
 
-def _arrange_compactly(layout: StageLayout, part: SpaceTime, others: Parts, height: int) -> Picture | None:
+def _arrange_compactly(layout: MainViewLayout, part: SpaceTime, others: Parts, height: int) -> Picture | None:
     """Give the only part below a compact diagram the rows that the lanes can spare, even if they are very few."""
     if not part.is_compact or len(others) != 1 or layout.shows_details:
         return None

@@ -24,7 +24,7 @@ from widgets.main_view.renderer import (
 )
 
 if TYPE_CHECKING:
-    from widgets.main_view.layout import StageLayout
+    from widgets.main_view.layout import MainViewLayout
 
 MIN_WIDTH = 36
 PREFERRED_WIDTH = 72  # another part goes beside the tree only if this much is left
@@ -242,7 +242,7 @@ def _join_columns(columns: list[Line], widths: list[int]) -> Line:
 # Layout
 
 
-def _arrange(layout: StageLayout, tree: Tree, others: Parts, height: int) -> Picture:
+def _arrange(layout: MainViewLayout, tree: Tree, others: Parts, height: int) -> Picture:
     """Draw the tree with one more part beside or below it: the details of the selection, or else the second part."""
     if not others:
         return layout.side_by_side((tree,), [layout.width], height)

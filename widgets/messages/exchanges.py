@@ -11,14 +11,14 @@ from typing import ClassVar, NamedTuple
 from textual.binding import Binding, BindingType
 
 from engine.base.duration import brief_duration
-from engine.base.viewdata.panes import CallsView
+from engine.base.viewdata.panes import ExchangesView
 from widgets.kit.drawing import Drawing
 from widgets.kit.sheet import Sheet
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip, format_count
 from widgets.messages.network import NetworkPane
 
-_EMPTY = CallsView(agents=(), ids=(), sides=(), calls=(), window=1)
+_EMPTY = ExchangesView(agents=(), ids=(), sides=(), calls=(), window=1)
 _SHADE_MAX_AGES = (0.25, 0.6)  # as fractions of the time window
 _SHADES = ("accent", "accent~3", "accent~4")
 _DROPPED = ("╱", "bad")
@@ -64,7 +64,7 @@ class ExchangesPane(Drawing, can_focus=True):
             self._selected = agent
             self._redraw()
 
-    def show(self, view: CallsView) -> None:
+    def show(self, view: ExchangesView) -> None:
         """Draw this view."""
         self._view = view
         self._redraw()
@@ -99,7 +99,7 @@ class ExchangesPane(Drawing, can_focus=True):
             self.post_message(NetworkPane.Inspect(self._selected))
 
 
-def draw(view: CallsView, width: int, height: int, selected: int | None = None) -> list[Line]:
+def draw(view: ExchangesView, width: int, height: int, selected: int | None = None) -> list[Line]:
     """Return the legend, the agents' names and the matrix, with the agent id `selected` highlighted."""
     sheet = Sheet(width, height)
     count = len(view.agents)
@@ -182,7 +182,7 @@ def _draw_names(
             )
 
 
-def _draw_large_cells(sheet: Sheet, view: CallsView, cell: CellSize, left: int) -> None:
+def _draw_large_cells(sheet: Sheet, view: ExchangesView, cell: CellSize, left: int) -> None:
     width = cell.width
     height = width // 2
     side = _side_by_position(view)
@@ -204,7 +204,7 @@ def _draw_large_cells(sheet: Sheet, view: CallsView, cell: CellSize, left: int) 
             sheet.put(left + column * width, y, text * (width - 1), ink)
 
 
-def _draw_small_cells(sheet: Sheet, view: CallsView, cell: CellSize, left: int) -> None:
+def _draw_small_cells(sheet: Sheet, view: ExchangesView, cell: CellSize, left: int) -> None:
     """Draw two matrix rows per line, using half blocks."""
     group_size = cell.agents
     side = _side_by_position(view)[::group_size]
@@ -239,7 +239,7 @@ def _shade(age: float) -> int:
     return bisect_left(_SHADE_MAX_AGES, age)
 
 
-def _side_by_position(view: CallsView) -> list[int]:
+def _side_by_position(view: ExchangesView) -> list[int]:
     """Return the number of each agent's partition side, in matrix order."""
     return [number for number, size in enumerate(view.sides) for _ in range(size)] or [0] * len(view.agents)
 

@@ -12,7 +12,7 @@ from textual.reactive import reactive
 from textual.widget import Widget
 
 from engine.base.viewdata.panes import (
-    CallsView,
+    ExchangesView,
     LogView,
     NetworkView,
     PendingItem,
@@ -72,7 +72,7 @@ class MessagesPane(Pane):
         self.pending = PendingPane()
         self.pending.display = False
         self._deferred_network: NetworkView | None = None
-        self._deferred_exchanges: CallsView | None = None
+        self._deferred_exchanges: ExchangesView | None = None
         self._deferred_sequence: SequenceView | None = None
         self._deferred_log: LogView | None = None
         bodies = (self.network, self.exchanges, self.sequence, self.event_log, self.pending)
@@ -110,7 +110,7 @@ class MessagesPane(Pane):
         else:
             self._deferred_network = view
 
-    def show_exchanges(self, view: CallsView) -> None:
+    def show_exchanges(self, view: ExchangesView) -> None:
         """Draw the exchanges, or keep `view` until they are visible."""
         if "exchanges" in self.visible_views:
             self.exchanges.selected_agent = self.network.selected

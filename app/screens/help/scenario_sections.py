@@ -12,7 +12,7 @@ from app.screens.help.blocks import Block, Definitions, Heading, HelpSection, Pa
 from engine.base.commands.reference import BUILTIN
 from engine.base.viewdata.chart_guides import EVERY_CHART
 from engine.base.viewdata.guide import ChartGuide, Guide
-from engine.base.viewdata.main_view import StagePart
+from engine.base.viewdata.main_view import MainViewPart
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.scenario import Scenario
@@ -101,10 +101,10 @@ def _main_view_blocks(guide: Guide, runs: Sequence[Simulation]) -> Iterator[Bloc
 
 
 def _drawn_charts(runs: Sequence[Simulation]) -> list[ChartGuide]:
-    parts: list[StagePart] = []
+    parts: list[MainViewPart] = []
     for sim in runs:
         with suppress(*SCENARIO_ERRORS):  # the main view reports its own errors
-            view = Framer(sim).stage()
+            view = Framer(sim).main_view()
             parts += (*view.parts, *view.zoomed_parts)
     return [part.guide for part in parts if part.guide]
 

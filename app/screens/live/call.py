@@ -18,7 +18,7 @@ from engine.base.viewdata.main_view import OpenedCall
 from widgets.call.copying import copied_text
 from widgets.call.viewer import CallViewer
 from widgets.kit.text import clean
-from widgets.main_view.pane import StagePane
+from widgets.main_view.pane import MainViewPane
 
 REFRESH_INTERVAL_S = 0.25
 FIND_HINT = "Type a text to find in this call"
@@ -46,7 +46,7 @@ class CallScreen(ModalScreen[None]):
     CallScreen CallViewer { height: 1fr; width: 1fr; }
     """
 
-    def __init__(self, pane: StagePane, call: OpenedCall, break_call: Callable[[], None] | None) -> None:
+    def __init__(self, pane: MainViewPane, call: OpenedCall, break_call: Callable[[], None] | None) -> None:
         super().__init__()
         self._pane = pane
         self._break_call = break_call

@@ -22,7 +22,7 @@ from app.screens.live.multi_run import MultiRunScreen
 from app.screens.live.screen import LiveScreen
 from engine.base.errors import CommandError
 from widgets.kit.text import cells
-from widgets.main_view.pane import Stage
+from widgets.main_view.pane import MainViewBody
 from widgets.metrics.sparkline import RIVAL, SERIES
 
 TITLE_MARGIN_CELLS = 7  # of a pane's top border, around its title
@@ -75,7 +75,7 @@ class CompareScreen(MultiRunScreen):
 
     def action_help(self) -> None:
         topic = Topic(type(self.run.scenario), [self.run.sim], "Return to the run to use these keys.")
-        self.app.push_screen(HelpScreen(self.ACTIONS, topic, pane=Stage))
+        self.app.push_screen(HelpScreen(self.ACTIONS, topic, pane=MainViewBody))
 
     # Returning to the run
 

@@ -9,7 +9,7 @@ from operator import attrgetter
 from msgspec.structs import replace
 
 from app.bindings.actions import BY_ID
-from app.control_run.controls import Controls, has_control_runs
+from app.control_run.controls import ControlRuns, has_control_runs
 from app.control_run.frames import heading_of, with_current_control
 from app.control_run.wording import describe, describe_at_several_lengths, list_faults, tone_of
 from app.live.driver import SLICE
@@ -25,14 +25,14 @@ MAX_LISTED_PERIODS = 200  # Events keeps only the latest lines
 FINISH_SLICE_S = 0.1
 
 
-class ControlController:
+class ControlRunController:
     """Gives the control run its time, and adds it to frames. Side-by-side runs and real programs have none."""
 
     def __init__(self, host: ScreenHost, run: ShownRun) -> None:
         self._host = host
         self._run = run
         has_controls = not run.is_side_by_side and has_control_runs(run.sim)
-        self.controls = Controls(run.driver.history) if has_controls else None
+        self.controls = ControlRuns(run.driver.history) if has_controls else None
         self._has_requested_time = False
         """Whether the driver calls `work`, or is about to. Waking it again would only draw another frame."""
 
@@ -54,9 +54,9 @@ class ControlController:
             heading = heading_of(self._run.sim.fault_log, displayed_key(self._host.app, BY_ID["compare"]))
             rows = with_current_control(frame.metrics, controls, heading, self._run.framer.quoted_metrics)
             frame = replace(frame, metrics=rows)
-        if frame.narration is not None:
-            lines = merge(frame.narration, self._verdict_lines(controls), key=attrgetter("time"))
-            frame = replace(frame, narration=tuple(lines))
+        if frame.events is not None:
+            lines = merge(frame.events, self._verdict_lines(controls), key=attrgetter("time"))
+            frame = replace(frame, events=tuple(lines))
         if frame.headline is not None and self._host.tutorial is None:  # a tutorial's steps quote the status line
             frame = replace(frame, headline=self._verdict_headline(controls, frame.headline) or frame.headline)
         if driver.paused and not self._has_requested_time and controls.has_work:
@@ -64,7 +64,7 @@ class ControlController:
             self._host.app.call_after_refresh(driver.wake)  # the effect of a key reaches the terminal first
         return frame
 
-    def _verdict_lines(self, controls: Controls) -> Iterator[NarrationLine]:
+    def _verdict_lines(self, controls: ControlRuns) -> Iterator[NarrationLine]:
         for period in self._run.sim.fault_log.periods[-MAX_LISTED_PERIODS:]:
             for verdict in controls.verdicts(period):
                 fault_event = period.events + 1  # the line opens it
@@ -72,7 +72,7 @@ class ControlController:
                     verdict.time, f"{describe(verdict)}.", tone_of(verdict), fault_event, is_summary=True
                 )
 
-    def _verdict_headline(self, controls: Controls, other: Headline) -> Headline | None:
+    def _verdict_headline(self, controls: ControlRuns, other: Headline) -> Headline | None:
         """Return the latest verdict on a repaired fault, unless it is old or the `other` headline is more urgent."""
         sim = self._run.sim
         display_time = VERDICT_DISPLAY_TIME_S * (self._run.driver.speed or sim.declared.default_speed) * SECOND

@@ -19,7 +19,7 @@ from widgets.metrics.charts import MetricCharts
 
 HINT = "Type to filter this pane"
 KEYS = "`enter` keeps the filter  ·  `esc` clears it"
-PANE_OF_PART = {"network": MESSAGES, "stage": MAIN_VIEW, "metrics": METRICS, "narration": EVENTS}
+PANE_OF_PART = {"network": MESSAGES, "main_view": MAIN_VIEW, "metrics": METRICS, "events": EVENTS}
 """The parts of a frame that are filtered before they are drawn. Agents, the sequence and the log filter themselves."""
 
 

@@ -77,7 +77,7 @@ class FindingsController:
         if driver.speed is None and not driver.paused:
             analysis.catch_up(CATCH_UP_AT_MAX_SPEED_S)
         self._shown = {_as_line(finding): finding for finding in analysis.findings(is_playing=not driver.paused)}
-        self._pane.show_findings(self._filters.apply("narration", tuple(self._shown)), self._run.sim.events)
+        self._pane.show_findings(self._filters.apply("events", tuple(self._shown)), self._run.sim.events)
         if analysis.is_behind:
             self._pane.corner = f"analyzing {analysis.progress:.0%}"
             driver.wake()

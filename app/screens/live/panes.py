@@ -18,7 +18,7 @@ from app.screens.live.selection_line import SelectionLine
 from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
 from widgets.kit.pane import Pane
-from widgets.main_view.pane import StagePane
+from widgets.main_view.pane import MainViewPane
 from widgets.messages.pane import MessagesPane
 from widgets.metrics.pane import MetricsPane
 from widgets.status.header import HeaderBar
@@ -38,11 +38,14 @@ class LivePanes:
         self.tabs = Static(id="tabs")
         self.agents = AgentsPane(number=1, id="agents")
         self.messages = MessagesPane(number=2, id="messages")
-        self.main_view = StagePane(number=3, id="stage")
+        self.main_view = MainViewPane(number=3, id="main_view")
         """The main view of the first side."""
-        self.main_views = (self.main_view, *[StagePane(number=None, id=f"stage-{side}") for side in range(1, sides)])
+        self.main_views = (
+            self.main_view,
+            *[MainViewPane(number=None, id=f"main_view-{side}") for side in range(1, sides)],
+        )
         self.metrics = MetricsPane(number=4, id="metrics")
-        self.events = EventsPane(number=5, id="narration")
+        self.events = EventsPane(number=5, id="events")
         self.by_number: dict[int, Pane] = dict(
             enumerate((self.agents, self.messages, self.main_view, self.metrics, self.events), start=1)
         )
@@ -68,6 +71,6 @@ class LivePanes:
         """Return whether the layout includes the pane with this number."""
         return self.container.is_pane_shown(number)
 
-    def main_view_with_selection(self, key: str) -> StagePane:
+    def main_view_with_selection(self, key: str) -> MainViewPane:
         """Return the main view in which the item `key` is selected, or else the first one."""
         return next((view for view in self.main_views if view.selected == key), self.main_view)

@@ -9,7 +9,7 @@ from app.live.driver import FRAME
 MANY_AGENTS = 500
 STATUS = "status"
 """The header, the timeline, the selection line, and the agents' states and counts in the network view."""
-_SNAPSHOT = frozenset({STATUS, "stage", "agents", "metrics", "narration", "headline", "calls"})
+_RUN_STATE = frozenset({STATUS, "main_view", "agents", "metrics", "events", "headline", "exchanges"})
 """The parts that show the state of the run. A viewer compares their values, so they are always redrawn together."""
 
 _MOVING = frozenset({"network"})
@@ -33,7 +33,7 @@ def due_parts(frame_number: int, frame_interval_s: float, agents: int) -> set[st
     if frame_number % period == 0:
         due |= _MESSAGE_LISTS
     if frame_number % period == period // 2:
-        due |= _SNAPSHOT
+        due |= _RUN_STATE
     return due
 
 

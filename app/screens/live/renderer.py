@@ -13,7 +13,7 @@ from app.recovery.internal_errors import ErrorLog
 from app.recovery.safe_frames import SCENARIO_METHODS, build_frame
 from app.screens.key_hints import displayed_key
 from app.screens.live.alerts import RunAlerts
-from app.screens.live.control import ControlController
+from app.screens.live.control import ControlRunController
 from app.screens.live.filters import FilterController
 from app.screens.live.findings import FindingsController
 from app.screens.live.host import ScreenHost
@@ -32,7 +32,6 @@ from engine.views.events import with_older_key_events
 from widgets.kit.drawing import Drawing
 
 PERIOD_BEHIND_DIALOG = 10  # frames; a dialog in front makes each frame expensive
-PART_OF_VIEW = {"exchanges": "calls"}
 """The frame part of each Messages view whose name differs from that of its part."""
 
 
@@ -49,7 +48,7 @@ class FrameRenderer:
         selection: SelectionController,
         filters: FilterController,
         playback: PlaybackController,
-        control: ControlController,
+        control: ControlRunController,
         odds: OddsController,
         metric_detail: MetricDetailController,
         findings: FindingsController,
@@ -81,13 +80,13 @@ class FrameRenderer:
         self._targets: dict[str, tuple[Drawing, Callable[[Any], None]]] = {
             "agents": (panes.agents, panes.agents.show),
             "network": (messages.network, messages.show_network),
-            "calls": (messages.exchanges, messages.show_exchanges),
+            "exchanges": (messages.exchanges, messages.show_exchanges),
             "sequence": (messages.sequence, messages.show_sequence),
             "log": (messages.event_log, messages.show_log),
             "pending": (messages.pending, messages.show_pending),
-            "stage": (panes.main_view, self._show_main_views),
+            "main_view": (panes.main_view, self._show_main_views),
             "metrics": (panes.metrics, metric_detail.show),
-            "narration": (panes.events, panes.events.show),
+            "events": (panes.events, panes.events.show),
             "headline": (panes.status_line, self._show_status_line),
         }
         """For each part of a frame, its widget and the function that shows it there."""
@@ -104,7 +103,7 @@ class FrameRenderer:
         parts = self._choose_parts(everything=everything, is_behind_dialog=is_behind_dialog)
         shows_status = STATUS in parts
         parts.discard(STATUS)
-        self._configure_framer(is_snapshot=shows_status)
+        self._configure_framer(shows_run_state=shows_status)
         if shows_status:
             with self._show_errors_in(self._panes.timeline):
                 self._panes.timeline.show(self._odds.add_curve(self._playback.timeline_history.view()))
@@ -140,19 +139,19 @@ class FrameRenderer:
 
     def _find_visible_parts(self) -> set[str]:
         panes = self._panes
-        parts = {STATUS, "headline"} if self._findings.is_active else {STATUS, "narration", "headline"}
-        for part, number in (("agents", AGENTS), ("stage", MAIN_VIEW), ("metrics", METRICS)):
+        parts = {STATUS, "headline"} if self._findings.is_active else {STATUS, "events", "headline"}
+        for part, number in (("agents", AGENTS), ("main_view", MAIN_VIEW), ("metrics", METRICS)):
             if panes.is_shown(number):
                 parts.add(part)
         if panes.is_shown(MESSAGES):
-            parts.update(PART_OF_VIEW.get(view, view) for view in panes.messages.visible_views)
+            parts.update(panes.messages.visible_views)
         return parts
 
-    def _configure_framer(self, *, is_snapshot: bool) -> None:
+    def _configure_framer(self, *, shows_run_state: bool) -> None:
         """Pass the state of the driver, the selection and the tutorial to the framer and the panes."""
         driver, framer, panes, tutorial = self._run.driver, self._run.framer, self._panes, self._host.tutorial
         is_predicting = tutorial is not None and tutorial.runner.is_asking
-        framer.reuses_slow_parts = not is_snapshot
+        framer.reuses_slow_parts = not shows_run_state
         framer.watched = self._selection.marked_agent
         framer.is_playing = not driver.paused
         framer.has_tutorial = tutorial is not None
@@ -173,9 +172,9 @@ class FrameRenderer:
         """Return a frame with `parts`, and the exception of each part that could not be built."""
         run = self._run
         frame, errors = build_frame(run.framer, parts, self._panes.main_view.selected, self._status)
-        if frame.narration is not None and not run.is_side_by_side:
-            lines = with_older_key_events(frame.narration, run.sim.trace, run.driver.history.branch.key_events)
-            frame = replace(frame, narration=lines)
+        if frame.events is not None and not run.is_side_by_side:
+            lines = with_older_key_events(frame.events, run.sim.trace, run.driver.history.branch.key_events)
+            frame = replace(frame, events=lines)
         return self._control.add_to(frame), errors
 
     def _show_status(self, status: StatusView, error: BaseException | None) -> None:

@@ -23,7 +23,7 @@ from app.screens.live.call import CallScreen
 from app.screens.live.causes import CauseController
 from app.screens.live.clipboard import ClipboardController
 from app.screens.live.commands import CommandController
-from app.screens.live.control import ControlController
+from app.screens.live.control import ControlRunController
 from app.screens.live.disabled_keys import unavailable_actions
 from app.screens.live.faults import FaultController
 from app.screens.live.filters import FilterController
@@ -52,7 +52,7 @@ from engine.views.framing import Framer
 from scenarios.registry import is_file_name
 from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
-from widgets.main_view.pane import Stage
+from widgets.main_view.pane import MainViewBody
 from widgets.messages.log import LogPane
 from widgets.messages.network import NetworkPane
 from widgets.messages.pane import VIEWS, MessagesPane
@@ -108,7 +108,7 @@ class LiveScreen(SizedScreen):
             playback=self.playback,
             causes=self.causes,
         )
-        self.control = ControlController(self, run)
+        self.control = ControlRunController(self, run)
         self.odds = OddsController(self, run, panes.timeline)
         self.metric_detail = MetricDetailController(panes.metrics, driver)
         self.findings = FindingsController(self, run, panes.events, self.pane_layout, self.filters)
@@ -546,8 +546,8 @@ class LiveScreen(SizedScreen):
     ) -> None:
         self.selection.select_agent(event.agent_id)
 
-    @on(Stage.Selected)
-    def _sync_main_view_selection(self, event: Stage.Selected) -> None:
+    @on(MainViewBody.Selected)
+    def _sync_main_view_selection(self, event: MainViewBody.Selected) -> None:
         self.selection.select_in_main_view(event.key)
 
     @on(LogPane.EventSelected)
@@ -692,7 +692,7 @@ class LiveScreen(SizedScreen):
 
     def action_help(self) -> None:
         topic = Topic(type(self.run.scenario), self.run.sims, self.driver.runs.refusal)
-        self.app.push_screen(HelpScreen(self.ACTIONS, topic, self.unavailable_actions, Stage))
+        self.app.push_screen(HelpScreen(self.ACTIONS, topic, self.unavailable_actions, MainViewBody))
 
     def action_menu(self) -> None:
         self.lifecycle.close()  # before the menu reads the list of saved runs

@@ -19,7 +19,7 @@ from engine.base.viewdata.main_view import StageView
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.scenario import Scenario
-from widgets.main_view.pane import StagePane
+from widgets.main_view.pane import MainViewPane
 
 DEFAULT_SEED = 7
 FRAMES = 48
@@ -79,12 +79,12 @@ class PreviewRun:
     def view(self) -> StageView:
         """Return the current main view. For side-by-side runs, it has the parts of all sides."""
         if len(self._sims) == 1:
-            return self._views.stage()  # type: ignore[no-any-return]
+            return self._views.main_view()  # type: ignore[no-any-return]
         views = self._views.stages([""] * len(self._sims))
         return StageView(self._scenario.title, tuple([part for view in views for part in view.parts]))
 
 
-class Preview(StagePane):
+class Preview(MainViewPane):
     """Plays a `PreviewRun`. Without animations, colours or a terminal, it shows only the last frame."""
 
     START_DELAY_S: ClassVar[float] = 0.15  # so that moving through the list starts no runs

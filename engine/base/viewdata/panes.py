@@ -235,7 +235,7 @@ class NetworkView(Struct, frozen=True):
     default_speed: float = 1.0  # virtual seconds per real second
 
 
-class CallsView(Struct, frozen=True):
+class ExchangesView(Struct, frozen=True):
     """The exchange matrix. Agents are grouped by partition side, and `sides` holds the size of each side."""
 
     agents: tuple[str, ...]
@@ -432,12 +432,12 @@ class Frame(Struct, frozen=True):
     status: StatusView
     agents: AgentsView | None = None
     network: NetworkView | None = None
-    calls: CallsView | None = None
+    exchanges: ExchangesView | None = None
     sequence: SequenceView | None = None
     log: LogView | None = None
-    stage: StageView | None = None
+    main_view: StageView | None = None
     metrics: tuple[MetricView, ...] | None = None
-    narration: tuple[NarrationLine, ...] | None = None
+    events: tuple[NarrationLine, ...] | None = None
     headline: Headline | None = None
     pending: PendingView | None = None
 

@@ -17,7 +17,7 @@ from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.declarations.misbehaviour import Dictated, Misbehaviour
 from engine.runtime.events import KIND, MESSAGE, NOBODY, TIME, Kind
-from engine.runtime.execution.message_commands import MessageControl
+from engine.runtime.execution.message_commands import MessageCommands
 from engine.runtime.execution.paired_runs import NameSampler
 from engine.runtime.execution.reseeding import reseed
 from engine.runtime.execution.role_selectors import matching_agents
@@ -40,7 +40,7 @@ class CommandExecutor:
         self.executed = 0
         self.warnings: list[str] = []
         self._sampler: Sampler = Stream(sim.stream_seed, "command")
-        self._messages = MessageControl(sim, partial(self.select_agents, include_all=True))
+        self._messages = MessageCommands(sim, partial(self.select_agents, include_all=True))
         self._specs = {spec.name: spec for spec in sim.scenario.commands}
 
     def execute(self, command: c.Command) -> None:

@@ -31,7 +31,7 @@ def by_number(sim: Simulation, command: c.Command) -> c.Command:
     return command
 
 
-class MessageControl:
+class MessageCommands:
     """Applies these commands to one run. `select` resolves a selector to the ids of agents."""
 
     def __init__(self, sim: Simulation, select: Callable[[Selector], list[int]]) -> None:

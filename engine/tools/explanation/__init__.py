@@ -4,7 +4,7 @@
 |---|---|
 | Record the replay | `run_log`, with `faults`, `states`, `timers`, `reads`, `progress` and `clock_values` |
 | Find the evidence | client `requests` and `operations`, a `conflict` and its `causes`, or the `pending` entries |
-| Follow one item | `subjects` and `story` |
+| Follow one item | `subjects` and `subject_events` |
 | Select the events | `builder`, `stall` and `fault_summary`, which fill a `draft` |
 | Describe them | `sentences`, `effects`, `actions` and `values` |
 

@@ -17,7 +17,7 @@ from engine.tools.explanation.requests import EvidenceRequest, RequestEvidence, 
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import abbreviate, describe_message, describe_note, narrate_note, time_of
 from engine.tools.explanation.stall import add_stall
-from engine.tools.explanation.subject_events import story_of
+from engine.tools.explanation.subject_events import rank_events_about
 from engine.tools.explanation.subjects import COLLECTIONS, violated_subject
 
 # The limits of a summary, which should fit on a small screen
@@ -25,9 +25,9 @@ MAX_REQUESTS = 6
 MAX_OVERTAKEN = 2
 MAX_SIDES = 3
 MAX_CAUSES = 8  # including the sides
-MAX_STORY_EVENTS = 5  # that changed the subject of the violation
+MAX_SUBJECT_EVENTS = 5  # that changed the subject of the violation
 MAX_NARRATED = 2  # of those, for their sentence in the Events pane
-MAX_CAUSES_WITH_STORY = 10
+MAX_CAUSES_WITH_SUBJECT = 10
 MAX_EVENTS_WITH_CONTEXT = 10
 
 
@@ -186,9 +186,9 @@ class _Builder:
         chain = causes.chain_of(log, index) if len(sides) == 1 else []
         overtaken = dict(islice(causes.reorderings(log, chain), MAX_OVERTAKEN))
         events = list(dict.fromkeys([*sides, *checked, *overtaken, *causes.ranked_causes(log, sides)]))
-        story = self._story(set(events[: MAX_CAUSES_WITH_STORY - MAX_STORY_EVENTS]))
-        draft.add_details([*events, *story, *[cause for side in sides for cause in causes.chain_of(log, side)]])
-        for event in (*events[: min(MAX_CAUSES, MAX_CAUSES_WITH_STORY - len(story))], *story):
+        about_subject = self._subject_events(set(events[: MAX_CAUSES_WITH_SUBJECT - MAX_SUBJECT_EVENTS]))
+        draft.add_details([*events, *about_subject, *[cause for side in sides for cause in causes.chain_of(log, side)]])
+        for event in (*events[: min(MAX_CAUSES, MAX_CAUSES_WITH_SUBJECT - len(about_subject))], *about_subject):
             draft.add_step(event)
             if event in overtaken:
                 content = abbreviate(describe_message(log, overtaken[event]))
@@ -199,7 +199,7 @@ class _Builder:
             if note.index not in draft.summary and len(draft.summary) < MAX_CAUSES:
                 draft.add(note.index, draft.details[note.index])
 
-    def _story(self, known: set[int]) -> list[int]:
+    def _subject_events(self, known: set[int]) -> list[int]:
         """Return other events than the `known` ones that changed entries about the subject of the violation.
 
         They are at the agents of the `known` events. A duplicate, a lost message and notable events come first.
@@ -207,19 +207,21 @@ class _Builder:
         if not self._draft.subjects:
             return []
         log, subject = self._log, self._draft.subjects[0]
-        story = story_of(log, subject)
+        about_subject = rank_events_about(log, subject)
 
         def changes_entry(index: int) -> bool:
             changes = log.states.changes(log[index][TARGET], index) or ()
             return any(isinstance(one.after, COLLECTIONS) and subject.is_changed_by(one) for one in changes)
 
-        disturbed = filter(self._disturbances.__contains__, reversed(story.everything))
+        disturbed = filter(self._disturbances.__contains__, reversed(about_subject.everything))
         duplicates = [one for one in disturbed if self._disturbances[one].verb == "duplicated" and not log.is_idle(one)]
         violator = log[self._symptom.index][TARGET]
         agents = {log[index][TARGET] for index in known}
-        changes = [index for index in story.changes if log[index][TARGET] in agents and changes_entry(index)]
+        changes = [index for index in about_subject.changes if log[index][TARGET] in agents and changes_entry(index)]
         changes.sort(key=lambda index: log[index][TARGET] != violator)
-        narrated = [one for one in story.changes if any(narrate_note(log.sim, note) for note in log.notes_of(one))]
+        narrated = [
+            one for one in about_subject.changes if any(narrate_note(log.sim, note) for note in log.notes_of(one))
+        ]
         narrated = [index for index in narrated if index not in known]
-        events = dict.fromkeys([*duplicates[:1], *story.lost[:1], *narrated[:MAX_NARRATED], *changes])
-        return [index for index in events if index not in known][:MAX_STORY_EVENTS]
+        events = dict.fromkeys([*duplicates[:1], *about_subject.lost[:1], *narrated[:MAX_NARRATED], *changes])
+        return [index for index in events if index not in known][:MAX_SUBJECT_EVENTS]

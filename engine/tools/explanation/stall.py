@@ -1,6 +1,6 @@
 """Selects the events that explain a pending liveness invariant.
 
-The explanation starts from the entry that the invariant waits for, and tells its story. If the invariant reads only
+The explanation starts from the entry that the invariant waits for, and follows it back. If the invariant reads only
 counters and flags, it starts from the agents that have made no progress for longest. Both are likely causes, not proven
 ones. If the invariant holds and fails again and again, the explanation shows the last cycle.
 """
@@ -26,18 +26,18 @@ from engine.tools.explanation.reads import Reads
 from engine.tools.explanation.requests import repeats_of
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import describe_retries, time_of
-from engine.tools.explanation.subject_events import repetitions_up_to, story_of
+from engine.tools.explanation.subject_events import rank_events_about, repetitions_up_to
 from engine.tools.explanation.subjects import COLLECTIONS, TracedSubject, is_about
 from engine.tools.explanation.values import relevant_items
 
 MAX_EVENTS = 10  # after which only the first repeated message and timer and the faults are added
-MAX_STORY_EVENTS = 8
-MAX_LIKELY_STORY_EVENTS = 6  # if the invariant does not identify the entry
-MIN_STORY_EVENTS = 2  # a shorter story is probably about the wrong entry
-MAX_SECOND_STORY_EVENTS = 2  # a deadlock has two sides
+MAX_SUBJECT_EVENTS = 8
+MAX_LIKELY_SUBJECT_EVENTS = 6  # if the invariant does not identify the entry
+MIN_SUBJECT_EVENTS = 2  # fewer are probably about the wrong entry
+MAX_SECOND_SUBJECT_EVENTS = 2  # a deadlock has two sides
 MAX_AGENTS = 3
 MAX_SEARCHED_AGENTS = 32
-MIN_EVENTS = 5  # of a summary without a story
+MIN_EVENTS = 5  # of a summary without a subject
 MAX_STEPS = 4  # of one agent
 MAX_REPETITIONS = 2  # types of message, for one agent
 MAX_FINAL_ATTRIBUTES = 5
@@ -54,12 +54,12 @@ def add_stall(draft: ReportDraft) -> None:
     checked = checked_attributes(log)
     entries = pending_entries(log, checked)
     is_certain = bool(entries) and entries[0].evidence != PendingEvidence.LEFT_BEHIND
-    limits = (MAX_STORY_EVENTS, MAX_SECOND_STORY_EVENTS) if is_certain else (MAX_LIKELY_STORY_EVENTS,)
+    limits = (MAX_SUBJECT_EVENTS, MAX_SECOND_SUBJECT_EVENTS) if is_certain else (MAX_LIKELY_SUBJECT_EVENTS,)
     entries = entries[: len(limits)]
     for entry, limit in zip(entries, limits, strict=False):
-        _add_story(draft, entry, limit)
+        _add_subject_events(draft, entry, limit)
     agents = [entry.agent for entry in entries]
-    if not is_certain or len(draft.summary) < MIN_STORY_EVENTS:
+    if not is_certain or len(draft.summary) < MIN_SUBJECT_EVENTS:
         stalled = _stalled_agents(log, checked)
         for agent in stalled:
             _add_last_steps(draft, agent, checked[agent], max(1, MAX_STEPS + 1 - len(stalled) - 2 * len(entries)))
@@ -98,19 +98,22 @@ def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
     )
 
 
-def _add_story(draft: ReportDraft, entry: PendingEntry, limit: int) -> None:
+def _add_subject_events(draft: ReportDraft, entry: PendingEntry, limit: int) -> None:
     """Add the last change of `entry`, and then in turn what changed its subject, what was lost and what was ignored."""
     log = draft.log
     subject = narrowed(log, entry)
     draft.subjects.append(subject)
-    story = story_of(log, subject)
+    about_subject = rank_events_about(log, subject)
     own = [
         index
         for index, changes in log.states.history(entry.agent)
         if _is_handled(log, index)
         and any(one.attribute == entry.attribute and entry.subject.is_changed_by(one) for one in changes)
     ]
-    ranked = [*own[:1], *_in_turn(story.lost, story.changes[0::2], story.ignored, story.changes[1::2])]
+    ranked = [
+        *own[:1],
+        *_in_turn(about_subject.lost, about_subject.changes[0::2], about_subject.ignored, about_subject.changes[1::2]),
+    ]
     ranked = list(dict.fromkeys(ranked))
     draft.add_details(ranked)
     for index in ranked[:limit]:

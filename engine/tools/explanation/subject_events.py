@@ -17,7 +17,7 @@ from engine.tools.explanation.subjects import TracedSubject, events_about
 MAX_ALIKE = 2  # events of one type that changed an agent
 
 
-class SubjectStory(NamedTuple):
+class SubjectEvents(NamedTuple):
     """The events about a subject. Each list starts with the latest event of each type."""
 
     changes: list[int]
@@ -29,7 +29,7 @@ class SubjectStory(NamedTuple):
     """All events, oldest first."""
 
 
-def story_of(log: RunLog, subject: TracedSubject) -> SubjectStory:
+def rank_events_about(log: RunLog, subject: TracedSubject) -> SubjectEvents:
     """Return the events about `subject`."""
     events = events_about(log, subject)
     senders = {log[index][CAUSE] for index in events if log.is_message(index)}
@@ -40,7 +40,7 @@ def story_of(log: RunLog, subject: TracedSubject) -> SubjectStory:
     arrivals = {(log.label_of(index), log[index][TARGET]): index for index in handled if log.is_message(index)}
     lost = [index for index in lost if arrivals.get((log.label_of(index), log[index][TARGET]), 0) < index] or lost[:1]
     changes = [index for index in handled if not log.is_idle(index)]
-    return SubjectStory(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1), events)
+    return SubjectEvents(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1), events)
 
 
 def _varied(log: RunLog, events: Sequence[int], limit: int) -> list[int]:

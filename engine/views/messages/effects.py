@@ -43,7 +43,7 @@ class _DeclaredValue(NamedTuple):
     format: str
 
 
-class _Snapshot(NamedTuple):
+class _AgentState(NamedTuple):
     """A copy of an agent's attributes, its declared fields by label, and its timers."""
 
     attributes: dict[str, Any]
@@ -53,9 +53,9 @@ class _Snapshot(NamedTuple):
 
 def effects_of(index: int, agent: int, simulation_at: Callable[[int], Simulation]) -> Effects:
     """Return the effects of the event `index` on `agent`. `simulation_at` returns the run just after an event."""
-    before = _take_snapshot(simulation_at(index - 1), agent)
+    before = _copy_state(simulation_at(index - 1), agent)
     sim = simulation_at(index)
-    after = _take_snapshot(sim, agent)
+    after = _copy_state(sim, agent)
     if after is None:
         return Effects()
     before = before or after._replace(timers={})  # it joined the run in this event
@@ -67,7 +67,7 @@ def effects_of(index: int, agent: int, simulation_at: Callable[[int], Simulation
     )
 
 
-def _take_snapshot(sim: Simulation, agent: int) -> _Snapshot | None:
+def _copy_state(sim: Simulation, agent: int) -> _AgentState | None:
     if agent >= len(sim.agents):
         return None
     instance, formatter = sim.agents[agent], ValueFormatter.for_agent(sim, agent)
@@ -80,10 +80,10 @@ def _take_snapshot(sim: Simulation, agent: int) -> _Snapshot | None:
         )
         for field, value in declared_values(formatter, instance)
     }
-    return _Snapshot(pickle.loads(pickle.dumps(attributes)), declared, dict(instance.ctx.timers))
+    return _AgentState(pickle.loads(pickle.dumps(attributes)), declared, dict(instance.ctx.timers))
 
 
-def _state_changes(formatter: ValueFormatter, before: _Snapshot, after: _Snapshot) -> Iterator[StateChange]:
+def _state_changes(formatter: ValueFormatter, before: _AgentState, after: _AgentState) -> Iterator[StateChange]:
     """Yield the changes of the declared fields under their labels, and then those of the other attributes."""
     attributes = before.attributes | after.attributes
     unlisted = dict(attributes)
@@ -103,7 +103,7 @@ def _state_changes(formatter: ValueFormatter, before: _Snapshot, after: _Snapsho
 
 
 def _attribute_changes(
-    formatter: ValueFormatter, name: str, label: str, format: str, before: _Snapshot, after: _Snapshot
+    formatter: ValueFormatter, name: str, label: str, format: str, before: _AgentState, after: _AgentState
 ) -> list[StateChange]:
     """Return the first changes within the attribute `name`, and a count of the rest."""
     old, new = before.attributes.get(name), after.attributes.get(name)

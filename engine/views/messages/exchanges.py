@@ -7,7 +7,7 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND
-from engine.base.viewdata.panes import CallsView, Layout
+from engine.base.viewdata.panes import ExchangesView, Layout
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Kind
 from engine.views.messages.drops import Repairs
 from engine.views.messages.traffic import to_passage
@@ -21,7 +21,7 @@ _STOPPED = frozenset({Kind.LOST, Kind.CUT, Kind.DROPPED})
 _COMPLETED = _STOPPED | {Kind.DELIVER, Kind.ENVELOPE, Kind.HELD}
 
 
-def exchange_matrix(sim: Simulation, layout: Layout) -> CallsView:
+def exchange_matrix(sim: Simulation, layout: Layout) -> ExchangesView:
     """Return the latest recent exchange between each pair of agents, including messages in flight.
 
     A drop does not count after its fault has ended.
@@ -44,7 +44,7 @@ def exchange_matrix(sim: Simulation, layout: Layout) -> CallsView:
             is_dropped = event[KIND] in _STOPPED
             if pair not in exchanges and not (is_dropped and repairs().has_ended(to_passage(event, index))):
                 exchanges[pair] = max(0.01, (now - event[TIME]) / window), is_dropped
-    return CallsView(
+    return ExchangesView(
         agents=tuple([sim.names[agent] for agent in order]),
         ids=tuple(order),
         sides=tuple([len(side.members) for side in layout.sides]),

@@ -13,6 +13,6 @@ def metrics_without_theory(metrics: tuple[MetricView, ...]) -> tuple[MetricView,
     return tuple([replace(one, theory="", theory_series=()) for one in metrics])
 
 
-def stage_without_theory(view: StageView) -> StageView:
+def main_view_without_theory(view: StageView) -> StageView:
     """Return the main `view` without its theoretical curves."""
     return replace(view, parts=tuple([part.without_theory() for part in view.parts]))

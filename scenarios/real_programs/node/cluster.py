@@ -100,7 +100,7 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging, NodeEvidenc
         return views.agent_row(sim, agent)
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
+        return views.main_view(sim)
 
     def headlines(self, sim: Simulation) -> Iterable[Headline]:
         return views.headlines(sim)

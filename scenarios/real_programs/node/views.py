@@ -36,7 +36,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, counts)
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """Show the evidence of the first violation, or else the latest messages. Zoomed, list the clients' requests."""
     placeholder = ("No client has sent a request yet.",)
     requests = sim.calls.view(sim.now, noun="request", placeholder=placeholder)

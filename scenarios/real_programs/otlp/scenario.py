@@ -223,7 +223,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         return views.agent_row(sim, agent)
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
+        return views.main_view(sim)
 
     def headlines(self, sim: Simulation) -> Iterable[Headline]:
         return [*super().headlines(sim), *views.headlines(sim)]

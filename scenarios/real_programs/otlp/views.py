@@ -46,7 +46,7 @@ def _totals_by_callee(sim: Simulation) -> tuple[Counter[int], Counter[int]]:
 # The main view
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     placeholder = (
         "No spans yet. Start your program with these variables:",
         f"OTEL_EXPORTER_OTLP_ENDPOINT={receiver_of(sim).endpoint.removesuffix('/v1/traces')}",

@@ -239,7 +239,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         return views.agent_row(sim, agent)
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
+        return views.main_view(sim)
 
     def headlines(self, sim: Simulation) -> Iterable[Headline]:
         return [*super().headlines(sim), *views.headlines(sim)]

@@ -44,7 +44,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     return AgentRow(agent.id, agent.name, agent.role, sim.health(agent.id), state, counts)
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     """List the calls, with the active faults."""
     notes: list[tuple[str, Tone]] = [
         (f"◆ fault {rule.text}" + ("" if rule.count is None else f" ({rule.count:,} left)"), "warn")

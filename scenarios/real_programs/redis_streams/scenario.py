@@ -237,7 +237,7 @@ class WatchRedis(RedisMetrics):
         return views.agent_row(sim, agent)
 
     def stage(self, sim: Simulation) -> StageView:
-        return views.stage(sim)
+        return views.main_view(sim)
 
     def detail(self, sim: Simulation, key: str) -> Words | None:
         return views.detail(sim, key)

@@ -59,7 +59,7 @@ def _pending_by_agent(sim: Simulation) -> Counter[int]:
 # The main view
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     server = server_of(sim)
     title = "  ".join([f"Streams on {sim.params.server}", *[text for text, _ in history_notes(sim)]])
     if not server.streams:

@@ -15,7 +15,7 @@ from app.browser.build.packs import build_packs
 from app.browser.build.sources import PYODIDE_LICENCE_WHEEL, collect_sources
 from app.browser.runtime.importer import PackImporter
 from app.storage.files import FileError, replace_file
-from tests.support.cli import refused
+from tests.support.cli import command_error
 from tests.support.paths import ROOT
 
 SITE = Path("public")
@@ -61,7 +61,7 @@ def test_a_failed_write_leaves_the_old_site_whole(monkeypatch, failing, error, c
 @pytest.mark.parametrize("file", ["public", "public/index.html", "public/notes/week-1.md"])
 def test_a_folder_that_is_not_a_site_is_refused(capsys, write, file):
     write(file, "mine")
-    assert "name a new or an empty folder" in refused(capsys, "site", "public")
+    assert "name a new or an empty folder" in command_error(capsys, "site", "public")
     assert Path(file).read_bytes() == b"mine"
 
 
@@ -94,14 +94,14 @@ def test_a_missing_or_failing_tool_is_reported(run_cli, write, monkeypatch, tool
 )
 def test_a_scenario_needs_a_name_of_its_own(capsys, write, file, name, message):
     write(file, ELECTION.read_text(encoding="utf-8").replace('name = "election"', f'name = "{name}"'))
-    assert message in refused(capsys, "site", "public", "--scenario", str(ELECTION), "--scenario", file)
+    assert message in command_error(capsys, "site", "public", "--scenario", str(ELECTION), "--scenario", file)
 
 
 @pytest.mark.integration
 def test_a_scenario_that_would_freeze_the_menu_is_refused(capsys, write, monkeypatch):
     monkeypatch.setattr("app.recovery.watchdog.TIMEOUT_S", 0.2)
     write("spin.py", re.sub(r"(def on_timer.*\n)", r"\1        while True: pass\n", ELECTION.read_text("utf-8")))
-    assert "spin.py would freeze the site" in refused(capsys, "site", "public", "--scenario", "spin.py")
+    assert "spin.py would freeze the site" in command_error(capsys, "site", "public", "--scenario", "spin.py")
     assert not SITE.exists()
 
 

@@ -9,7 +9,7 @@ import pytest
 import swarmscope
 from app.commandline.cli import main
 from tests.scenarios.workflow.support import machine, save, state
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 
 pytestmark = pytest.mark.integration
 
@@ -41,11 +41,11 @@ def folder(tmp_path, monkeypatch):
 
 
 def results(capsys, *args):
-    return json.loads(told(capsys, "run", *args, "--json"))
+    return json.loads(command_output(capsys, "run", *args, "--json"))
 
 
 def test_the_report_marks_generated_data_and_lists_what_was_never_reached(capsys):
-    text = told(capsys, "run", "order.asl.json")
+    text = command_output(capsys, "run", "order.asl.json")
     assert "generated_input" in text and "Charge → Failed (Catch)" in text and "runs all generated cases" in text
     unreached = results(capsys, "order.asl.json")["unreached"]
     assert {"type": "state", "state": "Failed"} in unreached
@@ -71,18 +71,18 @@ def test_a_recording_replays_without_its_files(capsys, source):
     results(capsys, *source, "-p", "executions=6", "--record", "run.swarm")
     for file in ("order.asl.json", "template.json"):
         Path(file).unlink()
-    assert "was not changed" in told(capsys, "replay", "run.swarm", "--verify")
+    assert "was not changed" in command_output(capsys, "replay", "run.swarm", "--verify")
 
 
 def test_hunt_and_sweep_take_a_definition(capsys):
-    assert "No violation found" in told(capsys, "hunt", "template.json", "--budget", "10", "--jobs", "1")
+    assert "No violation found" in command_output(capsys, "hunt", "template.json", "--budget", "10", "--jobs", "1")
     Path("order.asl.json").rename("a,b.json")
-    report = told(capsys, "sweep", "a,b.json", "-p", "workers=1,2", "--seeds", "2", "--jobs", "1")
+    report = command_output(capsys, "sweep", "a,b.json", "-p", "workers=1,2", "--seeds", "2", "--jobs", "1")
     assert "definition=a,b.json -p data=generated" in report
 
 
 def test_a_strict_hunt_passes_a_correct_definition_and_does_not_replace_it(capsys):
-    text = told(capsys, "hunt", "order.asl.json", "--budget", "30", "--jobs", "1", "--strict")
+    text = command_output(capsys, "hunt", "order.asl.json", "--budget", "30", "--jobs", "1", "--strict")
     assert "No violation found" in text and "redefine" not in text
 
 
@@ -97,7 +97,9 @@ def test_python_takes_a_definition_file_and_python_values():
 
 def test_the_written_mocks_reach_every_state_without_generated_data(capsys):
     commands = (
-        told(capsys, "check", "order.asl.json", "--write-mocks", "mocks.json").partition("and run:\n")[2].splitlines()
+        command_output(capsys, "check", "order.asl.json", "--write-mocks", "mocks.json")
+        .partition("and run:\n")[2]
+        .splitlines()
     )
     runs = [results(capsys, *shlex.split(command)[2:], "-p", "data=given") for command in commands]
     assert {name for run in runs for name in run["executions"][0]["states"]} == set(ORDER["States"])
@@ -115,7 +117,7 @@ def lost_in_catch(**fields):
 
 def test_check_reports_an_evaluation_error_and_a_run_that_repeats_it(capsys, tmp_path):
     save(tmp_path, "catch.json", lost_in_catch())
-    report = json.loads(told(capsys, "check", "catch.json", "--json"))
+    report = json.loads(command_output(capsys, "check", "catch.json", "--json"))
     [error] = report["evaluation_errors"]
     assert report["valid"] and error["message"].startswith("States.Runtime: the state Finish failed in InputPath")
     assert (report["evidence"]["runs"], report["evidence"]["faults"]) == (2, ["task error"])
@@ -163,18 +165,22 @@ def test_check_is_inconclusive_if_no_case_ends(capsys, tmp_path):
 
 def test_writing_mocks_overwrites_nothing_without_force(capsys):
     Path("mocks.input.json").write_text("mine")
-    assert "already exists" in refused(capsys, "check", "order.asl.json", "--write-mocks", "mocks.json")
+    assert "already exists" in command_error(capsys, "check", "order.asl.json", "--write-mocks", "mocks.json")
     assert (Path("mocks.input.json").read_text(), Path("mocks.json").exists()) == ("mine", False)
-    assert "is an input" in refused(capsys, "check", "template.json", "--write-mocks", "order.asl.json", "--force")
-    written = json.loads(told(capsys, "check", "order.asl.json", "--write-mocks", "mocks.json", "--force", "--json"))
+    assert "is an input" in command_error(
+        capsys, "check", "template.json", "--write-mocks", "order.asl.json", "--force"
+    )
+    written = json.loads(
+        command_output(capsys, "check", "order.asl.json", "--write-mocks", "mocks.json", "--force", "--json")
+    )
     assert written["test_cases"][0] == {"name": "Default", "input": "mocks.input.json"}
 
 
 def test_check_validates_all_state_machines_and_the_other_commands_need_one(capsys, tmp_path):
     save(tmp_path, "template.json", stack("One", "Two"))
-    assert told(capsys, "check", "template.json").count("is a valid definition with 4 states") == 2
+    assert command_output(capsys, "check", "template.json").count("is a valid definition with 4 states") == 2
     for command in (["run"], ["hunt"], ["check", "--write-mocks", "mocks.json"]):
-        assert "2 state machines: One, Two" in refused(capsys, *command, "template.json")
+        assert "2 state machines: One, Two" in command_error(capsys, *command, "template.json")
     assert results(capsys, "template.json", "-p", "state_machine=Two")["executions"][0]["definition"] == "Two"
 
 
@@ -192,4 +198,4 @@ def test_check_validates_all_state_machines_and_the_other_commands_need_one(caps
     ],
 )
 def test_a_mistake_is_refused(capsys, args, message):
-    assert message in refused(capsys, *args)
+    assert message in command_error(capsys, *args)

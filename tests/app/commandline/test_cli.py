@@ -19,7 +19,7 @@ from app.live.session import Session, ViewingOptions
 from app.reports import output, progress
 from app.reports.formatting import format_table
 from engine.declarations.params import ParamSpec
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.platforms import reason_for_missing
 
 # --- help -----------------------------------------------------------------------------------------
@@ -27,13 +27,13 @@ from tests.support.platforms import reason_for_missing
 
 @pytest.mark.parametrize("command", [[], ["play"], ["run"], ["list"], ["describe"], ["completion"]])
 def test_every_command_has_help(capsys: pytest.CaptureFixture[str], command: list[str]) -> None:
-    text = told(capsys, *command, "--help")
+    text = command_output(capsys, *command, "--help")
     assert text.startswith("Usage: swarmscope")
-    assert text == told(capsys, *command, "-h")
+    assert text == command_output(capsys, *command, "-h")
 
 
 def test_version(capsys: pytest.CaptureFixture[str]) -> None:
-    assert told(capsys, "--version") == f"swarmscope, version {swarmscope.__version__}\n"
+    assert command_output(capsys, "--version") == f"swarmscope, version {swarmscope.__version__}\n"
 
 
 # --- run ------------------------------------------------------------------------------------------
@@ -41,7 +41,7 @@ def test_version(capsys: pytest.CaptureFixture[str]) -> None:
 
 def test_run_prints_one_json_object_with_exactly_these_fields(capsys: pytest.CaptureFixture[str], relay: str) -> None:
     result = json.loads(
-        told(capsys, "run", relay, "-p", "agents=3", "--seed", "7", "--json"),
+        command_output(capsys, "run", relay, "-p", "agents=3", "--seed", "7", "--json"),
         parse_constant=lambda word: pytest.fail(f"{word} is not JSON"),
     )
     assert list(result) == [
@@ -91,33 +91,33 @@ def test_python_and_the_command_line_give_the_same_run(capsys: pytest.CaptureFix
         str(file),
         "--json",
     ]
-    result = json.loads(told(capsys, *args))
+    result = json.loads(command_output(capsys, *args))
     assert (result["digest"], result["events"], result["time"]) == (sim.digest, sim.events, 1.5)
     assert result["commands"] == sim.commands == script.splitlines()
 
 
 def test_run_ends_when_the_scenario_finishes_or_at_a_limit(capsys: pytest.CaptureFixture[str], relay: str) -> None:
-    over = json.loads(told(capsys, "run", relay, "--json"))
+    over = json.loads(command_output(capsys, "run", relay, "--json"))
     assert over["metrics"]["handed"] < 200  # far from the horizon of an hour
-    later = json.loads(told(capsys, "run", relay, "--until", "1m", "--json"))
+    later = json.loads(command_output(capsys, "run", relay, "--until", "1m", "--json"))
     assert later["time"] == 60.0
-    few = json.loads(told(capsys, "run", relay, "--events", "9", "--json"))
+    few = json.loads(command_output(capsys, "run", relay, "--events", "9", "--json"))
     assert few["events"] == 9
 
 
 def test_run_does_not_depend_on_the_chunk_size(
     capsys: pytest.CaptureFixture[str], relay: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    whole = told(capsys, "run", relay, "--json")
+    whole = command_output(capsys, "run", relay, "--json")
     monkeypatch.setattr("app.commandline.run.CHUNK_EVENTS", 7)
-    assert told(capsys, "run", relay, "--json") == whole
+    assert command_output(capsys, "run", relay, "--json") == whole
 
 
 def test_run_prints_a_text_summary(
     capsys: pytest.CaptureFixture[str], relay: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("COLUMNS", "100")
-    text = told(capsys, "run", relay, "-p", "agents=3", "-p", "latency=0.1", "--seed", "7", "--until", "0.2s")
+    text = command_output(capsys, "run", relay, "-p", "agents=3", "-p", "latency=0.1", "--seed", "7", "--until", "0.2s")
     sim = swarmscope.simulate(relay, params={"agents": 3, "latency": 0.1}, seed=7, until=0.2)
     lines = [line.rstrip() for line in text.splitlines()]
     assert lines[0] == "Relay race (relay), seed 7"
@@ -131,17 +131,17 @@ def test_run_prints_a_text_summary(
 
 
 def test_run_reports_failed_agents(capsys: pytest.CaptureFixture[str], relay: str) -> None:
-    text = told(capsys, "run", relay, "-p", "stumble=yes", status=1)
+    text = command_output(capsys, "run", relay, "-p", "stumble=yes", status=1)
     assert "agents    4, 1 failed" in text
     assert "Exceptions" in text
 
 
 def test_an_exception_in_an_agent_is_exit_status_1(capsys: pytest.CaptureFixture[str], relay: str) -> None:
-    result = json.loads(told(capsys, "run", relay, "-p", "stumble=yes", "--json", status=1))
+    result = json.loads(command_output(capsys, "run", relay, "-p", "stumble=yes", "--json", status=1))
     [failure] = result["failed"]
     assert set(failure) == {"agent", "event", "time", "error"}
     assert failure["agent"] and failure["event"] > 0 and failure["error"]
-    text = told(capsys, "run", relay, "-p", "stumble=yes", status=1)
+    text = command_output(capsys, "run", relay, "-p", "stumble=yes", status=1)
     assert f"✗ {failure['agent']}" in text and failure["error"] in " ".join(text.split())
 
 
@@ -149,7 +149,7 @@ def test_failing_metrics_keep_the_other_results(
     capsys: pytest.CaptureFixture[str], relay: str, write: Callable[[str, str], str]
 ) -> None:
     source = Path(relay).read_text(encoding="utf-8").replace('"pace": float("nan")', '"pace": 1 / (not sim.events)')
-    result = json.loads(told(capsys, "run", write("own.py", source), "--json", status=1))
+    result = json.loads(command_output(capsys, "run", write("own.py", source), "--json", status=1))
     [failure] = result["failed"]
     assert failure["error"].startswith("measure() raised ZeroDivisionError")
     assert result["metrics"] == {"handed": None, "pace": None}
@@ -158,14 +158,16 @@ def test_failing_metrics_keep_the_other_results(
 
 def test_a_broken_safety_invariant_is_exit_status_1(capsys: pytest.CaptureFixture[str], relay: str) -> None:
     args = ["run", relay, "-p", "limit=3"]
-    result = json.loads(told(capsys, *args, "--json", status=1))
+    result = json.loads(command_output(capsys, *args, "--json", status=1))
     assert result["invariants"][0]["holds"] is False
     assert "too many" in result["invariants"][0]["detail"]
-    assert "✗ violated" in told(capsys, *args, status=1)
+    assert "✗ violated" in command_output(capsys, *args, status=1)
 
 
 def test_an_experiment_can_be_run_and_changed(capsys: pytest.CaptureFixture[str]) -> None:
-    result = json.loads(told(capsys, "run", "messaging", "--experiment", "two-generals", "-p", "retries=1", "--json"))
+    result = json.loads(
+        command_output(capsys, "run", "messaging", "--experiment", "two-generals", "-p", "retries=1", "--json")
+    )
     assert (result["params"]["agents"], result["params"]["retries"]) == (2, 1)
     assert result["commands"][0] == "at 1s partition a-02 > a-01"
     assert main(["run", "messaging", "--experiment", "two-general"]) == 2
@@ -176,14 +178,16 @@ def test_run_reads_a_script_from_standard_input(
     capsys: pytest.CaptureFixture[str], relay: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(b"# faults\nat 100ms crash r-2\n")))
-    result = json.loads(told(capsys, "run", relay, "--script", "-", "--until", "1s", "--json"))
+    result = json.loads(command_output(capsys, "run", relay, "--script", "-", "--until", "1s", "--json"))
     assert result["commands"] == ["at 100ms crash r-2"]
 
 
 def test_a_scenarios_own_command_is_part_of_the_language(
     capsys: pytest.CaptureFixture[str], relay: str, write: Callable[[str, str], str]
 ) -> None:
-    result = json.loads(told(capsys, "run", relay, "--script", write("cheers.txt", "at 1ms cheer r-3"), "--json"))
+    result = json.loads(
+        command_output(capsys, "run", relay, "--script", write("cheers.txt", "at 1ms cheer r-3"), "--json")
+    )
     assert result["commands"] == ["at 1ms cheer r-3"]
 
 
@@ -234,17 +238,17 @@ def test_a_scenarios_own_command_is_part_of_the_language(
 def test_bad_usage_prints_one_sentence_and_exits_with_2(
     capsys: pytest.CaptureFixture[str], relay: str, args: list[str], sentence: str
 ) -> None:
-    assert sentence in refused(capsys, *[relay if arg == "RELAY" else arg for arg in args])
+    assert sentence in command_error(capsys, *[relay if arg == "RELAY" else arg for arg in args])
 
 
 def test_quoted_input_in_an_error_is_truncated(capsys: pytest.CaptureFixture[str]) -> None:
-    message = refused(capsys, "run", "gossip", "-p", f"agents={'9' * 1_000_000}")
+    message = command_error(capsys, "run", "gossip", "-p", f"agents={'9' * 1_000_000}")
     assert message.startswith("agents=999") and message.endswith("agents must be 2 to 10000")
     assert len(message) < 2_100
 
 
 def test_a_topology_that_is_too_small_is_refused(capsys: pytest.CaptureFixture[str], relay: str) -> None:
-    assert "at least" in refused(capsys, "run", relay, "-p", "agents=2", "-p", "topology=ring")
+    assert "at least" in command_error(capsys, "run", relay, "-p", "agents=2", "-p", "topology=ring")
 
 
 @pytest.mark.parametrize(
@@ -265,7 +269,9 @@ def test_a_script_error_names_its_location(
     sentence: str,
 ) -> None:
     script = write("faults.txt", text)
-    assert sentence.replace("SCRIPT", script) in refused(capsys, "run", relay, "--script", script, "--until", "9s")
+    assert sentence.replace("SCRIPT", script) in command_error(
+        capsys, "run", relay, "--script", script, "--until", "9s"
+    )
 
 
 def test_a_script_that_cannot_be_read_is_refused(
@@ -274,11 +280,11 @@ def test_a_script_that_cannot_be_read_is_refused(
     missing, latin = tmp_path / "none.txt", tmp_path / "latin.txt"
     latin.write_bytes(b"\xef\xbb\xbf# faults\ncrash caf\xe9\n")
     assert (
-        refused(capsys, "run", relay, "--script", str(missing))
+        command_error(capsys, "run", relay, "--script", str(missing))
         == f"{missing} cannot be read: {reason_for_missing(missing)}"
     )
-    assert "is a folder" in refused(capsys, "run", relay, "--script", str(tmp_path))
-    assert f"{latin}, line 2 is not valid UTF-8" in refused(capsys, "run", relay, "--script", str(latin))
+    assert "is a folder" in command_error(capsys, "run", relay, "--script", str(tmp_path))
+    assert f"{latin}, line 2 is not valid UTF-8" in command_error(capsys, "run", relay, "--script", str(latin))
 
 
 def test_an_internal_error_has_its_own_exit_status(
@@ -295,15 +301,15 @@ def test_an_internal_error_has_its_own_exit_status(
 
 
 def test_list_names_every_scenario(capsys: pytest.CaptureFixture[str]) -> None:
-    result = json.loads(told(capsys, "list", "--json"))
+    result = json.loads(command_output(capsys, "list", "--json"))
     assert [set(one) for one in result] == [{"name", "title", "family", "question", "teaches"}] * len(result)
     assert "gossip" in [one["name"] for one in result]
-    text = told(capsys, "list")
+    text = command_output(capsys, "list")
     assert all(one["name"] in text and one["title"] in text for one in result)
 
 
 def test_describe_json_lists_every_declaration(capsys: pytest.CaptureFixture[str], relay: str) -> None:
-    result = json.loads(told(capsys, "describe", relay, "--json"))
+    result = json.loads(command_output(capsys, "describe", relay, "--json"))
     assert (result["name"], result["sources"], result["experiments"]) == ("relay", ["nobody, nowhere, 1900"], [])
     parameters = {one.pop("name"): one for one in result["parameters"]}
     assert parameters["agents"] == {
@@ -334,7 +340,7 @@ def test_describe_text_has_sections_and_fits_the_terminal(
     capsys: pytest.CaptureFixture[str], relay: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("COLUMNS", "72")
-    text = told(capsys, "describe", relay)
+    text = command_output(capsys, "describe", relay)
     assert max(map(len, text.splitlines())) <= 72
     headings = [line for line in text.splitlines() if line and not line.startswith(" ")]
     assert headings == [
@@ -368,7 +374,7 @@ def test_describe_explains_each_choice_on_its_own_line(help_text: str, expected:
 
 
 def test_no_command_opens_the_menu(capsys: pytest.CaptureFixture[str], screen: list[tuple[Any, ...]]) -> None:
-    told(capsys)
+    command_output(capsys)
     assert screen == [()]
 
 
@@ -380,8 +386,8 @@ def test_play_passes_its_options_to_the_application(
 ) -> None:
     script = write("one.txt", "at 2s crash r-1")
     args = ["-p", "agents=9", "--seed", "5", "--speed", "4x", "--script", script, "--paused"]
-    told(capsys, "play", relay, *args, "--no-mouse", "--read-only", "--fps", "10")
-    told(capsys, "play", relay)
+    command_output(capsys, "play", relay, *args, "--no-mouse", "--read-only", "--fps", "10")
+    command_output(capsys, "play", relay)
     [(session, viewing), (plain, usual)] = screen
     assert session == Session(relay, {"agents": "9"}, 5, session.script, 4.0, paused=True)
     assert list(map(str, session.script)) == ["at 2s crash r-1"]
@@ -392,14 +398,14 @@ def test_play_passes_its_options_to_the_application(
 
 @pytest.mark.parametrize("args", [["play", "gossip"], []])
 def test_without_a_terminal_the_screen_is_refused(capsys: pytest.CaptureFixture[str], args: list[str]) -> None:
-    assert "needs a terminal" in refused(capsys, *args)
+    assert "needs a terminal" in command_error(capsys, *args)
 
 
 def test_a_terminal_that_cannot_move_its_cursor_is_refused(
     capsys: pytest.CaptureFixture[str], screen: list[tuple[Any, ...]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("TERM", "dumb")
-    assert "not dumb" in refused(capsys, "play", "gossip")
+    assert "not dumb" in command_error(capsys, "play", "gossip")
     assert screen == []
 
 
@@ -432,7 +438,7 @@ def test_there_is_no_progress_bar_without_a_terminal(
 ) -> None:
     monkeypatch.setattr(progress, "START_DELAY_S", 0.0)
     monkeypatch.setattr("app.commandline.run.CHUNK_EVENTS", 10)
-    told(capsys, "run", relay)
+    command_output(capsys, "run", relay)
 
 
 # --- completion -----------------------------------------------------------------------------------
@@ -443,7 +449,7 @@ def completed(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatc
     monkeypatch.setenv("_SWARMSCOPE_COMPLETE", "fish_complete")
     monkeypatch.setenv("COMP_WORDS", " ".join(["swarmscope", *words]))
     monkeypatch.setenv("COMP_CWORD", words[-1])
-    return [line.partition(",")[2].split("\t") for line in told(capsys).splitlines() if line]
+    return [line.partition(",")[2].split("\t") for line in command_output(capsys).splitlines() if line]
 
 
 def test_scenarios_and_parameters_are_completed(
@@ -460,7 +466,7 @@ def test_scenarios_and_parameters_are_completed(
 
 @pytest.mark.parametrize("shell", [pytest.param("bash", marks=pytest.mark.posix), "zsh", "fish"])
 def test_the_completion_script_calls_the_program_back(capsys: pytest.CaptureFixture[str], shell: str) -> None:
-    assert f"_SWARMSCOPE_COMPLETE={shell}_complete" in told(capsys, "completion", shell)
+    assert f"_SWARMSCOPE_COMPLETE={shell}_complete" in command_output(capsys, "completion", shell)
 
 
 @pytest.mark.integration
@@ -469,7 +475,7 @@ def test_bash_completes_the_text_before_the_cursor(capsys: pytest.CaptureFixture
     setup = f"""
         swarmscope() {{ {sys.executable} {root / "swarmscope.py"} "$@"; }}
         compopt() {{ echo "compopt $*"; }}
-        {told(capsys, "completion", "bash")}
+        {command_output(capsys, "completion", "bash")}
         try() {{
             COMP_LINE=$1 COMP_POINT=${{#1}}
             _swarmscope_completion swarmscope
@@ -486,12 +492,12 @@ def test_bash_completes_the_text_before_the_cursor(capsys: pytest.CaptureFixture
 
 @pytest.mark.parametrize("seed", ["18446744073709551615", "+18_446_744_073_709_551_615", "10000000000000000000"])
 def test_a_seed_may_have_twenty_digits(capsys: pytest.CaptureFixture[str], relay: str, seed: str) -> None:
-    result = json.loads(told(capsys, "run", relay, "--seed", seed, "--json"))
+    result = json.loads(command_output(capsys, "run", relay, "--seed", seed, "--json"))
     assert result["seed"] == int(seed)
     assert result["digest"] == swarmscope.simulate(relay, seed=int(seed)).digest
 
 
 def test_a_recording_may_have_a_seed_of_twenty_digits(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     file = str(tmp_path / "run.swarm")
-    told(capsys, "run", "gossip", "--seed", str(2**64 - 1), "--events", "50", "--record", file)
-    assert told(capsys, "replay", file, "--verify")
+    command_output(capsys, "run", "gossip", "--seed", str(2**64 - 1), "--events", "50", "--record", file)
+    assert command_output(capsys, "replay", file, "--verify")

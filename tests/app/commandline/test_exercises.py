@@ -21,8 +21,8 @@ from engine.base.errors import SwarmscopeError
 from engine.runtime.events import NUMBER
 from engine.runtime.execution.matching import pending_messages
 from scenarios.registry import find
-from tests.support.app import NARROW, playing, press, shown
-from tests.support.cli import refused, told
+from tests.support.app import NARROW, open_live_screen, press, screen_text
+from tests.support.cli import command_error, command_output
 from tests.support.exercises import example_path, write_exercise
 from tests.support.paths import ROOT
 
@@ -51,7 +51,7 @@ def complete(runner, steps):
 @pytest.mark.parametrize("name", ["fork", "diverging-logs", "two-requests-one-number"])
 def test_run_check_and_a_student_who_goes_back_get_the_same_run(name, capsys):
     path = example_path(name)
-    digest = json.loads(told(capsys, "check", path, "--json"))["digest"]
+    digest = json.loads(command_output(capsys, "check", path, "--json"))["digest"]
     assert main(["run", path, "--json"]) == 0
     assert json.loads(capsys.readouterr().out)["digest"] == digest
     _, _, runner = open_exercise(path)
@@ -93,8 +93,8 @@ def test_a_submission_is_graded_against_the_file(name, steps, tmp_path, capsys):
     session, driver, runner = open_exercise(path, session_of(path, seed=3))
     complete(runner, steps)
     LiveRecording(driver, session, pytest.fail).open_recorder(file).finish()
-    assert f"the exercise {name}.exercise; name your copy" in told(capsys, "replay", file, "--verify")
-    report = " ".join(told(capsys, "replay", file, "--verify", "--tutorial", path).split())
+    assert f"the exercise {name}.exercise; name your copy" in command_output(capsys, "replay", file, "--verify")
+    report = " ".join(command_output(capsys, "replay", file, "--verify", "--tutorial", path).split())
     assert report.endswith(f"{steps} of 2 steps completed")
 
 
@@ -118,25 +118,25 @@ def test_an_exercise_resumes_at_its_step_unless_the_file_has_changed(tmp_path):
 def test_a_worksheet_shows_text_as_text_and_keeps_the_solution_back(tmp_path, capsys):
     steps = "step: <b>a</b>\nquestion: [Who](x)?\nanswer: *r0*\ncorrect: yes\nanswer: r1\ncrash r0\n"
     path = write_exercise(tmp_path, steps)
-    sheet = told(capsys, "worksheet", path)
+    sheet = command_output(capsys, "worksheet", path)
     assert "    swarmscope play test.exercise\n" in sheet and "crash" not in sheet and "Press `T`" not in sheet
     assert "## 1. \\<b>a\\</b>\n" in sheet and "- [ ] \\*r0\\*\n" in sheet
-    assert "\\[Who\\](x)? **\\*r0\\***" in told(capsys, "worksheet", path, "--solutions")
+    assert "\\[Who\\](x)? **\\*r0\\***" in command_output(capsys, "worksheet", path, "--solutions")
 
 
 @pytest.mark.parametrize("command", ["play", "run", "check", "worksheet"])
 def test_each_command_reports_a_mistake_before_it_starts(command, tmp_path, capsys):
     path = write_exercise(tmp_path, "step: a\nstep: b\ncrash r9\n")
-    assert refused(capsys, command, path).startswith(f"{path}, line 6: ")
+    assert command_error(capsys, command, path).startswith(f"{path}, line 6: ")
 
 
 def test_an_exercise_for_a_custom_scenario_needs_its_file_on_the_command_line(tmp_path, capsys):
     scenario = str(ROOT / "docs" / "examples" / "election.py")
     path = write_exercise(tmp_path, "step: a\nheal\n", f"swarmscope exercise 1\nscenario: {find(scenario).name}\n")
-    assert "play FILE.py --tutorial" in refused(capsys, "play", path)
+    assert "play FILE.py --tutorial" in command_error(capsys, "play", path)
     assert session_of(scenario, tutorial=path).tutorial == path
-    assert "at event 0 heal" in told(capsys, "run", scenario, "--experiment", path)
-    assert "not 'raft'" in refused(capsys, "worksheet", "raft", path)
+    assert "at event 0 heal" in command_output(capsys, "run", scenario, "--experiment", path)
+    assert "not 'raft'" in command_error(capsys, "worksheet", "raft", path)
 
 
 def test_play_with_a_script_has_the_default_seed_of_run(tmp_path):
@@ -159,12 +159,12 @@ def test_a_link_opens_only_an_exercise_of_its_site(tmp_path, monkeypatch):
 async def test_the_screen_plays_an_exercise_and_shows_its_text_as_written(tmp_path):
     steps = "step: a\ntext: [b]{x}[/b]\nquestion: Who?\nanswer: r0\ncorrect: yes\nanswer: r1\ncrash r0\n"
     path = write_exercise(tmp_path, steps + "explanation: [red]{time}\n")
-    async with playing({}, scenario="pbft", tutorial=path, size=NARROW) as (screen, pilot):
-        assert "[b]{x}[/b]" in shown(pilot.app) and not screen.sim.commands
+    async with open_live_screen({}, scenario="pbft", tutorial=path, size=NARROW) as (screen, pilot):
+        assert "[b]{x}[/b]" in screen_text(pilot.app) and not screen.sim.commands
         await press(pilot, "1")
-        assert "[red]{time}" in shown(pilot.app) and screen.sim.commands == ["at event 0 crash r0"]
+        assert "[red]{time}" in screen_text(pilot.app) and screen.sim.commands == ["at event 0 crash r0"]
         await press(pilot, "space")
-        assert "Tutorial complete." in shown(pilot.app)
+        assert "Tutorial complete." in screen_text(pilot.app)
 
 
 def test_a_run_continues_to_the_last_step_after_the_scenario_has_finished(tmp_path, capsys):

@@ -21,13 +21,13 @@ from app.recovery import watchdog
 from app.rewinding.explainer import Explainer
 from engine.base.errors import ParameterError
 from engine.tools.explanation.symptom import violated
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.recordings import assert_reproduces
 
 
 @pytest.mark.integration
 def test_the_recording_opens_at_the_violation(capsys: pytest.CaptureFixture[str], faulty: str) -> None:
-    result = json.loads(told(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", "--json", status=1))
+    result = json.loads(command_output(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", "--json", status=1))
     assert list(result) == [
         "invariant",
         "script",
@@ -59,7 +59,7 @@ def test_the_recording_opens_at_the_violation(capsys: pytest.CaptureFixture[str]
 def test_the_output_has_the_violation_the_script_and_the_replay_command(
     capsys: pytest.CaptureFixture[str], faulty: str
 ) -> None:
-    text = told(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", "--record", "a b.swarm", status=1)
+    text = command_output(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", "--record", "a b.swarm", status=1)
     assert text.startswith("✗ atomicity violated at ")
     assert "\n    at " in text and "\nOptions: --seed " in text
     assert "s  Fault: " in text.partition("\nWhy:\n")[2] and "(needed)" in text
@@ -68,7 +68,7 @@ def test_the_output_has_the_violation_the_script_and_the_replay_command(
 
 @pytest.mark.integration
 def test_python_returns_the_same_counterexample_with_a_diagram(capsys: pytest.CaptureFixture[str], faulty: str) -> None:
-    printed = json.loads(told(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", "--json", status=1))
+    printed = json.loads(command_output(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", "--json", status=1))
     rows = swarmscope.hunt(faulty, budget=500, jobs=2)
     assert rows == [{**printed, "recording": None}]
     assert "atomicity" in rows[0].sim.invariant_checker.broken
@@ -92,15 +92,19 @@ def test_a_named_misbehaviour_is_in_every_trial() -> None:
     ],
 )
 def test_the_options_line_repeats_the_search(capsys: pytest.CaptureFixture[str], options: str) -> None:
-    text = told(capsys, "hunt", "gossip", "--jobs", "1", *options.split())
-    assert told(capsys, "hunt", "gossip", "--jobs", "1", *shlex.split(text.rpartition("Options: ")[2])) == text
+    text = command_output(capsys, "hunt", "gossip", "--jobs", "1", *options.split())
+    assert (
+        command_output(capsys, "hunt", "gossip", "--jobs", "1", *shlex.split(text.rpartition("Options: ")[2])) == text
+    )
 
 
 @pytest.mark.integration
 def test_a_search_without_a_violation_reports_its_coverage(capsys: pytest.CaptureFixture[str]) -> None:
-    text = told(capsys, "hunt", "gossip", "--budget", "20", "--faults", "crash,loss", "--jobs", "1")
+    text = command_output(capsys, "hunt", "gossip", "--budget", "20", "--faults", "crash,loss", "--jobs", "1")
     assert text.startswith("No violation found in 20 runs, ") and "\nEnabled faults: crash, loss\n" in text
-    result = json.loads(told(capsys, "hunt", "gossip", "--budget", "1", "-p", "agents=3", "--jobs", "1", "--json"))
+    result = json.loads(
+        command_output(capsys, "hunt", "gossip", "--budget", "1", "-p", "agents=3", "--jobs", "1", "--json")
+    )
     assert (result["invariant"], result["script"], result["recording"]) == (None, [], None)
     assert result["params"] == {"agents": 3, "rumours": 2}
 
@@ -126,11 +130,11 @@ def test_a_search_without_a_violation_reports_its_coverage(capsys: pytest.Captur
 def test_invalid_options_are_rejected_before_the_search(
     capsys: pytest.CaptureFixture[str], args: list[str], message: str
 ) -> None:
-    assert message in refused(capsys, "hunt", "gossip", *args)
+    assert message in command_error(capsys, "hunt", "gossip", *args)
 
 
 def test_a_side_by_side_scenario_is_rejected(capsys: pytest.CaptureFixture[str]) -> None:
-    assert refused(capsys, "hunt", "finality").startswith("finality is a side-by-side scenario")
+    assert command_error(capsys, "hunt", "finality").startswith("finality is a side-by-side scenario")
 
 
 def test_an_interrupted_search_reports_its_totals(
@@ -196,7 +200,7 @@ def test_an_invalid_declaration_is_rejected(
     capsys: pytest.CaptureFixture[str], faulty: str, line: str, message: str
 ) -> None:
     rewrite(faulty, 'hunt_params = {"transactions": 6}', line)
-    assert message in refused(capsys, "hunt", faulty, "--budget", "1", "--jobs", "1")
+    assert message in command_error(capsys, "hunt", faulty, "--budget", "1", "--jobs", "1")
 
 
 @pytest.mark.parametrize(
@@ -245,7 +249,11 @@ def test_a_stuck_handler_is_a_violation(faulty: str, monkeypatch: pytest.MonkeyP
 
 @pytest.mark.integration
 def test_a_liveness_violation_has_a_time_and_odds(capsys: pytest.CaptureFixture[str], faulty: str) -> None:
-    text = told(capsys, "hunt", faulty, "--faults", "leave", "--invariant", "all-decided", "--jobs", "1", status=1)
+    text = command_output(
+        capsys, "hunt", faulty, "--faults", "leave", "--invariant", "all-decided", "--jobs", "1", status=1
+    )
     assert "-1us" not in text and "Fault: leave" in text
-    odds = told(capsys, "odds", "mine-all-decided.swarm", "--scenario", faulty, "--samples", "10", "--jobs", "1")
+    odds = command_output(
+        capsys, "odds", "mine-all-decided.swarm", "--scenario", faulty, "--samples", "10", "--jobs", "1"
+    )
     assert "odds of “all-decided holds”" in odds

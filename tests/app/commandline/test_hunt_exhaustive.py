@@ -16,7 +16,7 @@ from app.recordings.reader import read
 from app.recordings.trust import Trust
 from engine.base.errors import ParameterError
 from engine.tools.hunt.enumeration import ExhaustiveOptions
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.paths import ROOT
 from tests.support.recordings import assert_reproduces
 
@@ -28,8 +28,8 @@ pytestmark = pytest.mark.integration
 
 
 def test_the_result_states_what_was_covered(capsys):
-    lines = told(capsys, "hunt", CORRECT, *SMALL, "--exhaustive", "1", "--until", "3s").splitlines()
-    data = json.loads(told(capsys, "hunt", CORRECT, *SMALL, "--exhaustive", "1", "--until", "3s", "--json"))
+    lines = command_output(capsys, "hunt", CORRECT, *SMALL, "--exhaustive", "1", "--until", "3s").splitlines()
+    data = json.loads(command_output(capsys, "hunt", CORRECT, *SMALL, "--exhaustive", "1", "--until", "3s", "--json"))
     runs = data["runs"]
     assert data["exhaustive"].items() >= {"faults": 1, "runs": runs, "complete": True, "until": 3.0}.items()
     assert lines[1] == "Invariants exercised: atomicity; no verdict: all-decided"
@@ -45,7 +45,7 @@ def test_the_result_states_what_was_covered(capsys):
 
 def test_a_budget_that_ends_first_leaves_the_smaller_number_of_faults_complete(capsys):
     options = (*SMALL, "--faults", "loss", "--exhaustive")
-    text = told(capsys, "hunt", CORRECT, *options, "2", "--budget", "10")
+    text = command_output(capsys, "hunt", CORRECT, *options, "2", "--budget", "10")
     assert text.startswith("No violation in any of the 7 runs with at most 1 fault (seed 0, to the scenario's end)\n")
     assert "\nThe budget ended after 3 runs with 2 faults, none with a violation\n" in text
     assert "\nThe other runs with that many faults need about " in text
@@ -55,7 +55,7 @@ def test_a_budget_that_ends_first_leaves_the_smaller_number_of_faults_complete(c
 
 
 def test_the_counterexample_is_described_recorded_and_the_same_on_two_cores(capsys, faulty):
-    text = told(capsys, "hunt", faulty, *SMALL, "--exhaustive", "2", status=1)
+    text = command_output(capsys, "hunt", faulty, *SMALL, "--exhaustive", "2", status=1)
     assert "\nFound with 1 fault, after " in text and "\nNo violation in the run without faults" in text
     assert_reproduces(read("mine-atomicity.swarm", Trust(faulty, ()).find))
     [result] = swarmscope.hunt(faulty, PARAMS, exhaustive=2, jobs=2)
@@ -66,7 +66,9 @@ def test_the_counterexample_is_described_recorded_and_the_same_on_two_cores(caps
 def test_a_script_is_a_fixed_prefix(capsys, tmp_path: Path):
     script = tmp_path / "prefix.txt"
     script.write_text("at 60ms crash coordinator\nat 1s restart coordinator\n")
-    text = told(capsys, "hunt", CORRECT, *SMALL, "--exhaustive", "1", "--faults", "loss", "--script", str(script))
+    text = command_output(
+        capsys, "hunt", CORRECT, *SMALL, "--exhaustive", "1", "--faults", "loss", "--script", str(script)
+    )
     assert "\nFaults were placed after the script's last command, at 1s\n" in text
 
 
@@ -96,7 +98,7 @@ def test_progress_estimates_the_time_left(monkeypatch):
     ],
 )
 def test_invalid_options_are_refused(capsys, options, message):
-    assert message in refused(capsys, "hunt", CORRECT, *options)
+    assert message in command_error(capsys, "hunt", CORRECT, *options)
 
 
 @pytest.mark.parametrize("options", [{"script": "heal"}, {"exhaustive": True}, {"exhaustive": 1, "until": -1}])

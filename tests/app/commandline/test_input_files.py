@@ -15,7 +15,7 @@ from app.rewinding.history import run_safely
 from engine.base.duration import SECOND
 from scenarios.launch import launch, read_script
 from scenarios.registry import find
-from tests.support.app import playing, toasts
+from tests.support.app import open_live_screen, toasts
 
 TRACE = "time,service,priority\n0,2,high\n0.5,0.25,low\n4.75,1.5,normal\n"
 TIMES = "time\n0\n0.5\n4.75\n"
@@ -258,7 +258,7 @@ def test_the_python_api_issues_the_warnings(function, options):
 @pytest.mark.integration
 async def test_the_live_screen_shows_the_warnings():
     Path("wide.csv").write_text("time,[b]tokens\n0,17\n")
-    async with playing({"arrivals": "trace", "trace": "wide.csv"}, scenario="scaling") as (screen, _):
+    async with open_live_screen({"arrivals": "trace", "trace": "wide.csv"}, scenario="scaling") as (screen, _):
         assert "ignored column '[b]tokens'" in " ".join(toasts(screen.app))
 
 

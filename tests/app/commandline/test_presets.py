@@ -12,7 +12,7 @@ from app.sweeps.report import PlayCommand
 from engine.base.errors import ParameterError
 from engine.tools.sweep.plan import Job
 from scenarios.launch import launch
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.examples import RELAY
 
 DECLARED = """\
@@ -35,27 +35,27 @@ def mine(write):
     [([], 2), (["--experiment", "long"], 3), (["--experiment", "long", "-p", "laps=4"], 4), (["-p", "laps=1"], 1)],
 )
 def test_parameters_override_the_experiment_which_overrides_the_preset(capsys, mine, options, laps):
-    params = json.loads(told(capsys, "run", mine, "--preset", "demo", *options, "--json"))["params"]
+    params = json.loads(command_output(capsys, "run", mine, "--preset", "demo", *options, "--json"))["params"]
     assert (params["agents"], params["laps"]) == (6, laps)
 
 
 def test_run_without_a_preset_uses_the_defaults(capsys, mine):
-    assert json.loads(told(capsys, "run", mine, "--json"))["params"]["agents"] == 4
+    assert json.loads(command_output(capsys, "run", mine, "--json"))["params"]["agents"] == 4
 
 
 @pytest.mark.parametrize("command", ["run", "play", "sweep", "hunt", "check", "bench"])
 def test_an_unknown_preset_is_refused(capsys, mine, command):
-    error = refused(capsys, command, mine, "--preset", "fast")
+    error = command_error(capsys, command, mine, "--preset", "fast")
     assert error == "relay has no preset 'fast'; available presets: demo, slow"
 
 
 def test_demo_is_the_default_parameters_unless_declared(capsys, relay):
-    assert told(capsys, "run", relay, "--preset", "demo") == told(capsys, "run", relay)
+    assert command_output(capsys, "run", relay, "--preset", "demo") == command_output(capsys, "run", relay)
 
 
 @pytest.mark.parametrize("options", [[], ["--paused"], ["--speed", "2"], ["--preset", "demo", "--seed", "1"]])
 def test_plain_play_runs_the_demo(capsys, screen, mine, options):
-    told(capsys, "play", mine, *options)
+    command_output(capsys, "play", mine, *options)
     assert screen[0][0].params == {"agents": "6", "laps": "2"}
 
 
@@ -66,20 +66,20 @@ def test_plain_play_runs_the_demo(capsys, screen, mine, options):
 def test_play_with_options_does_not_run_the_demo(capsys, screen, mine, options, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("empty.txt").touch()
-    told(capsys, "play", mine, *options)
+    command_output(capsys, "play", mine, *options)
     assert "agents" not in screen[0][0].params
 
 
 def test_a_recording_stores_plain_parameters(capsys, mine, tmp_path):
     by_preset, by_hand = tmp_path / "preset.swarm", tmp_path / "plain.swarm"
-    told(capsys, "run", mine, "--preset", "demo", "--record", str(by_preset))
-    told(capsys, "run", mine, "-p", "agents=6", "-p", "laps=2", "--record", str(by_hand))
+    command_output(capsys, "run", mine, "--preset", "demo", "--record", str(by_preset))
+    command_output(capsys, "run", mine, "-p", "agents=6", "-p", "laps=2", "--record", str(by_hand))
     assert by_preset.read_text() == by_hand.read_text()
 
 
 def test_sweep_stores_plain_parameters(capsys, mine, tmp_path):
     options = ["--preset", "demo", "-p", "laps=1,3", "--seeds", "1", "--jobs", "1", "--out", str(tmp_path / "out")]
-    rows = json.loads(told(capsys, "sweep", mine, *options, "--json"))["rows"]
+    rows = json.loads(command_output(capsys, "sweep", mine, *options, "--json"))["rows"]
     assert sorted(row["metrics"]["handed"] for row in rows) == [6, 18]
     assert "demo" not in (tmp_path / "out" / "sweep.toml").read_text().replace(mine, "")
 
@@ -94,9 +94,9 @@ def test_the_command_that_opens_a_swept_experiment_names_the_preset():
 def test_hunt_and_bench_take_a_preset(capsys, mine, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     options = ("--budget", "5", "--jobs", "1", "--exclude", "trip")
-    found = told(capsys, "hunt", mine, "--preset", "slow", *options, status=1)
+    found = command_output(capsys, "hunt", mine, "--preset", "slow", *options, status=1)
     assert "-p limit=3" in found
-    assert json.loads(told(capsys, "bench", mine, "--preset", "demo", "--json"))["params"]["agents"] == "6"
+    assert json.loads(command_output(capsys, "bench", mine, "--preset", "demo", "--json"))["params"]["agents"] == "6"
 
 
 def test_python_functions_take_a_preset(mine):
@@ -112,9 +112,9 @@ def test_python_functions_take_a_preset(mine):
 
 
 def test_describe_lists_the_presets(capsys, mine):
-    described = json.loads(told(capsys, "describe", mine, "--json"))
+    described = json.loads(command_output(capsys, "describe", mine, "--json"))
     assert described["presets"] == {"demo": {"agents": 6, "laps": 2}, "slow": {"latency": 0.25, "limit": 3}}
-    assert "latency=250ms, limit=3" in told(capsys, "describe", mine)
+    assert "latency=250ms, limit=3" in command_output(capsys, "describe", mine)
 
 
 def test_presets_are_completed(mine, monkeypatch):
@@ -124,7 +124,7 @@ def test_presets_are_completed(mine, monkeypatch):
 
 def test_an_invalid_preset_is_reported_when_the_file_is_loaded(capsys, write):
     path = write("wrong.py", with_presets('    presets = {"demo": {"agens": 6}}\n'))
-    assert "the preset 'demo': relay has no parameter 'agens'; did you mean agents?" in refused(
+    assert "the preset 'demo': relay has no parameter 'agens'; did you mean agents?" in command_error(
         capsys, "describe", path
     )
 

@@ -17,13 +17,13 @@ from engine.tools.profile.runner import ProfiledRun, encoded_size
 from scenarios.launch import read_script
 from scenarios.raft.messages import Vote
 from scenarios.registry import find
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 
 GROUP = ("raft", "paxos", "pbft")
 
 
 def profile(capsys: pytest.CaptureFixture[str], *args: str) -> dict[str, dict[str, Any]]:
-    data = json.loads(told(capsys, "profile", *args, "--json"))
+    data = json.loads(command_output(capsys, "profile", *args, "--json"))
     return {result["scenario"]: result for result in data["results"]}
 
 
@@ -99,7 +99,7 @@ def test_queueing_at_the_clients_has_a_warning_whose_advice_works(capsys: pytest
 
 
 def test_the_table_has_a_column_for_each_protocol(capsys: pytest.CaptureFixture[str]) -> None:
-    rows = [line.split() for line in told(capsys, "profile", "raft", "pbft", "--until", "2").splitlines()]
+    rows = [line.split() for line in command_output(capsys, "profile", "raft", "pbft", "--until", "2").splitlines()]
     assert ["Raft", "PBFT"] in rows
     assert ["availability", "100%", "100%"] in rows
 
@@ -145,7 +145,7 @@ def test_field_names_do_not_count_as_bytes() -> None:
     ],
 )
 def test_invalid_arguments_are_refused(capsys: pytest.CaptureFixture[str], args: tuple[str, ...], error: str) -> None:
-    assert error in refused(capsys, "profile", *args)
+    assert error in command_error(capsys, "profile", *args)
 
 
 @pytest.mark.parametrize(
@@ -154,4 +154,6 @@ def test_invalid_arguments_are_refused(capsys: pytest.CaptureFixture[str], args:
 def test_a_script_must_suit_every_protocol(
     capsys: pytest.CaptureFixture[str], tmp_path: Path, text: str, error: str
 ) -> None:
-    assert error in refused(capsys, "profile", "raft", "paxos", "--until", "2", "--script", script(tmp_path, text))
+    assert error in command_error(
+        capsys, "profile", "raft", "paxos", "--until", "2", "--script", script(tmp_path, text)
+    )

@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from app.commandline.cli import main
-from tests.support.cli import told
+from tests.support.cli import command_output
 
 pytestmark = pytest.mark.integration
 
@@ -53,7 +53,7 @@ def rejected(capsys, *arguments):
 
 @pytest.mark.parametrize("command", [("run",), ("check",), *SEARCHES], ids=" ".join)
 def test_only_a_result_with_evidence_passes(capsys, command):
-    evidence = json.loads(told(capsys, *command, "./checked.py", "--strict", "--json"))["evidence"]
+    evidence = json.loads(command_output(capsys, *command, "./checked.py", "--strict", "--json"))["evidence"]
     assert (evidence["inconclusive"], evidence["exercised"]) == (None, ["integrity"])
     assert bool(evidence["faults"]) == (command != ("run",))
     out, err = rejected(capsys, *command, "./unchecked.py")
@@ -64,7 +64,7 @@ def test_only_a_result_with_evidence_passes(capsys, command):
 
 @pytest.mark.parametrize("search", SEARCHES, ids=" ".join)
 def test_the_evidence_does_not_depend_on_the_number_of_jobs(capsys, search):
-    one, two = (json.loads(told(capsys, *search, "./checked.py", "--json", "--jobs", jobs)) for jobs in "12")
+    one, two = (json.loads(command_output(capsys, *search, "./checked.py", "--json", "--jobs", jobs)) for jobs in "12")
     assert one["evidence"] == two["evidence"] and one["evidence"]["runs"] == one["runs"]
 
 
@@ -77,7 +77,9 @@ def test_an_exhaustive_search_must_be_complete(capsys, budget, reason):
 def test_each_side_of_a_comparison_has_its_own_evidence(capsys):
     out, err = rejected(capsys, "run", "delegation", "--events", "0", "--json")
     assert all(side["evidence"]["inconclusive"] for side in json.loads(out).values()) and "--strict: Central: " in err
-    assert told(capsys, "run", "delegation", "--events", "1000", "--strict").count("✓ No violation found.") == 2
+    assert (
+        command_output(capsys, "run", "delegation", "--events", "1000", "--strict").count("✓ No violation found.") == 2
+    )
 
 
 def test_an_evaluation_error_of_a_workflow_fails_but_a_fail_state_does_not(capsys, tmp_path):
@@ -85,7 +87,7 @@ def test_an_evaluation_error_of_a_workflow_fails_but_a_fail_state_does_not(capsy
         (tmp_path / "flow.json").write_text(json.dumps({"StartAt": "A", "States": {"A": state}}))
 
     define(Type="Fail", Error="Declined")
-    assert "Operations completed: 1;" in told(capsys, "run", "flow.json", "--strict", "-p", "executions=1")
+    assert "Operations completed: 1;" in command_output(capsys, "run", "flow.json", "--strict", "-p", "executions=1")
     define(Type="Pass", Parameters={"sum.$": "States.StringToJson('[')"}, End=True)
     assert "! Evaluation error in e-1: States.IntrinsicFailure" in rejected(capsys, "run", "flow.json").out
     out = rejected(capsys, "hunt", "flow.json", "--budget", "5", "--jobs", "1").out

@@ -16,7 +16,17 @@ from app.config.settings import EXAMPLE, Settings, read_settings, save_theme, se
 from app.live.session import Session
 from app.screens.menu.screen import MenuScreen
 from app.storage.files import FileError
-from tests.support.app import Clock, choosing, live, opened, playing, press, settle, shown, toasts
+from tests.support.app import (
+    Clock,
+    live,
+    open_application,
+    open_live_screen,
+    open_menu,
+    press,
+    screen_text,
+    settle,
+    toasts,
+)
 from tests.support.paths import ROOT
 from tests.support.platforms import DRIVE
 
@@ -183,8 +193,8 @@ def test_keeping_a_default_key_displaces_nothing(write: Write) -> None:
 
 @pytest.mark.integration
 async def test_a_displaced_action_leaves_the_footer_and_stays_in_the_palette(write: Write) -> None:
-    async with playing(settings=read(write, "[keys]\nrestart = 'c'")) as (screen, pilot):
-        assert "c Crash" not in shown(screen.app)
+    async with open_live_screen(settings=read(write, "[keys]\nrestart = 'c'")) as (screen, pilot):
+        assert "c Crash" not in screen_text(screen.app)
         [crash] = [one for one in screen.app.get_system_commands(screen) if one.title == BY_ID["crash"].label]
         crash.callback()
         await settle(pilot)
@@ -194,7 +204,7 @@ async def test_a_displaced_action_leaves_the_footer_and_stays_in_the_palette(wri
 
 @pytest.mark.integration
 async def test_the_users_key_works_in_a_pane_that_had_it(write: Write) -> None:
-    async with playing(settings=read(write, "[keys]\ncrash = 'j'\nheal = 'ctrl+end'")) as (screen, pilot):
+    async with open_live_screen(settings=read(write, "[keys]\ncrash = 'j'\nheal = 'ctrl+end'")) as (screen, pilot):
         await press(pilot, "1")
         [last] = [one for one in screen.app.get_system_commands(screen) if one.title == "Last"]
         last.callback()
@@ -205,14 +215,17 @@ async def test_the_users_key_works_in_a_pane_that_had_it(write: Write) -> None:
 
 @pytest.mark.integration
 async def test_the_palette_lists_every_displaced_action_of_a_pane(write: Write) -> None:
-    async with playing(settings=read(write, "[keys]\ncrash = 'ctrl+home'\nheal = 'ctrl+end'")) as (screen, pilot):
+    async with open_live_screen(settings=read(write, "[keys]\ncrash = 'ctrl+home'\nheal = 'ctrl+end'")) as (
+        screen,
+        pilot,
+    ):
         await press(pilot, "1")
         assert {"First", "Last"} <= {one.title for one in screen.app.get_system_commands(screen)}
 
 
 @pytest.mark.integration
 async def test_the_users_key_works_in_the_menus_list(write: Write) -> None:
-    async with choosing(settings=read(write, "[keys]\nmenu.help = 'j'")) as (menu, pilot):
+    async with open_menu(settings=read(write, "[keys]\nmenu.help = 'j'")) as (menu, pilot):
         await press(pilot, "j")
         assert type(menu.app.screen).__name__ == "HelpScreen"
 
@@ -283,13 +296,13 @@ def test_every_action_can_be_given_another_key(write: Write) -> None:
 async def test_the_file_is_read_at_the_start() -> None:
     install('[keys]\ncrash = "X"\nhelp = "f1"\n[look]\ntheme = "textual-light"\n')
     app = SwarmscopeApp(Session("gossip", {"agents": "4"}, 7, paused=True), clock=Clock())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         assert app.theme == "textual-light"
-        assert "X Crash" in shown(app) and "f1 Help" in shown(app)
+        assert "X Crash" in screen_text(app) and "f1 Help" in screen_text(app)
         await press(pilot, "X")
         assert live(app).sim.commands[-1].endswith(" crash a-01")
         await press(pilot, "r", "f1", "5")  # the section of the keys
-        text = shown(app)
+        text = screen_text(app)
         assert any("X " in row and "Crash the selected agent" in row for row in text.splitlines())
 
 
@@ -298,7 +311,7 @@ async def test_the_application_shows_the_warnings_and_leaves_the_file_alone() ->
     text = "[keys]\ncrahs = 'x'\n[look]\ntheme = 'nrod'\n"
     path = install(text)
     app = SwarmscopeApp(clock=Clock())
-    async with opened(app):
+    async with open_application(app):
         assert isinstance(app.screen, MenuScreen)
         assert toasts(app) == [
             "settings.toml, line 2: unknown action 'crahs'; did you mean crash?\n"

@@ -12,7 +12,7 @@ from textual.color import Color
 from app.application import SwarmscopeApp
 from app.config.settings import settings_file
 from app.config.themes import COLOUR_BLIND, DARK, LIGHT, builtin_themes, user_themes
-from tests.support.app import Clock, opened, settle
+from tests.support.app import Clock, open_application, settle
 from tests.support.paths import ROOT
 
 Write = Callable[[str, str], str]
@@ -91,12 +91,12 @@ async def test_the_chosen_theme_is_restored_at_the_next_start(monkeypatch: pytes
     (folder / "paper.toml").write_text("dark = false", encoding="utf-8")
     (folder / "wrong.toml").write_text("good = 7", encoding="utf-8")
     app = SwarmscopeApp(clock=Clock())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         assert {theme.name for theme in builtin_themes()} | {"paper"} <= set(app.available_themes)
         assert "wrong.toml, line 1: 7 is not a colour" in warnings[0]
         for name in [theme.name for theme in builtin_themes()] + ["paper"]:
             app.theme = name
             await settle(pilot)
     again = SwarmscopeApp(clock=Clock())
-    async with opened(again):
+    async with open_application(again):
         assert again.theme == "paper"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.control_run.controls import Controls
+from app.control_run.controls import ControlRuns
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from tests.app.control_run.support import history_of
@@ -12,7 +12,7 @@ from tests.app.control_run.support import history_of
 
 def test_faults_at_the_same_event_of_two_branches_have_their_own_controls():
     history = history_of("gossip", 1, "", 1, {"agents": 3, "update_interval": 2.0})
-    controls, faults = Controls(history), []
+    controls, faults = ControlRuns(history), []
     for command in ("crash a-01", "crash a-02"):
         history.go_to(3)
         history.apply(parse(command), fork=True)
@@ -25,4 +25,4 @@ def test_after_a_repair_a_control_counts_for_as_long_as_the_fault_lasted(time, i
     history = history_of(
         "gossip", 1, "at 1s loss 5%; at 2s loss 0%", time / SECOND, {"agents": 3, "update_interval": 2.0}
     )
-    assert (Controls(history).current is not None) == is_shown
+    assert (ControlRuns(history).current is not None) == is_shown

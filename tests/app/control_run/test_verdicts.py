@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from app.control_run.controls import Controls
+from app.control_run.controls import ControlRuns
 from app.control_run.report import fault_costs
 from app.control_run.verdicts import Effect, Verdict
 from app.control_run.wording import describe, describe_at_several_lengths
@@ -112,7 +112,7 @@ def test_the_control_omits_every_edited_message():
     edits = ("edit m19 amount=1000", "edit m20 amount=1250", "edit m17 amount=1500")
     params = {"mode": "single-item", "contractors": 3, "tasks": 1}
     history = history_of("auction", 0, "; ".join(f"at 0.07s {edit}" for edit in edits), 2, params)
-    controls = Controls(history)
+    controls = ControlRuns(history)
     assert controls.catch_up(1)
     assert controls.current.history.sim.digest == history_of("auction", 0, "", 2, params).sim.digest
     assert fault_costs(history)[0]["faults"] == list(edits)
@@ -133,8 +133,8 @@ def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
     ],
 )
 def test_the_control_is_shown_while_the_run_is_stalled_or_for_as_long_as_the_fault_lasted(script, shown, gone):
-    assert Controls(history_of("pbft", 3, script, shown)).current is not None
-    assert gone is None or Controls(history_of("pbft", 3, script, gone)).current is None
+    assert ControlRuns(history_of("pbft", 3, script, shown)).current is not None
+    assert gone is None or ControlRuns(history_of("pbft", 3, script, gone)).current is None
 
 
 def test_names_are_shortened_first_and_the_worst_effect_goes_last():

@@ -21,7 +21,7 @@ from app.recordings.tracefile import TraceWriter
 from app.rewinding.branches import DigestMark
 from app.rewinding.history import run_safely
 from engine.simulation import Simulation
-from tests.support.engine import FAULTS, MS, Hive, hive, theatre
+from tests.support.engine import FAULTS, MS, BusyScenario, busy_run, puppet_run
 
 LogEntry = tuple[str, dict[str, int], str]
 Act = tuple[int, str]
@@ -128,7 +128,7 @@ def test_one_event_happened_before_another_if_and_only_if_its_clock_is_smaller(
     agents: int, seed: int, given_commands: list[tuple[int, str]]
 ) -> None:
     def make() -> Simulation:
-        sim = hive(agents, seed)
+        sim = busy_run(agents, seed)
         for moment, command in sorted(given_commands):
             sim.schedule(command, at=moment * MS)
         return sim
@@ -137,11 +137,11 @@ def test_one_event_happened_before_another_if_and_only_if_its_clock_is_smaller(
 
 
 def test_every_host_numbers_its_events_from_one() -> None:
-    sim = hive(4, 3)
+    sim = busy_run(4, 3)
     sim.schedule("crash b-2", at=50 * MS)
     sim.schedule("restart b-2", at=80 * MS)
     sim.run(until=0.3)
-    again = hive(4, 3)
+    again = busy_run(4, 3)
     again.schedule("crash b-2", at=50 * MS)
     again.schedule("restart b-2", at=80 * MS)
     counts: dict[str, int] = {}
@@ -153,7 +153,7 @@ def test_every_host_numbers_its_events_from_one() -> None:
 
 def play(*script: tuple[int, str], until: int = 100) -> list[LogEntry]:
     def make() -> Simulation:
-        sim = theatre()
+        sim = puppet_run()
         for moment, command in script:
             sim.schedule(command, at=moment * MS)
         return sim
@@ -188,12 +188,12 @@ def test_undelivered_messages_have_no_entry() -> None:
 
 
 def test_host_names_have_no_spaces() -> None:
-    class Odd(Hive):
+    class Odd(BusyScenario):
         def population(self) -> list[tuple[str, str]]:
             return [("a b", "bee"), ("a_b", "bee"), (COMMANDS, "bee")]
 
     def make() -> Simulation:
-        params = Hive.Params(agents=3)
+        params = BusyScenario.Params(agents=3)
         return Simulation(Odd(params), 1)
 
     sim = make()
@@ -203,9 +203,9 @@ def test_host_names_have_no_spaces() -> None:
 
 
 def test_the_log_ends_at_until() -> None:
-    sim = hive(3, 2)
+    sim = busy_run(3, 2)
     sim.run_to(200 * MS)
-    log = log_of(hive(3, 2), marked(sim), until=90 * MS)
-    whole = log_of(hive(3, 2), marked(sim))
+    log = log_of(busy_run(3, 2), marked(sim), until=90 * MS)
+    whole = log_of(busy_run(3, 2), marked(sim))
     assert 0 < len(log) < len(whole)
     assert whole[: len(log)] == log

@@ -8,7 +8,7 @@ from app.guides.effects import complete_command
 from app.guides.instructions import instruction
 from app.guides.markup import MarkupSpan, spans
 from scenarios.registry import find
-from tests.support.app import playing, press, write
+from tests.support.app import open_live_screen, press, write
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def test_braces_around_anything_but_an_action_id_are_text():
 
 @pytest.mark.integration
 async def test_the_dialogs_give_the_commands_that_the_instructions_expect():
-    async with playing(scenario="negotiation") as (screen, pilot):
+    async with open_live_screen(scenario="negotiation") as (screen, pilot):
         sim = screen.sim
         await press(pilot, "p", "enter")
         assert sim.commands[-1].endswith(complete_command("partition", sim))

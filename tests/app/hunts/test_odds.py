@@ -18,8 +18,8 @@ from engine.base.viewdata.panes import OddsView
 from engine.tools.odds.sample_runs import SampleRun
 from engine.tools.odds.search import MAX_POINTS, OddsSearch
 from scenarios.launch import launch
-from tests.support.app import WIDE, forward, playing, press, settle, shown, toasts, write
-from tests.support.cli import refused, told
+from tests.support.app import WIDE, forward, open_live_screen, press, screen_text, settle, toasts, write
+from tests.support.cli import command_error, command_output
 from widgets.timeline.marks import TimeScale
 from widgets.timeline.odds import odds_line
 
@@ -175,7 +175,7 @@ def test_an_unfinished_search_has_no_verdict(elected: str) -> None:
 
 @pytest.mark.integration
 def test_the_command_prints_the_decisive_event(capsys: pytest.CaptureFixture[str], elected: str) -> None:
-    text = told(capsys, "odds", elected, "--condition", ELECTED, "--samples", "40", "--jobs", "1")
+    text = command_output(capsys, "odds", elected, "--condition", ELECTED, "--samples", "40", "--jobs", "1")
     assert text.startswith("odds of “s2 leader” by event")
     assert "at event 2 (0s): start of s2: timer election timer check in 157ms\n" in text
     assert "The recorded run met the condition at event 20 (173ms). " in text
@@ -183,7 +183,9 @@ def test_the_command_prints_the_decisive_event(capsys: pytest.CaptureFixture[str
 
 @pytest.mark.integration
 def test_the_command_prints_json_and_accepts_the_former_flags(capsys: pytest.CaptureFixture[str], elected: str) -> None:
-    found = json.loads(told(capsys, "odds", elected, "--of", ELECTED, "--futures", "40", "--jobs", "1", "--json"))
+    found = json.loads(
+        command_output(capsys, "odds", elected, "--of", ELECTED, "--futures", "40", "--jobs", "1", "--json")
+    )
     assert list(found) == ["condition", "happened", "decisive", "futures", "odds"]
     assert found["happened"] == {"event": 20, "time": 0.173034}
     assert found["decisive"]["event"] == 2
@@ -193,8 +195,8 @@ def test_the_command_prints_json_and_accepts_the_former_flags(capsys: pytest.Cap
 
 def test_a_missing_or_invalid_condition_is_rejected(capsys: pytest.CaptureFixture[str], elected: str) -> None:
     assert default_condition(read(elected), 1) == ""
-    assert "name an outcome, such as --condition 'crash 2 times'" in refused(capsys, "odds", elected)
-    assert "no agent, role or title is called 'r9'" in refused(capsys, "odds", elected, "--of", "r9 leader")
+    assert "name an outcome, such as --condition 'crash 2 times'" in command_error(capsys, "odds", elected)
+    assert "no agent, role or title is called 'r9'" in command_error(capsys, "odds", elected, "--of", "r9 leader")
 
 
 # The key
@@ -213,21 +215,21 @@ def test_the_odds_line_is_aligned_with_the_timeline() -> None:
 
 @pytest.mark.integration
 async def test_key_odds_draws_a_curve_below_the_timeline() -> None:
-    async with playing({}, scenario="raft", seed=4, size=WIDE) as (screen, pilot):
+    async with open_live_screen({}, scenario="raft", seed=4, size=WIDE) as (screen, pilot):
         await press(pilot, "D")
         assert "the run has no events yet" in toasts(pilot.app)[-1]
         forward(screen, 30)
         await press(pilot, "D")
         await write(pilot, "nobody leader")
         await press(pilot, "enter")
-        assert "no agent, role or title is called 'nobody'" in shown(pilot.app)
+        assert "no agent, role or title is called 'nobody'" in screen_text(pilot.app)
         await press(pilot, "escape", "D")
         await write(pilot, ELECTED)
         await press(pilot, "enter")
         while "Odds" not in [one.title for one in pilot.app._notifications]:
             await settle(pilot)
         assert "at event 2 (0s): start of s2" in toasts(pilot.app)[-1]
-        assert "100% odds · decided at event 2" in shown(pilot.app)
+        assert "100% odds · decided at event 2" in screen_text(pilot.app)
         await press(pilot, "escape")
         assert screen.panes.timeline.view.odds is None
-        assert "decided at" not in shown(pilot.app)
+        assert "decided at" not in screen_text(pilot.app)

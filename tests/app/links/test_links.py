@@ -27,8 +27,8 @@ from engine.declarations.params import named_values, read_params
 from scenarios.launch import read_script
 from scenarios.presets import presets_of, with_preset
 from scenarios.registry import find, names
-from tests.support.app import live, opened, press, settle, shown, toasts, until
-from tests.support.cli import refused, told
+from tests.support.app import live, open_application, press, screen_text, settle, toasts, until
+from tests.support.cli import command_error, command_output
 from tests.support.paths import ROOT
 
 SITE = "https://example.org/ds/"
@@ -121,7 +121,7 @@ def test_the_links_of_this_release_keep_opening(capsys):
     links = (Path(__file__).parent / "version_1.txt").read_text().split()
     assert len(links) == 3
     for link in links:
-        assert "is complete and was not changed" in told(capsys, "replay", link, "--verify")
+        assert "is complete and was not changed" in command_output(capsys, "replay", link, "--verify")
 
 
 def test_a_name_opens_the_demo_and_values_change_it():
@@ -158,7 +158,7 @@ def test_a_name_opens_the_demo_and_values_change_it():
 )
 def test_an_invalid_link_is_explained(capsys, fragment, message):
     Path("mine.py").write_text("raise SystemExit('the file ran')")
-    assert message in refused(capsys, "replay", f"{SITE}#{fragment}")
+    assert message in command_error(capsys, "replay", f"{SITE}#{fragment}")
 
 
 @pytest.mark.parametrize(
@@ -263,28 +263,30 @@ def test_no_link_is_written_that_cannot_be_read(monkeypatch):
 
 def test_a_recording_becomes_a_link_that_verifies_without_the_network(capsys, monkeypatch):
     Path("faults.txt").write_text("at 1s crash s1\nat 2s restart s1\n")
-    told(capsys, "run", "raft", "--seed", "3", "--until", "3", "--script", "faults.txt", "--record", "run.swarm")
+    command_output(
+        capsys, "run", "raft", "--seed", "3", "--until", "3", "--script", "faults.txt", "--record", "run.swarm"
+    )
     digest = Path("run.swarm").read_text().split()[-1]
-    link = told(capsys, "link", "run.swarm", "--site", f"{SITE}#pow").strip()
+    link = command_output(capsys, "link", "run.swarm", "--site", f"{SITE}#pow").strip()
     assert link.startswith(f"{SITE}#raft/1/") and open_link(link)[1].sim.digest == digest
-    _, early = open_link(told(capsys, "link", "run.swarm", "--site", SITE, "--at", "1.5s").strip())
+    _, early = open_link(command_output(capsys, "link", "run.swarm", "--site", SITE, "--at", "1.5s").strip())
     assert early.sim.now == 1.5 * SECOND and [str(one) for one in early.future_commands()] == ["at 2s restart s1"]
     early.go_to_time(3 * SECOND)
     assert early.sim.digest == digest
     monkeypatch.delattr(socket, "socket")
-    assert "at 2s restart s1" in told(capsys, "replay", link, "--verify")
+    assert "at 2s restart s1" in command_output(capsys, "replay", link, "--verify")
     assert main(["replay", with_text(link, lambda text: text.replace("seed 3", "seed 4")), "--verify"]) == 1
     assert "the link is not verified" in capsys.readouterr().out
-    assert "no digest to verify" in refused(capsys, "replay", f"{SITE}#raft", "--verify")
-    assert "--site" in refused(capsys, "link", "run.swarm")
-    assert "not the address of a site" in refused(capsys, "link", "run.swarm", "--site", "example.org")
-    assert "after the end" in refused(capsys, "link", "run.swarm", "--site", SITE, "--at", "9")
+    assert "no digest to verify" in command_error(capsys, "replay", f"{SITE}#raft", "--verify")
+    assert "--site" in command_error(capsys, "link", "run.swarm")
+    assert "not the address of a site" in command_error(capsys, "link", "run.swarm", "--site", "example.org")
+    assert "after the end" in command_error(capsys, "link", "run.swarm", "--site", SITE, "--at", "9")
 
 
 def test_a_run_with_an_input_file_gets_no_link(capsys):
     Path("ring.edgelist").write_text("a b\nb c\nc a\n")
-    told(capsys, "run", "gossip", "-p", "topology=ring.edgelist", "--until", "1", "--record", "run.swarm")
-    assert "share its recording" in refused(capsys, "link", "run.swarm", "--site", SITE)
+    command_output(capsys, "run", "gossip", "-p", "topology=ring.edgelist", "--until", "1", "--record", "run.swarm")
+    assert "share its recording" in command_error(capsys, "link", "run.swarm", "--site", SITE)
 
 
 def test_only_a_site_that_includes_a_scenario_opens_its_links():
@@ -306,14 +308,16 @@ def test_a_link_to_a_custom_scenario_verifies_with_the_file_that_the_user_names(
     for file in ("student.py", "teacher.py"):
         Path(file).write_text(source, encoding="utf-8")
     Path("other.py").write_text(source.replace('name = "election"', 'name = "other"'), encoding="utf-8")
-    told(capsys, "run", "student.py", "--until", "2", "--record", "run.swarm")
-    link = told(capsys, "link", "run.swarm", "--site", SITE, "--scenario", "student.py").strip()
+    command_output(capsys, "run", "student.py", "--until", "2", "--record", "run.swarm")
+    link = command_output(capsys, "link", "run.swarm", "--site", SITE, "--scenario", "student.py").strip()
     verify = ["replay", link, "--verify", "--scenario"]
-    assert "is complete and was not changed" in told(capsys, *verify, "teacher.py")
-    assert "other.py defines 'other'" in refused(capsys, *verify, "other.py")
-    assert "missing.py" in refused(capsys, *verify, "missing.py")
-    assert "--scenario FILE" in refused(capsys, *verify[:-1])
-    assert "remove --scenario" in refused(capsys, "replay", raft_link()[0], "--verify", "--scenario", "teacher.py")
+    assert "is complete and was not changed" in command_output(capsys, *verify, "teacher.py")
+    assert "other.py defines 'other'" in command_error(capsys, *verify, "other.py")
+    assert "missing.py" in command_error(capsys, *verify, "missing.py")
+    assert "--scenario FILE" in command_error(capsys, *verify[:-1])
+    assert "remove --scenario" in command_error(
+        capsys, "replay", raft_link()[0], "--verify", "--scenario", "teacher.py"
+    )
     verify[1] = with_text(link, lambda text: text.replace("seed 0", "seed 1"))
     assert main([*verify, "teacher.py"]) == 1
 
@@ -336,7 +340,7 @@ def test_the_site_comes_from_the_settings():
 @pytest.mark.integration
 async def test_key_link_copies_a_link_that_opens_paused():
     app = SwarmscopeApp(Session("raft", {}, 7, paused=True), settings=Settings())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         await press(pilot, "Y")
         assert "under [links]" in toasts(app)[0] and not app.clipboard
         app.site = SITE
@@ -347,7 +351,7 @@ async def test_key_link_copies_a_link_that_opens_paused():
         await until(pilot, lambda: app.screen is not first and isinstance(app.screen, type(first)))
         await until(pilot, lambda: app.screen.is_mounted and not live(app).driver.is_seeking)
         await settle(pilot)
-        assert positions(live(app).driver) == positions(first.driver) and "PAUSED" in shown(app)
+        assert positions(live(app).driver) == positions(first.driver) and "PAUSED" in screen_text(app)
         await press(pilot, "R")
         assert live(app).sim.events == 0
         assert not app.open_link("#[b]x[/b]", {})
@@ -360,7 +364,7 @@ async def test_key_link_copies_a_link_that_opens_paused():
 async def test_an_endless_link_shows_progress_and_can_be_cancelled(stated_events):
     endless = with_text(raft_link()[0], lambda text: re.sub(r"\nend \d+ \S+", f"\nend {stated_events} 900h", text))
     app = SwarmscopeApp(settings=Settings())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         app.open_link(endless, {})
         await until(pilot, lambda: app.screen.query("ProgressBar") and app.screen.query_one("ProgressBar").progress)
         await press(pilot, "escape")

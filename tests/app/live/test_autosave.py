@@ -22,7 +22,18 @@ from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from scenarios.launch import launch
 from scenarios.registry import find
-from tests.support.app import Clock, choosing, forward, live, playing, press, settle, shown, toasts, until
+from tests.support.app import (
+    Clock,
+    forward,
+    live,
+    open_live_screen,
+    open_menu,
+    press,
+    screen_text,
+    settle,
+    toasts,
+    until,
+)
 from tests.support.autosave import leave
 
 
@@ -97,17 +108,17 @@ def test_an_experiment_without_steps_is_done_once_its_script_is() -> None:
 
 @pytest.mark.integration
 async def test_two_runs_are_compared_in_the_menu() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "d")
         assert "two saved runs of the same scenario" in toasts(menu.app)[-1]
     leave(1, "crash a-03")
     leave(2, "crash a-03")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "shift+tab")
-        assert "Gossip, seed 2 coverage" in " ".join(shown(menu.app).split())
+        assert "Gossip, seed 2 coverage" in " ".join(screen_text(menu.app).split())
         await press(pilot, "end", "d", "enter")
-        await until(pilot, lambda: "they share" in shown(menu.app))
-        assert "seed: 1 | 2" in shown(menu.app)
+        await until(pilot, lambda: "they share" in screen_text(menu.app))
+        assert "seed: 1 | 2" in screen_text(menu.app)
         await press(pilot, "escape", "enter")
         assert live(menu.app).sim.seed == 1
 
@@ -167,7 +178,7 @@ def _saves_runs(monkeypatch):
 @pytest.mark.integration
 @pytest.mark.usefixtures("_saves_runs")
 async def test_each_command_is_on_disk_while_the_run_is_open():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
         await press(pilot, ".")
         assert recent_runs() == []
@@ -186,7 +197,7 @@ async def test_each_command_is_on_disk_while_the_run_is_open():
 async def test_a_failed_autosave_is_reported_once_and_the_command_runs():
     autosave_folder().parent.mkdir(parents=True)
     autosave_folder().write_text("in the way", encoding="utf-8")
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "c")
         assert [text for text in toasts(screen.app) if "shelf cannot be created" in text]
         screen.app.clear_notifications()

@@ -11,7 +11,7 @@ from app.rewinding.history import History
 from engine.base.commands.vocabulary import Cancel, Heal, ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from scenarios.launch import launch
-from tests.support.app import Clock, playing, press, settle, shown
+from tests.support.app import Clock, open_live_screen, press, screen_text, settle
 
 SMALL = {"agents": 8}
 
@@ -95,14 +95,14 @@ def test_a_run_is_ranked_among_the_other_seeds() -> None:
 
 @pytest.mark.integration
 async def test_a_zoomed_metric_shows_the_other_seeds() -> None:
-    async with playing(SMALL) as (screen, pilot):
+    async with open_live_screen(SMALL) as (screen, pilot):
         screen.driver.go_to_time(3 * SECOND)
         await press(pilot, "4", "z")
         await settle(pilot)
         screen.metric_detail.finish_other_seed_runs()
         await settle(pilot)
-        text = shown(screen)
+        text = screen_text(screen)
         assert "runs with other seeds" in text
         assert "median of 40 other seeds" in text
         await press(pilot, "z")
-        assert "median of 40 other seeds" not in shown(screen)
+        assert "median of 40 other seeds" not in screen_text(screen)

@@ -12,7 +12,7 @@ from app.live.session import Session
 from app.screens.menu.open_dialog import OpenDialog
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import read_script
-from tests.support.app import choosing, forward, live, playing, press, shown, toasts, write
+from tests.support.app import forward, live, open_live_screen, open_menu, press, screen_text, toasts, write
 
 DAY = 86_400
 
@@ -45,9 +45,9 @@ def test_the_age_of_a_run_is_formatted() -> None:
 async def test_a_recent_run_restarts_with_the_same_inputs() -> None:
     script = tuple(read_script("at 1s crash a-03", Gossip))
     remember_run(Session("gossip", {"agents": 9}, 4711, script), "Gossip")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "shift+tab")
-        assert all(text in shown(menu.app) for text in ("TODAY", "Gossip, seed 4711", "agents=9", "crash a-03"))
+        assert all(text in screen_text(menu.app) for text in ("TODAY", "Gossip, seed 4711", "agents=9", "crash a-03"))
         await press(pilot, "enter")
         screen = live(menu.app)
         assert (screen.sim.seed, len(screen.sim.agents), screen.session.script) == (4711, 9, script)
@@ -56,10 +56,10 @@ async def test_a_recent_run_restarts_with_the_same_inputs() -> None:
 @pytest.mark.integration
 async def test_a_recent_run_whose_file_is_missing_gives_an_error() -> None:
     remember_run(Session("./gone.py", {}, 1), "Gone")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "shift+tab", "p")
         assert "cannot edit the parameters of a scenario file" in toasts(menu.app)[-1]
-        assert "Gone" in shown(menu.app)
+        assert "Gone" in screen_text(menu.app)
         await press(pilot, "enter")
         assert menu.app.screen is menu
         assert toasts(menu.app)[-1].endswith("cannot be read: No such file or directory")
@@ -68,18 +68,18 @@ async def test_a_recent_run_whose_file_is_missing_gives_an_error() -> None:
 @pytest.mark.integration
 async def test_a_recording_is_saved_at_home_and_opened_from_the_menu(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(Path.home())
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 50)
         await press(pilot, "s", "end", "ctrl+u")
         await write(pilot, "~/kept.swarm")
         await press(pilot, "enter")
     assert (Path.home() / "kept.swarm").is_file()
     (Path.home() / "broken.swarm").write_text("nothing\n", encoding="utf-8")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "o")
         dialog = menu.app.screen
         assert isinstance(dialog, OpenDialog)
-        assert "kept.swarm" in shown(menu.app)
+        assert "kept.swarm" in screen_text(menu.app)
         file = dialog.query_one("#open-file", Input)
         for name, words in (("~/broken.swarm", "is not a recording"), ("~/none.swarm", "cannot be read")):
             await press(pilot, "end", "ctrl+u")

@@ -20,7 +20,7 @@ from engine.simulation import Simulation
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
 from tests.app.live.support import SHOUT, Race
-from tests.support.app import Clock, live, opened, press, shown, toasts
+from tests.support.app import Clock, live, open_application, press, screen_text, toasts
 
 PARAMS = {"agents": 8}
 OWN = "from tests.app.live.support import Race as Original\n\n\nclass Race(Original):\n    pass\n"
@@ -188,7 +188,7 @@ def test_metrics_are_labelled_with_their_side() -> None:
 
 
 def test_an_event_of_both_runs_is_listed_once() -> None:
-    lines = framer().narration()
+    lines = framer().event_lines()
     assert sum("volatile state" in line.text for line in lines) == 1
     assert any(line.text.startswith("push: ") for line in lines)
     assert any(line.text.startswith("pull: ") for line in lines)
@@ -210,7 +210,7 @@ async def test_every_key_acts_on_both_runs(race: str) -> None:
     from app.live.session import Session
 
     app = SwarmscopeApp(Session(race, PARAMS, 3, paused=True), clock=Clock(), settings=Settings())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         screen = live(app)
         assert isinstance(screen, SideBySideScreen)
         driver = screen.driver
@@ -219,23 +219,23 @@ async def test_every_key_acts_on_both_runs(race: str) -> None:
         screen.draw(everything=True)
         await press(pilot, "c")
         assert driver.sim.commands == driver.runs.histories[1].sim.commands == ["at 2s crash a-01"]
-        assert "3 push: blocks" in shown(app)
-        assert "pull: blocks" in shown(app)
+        assert "3 push: blocks" in screen_text(app)
+        assert "pull: blocks" in screen_text(app)
         await press(pilot, "3", "left")
-        assert "found by nobody" in shown(app)
+        assert "found by nobody" in screen_text(app)
         await press(pilot, "escape")
-        assert "found by nobody" not in shown(app)
+        assert "found by nobody" not in screen_text(app)
         await press(pilot, "3", "left")
-        assert "block m" in shown(app).partition("pull: blocks")[2]
+        assert "block m" in screen_text(app).partition("pull: blocks")[2]
         await press(pilot, "escape", "3")
         await press(pilot, "i")
         await press(pilot, "escape", "h")
         assert "Nothing to heal" in toasts(app)[-1]
         await press(pilot, "?")
-        pages = [shown(app)]
+        pages = [screen_text(app)]
         for _ in range(8):
             await press(pilot, "pagedown")
-            pages.append(shown(app))
+            pages.append(screen_text(app))
         assert any("Telling against asking" in page for page in pages)
         await press(pilot, "escape", "R")
         assert isinstance(live(app), SideBySideScreen)

@@ -15,7 +15,7 @@ from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import ParameterError
 from scenarios.launch import launch
-from tests.support.app import Clock, live, playing, press, shown
+from tests.support.app import Clock, live, open_live_screen, press, screen_text
 
 pytestmark = pytest.mark.integration
 
@@ -86,20 +86,20 @@ def test_an_invalid_variation_is_refused() -> None:
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 async def test_key_same_asks_for_one_change_and_shows_both_runs(size: tuple[int, int]) -> None:
-    async with playing(size=size) as (screen, pilot):
+    async with open_live_screen(size=size) as (screen, pilot):
         screen.driver.go_to_time(2 * SECOND)
         await press(pilot, "c", "V")
         assert isinstance(pilot.app.screen, VaryDialog)
-        assert "crash a-01" in shown(pilot.app)
+        assert "crash a-01" in screen_text(pilot.app)
         await press(pilot, "enter")
-        assert "Nothing has changed" in shown(pilot.app)
+        assert "Nothing has changed" in screen_text(pilot.app)
         await press(pilot, "backspace", "down", "h", "e", "a", "l", "enter")
-        assert "2 fields changed" in shown(pilot.app)
+        assert "2 fields changed" in screen_text(pilot.app)
         await press(pilot, "ctrl+u", "enter")
         both = live(pilot.app)
         assert isinstance(both, CompareScreen)
-        assert "without crash a-01 (2): Propagation" in shown(pilot.app)
-        assert "Diverged at 2s" in shown(pilot.app)
+        assert "without crash a-01 (2): Propagation" in screen_text(pilot.app)
+        assert "Diverged at 2s" in screen_text(pilot.app)
         both.lifecycle.autosave.close()
         await press(pilot, "escape")
         assert live(pilot.app) is screen
@@ -110,7 +110,7 @@ async def test_key_same_asks_for_one_change_and_shows_both_runs(size: tuple[int,
 
 
 async def test_key_same_takes_enumerations_from_a_list() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "V", "down", "down", "right", "enter")
         both = live(pilot.app)
         assert isinstance(both, CompareScreen)
@@ -119,18 +119,18 @@ async def test_key_same_takes_enumerations_from_a_list() -> None:
 
 
 async def test_an_agent_of_only_one_side_can_be_selected() -> None:
-    async with playing({"agents": 6}) as (screen, pilot):
+    async with open_live_screen({"agents": 6}) as (screen, pilot):
         screen.driver.go_to_time(2 * SECOND)
         screen.selection.mark_agent(5)
         await press(pilot, "V", "down", "ctrl+u", "3", "enter")
-        assert "agents=3 (2)" in shown(pilot.app)
+        assert "agents=3 (2)" in screen_text(pilot.app)
         for key in ("1", "down", "up", "end", "w", "x", "space", "space", "escape"):
             await press(pilot, key)
 
 
 async def test_a_parameter_that_the_topology_file_sets_is_not_offered(tmp_path) -> None:
     (tmp_path / "line.txt").write_text("a b\nb c\n")
-    async with playing({"topology": str(tmp_path / "line.txt")}) as (_, pilot):
+    async with open_live_screen({"topology": str(tmp_path / "line.txt")}) as (_, pilot):
         await press(pilot, "V")
-        assert "The topology file sets agents" in shown(pilot.app)
+        assert "The topology file sets agents" in screen_text(pilot.app)
         assert pilot.app.screen.query("#field-fanout") and not pilot.app.screen.query("#field-agents")

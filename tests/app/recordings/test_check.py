@@ -21,7 +21,7 @@ from engine.base.duration import NEVER, SECOND
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
-from tests.support.app import Clock, live, opened, press, settle, shown
+from tests.support.app import Clock, live, open_application, press, screen_text, settle
 from tests.support.recordings import assert_reproduces, header_of
 
 NOTICE = "differs from the recorded run"
@@ -174,12 +174,12 @@ def test_a_long_recording_of_the_installed_code_opens_without_a_replay(file, mon
 @pytest.mark.integration
 async def test_the_screen_shows_the_notice_and_then_plays_all_branches(corrected):
     app = SwarmscopeApp(clock=Clock(), settings=Settings())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         app.play(open_replay_session(corrected))
         await settle(pilot)
         assert isinstance(app.screen, ReplayReportDialog)
-        assert NOTICE in shown(app)
-        assert "This replay" in shown(app)
+        assert NOTICE in screen_text(app)
+        assert "This replay" in screen_text(app)
         await press(pilot, "enter")
         screen = live(app)
         assert not screen.driver.paused
@@ -189,14 +189,14 @@ async def test_the_screen_shows_the_notice_and_then_plays_all_branches(corrected
 
 
 def header(app):
-    return shown(app).splitlines()[0]
+    return screen_text(app).splitlines()[0]
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(120, 40), (80, 24)])
 async def test_a_replay_that_differs_stays_marked_in_the_header(corrected, size):
     app = SwarmscopeApp(clock=Clock(), settings=Settings())
-    async with opened(app, size) as pilot:
+    async with open_application(app, size) as pilot:
         app.play(open_replay_session(corrected))
         await settle(pilot)
         for key in ("escape", "end", "x", "escape", "R"):
@@ -211,7 +211,7 @@ async def test_a_replay_that_differs_stays_marked_in_the_header(corrected, size)
 
 @pytest.mark.integration
 async def test_a_replay_that_matches_has_no_mark(file):
-    async with opened(SwarmscopeApp(open_replay_session(file), clock=Clock(), settings=Settings())) as pilot:
+    async with open_application(SwarmscopeApp(open_replay_session(file), clock=Clock(), settings=Settings())) as pilot:
         assert "≠" not in header(pilot.app)
 
 
@@ -228,7 +228,7 @@ async def test_a_long_recording_is_checked_behind_a_dialog(file, monkeypatch):
     monkeypatch.setattr(checking, "QUICK_EVENTS", 100)
     Path(file).write_text(re.sub(r"\nchecksum .*", "", Path(file).read_text()).replace("recording 3", "recording 2"))
     app = SwarmscopeApp(clock=Clock(), settings=Settings())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         app.play(open_replay_session(file))
         assert isinstance(app.screen, ReplayCheckDialog)
         while isinstance(app.screen, ReplayCheckDialog):

@@ -16,7 +16,7 @@ from app.recordings.format import default_params, quote, unquote
 from app.recordings.reader import parse_recording, read
 from engine.declarations.params import specs
 from scenarios.registry import find, names
-from tests.support.app import Clock, live, opened, playing, press
+from tests.support.app import Clock, live, open_application, open_live_screen, press
 from tests.support.paths import RELEASES
 from tests.support.recordings import assert_reproduces
 
@@ -211,7 +211,7 @@ def test_diff_compares_input_files_by_their_contents(run_cli):
 @pytest.mark.integration
 async def test_the_screen_saves_the_input_that_the_run_started_with():
     Path("lunch.soc").write_text(BALLOTS, encoding="utf-8")
-    async with playing({"profile": "lunch.soc"}, scenario="voting") as (screen, _):
+    async with open_live_screen({"profile": "lunch.soc"}, scenario="voting") as (screen, _):
         screen.driver.go_to_time(9_000_000)
         Path("lunch.soc").write_text(BALLOTS.replace("5:", "1:"), encoding="utf-8")
         screen.lifecycle.save("run.swarm")
@@ -230,7 +230,7 @@ def test_verify_names_no_tutorial_that_was_not_opened(run_cli, write):
 
 @pytest.mark.integration
 async def test_verify_names_the_tutorial_that_was_open(run_cli):
-    async with playing({}, tutorial="partition", experiment="partition") as (screen, _):
+    async with open_live_screen({}, tutorial="partition", experiment="partition") as (screen, _):
         screen.lifecycle.save("run.swarm")
     assert re.search(r"tutorial  .*\(partition\), \d of 5 steps completed\n", run_cli("replay run.swarm --verify").out)
 
@@ -279,7 +279,7 @@ def test_diff_and_odds_take_sides(finality, run_cli):
 
 @pytest.mark.integration
 async def test_sides_with_branches_are_saved_from_the_screen_and_reopened():
-    async with playing({"f": 1}, scenario="finality") as (screen, _):
+    async with open_live_screen({"f": 1}, scenario="finality") as (screen, _):
         driver = screen.driver
         driver.go_to_time(3_000_000)
         screen.run_command("crash node-2")
@@ -292,7 +292,7 @@ async def test_sides_with_branches_are_saved_from_the_screen_and_reopened():
         screen.lifecycle.save("sides.swarm")
     assert_reproduces(read("sides.swarm"))
     app = SwarmscopeApp(open_replay_session("sides.swarm#2"), clock=Clock(), settings=Settings())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         screen = live(app)
         screen.driver.go_to_end()
         assert [sim.digest for sim in screen.run.sims] == second

@@ -42,7 +42,7 @@ from engine.base.errors import SwarmscopeError
 from engine.base.streams import Stream
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
-from tests.support.app import Clock, forward, playing, press, settle, shown, toasts
+from tests.support.app import Clock, forward, open_live_screen, press, screen_text, settle, toasts
 from tests.support.disk import file_size_limit
 from tests.support.recordings import assert_reproduces, header_of
 
@@ -294,7 +294,7 @@ def test_an_output_cannot_be_an_input_or_have_an_empty_name(
 @pytest.mark.integration
 async def test_the_screen_continues_after_a_write_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "s", "enter")
         recorder = screen.lifecycle.recording._recorder
         assert recorder is not None
@@ -317,7 +317,7 @@ async def test_the_screen_continues_after_a_write_error(tmp_path: Path, monkeypa
 @pytest.mark.integration
 async def test_s_saves_the_run_and_never_overwrites_a_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 200)
         screen.run_command("crash a-02")
         await press(pilot, "s", "enter")
@@ -329,10 +329,10 @@ async def test_s_saves_the_run_and_never_overwrites_a_file(tmp_path: Path, monke
         assert field.value == "gossip-7-2.swarm"
         field.value = "gossip-7.swarm"
         await press(pilot, "enter")
-        assert "already exists" in shown(screen.app)
+        assert "already exists" in screen_text(screen.app)
         field.value = ""
         await press(pilot, "enter")
-        assert "needs a file name" in shown(screen.app)
+        assert "needs a file name" in screen_text(screen.app)
         await press(pilot, "escape")
     assert [file.name for file in tmp_path.iterdir()] == ["gossip-7.swarm"]
 

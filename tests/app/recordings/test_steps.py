@@ -17,7 +17,7 @@ from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from scenarios.launch import read_script
 from scenarios.registry import find
-from tests.support.cli import told
+from tests.support.cli import command_output
 from tests.support.exercises import example_path
 from tests.support.recordings import assert_reproduces, header_of
 
@@ -111,6 +111,6 @@ def test_a_headless_run_with_steps_is_recorded_and_verified(tmp_path, capsys):
     path = str(tmp_path / "run.swarm")
     options = [f"-p{name}={value}" for name, value in PARAMS.items()]
     (script := tmp_path / "script.txt").write_text(SCRIPT, encoding="utf-8")
-    output = told(capsys, "run", "raft", *options, "--script", str(script), "--record", path)
+    output = command_output(capsys, "run", "raft", *options, "--script", str(script), "--record", path)
     assert "no events are left, and " in output
-    assert "is complete and was not changed" in told(capsys, "replay", path, "--verify")
+    assert "is complete and was not changed" in command_output(capsys, "replay", path, "--verify")

@@ -21,7 +21,7 @@ from app.screens.dialog import Dialog
 from app.screens.live.screen import LiveScreen
 from engine.views.framing import Framer
 from scenarios.launch import launch
-from tests.support.app import Clock, forward, live, playing, press, send, settle, shown, toasts, write
+from tests.support.app import Clock, forward, live, open_live_screen, press, screen_text, send, settle, toasts, write
 from widgets.kit.drawing import Drawing
 
 SOURCE = '''
@@ -37,7 +37,7 @@ class Broken(find("gossip")):
 PANE_OF_METHOD = {
     "agent_row": "#agents",
     "node_style": "#messages",
-    "stage": "#stage",
+    "stage": "#main_view",
     "metric_views": "#metrics",
     "finished": "#status",
 }
@@ -84,7 +84,7 @@ async def visit_all_panes(screen: LiveScreen, pilot: Any) -> None:
 async def test_a_view_that_raises_shows_an_error_only_in_its_pane(
     method: str, broken: Callable[[str, str], str]
 ) -> None:
-    async with playing({"agents": 8}, scenario=broken(method, RAISE)) as (screen, pilot):
+    async with open_live_screen({"agents": 8}, scenario=broken(method, RAISE)) as (screen, pilot):
         await visit_all_panes(screen, pilot)
         faults = list(screen.app.errors.reports)
         screen.app.fails_tests_on_error = False
@@ -92,7 +92,7 @@ async def test_a_view_that_raises_shows_an_error_only_in_its_pane(
         if place == "#messages":  # the network view draws the agents
             await press(pilot, "2")
         if place is not None:
-            text = " ".join(shown(screen.app).split())
+            text = " ".join(screen_text(screen.app).split())
             assert f"✗ {method} cannot be shown" in text
             assert "\x1b[31m" not in text
         if method != "detail":  # gossip has nothing to select
@@ -120,7 +120,7 @@ async def test_an_agent_in_an_endless_loop_fails_and_the_screen_responds(
         "    def create(self, name, role): return Circling(self.params)\n",
         encoding="utf-8",
     )
-    async with playing({"agents": 4}, scenario=str(file)) as (screen, pilot):
+    async with open_live_screen({"agents": 4}, scenario=str(file)) as (screen, pilot):
         forward(screen, 60)
         await settle(pilot)
         [failure] = screen.sim.failures
@@ -136,7 +136,7 @@ async def test_an_agent_in_an_endless_loop_fails_and_the_screen_responds(
 async def test_a_view_that_returns_a_wrong_type_is_reported(
     method: str, body: str, broken: Callable[[str, str], str]
 ) -> None:
-    async with playing({"agents": 8}, scenario=broken(method, body)) as (screen, pilot):
+    async with open_live_screen({"agents": 8}, scenario=broken(method, body)) as (screen, pilot):
         await visit_all_panes(screen, pilot)
         assert screen.app.errors
         screen.app.fails_tests_on_error = False
@@ -148,11 +148,11 @@ async def test_a_pane_recovers_when_its_view_stops_raising(broken: Callable[[str
     file = broken("stage", body)
     path = Path(file)
     path.write_text(path.read_text() + "\ndef sim_is_early(args):\n    return args[0].events < 20\n")
-    async with playing({"agents": 8}, scenario=file) as (screen, pilot):
-        assert "stage cannot be shown; ValueError: too early" in " ".join(shown(screen.app).split())
+    async with open_live_screen({"agents": 8}, scenario=file) as (screen, pilot):
+        assert "stage cannot be shown; ValueError: too early" in " ".join(screen_text(screen.app).split())
         forward(screen, 30)
         await settle(pilot)
-        assert "cannot be shown" not in shown(screen.app)
+        assert "cannot be shown" not in screen_text(screen.app)
 
 
 def test_system_exit_in_a_view_is_reported_like_any_exception(broken: Callable[[str, str], str]) -> None:
@@ -161,7 +161,7 @@ def test_system_exit_in_a_view_is_reported_like_any_exception(broken: Callable[[
         frame, failed = build_frame(Framer(sim), ("stage", "agents"), "", None)
         assert list(failed) == [part]
         assert describe_error(failed[part]).message == "SystemExit"
-        assert frame.stage or frame.agents
+        assert frame.main_view or frame.agents
 
 
 # --- widgets ----------------------------------------------------------------------------------------
@@ -220,7 +220,7 @@ async def test_after_a_widget_raises_the_application_continues_and_saves_the_run
     when: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setattr("app.live.recording.state_directory", lambda: tmp_path / "state")
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
         screen.run_command("crash a-02")
         screen.open_dialog(BadDialog(when))
@@ -247,11 +247,11 @@ async def test_after_a_widget_raises_the_application_continues_and_saves_the_run
 
 @pytest.mark.integration
 async def test_a_widget_that_cannot_be_drawn_shows_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         monkeypatch.setattr(screen.query_one("#timeline"), "draw_line", lambda y: 1 / 0)
         screen.query_one("#timeline").refresh()
         await settle(pilot)
-        assert "✗ drawing failed" in shown(screen.app)
+        assert "✗ drawing failed" in screen_text(screen.app)
         await press(pilot, "c")
         assert screen.sim.commands
         screen.app.fails_tests_on_error = False
@@ -259,7 +259,7 @@ async def test_a_widget_that_cannot_be_drawn_shows_an_error(monkeypatch: pytest.
 
 @pytest.mark.integration
 async def test_a_scroll_bar_handles_messages_after_an_exception() -> None:
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         screen.app.fails_tests_on_error = False
         scroll_bar = screen.vertical_scrollbar
         handled = asyncio.Event()
@@ -271,7 +271,7 @@ async def test_a_scroll_bar_handles_messages_after_an_exception() -> None:
 @pytest.mark.integration
 async def test_a_headless_application_raises_the_first_error_that_it_survived() -> None:
     with pytest.raises(ValueError, match="first"):
-        async with playing() as (screen, _):
+        async with open_live_screen() as (screen, _):
             screen.app.report_error(ValueError("first"))
             screen.app.report_error(ValueError("second"))
 
@@ -291,11 +291,11 @@ def test_a_failed_start_is_logged_and_prints_no_local_variables(capfd: pytest.Ca
 
 @pytest.mark.integration
 async def test_every_pane_can_show_an_error() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for drawing in screen.query(Drawing):
             drawing.show_error("nothing [b]to see[/b] here")
         await settle(pilot)
-        assert shown(screen.app).count("✗ nothing [b]to see[/b] here") >= 6
+        assert screen_text(screen.app).count("✗ nothing [b]to see[/b] here") >= 6
 
 
 TINY = [(60, 4), (60, 18), (1, 1)]
@@ -305,7 +305,7 @@ TINY = [(60, 4), (60, 18), (1, 1)]
 @pytest.mark.parametrize("size", TINY)
 @pytest.mark.parametrize("key", list("pbigd"))
 async def test_page_keys_in_a_list_without_height_do_not_raise(key: str, size: tuple[int, int]) -> None:
-    async with playing({"agents": 30}, clock=Clock()) as (screen, pilot):
+    async with open_live_screen({"agents": 30}, clock=Clock()) as (screen, pilot):
         forward(screen, 10)
         await press(pilot, key)
         await pilot.resize_terminal(*size)
@@ -317,7 +317,7 @@ async def test_page_keys_in_a_list_without_height_do_not_raise(key: str, size: t
 
 @pytest.mark.integration
 async def test_page_keys_in_a_list_that_never_had_a_height_do_not_raise() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         options = OptionList("first", "second", compact=True)
         options.styles.height = 0
         await screen.mount(options)
@@ -329,7 +329,7 @@ async def test_page_keys_in_a_list_that_never_had_a_height_do_not_raise() -> Non
 
 @pytest.mark.integration
 async def test_page_keys_in_an_empty_list_do_not_raise() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "ctrl+p", "z", "z", "z", "pagedown", "pageup", "enter", "escape")
         assert live(screen.app) is screen
 

@@ -21,7 +21,7 @@ from app.reports.plaintext import print_text, to_json
 from app.textual_internals import render_screen
 from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.printable import clean
-from tests.support.app import forward, playing, press, settle
+from tests.support.app import forward, open_live_screen, press, settle
 from tests.support.paths import ROOT
 
 HOSTILE = "[/x] [red]x[/] \x1b]52;c;aGk=\x07\x1b[2J\x9b31m \u202egnp.exe\u2066 \ufeff\u200b \\[b]"
@@ -99,7 +99,7 @@ def test_no_cell_of_a_table_is_a_formula(start: str) -> None:
 
 @pytest.mark.integration
 async def test_no_widget_reads_text_as_markup() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         static, label = Static(HOSTILE), Label(HOSTILE)
         options = OptionList(Option(HOSTILE))
         options.styles.height = 6
@@ -119,7 +119,7 @@ KEYS = ["enter", "e", "n", "d", "s", "b", "i", "l", "p", "g", "t", "question_mar
 @pytest.mark.slow
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 async def test_markup_and_control_characters_in_a_rumour_break_no_screen(size: tuple[int, int]) -> None:
-    async with playing({"agents": 8}, size=size) as (screen, pilot):
+    async with open_live_screen({"agents": 8}, size=size) as (screen, pilot):
         screen.sim.apply(ScenarioCommand("rumour", ("a-01", HOSTILE)))
         screen.sim.schedule(ScenarioCommand("rumour", ("a-02", HOSTILE)), 30_000_000)
         forward(screen, 3)

@@ -9,7 +9,7 @@ from app.config.settings import Settings
 from app.screens.dialog_keys import DialogKeys
 from app.screens.form import FormRow
 from app.screens.live.footer import LiveFooter
-from tests.support.app import NARROW, choosing, playing, press, shown
+from tests.support.app import NARROW, open_live_screen, open_menu, press, screen_text
 
 pytestmark = pytest.mark.integration
 
@@ -20,7 +20,7 @@ def rows_of(dialog):
 
 @pytest.mark.parametrize("key", ["i", *[pytest.param(key, marks=pytest.mark.slow) for key in "lesg"]])
 async def test_each_field_is_beside_its_label_and_looks_different(key):
-    async with playing(scenario="raft", size=NARROW) as (screen, pilot):
+    async with open_live_screen(scenario="raft", size=NARROW) as (screen, pilot):
         await press(pilot, key)
         dialog = screen.app.screen
         controls = dialog.query("Input, Select")
@@ -33,13 +33,13 @@ async def test_each_field_is_beside_its_label_and_looks_different(key):
 
 
 async def test_a_hint_does_not_repeat_its_label():
-    async with playing(scenario="pow") as (screen, pilot):
+    async with open_live_screen(scenario="pow") as (screen, pilot):
         await press(pilot, "i")
         assert rows_of(screen.app.screen)[1:4] == [["payer", ""], ["to", "the payee"], ["amount", ""]]
 
 
 async def test_an_argument_with_choices_is_a_list_that_may_stay_empty_if_it_is_optional():
-    async with playing(scenario="voting") as (screen, pilot):
+    async with open_live_screen(scenario="voting") as (screen, pilot):
         await press(pilot, "i", "ctrl+s", "i")
         screen.app.screen.query_one("#argument-rule", Select).value = "borda"
         await press(pilot, "ctrl+s")
@@ -54,16 +54,16 @@ async def test_a_dialog_has_the_accent_and_the_key_bar_of_the_screen(theme):
         segments = [segment for segment in bar.render_line(0) if segment.text.strip()]
         return [(one.style.color, one.style.bold, one.style.underline) for one in segments[:2]]
 
-    async with playing(settings=Settings(theme=theme)) as (screen, pilot):
+    async with open_live_screen(settings=Settings(theme=theme)) as (screen, pilot):
         footer = styles(screen.query_one(LiveFooter))
         await press(pilot, "s")
         dialog = screen.app.screen
         assert styles(dialog.query_one(DialogKeys)) == footer
         assert dialog.query_one("#accept").styles.background == dialog.query_one("#dialog").styles.border_top[1]
-        assert "^s Save" in shown(screen.app)
+        assert "^s Save" in screen_text(screen.app)
 
 
 async def test_the_menu_lists_tutorials_by_title():
-    async with choosing() as (menu, _):
-        text = shown(menu.app)
+    async with open_menu() as (menu, _):
+        text = screen_text(menu.app)
         assert "○ Conflicting updates" in text and "two-truths" not in text

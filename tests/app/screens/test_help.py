@@ -12,7 +12,7 @@ from app.config.settings import Settings
 from app.screens.help.blocks import SectionView
 from app.screens.help.screen import SECTION_LABELS, HelpScreen
 from app.screens.live.inspector import InspectScreen
-from tests.support.app import NARROW, choosing, playing, press, shown
+from tests.support.app import NARROW, open_live_screen, open_menu, press, screen_text
 
 pytestmark = pytest.mark.integration
 
@@ -29,9 +29,9 @@ def sections(app, width=400):
 
 
 async def test_the_scenario_is_explained_before_the_keys():
-    async with playing(scenario="raft", size=NARROW) as (screen, pilot):
+    async with open_live_screen(scenario="raft", size=NARROW) as (screen, pilot):
         await press(pilot, "question_mark")
-        assert "Raft keeps identical copies of a log" in shown(screen.app)
+        assert "Raft keeps identical copies of a log" in screen_text(screen.app)
         page = sections(screen.app)
         assert tuple(page) == SECTION_LABELS
         assert "▴ the leader's matchIndex for this server" in page["Main view"]
@@ -44,13 +44,13 @@ async def test_the_scenario_is_explained_before_the_keys():
         assert [action.id for action in LIVE if action.help not in narrow] == []
 
         await press(pilot, "3")
-        assert "Faults to try" in shown(screen.app).splitlines()[1]
+        assert "Faults to try" in screen_text(screen.app).splitlines()[1]
         await press(pilot, "question_mark")
         assert screen.app.screen is screen
 
 
 async def test_the_help_opens_from_the_inspector_and_returns_to_it():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "enter", "question_mark")
         page = sections(screen.app)
         assert "Gossip spreads updates" in page["Scenario"] and "Close the inspector" in page["Faults"]
@@ -61,14 +61,17 @@ async def test_the_help_opens_from_the_inspector_and_returns_to_it():
 
 @pytest.mark.slow
 async def test_the_menu_explains_the_selected_scenario():
-    async with choosing(scenario="finality") as (menu, pilot):
+    async with open_menu(scenario="finality") as (menu, pilot):
         await press(pilot, "question_mark")
         page = sections(menu.app)
         assert tuple(page) == SECTION_LABELS and "Start the scenario" in page["Faults"]
 
 
 async def test_a_fault_is_described_with_the_users_keys():
-    async with playing(scenario="raft", settings=Settings(keys={"crash": "f5", "help": "f1"})) as (screen, pilot):
+    async with open_live_screen(scenario="raft", settings=Settings(keys={"crash": "f5", "help": "f1"})) as (
+        screen,
+        pilot,
+    ):
         await press(pilot, "f1")
         assert "Select the leader and press f5." in sections(screen.app)["Faults"]
         await press(pilot, "f1")
@@ -76,7 +79,7 @@ async def test_a_fault_is_described_with_the_users_keys():
 
 
 async def test_a_scenario_without_a_guide_has_a_default_one(relay):
-    async with playing(scenario=relay) as (screen, pilot):
+    async with open_live_screen(scenario=relay) as (screen, pilot):
         await press(pilot, "question_mark")
         page = sections(screen.app)
         assert screen.sim.scenario.description.split()[0] in page["Scenario"]
@@ -85,7 +88,7 @@ async def test_a_scenario_without_a_guide_has_a_default_one(relay):
 
 
 async def test_unavailable_keys_are_marked() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         assert {"heal", "restart", "switch", "back", "tour.on"} <= screen.unavailable_actions
         assert "crash" not in screen.unavailable_actions and "partition" not in screen.unavailable_actions
         await press(pilot, "c", "p", "enter")
@@ -97,7 +100,7 @@ async def test_unavailable_keys_are_marked() -> None:
 
 
 async def test_a_number_selects_an_entry_in_a_dialogs_list() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "b", "3", "enter")
         assert screen.sim.commands[-1].endswith(" byzantine a-01 liar")
         await press(pilot, "b", "j", "enter")

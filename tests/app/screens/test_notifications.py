@@ -4,13 +4,13 @@ import pytest
 from textual import events
 from textual.widgets._toast import Toast
 
-from tests.support.app import mouse, playing, press, settle, toasts
+from tests.support.app import mouse, open_live_screen, press, settle, toasts
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("keys", ["", "1 enter", "?", "p"])
 async def test_a_second_click_on_a_dismissed_notification_does_nothing(keys):
-    async with playing(notifications=True) as (live, pilot):
+    async with open_live_screen(notifications=True) as (live, pilot):
         await press(pilot, *keys.split())
         screen = live.app.screen
         assert (screen is live) == (not keys)

@@ -10,7 +10,7 @@ from app.bindings.pane_keys import pane_keys
 from app.live.driver import Driver
 from app.screens.live.screen import LiveScreen
 from scenarios.registry import names
-from tests.support.app import NARROW, WIDE, choosing, forward, mouse, playing, send, settle
+from tests.support.app import NARROW, WIDE, forward, mouse, open_live_screen, open_menu, send, settle
 
 STEPS = 40
 ALWAYS_TESTED = ("gossip", "auction", "pow", "pbft", "raft", "finality")
@@ -81,11 +81,11 @@ async def check_random_input(pilot, seed):
     "scenario", [pytest.param(name, marks=() if name in ALWAYS_TESTED else pytest.mark.slow) for name in names()]
 )
 async def test_random_input_in_a_run(scenario):
-    async with playing(scenario=scenario) as (_, pilot):
+    async with open_live_screen(scenario=scenario) as (_, pilot):
         await check_random_input(pilot, scenario)
 
 
 @pytest.mark.integration
 async def test_random_input_in_the_menu():
-    async with choosing() as (_, pilot):
+    async with open_menu() as (_, pilot):
         await check_random_input(pilot, "menu")

@@ -11,7 +11,7 @@ from app.recordings.report import ReplayReport
 from app.screens.export_progress import QuitDialog
 from app.screens.menu.open_dialog import OpenDialog
 from app.screens.replay_report import ReplayReportDialog
-from tests.support.app import choosing, forward, mouse, playing, press, send, settle, shown, until
+from tests.support.app import forward, mouse, open_live_screen, open_menu, press, screen_text, send, settle, until
 
 pytestmark = pytest.mark.integration
 
@@ -64,7 +64,7 @@ async def click(pilot, x, y, times=3):
 
 def position_of(app, text):
     """Return the last place on the screen that shows `text`."""
-    y, line = [(y, line) for y, line in enumerate(shown(app).splitlines()) if text in line][-1]
+    y, line = [(y, line) for y, line in enumerate(screen_text(app).splitlines()) if text in line][-1]
     return line.rindex(text), y
 
 
@@ -78,7 +78,7 @@ async def click_button(dialog, pilot):
 
 
 async def click_key_hint(dialog, pilot):
-    if dialog.query("DialogKeys") and "esc" in shown(pilot.app):
+    if dialog.query("DialogKeys") and "esc" in screen_text(pilot.app):
         await click(pilot, *position_of(pilot.app, "esc"))
 
 
@@ -96,7 +96,7 @@ async def press_escape(dialog, pilot):
 
 @pytest.mark.parametrize("name", DIALOGS)
 async def test_only_the_dialog_closes(name):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         app = pilot.app
         stack = list(app.screen_stack)
         for repeat in (click_outside, click_button, click_key_hint, dismiss_repeatedly, press_escape):
@@ -115,7 +115,7 @@ async def test_only_the_dialog_closes(name):
 
 
 async def test_clicks_that_bypass_the_queue_close_only_the_palette():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "ctrl+p")
         palette = pilot.app.screen
         for _ in range(3):
@@ -126,7 +126,7 @@ async def test_clicks_that_bypass_the_queue_close_only_the_palette():
 
 @pytest.mark.parametrize("is_clicked", [True, False])
 async def test_a_dialog_is_accepted_once(is_clicked):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "p")
         button = pilot.app.screen.query_one("#accept", Button)
         if is_clicked:
@@ -139,29 +139,29 @@ async def test_a_dialog_is_accepted_once(is_clicked):
 
 
 async def test_a_run_is_saved_once():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "s")
         await click(pilot, *pilot.app.screen.query_one("#accept").region.offset)
         assert (pilot.app.screen, len(list(Path.cwd().iterdir()))) == (screen, 1)
 
 
 async def test_a_command_of_the_palette_runs_once():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "ctrl+p", *"Step")
-        await until(pilot, lambda: "Step  (" in shown(pilot.app))
+        await until(pilot, lambda: "Step  (" in screen_text(pilot.app))
         await click(pilot, *position_of(pilot.app, "Step  ("))
         await until(pilot, lambda: screen.sim.events)
         assert (pilot.app.screen, screen.sim.events) == (screen, 1)
 
 
 async def test_a_key_hint_opens_one_dialog():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await click(pilot, *position_of(pilot.app, "Help"))
         assert pilot.app.screen_stack[-2] is screen
 
 
 async def test_the_menu_opens_one_run_and_leaving_it_keeps_the_menu():
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await click(pilot, *position_of(pilot.app, "Run"))
         assert pilot.app.screen_stack[-2] is menu
         await click(pilot, *position_of(pilot.app, "Menu"))
@@ -169,7 +169,7 @@ async def test_the_menu_opens_one_run_and_leaving_it_keeps_the_menu():
 
 
 async def test_a_later_click_at_the_same_place_counts(monkeypatch):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         place = position_of(pilot.app, "Help")
         await click(pilot, *place, times=1)
         await press(pilot, "escape")

@@ -8,7 +8,7 @@ import pytest
 from textual.pilot import Pilot
 from textual.widgets import Input
 
-from tests.support.app import WIDE, choosing, playing, press, settle, write
+from tests.support.app import WIDE, open_live_screen, open_menu, press, settle, write
 
 pytestmark = pytest.mark.integration
 
@@ -21,7 +21,7 @@ async def shrink_and_grow(pilot: Pilot[Any]) -> None:
 
 @pytest.mark.parametrize("key", ["1", "3", "4", "t"])
 async def test_the_focus_is_restored(key: str) -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, key)
         before = screen.focused
         assert before is not None
@@ -30,7 +30,7 @@ async def test_the_focus_is_restored(key: str) -> None:
 
 
 async def test_a_partly_typed_command_can_be_continued() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":crash ")
         await shrink_and_grow(pilot)
         await write(pilot, "a-02")
@@ -38,14 +38,14 @@ async def test_a_partly_typed_command_can_be_continued() -> None:
 
 
 async def test_a_screen_that_opened_too_small_gets_its_default_focus() -> None:
-    async with playing(size=(20, 5)) as (screen, pilot):
+    async with open_live_screen(size=(20, 5)) as (screen, pilot):
         await pilot.resize_terminal(*WIDE)
         await settle(pilot)
         assert screen.panes.main_view.has_focus_within
 
 
 async def test_the_menu_restores_its_focus_too() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "slash")
         before = menu.focused
         await shrink_and_grow(pilot)

@@ -20,7 +20,7 @@ from app.live.session import Session
 from engine.base.duration import NEVER, SECOND
 from scenarios.launch import read_script
 from scenarios.registry import find
-from tests.support.app import Clock, live, press, settle, shown, write
+from tests.support.app import Clock, live, press, screen_text, settle, write
 from tests.support.cases import cases
 
 SMALL, MIDDLE, LARGE = (80, 24), (120, 40), (200, 60)
@@ -109,7 +109,7 @@ def test_menu_with_an_invalid_value(take: Take) -> None:
         await press(pilot, "p", "end", "ctrl+u")
         await write(pilot, "1")
         await pilot.wait_for_scheduled_animations()
-        assert "✗" in shown(pilot.app)
+        assert "✗" in screen_text(pilot.app)
 
     assert take(menu(), before)
 

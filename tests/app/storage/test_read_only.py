@@ -17,7 +17,7 @@ from app.commandline.cli import main
 from app.config.settings import Settings
 from app.live.session import Session, ViewingOptions
 from app.screens.live.screen import LiveScreen
-from tests.support.app import SMALL, Clock, forward, live, opened, press, settle, toasts, write
+from tests.support.app import SMALL, Clock, forward, live, open_application, press, settle, toasts, write
 from tests.support.live_screen import dimmed
 
 
@@ -25,7 +25,7 @@ from tests.support.live_screen import dimmed
 async def read_only_run() -> AsyncIterator[tuple[LiveScreen, Pilot[Any]]]:
     session = Session("gossip", SMALL, 7, paused=True)
     app = SwarmscopeApp(session, clock=Clock(), settings=Settings(), viewing=ViewingOptions(read_only=True, fps=10))
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         yield live(app), pilot
 
 

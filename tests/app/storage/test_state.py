@@ -21,7 +21,7 @@ from app.storage import state
 from app.storage.files import FileError, open_for_replacement, replace_file
 from app.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from app.storage.state import StateFile, state_directory
-from tests.support.app import Clock, opened, press, toasts
+from tests.support.app import Clock, open_application, press, toasts
 from tests.support.autosave import leave
 from tests.support.paths import ROOT
 
@@ -85,7 +85,7 @@ def test_a_newer_list_of_runs_deletes_no_autosave(monkeypatch):
 async def test_the_application_reports_a_newer_file_once():
     store(PROGRESS, NEWER)
     app = SwarmscopeApp(clock=Clock())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         await press(pilot, "down", "up")
         [shown] = toasts(app)
         assert "progress.json was written by a newer release" in shown

@@ -14,7 +14,7 @@ from app.recordings import inputs
 from app.storage.state import state_directory
 from app.system import platforms
 from app.system.platforms import is_terminal, quote_windows_word, quote_word
-from tests.support.cli import refused
+from tests.support.cli import command_error
 from tests.support.examples import RELAY
 
 BALLOTS = "# NUMBER ALTERNATIVES: 2\n# ALTERNATIVE NAME 1: Tea\n# ALTERNATIVE NAME 2: Coffee\n4: 1,2\n5: 2,1\n"
@@ -69,7 +69,7 @@ def test_redirected_output_on_windows_is_utf_8_with_line_feeds(monkeypatch):
 )
 def test_a_command_that_needs_posix_points_to_wsl(capsys, monkeypatch, command):
     monkeypatch.setattr(platforms, "IS_WINDOWS", True)
-    assert refused(capsys, *command.split()).endswith("on Windows, use WSL")
+    assert command_error(capsys, *command.split()).endswith("on Windows, use WSL")
 
 
 @pytest.fixture(params=["/", "\\"])

@@ -2,11 +2,11 @@
 
 import asyncio
 
-from tests.support.app import playing, send
+from tests.support.app import open_live_screen, send
 
 
 async def test_a_key_changes_the_layout_while_the_update_timer_is_stopped() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen._update_timer.stop()
         prompt = screen.commands.prompt
         assert prompt not in screen._compositor.visible_widgets

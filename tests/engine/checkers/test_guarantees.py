@@ -189,7 +189,7 @@ def test_a_counterexample_is_drawn_as_bars_that_link_to_their_messages() -> None
     sim.apply("at 1s loss 100% server-1 - server-2")
     sim.run(until=2.0)
     framer = Framer(sim)
-    view = next(part for part in framer.stage().parts if isinstance(part, Lifelines))
+    view = next(part for part in framer.main_view().parts if isinstance(part, Lifelines))
     assert view.title == "linearizable: ✕ read x → 5, which no valid order explains"
     bars = [bar for line in view.lines for bar in line.stretches]
     assert [(bar.name, bar.about, bar.outcome) for bar in bars[-2:]] == [

@@ -240,9 +240,9 @@ def test_a_subclass_can_replace_over_with_finished():
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
 def test_an_old_scenario_is_drawn_and_rewound():
     sim = simulate(LOCK_SERVICE, until=2)
-    frame = Framer(sim).frame({"network", "stage"})
+    frame = Framer(sim).frame({"network", "main_view"})
     assert [node.label for node in frame.network.nodes[:2]] == ["S", ""]
-    assert frame.stage.parts[0].title == "Grants"
+    assert frame.main_view.parts[0].title == "Grants"
     checkpoint = sim.checkpoint()
     sim.finish()
     digest = sim.digest

@@ -17,7 +17,7 @@ from engine.declarations.scenario import Scenario
 from engine.protocols.links import SEND_AGAIN, Arrived, Links, Numbered
 from engine.runtime.events import MESSAGE
 from engine.simulation import Simulation
-from tests.support.engine import in_flight, theatre
+from tests.support.engine import in_flight, puppet_run
 
 
 class Word(Message):
@@ -87,14 +87,14 @@ def test_a_wrapped_message_is_shown_as_its_content() -> None:
 
 
 def test_messages_are_released_once_and_in_order_with_a_cumulative_ack() -> None:
-    sim, links = theatre(), Links()
+    sim, links = puppet_run(), Links()
     released = [links.take(sim.agents[0].ctx, 1, Numbered(number * 10, number)) for number in (2, 1, 2)]
     assert released == [[], [10, 20], []]
     assert [event[MESSAGE] for event in in_flight(sim)] == [Arrived(0), Arrived(2), Arrived(2)]
 
 
 def test_only_unacknowledged_messages_are_resent_and_keep_the_timer_running() -> None:
-    sim, links = theatre(), Links()
+    sim, links = puppet_run(), Links()
     ctx = sim.agents[0].ctx
     links.send(ctx, 1, "a")
     timer = ctx.timers[SEND_AGAIN]

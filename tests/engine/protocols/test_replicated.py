@@ -10,7 +10,7 @@ from engine.protocols.signing import secret_key
 from engine.protocols.wellformed import is_well_formed
 from engine.simulation import Simulation
 from engine.views.parts.replicated import ReplicaGroup, block_details, chain_view, execution_at, summarize_requests
-from tests.support.engine import theatre
+from tests.support.engine import puppet_run
 
 SEED = 1
 ANNA, BEN = account_of(SEED, "p-1"), account_of(SEED, "p-2")
@@ -76,7 +76,7 @@ def executed_chain(*batches: Batch) -> list[Executed]:
 
 def group(*chains: list[Executed]) -> tuple[Simulation, ReplicaGroup]:
     replicas = [Replica(at, f"p-{at + 1}", chain) for at, chain in enumerate(chains)]
-    return theatre(4), ReplicaGroup(replicas, lambda view: view % 4, [one.id for one in replicas], 3)
+    return puppet_run(4), ReplicaGroup(replicas, lambda view: view % 4, [one.id for one in replicas], 3)
 
 
 ONE, TWO, THREE = (request(1, 1),), (request(2, 2, 1),), (request(2, 3, 1),)

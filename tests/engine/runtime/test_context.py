@@ -6,7 +6,7 @@ import pytest
 
 from engine.base.errors import CommunicationError
 from engine.declarations.notes import Note
-from tests.support.engine import MS, S, heard, theatre
+from tests.support.engine import MS, S, puppet_run, received_messages
 from tests.support.handlers import timer_delay
 
 
@@ -16,7 +16,7 @@ class Elected(Note):
 
 
 def test_true_time_ignores_skew_and_the_steady_clock_only_drifts() -> None:
-    sim = theatre()
+    sim = puppet_run()
     ctx = sim.agents[0].ctx
     ctx.set_pace(drift=100_000)
     sim.run(until=1)
@@ -25,21 +25,21 @@ def test_true_time_ignores_skew_and_the_steady_clock_only_drifts() -> None:
 
 
 def test_setting_the_clock_keeps_the_duration_of_a_timer() -> None:
-    agent = theatre().agents[0]
+    agent = puppet_run().agents[0]
     agent.ctx.set_timer("a", S)
     agent.ctx.set_clock(500 * MS)
     assert timer_delay(agent, "a") == S
 
 
 def test_a_timer_expires_at_the_first_microsecond_at_which_a_drifting_clock_has_reached_it() -> None:
-    agent = theatre().agents[0]
+    agent = puppet_run().agents[0]
     agent.ctx.set_pace(drift=500_000)
     agent.ctx.set_timer("a", 100)
     assert timer_delay(agent, "a") == 67
 
 
 def test_a_new_drift_rescales_timers_but_not_work() -> None:
-    agent = theatre().agents[0]
+    agent = puppet_run().agents[0]
     agent.ctx.set_timer("timer", S)
     agent.ctx.work("work", S)
     agent.ctx.set_pace(drift=1_000_000)
@@ -47,13 +47,13 @@ def test_a_new_drift_rescales_timers_but_not_work() -> None:
 
 
 def test_a_negative_delay_expires_now() -> None:
-    agent = theatre().agents[0]
+    agent = puppet_run().agents[0]
     agent.ctx.set_timer("a", -5)
     assert timer_delay(agent, "a") == 0
 
 
 def test_remaining_work_is_measured_at_normal_speed_and_pauses_in_a_freeze() -> None:
-    sim = theatre()
+    sim = puppet_run()
     ctx = sim.agents[0].ctx
     sim.apply("slow p-1 2x")
     ctx.work("a", S)
@@ -66,7 +66,7 @@ def test_remaining_work_is_measured_at_normal_speed_and_pauses_in_a_freeze() -> 
 
 
 def test_agents_that_are_down_count_as_peers_and_those_that_left_do_not() -> None:
-    sim = theatre(5, extras=2)
+    sim = puppet_run(5, extras=2)
     ctx = sim.agents[1].ctx
     sim.apply("leave p-3")
     sim.apply("crash x-1")
@@ -78,7 +78,7 @@ def test_agents_that_are_down_count_as_peers_and_those_that_left_do_not() -> Non
 
 
 def test_changes_grows_with_every_join_and_leave_but_not_with_a_crash() -> None:
-    sim, counts = theatre(), []
+    sim, counts = puppet_run(), []
     for command in ("crash p-2", "join", "leave p-3"):
         sim.apply(command)
         counts.append(sim.agents[0].ctx.changes)
@@ -86,22 +86,22 @@ def test_changes_grows_with_every_join_and_leave_but_not_with_a_crash() -> None:
 
 
 def test_note_once_compares_the_given_fields_of_all_agents() -> None:
-    sim = theatre()
+    sim = puppet_run()
     for agent, note in zip(sim.agents, (Elected(1, 0), Elected(1, 1), Elected(2, 1)), strict=True):
         agent.ctx.note_once(note, "term")
     assert [noted.agent for noted in sim.trace.notes] == [0, 2]
 
 
 def test_a_partition_blocks_no_message_to_oneself() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("partition p-1 | p-2, p-3")
     sim.agents[0].ctx.send(0, "a")
     sim.run(until=1)
-    assert heard(sim, 0) == ["a"]
+    assert received_messages(sim, 0) == ["a"]
 
 
 def test_a_restore_removes_a_later_skew_and_slowness() -> None:
-    sim = theatre()
+    sim = puppet_run()
     checkpoint = sim.checkpoint()
     for command in ("skew p-1 +1s", "skew p-1 +5%", "slow p-1 2x"):
         sim.apply(command)

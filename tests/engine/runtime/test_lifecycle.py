@@ -9,7 +9,7 @@ import pytest
 from engine.base.errors import CommandError, ScenarioError
 from engine.base.tone import Health
 from engine.simulation import Simulation
-from tests.support.engine import MS, Do, heard, log_of, puppet, theatre
+from tests.support.engine import MS, Do, log_of, puppet, puppet_run, received_messages
 
 
 def notes(sim: Simulation, *kinds: str) -> list[tuple[str, str]]:
@@ -22,7 +22,7 @@ def notes(sim: Simulation, *kinds: str) -> list[tuple[str, str]]:
 
 
 def test_agents_start_first_and_in_id_order() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     assert [(event.kind, event.agent, event.time) for event in sim.trace.events()] == [
         ("start", "p-1", 0),
         ("start", "p-2", 0),
@@ -32,7 +32,7 @@ def test_agents_start_first_and_in_id_order() -> None:
 
 
 def test_an_agent_that_crashes_before_its_start_does_not_start_twice() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     early = Simulation(sim.scenario, 1)
     early.apply("crash p-1")
     early.apply("restart p-1")
@@ -43,7 +43,7 @@ def test_an_agent_that_crashes_before_its_start_does_not_start_twice() -> None:
 
 
 def test_an_agent_frozen_before_its_start_starts_when_it_thaws() -> None:
-    early = Simulation(theatre(2).scenario, 1)
+    early = Simulation(puppet_run(2).scenario, 1)
     early.apply("freeze p-1")
     early.run(until=1)
     assert puppet(early, 0).log == []
@@ -57,7 +57,7 @@ def test_an_agent_frozen_before_its_start_starts_when_it_thaws() -> None:
 
 
 def test_a_crash_loses_all_but_the_durable_state() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "fame")
     sim.run(until=0.01)
     sim.apply("crash p-2")
@@ -70,7 +70,7 @@ def test_a_crash_loses_all_but_the_durable_state() -> None:
 
 
 def test_a_crash_also_loses_attributes_added_later() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(1).later = "new"  # type: ignore[attr-defined]
     sim.apply("crash p-2")
     sim.apply("restart p-2")
@@ -79,7 +79,7 @@ def test_a_crash_also_loses_attributes_added_later() -> None:
 
 
 def test_a_crashed_agent_gets_no_messages_or_timers() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(1).ctx.set_timer("tea", 5 * MS)
     sim.agent(0).ctx.send(1, "too late")
     sim.apply("crash p-2")
@@ -91,18 +91,18 @@ def test_a_crashed_agent_gets_no_messages_or_timers() -> None:
 
 
 def test_a_message_in_flight_reaches_an_agent_that_restarts_in_time() -> None:
-    sim = theatre(2, latency=0.01)
+    sim = puppet_run(2, latency=0.01)
     sim.agent(0).ctx.send(1, "patient")
     sim.run(until=0.002)
     sim.apply("crash p-2")
     sim.run(until=0.004)
     sim.apply("restart p-2")
     sim.run(until=1)
-    assert heard(sim, 1) == ["patient"]
+    assert received_messages(sim, 1) == ["patient"]
 
 
 def test_a_restart_does_not_rewind_the_random_numbers() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     before = [sim.agent(0).rng.word() for _ in range(5)]
     sim.apply("crash p-1")
     sim.apply("restart p-1")
@@ -111,7 +111,7 @@ def test_a_restart_does_not_rewind_the_random_numbers() -> None:
 
 
 def test_clock_speed_and_mode_survive_a_crash() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for command in ("skew p-1 +1s", "slow p-1 2x", "byzantine p-1 liar", "crash p-1", "restart p-1"):
         sim.apply(command)
     ctx = sim.agent(0).ctx
@@ -122,7 +122,7 @@ def test_clock_speed_and_mode_survive_a_crash() -> None:
 
 
 def test_a_thawed_agent_handles_queued_messages_and_timers_in_order() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     ctx = sim.agent(1).ctx
     ctx.set_timer("early", 2 * MS)
     ctx.set_timer("middle", 15 * MS)
@@ -148,7 +148,7 @@ def test_a_thawed_agent_handles_queued_messages_and_timers_in_order() -> None:
 
 
 def test_a_frozen_agent_answers_no_requests_until_it_thaws() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("freeze p-2")
     sim.agent(0).ctx.request(1, "time?", timeout=100 * MS)
     sim.run(until=0.05)
@@ -158,7 +158,7 @@ def test_a_frozen_agent_answers_no_requests_until_it_thaws() -> None:
 
 
 def test_a_queued_message_keeps_its_sender_and_cause() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "hello")
     sent = sim.events
     sim.apply("freeze p-2")
@@ -171,7 +171,7 @@ def test_a_queued_message_keeps_its_sender_and_cause() -> None:
 
 
 def test_a_crash_ends_a_freeze_and_drops_queued_events() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(1).ctx.set_timer("tea", 2 * MS)
     sim.agent(0).ctx.send(1, "a")
     sim.apply("freeze p-2")
@@ -185,7 +185,7 @@ def test_a_crash_ends_a_freeze_and_drops_queued_events() -> None:
 
 
 def test_a_queued_timer_can_be_reset_or_cancelled() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("drill 0", 5 * MS)
     sim.agent(0).ctx.set_timer("tea", 5 * MS)
     sim.apply("freeze p-1")
@@ -204,15 +204,15 @@ def test_a_queued_timer_can_be_reset_or_cancelled() -> None:
 
 
 def test_an_agent_that_raises_fails_and_the_run_continues() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     for message in ("before", "stumble", "after"):
         sim.agent(0).ctx.send(1, message)
     sim.agent(0).ctx.send(2, "for another")
     sim.agent(1).ctx.set_timer("tea", 5 * MS)
     sim.run(until=1)
     assert sim.health(1) == Health.FAILED
-    assert heard(sim, 1) == ["before", "stumble"]
-    assert heard(sim, 2) == ["for another"]
+    assert received_messages(sim, 1) == ["before", "stumble"]
+    assert received_messages(sim, 2) == ["for another"]
     assert sim.messages == {"sent": 4, "delivered": 3, "dropped": 1, "duplicated": 0}
     [note] = [note for note in sim.trace.notes if note.kind == "failed"]
     assert note.data["text"] == "ValueError: stumbled"
@@ -222,7 +222,7 @@ def test_an_agent_that_raises_fails_and_the_run_continues() -> None:
 
 
 def test_an_exception_in_a_timer_crash_restart_or_command_fails_the_agent() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.set_timer("stumble", MS)
     puppet(sim, 1).fame = -1
     puppet(sim, 2).fame = 101
@@ -235,21 +235,21 @@ def test_an_exception_in_a_timer_crash_restart_or_command_fails_the_agent() -> N
 
 
 def test_a_failed_agent_can_be_restarted() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "stumble")
     sim.run(until=0.01)
     sim.apply("restart p-2")
     sim.agent(0).ctx.send(1, "again")
     sim.run(until=0.02)
     assert sim.health(1) == Health.UP
-    assert heard(sim, 1) == ["again"]
+    assert received_messages(sim, 1) == ["again"]
 
 
 @pytest.mark.parametrize("nobody", [99, -1, 2**32 - 1, 2**40, "p-2", None, 1.0, [1]])
 @pytest.mark.parametrize("how", ["send", "send_expiring"])
 @pytest.mark.parametrize("way", ["digest", "no digest", "lost"])
 def test_a_message_to_an_unknown_agent_fails_the_sender(nobody: Any, how: str, way: str) -> None:
-    sim = theatre(3, digest=way != "no digest")
+    sim = puppet_run(3, digest=way != "no digest")
     if way == "lost":
         sim.apply("loss 100% p-2 > *")
         sim.network.default_link.loss = 1_000_000  # of links between no agents, too
@@ -258,7 +258,7 @@ def test_a_message_to_an_unknown_agent_fails_the_sender(nobody: Any, how: str, w
     sim.agent(0).ctx.send(2, "for another")
     sim.run(until=1)
     assert [sim.health(agent) for agent in range(3)] == [Health.UP, Health.FAILED, Health.UP]
-    assert heard(sim, 2) == ["for another"]
+    assert received_messages(sim, 2) == ["for another"]
     [failed] = [note for note in sim.trace.notes if note.kind == "failed"]
     assert isinstance(nobody, list) or f"sent a message to {nobody!r}, but the agents' ids are 0 to 2" in str(
         failed.data["text"]
@@ -269,7 +269,7 @@ def test_a_message_to_an_unknown_agent_fails_the_sender(nobody: Any, how: str, w
 
 
 def test_a_message_to_an_unknown_agent_does_not_fail_a_crashed_sender() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(99, "a")
     sim.agent(0).ctx.send(98, "b")
     sim.agent(1).ctx.send(97, "c")
@@ -283,7 +283,7 @@ def test_a_message_to_an_unknown_agent_does_not_fail_a_crashed_sender() -> None:
 
 
 def test_a_joining_agent_starts_and_is_linked() -> None:
-    sim = theatre(3, topology="ring")
+    sim = puppet_run(3, topology="ring")
     sim.run(until=0.01)
     sim.apply("join 2")
     assert sim.names == ["p-1", "p-2", "p-3", "p-4", "p-5"]
@@ -295,7 +295,7 @@ def test_a_joining_agent_starts_and_is_linked() -> None:
 
 
 def test_a_joining_agent_gets_the_current_link_settings() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("latency 7ms")
     sim.apply("loss 100% p-1 > p-2")
     sim.apply("join")
@@ -305,7 +305,7 @@ def test_a_joining_agent_gets_the_current_link_settings() -> None:
 
 
 def test_roles() -> None:
-    sim = theatre(4, extras=2)
+    sim = puppet_run(4, extras=2)
     sim.apply("join extra")
     sim.apply("join")
     assert [(agent.name, agent.role) for agent in sim.agents[4:]] == [("x-5", "extra"), ("p-6", "puppet")]
@@ -314,7 +314,7 @@ def test_roles() -> None:
 
 
 def test_an_agent_that_left_cannot_return() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.send(1, "too late")
     sim.agent(1).ctx.set_timer("tea", 9 * MS)
     sim.apply("leave p-2")
@@ -335,7 +335,7 @@ def test_an_agent_that_left_cannot_return() -> None:
 
 @pytest.mark.parametrize("before", ["crash p-2", "freeze p-2"])
 def test_a_crashed_or_frozen_agent_can_leave(before: str) -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.send(1, "a")
     sim.apply(before)
     sim.run(until=0.01)
@@ -348,7 +348,7 @@ def test_a_crashed_or_frozen_agent_can_leave(before: str) -> None:
 
 
 def test_names_must_be_unique() -> None:
-    class PairedRuns(type(theatre().scenario)):  # type: ignore[misc]
+    class PairedRuns(type(puppet_run().scenario)):  # type: ignore[misc]
         def population(self) -> list[tuple[str, str]]:
             return [("p-1", "puppet"), ("p-1", "puppet")]
 
@@ -360,7 +360,7 @@ def test_names_must_be_unique() -> None:
 
 
 def test_a_clock_can_be_ahead_or_behind() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.run(until=1)
     sim.apply("skew p-1 +250ms")
     sim.apply("skew p-2 -1s")
@@ -374,7 +374,7 @@ def test_a_clock_can_be_ahead_or_behind() -> None:
 
 
 def test_a_fast_clock_makes_timers_fire_early() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("skew p-1 +25%")
     sim.apply("skew p-2 -50%")
     for agent in range(2):
@@ -386,7 +386,7 @@ def test_a_fast_clock_makes_timers_fire_early() -> None:
 
 
 def test_a_rate_change_continues_from_the_current_reading() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.run(until=1.234567)
     sim.apply("skew p-1 +3.1%")
     shown = sim.agent(0).ctx.now
@@ -400,7 +400,7 @@ def test_a_rate_change_continues_from_the_current_reading() -> None:
 
 
 def test_a_slow_agents_timers_and_messages_are_late() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("slow p-1 10x")
     assert sim.health(0) == Health.SLOW
     sim.agent(0).ctx.set_timer("tea", 10 * MS)
@@ -416,7 +416,7 @@ def test_a_slow_agents_timers_and_messages_are_late() -> None:
 
 
 def test_a_faster_agent_is_not_shown_as_slow() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("slow p-1 0.5x")
     sim.agent(0).ctx.set_timer("tea", 10 * MS)
     sim.run(until=1)
@@ -429,7 +429,7 @@ def test_a_faster_agent_is_not_shown_as_slow() -> None:
 
 @pytest.mark.parametrize("amount", ["+900%", "-90%", "+1h", "-1h"])
 def test_work_does_not_depend_on_the_clock(amount: str) -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.work("bake", 100 * MS)
     sim.run(until=0.05)
     sim.apply(f"skew * {amount}")
@@ -440,7 +440,7 @@ def test_work_does_not_depend_on_the_clock(amount: str) -> None:
 
 
 def test_slowing_an_agent_lengthens_new_and_remaining_work() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     ctx = sim.agent(0).ctx
     sim.apply("skew p-1 +25%")
     sim.apply("slow p-1 10x")
@@ -455,7 +455,7 @@ def test_slowing_an_agent_lengthens_new_and_remaining_work() -> None:
 
 
 def test_a_thawed_agent_resumes_its_work() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     ctx = sim.agent(0).ctx
     ctx.work("bake", 100 * MS)
     ctx.work("stir", 100 * MS)
@@ -477,7 +477,7 @@ def test_a_thawed_agent_resumes_its_work() -> None:
 
 
 def test_work_that_is_reset_as_a_timer_follows_the_clock() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     ctx = sim.agent(0).ctx
     sim.apply("skew p-1 +25%")
     ctx.work("bake", 10 * MS)
@@ -491,7 +491,7 @@ def test_work_that_is_reset_as_a_timer_follows_the_clock() -> None:
 
 
 def test_timers_can_be_reset_and_cancelled() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     ctx = sim.agent(0).ctx
     ctx.set_timer("tea", 5 * MS)
     ctx.set_timer(("any", "name"), 7 * MS)
@@ -505,7 +505,7 @@ def test_timers_can_be_reset_and_cancelled() -> None:
 
 
 def test_a_timer_can_be_cancelled_at_the_time_it_is_due() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     ctx = sim.agent(0).ctx
     ctx.send(0, Do((("cancel_timer", "tea"),)))
     ctx.set_timer("tea", 1 * MS)
@@ -517,7 +517,7 @@ def test_a_timer_can_be_cancelled_at_the_time_it_is_due() -> None:
 
 
 def test_a_zero_delay_timer_fires_after_the_current_handler() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     ctx = sim.agent(0).ctx
     ctx.send(0, Do((("set_timer", "now", 0), ("set_timer", "past", -5))))
     sim.run(until=1)
@@ -526,7 +526,7 @@ def test_a_zero_delay_timer_fires_after_the_current_handler() -> None:
 
 @pytest.mark.parametrize("delay", [1.0, "5ms", None, True])
 def test_a_timer_delay_must_be_whole_microseconds(delay: Any) -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("tea", 5 * MS)
     sim.agent(0).ctx.send(0, Do((("set_timer", "tea", delay),)))
     sim.run(until=1)
@@ -540,7 +540,7 @@ def test_a_timer_delay_must_be_whole_microseconds(delay: Any) -> None:
 
 
 def test_modes_of_misbehaviour() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("byzantine p-1 liar")
     assert (sim.agent(0).mode, sim.agent(1).mode) == ("liar", "honest")
     assert (sim.health(0), sim.health(1)) == (Health.BYZANTINE, Health.UP)
@@ -554,7 +554,7 @@ def test_modes_of_misbehaviour() -> None:
 
 
 def test_a_mode_set_on_a_crashed_agent_applies_after_its_restart() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("crash p-1")
     sim.apply("byzantine p-1 liar")
     assert sim.health(0) == Health.CRASHED
@@ -564,7 +564,7 @@ def test_a_mode_set_on_a_crashed_agent_applies_after_its_restart() -> None:
 
 
 def test_displayed_health_includes_slow_and_byzantine() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("slow p-1 3x")
     sim.apply("byzantine p-1 liar")
     assert sim.health(0) == Health.BYZANTINE
@@ -575,7 +575,7 @@ def test_displayed_health_includes_slow_and_byzantine() -> None:
 
 
 def test_a_limit_on_agents_that_are_down_applies_only_to_crashes_of_its_role() -> None:
-    sim = theatre(5, extras=2)
+    sim = puppet_run(5, extras=2)
     sim.lifecycle.max_down = {"puppet": 1}
     sim.apply("leave p-3")
     assert [sim.lifecycle.exceeds_max_down(agents) for agents in ([0], [0, 1], [0, 3, 4])] == [False, True, False]
@@ -585,7 +585,7 @@ def test_a_limit_on_agents_that_are_down_applies_only_to_crashes_of_its_role() -
 
 
 def test_an_agent_that_was_byzantine_stays_marked_after_it_turns_honest() -> None:
-    sim = theatre()
+    sim = puppet_run()
     for mode in ("liar", "honest"):
         sim.apply(f"byzantine p-1 {mode}")
     assert sim.lifecycle.misbehaved == {0}

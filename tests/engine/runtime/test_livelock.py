@@ -18,7 +18,7 @@ from engine.declarations.scenario import Scenario
 from engine.runtime import livelock
 from engine.runtime.livelock import LIMIT
 from engine.simulation import Simulation
-from tests.support.engine import MS, S, theatre
+from tests.support.engine import MS, S, puppet_run
 
 OFFSETS = st.integers(-(10**13), 10**13)
 RATES = st.integers(-MILLION + 1, 5 * MILLION)
@@ -103,7 +103,7 @@ def test_clock_drift_never_makes_a_protocol_wait_forever(rate: str) -> None:
     [("slow p-1 1000x", "slow p-1 1x"), ("skew p-1 -99.9%", "skew p-1 +0%"), ("slow * 8x", "slow * 2x")],
 )
 def test_a_timer_set_while_slow_is_rescaled_when_the_slowdown_ends(fault: str, cure: str) -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.run(until=1.0)
     sim.apply(fault)
     sim.agent(0).ctx.set_timer("tea", 100 * MS)
@@ -130,7 +130,7 @@ def test_a_speed_change_fires_no_timer_early() -> None:
 
 
 def test_the_steady_clock_never_jumps() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.run(until=2.0)
     ctx = sim.agent(0).ctx
     for command in ("skew p-1 +1h", "skew p-1 +50%", "skew p-1 -1h", "skew p-1 +0s"):
@@ -145,7 +145,7 @@ def test_the_steady_clock_never_jumps() -> None:
 
 
 def test_a_slowdown_never_shortens_a_message_delay() -> None:
-    sim = theatre(2, latency=0.001, latency_model="constant")
+    sim = puppet_run(2, latency=0.001, latency_model="constant")
     sim.run(until=1.0)
     sim.apply("latency 1us")
     sim.apply("slow p-1 1.001x")
@@ -154,7 +154,7 @@ def test_a_slowdown_never_shortens_a_message_delay() -> None:
 
 
 def test_a_slow_agents_duplicates_are_also_slow() -> None:
-    sim = theatre(2, latency_model="constant", latency=0.01)
+    sim = puppet_run(2, latency_model="constant", latency=0.01)
     sim.run(until=1.0)
     sim.apply("duplicate 100%")
     sim.apply("slow p-1 10x")
@@ -163,7 +163,7 @@ def test_a_slow_agents_duplicates_are_also_slow() -> None:
 
 
 def test_limited_bandwidth_adds_the_full_transmission_time() -> None:
-    sim = theatre(2, latency_model="constant", latency=0.0)
+    sim = puppet_run(2, latency_model="constant", latency=0.0)
     sim.run(until=1.0)
     sim.apply("bandwidth 3B/s")
     sim.agent(0).ctx.send(1, {"no": "size"})

@@ -11,7 +11,7 @@ from engine.declarations.envelope import Envelope
 from engine.runtime.events import Kind
 from engine.runtime.messaging import DEDUPLICATION_WINDOW, IncomingRequest
 from engine.simulation import Simulation
-from tests.support.engine import MS, Do, Parcel, S, heard, hive, log_of, theatre, why
+from tests.support.engine import MS, Do, Parcel, S, busy_run, causes_of_event, log_of, puppet_run, received_messages
 
 
 def whats(sim: Simulation, agent: int) -> list[tuple[Any, ...]]:
@@ -23,7 +23,7 @@ def whats(sim: Simulation, agent: int) -> list[tuple[Any, ...]]:
 
 
 def test_a_request_is_answered() -> None:
-    sim = theatre()
+    sim = puppet_run()
     correlation = sim.agent(0).ctx.request(1, "time?", timeout=50 * MS)
     sim.run(until=1)
     assert log_of(sim, 1) == [(1 * MS, "request", 0, "time?", correlation)]
@@ -32,7 +32,7 @@ def test_a_request_is_answered() -> None:
 
 
 def test_requests_have_distinct_correlation_ids() -> None:
-    sim = theatre()
+    sim = puppet_run()
     ctx = sim.agent(0).ctx
     sim.apply("latency 20ms p-1 > p-2")
     first, second = ctx.request(1, "a", timeout=90 * MS), ctx.request(2, "b", timeout=90 * MS)
@@ -42,7 +42,7 @@ def test_requests_have_distinct_correlation_ids() -> None:
 
 
 def test_an_unanswered_request_backs_off_and_then_gives_up() -> None:
-    sim = theatre()
+    sim = puppet_run()
     correlation = sim.agent(0).ctx.request(1, "ignore", timeout=10 * MS, retries=3, backoff=2.0)
     sim.run(until=1)
     # Sent at 0, 10, 10 + 20 and 10 + 20 + 40 ms; given up after another 80 ms.
@@ -52,7 +52,7 @@ def test_an_unanswered_request_backs_off_and_then_gives_up() -> None:
 
 
 def test_backoff_may_be_one_or_fractional() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.agent(0).ctx.request(1, "ignore", timeout=10 * MS, retries=2, backoff=1.0)
     sim.agent(0).ctx.request(2, "ignore", timeout=10 * MS, retries=2, backoff=1.5)
     sim.run(until=1)
@@ -62,7 +62,7 @@ def test_backoff_may_be_one_or_fractional() -> None:
 
 
 def test_a_request_without_retries_gives_up_after_one_timeout() -> None:
-    sim = theatre()
+    sim = puppet_run()
     correlation = sim.agent(0).ctx.request(1, "ignore", timeout=5 * MS)
     sim.run(until=1)
     assert log_of(sim, 0) == [(5 * MS, "no reply", correlation, 1, "ignore")]
@@ -70,7 +70,7 @@ def test_a_request_without_retries_gives_up_after_one_timeout() -> None:
 
 
 def test_a_successful_retry_ends_the_retries() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("loss 100% p-1 > p-2")
     correlation = sim.agent(0).ctx.request(1, "time?", timeout=10 * MS, retries=5)
     sim.run(until=0.025)
@@ -81,7 +81,7 @@ def test_a_successful_retry_ends_the_retries() -> None:
 
 
 def test_late_and_duplicate_replies_are_ignored() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("latency 30ms p-2 > p-1")
     late = sim.agent(0).ctx.request(1, "slow", timeout=10 * MS)
     sim.run(until=1)
@@ -95,7 +95,7 @@ def test_late_and_duplicate_replies_are_ignored() -> None:
 
 
 def test_a_reply_to_a_request_from_before_a_restart_is_ignored() -> None:
-    sim = theatre()
+    sim = puppet_run()
     old = sim.agent(0).ctx.request(1, "old", timeout=90 * MS)
     sim.run(until=0.001)
     sim.apply("crash p-1")
@@ -107,7 +107,7 @@ def test_a_reply_to_a_request_from_before_a_restart_is_ignored() -> None:
 
 
 def test_only_the_addressee_can_reply() -> None:
-    sim = theatre()
+    sim = puppet_run()
     correlation = sim.agent(0).ctx.request(1, "ignore", timeout=10 * MS)
     sim.agent(2).ctx.reply(IncomingRequest(0, correlation), "I know")
     sim.run(until=1)
@@ -115,7 +115,7 @@ def test_only_the_addressee_can_reply() -> None:
 
 
 def test_a_crash_cancels_pending_requests() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.agent(0).ctx.request(1, "ignore", timeout=10 * MS, retries=5)
     sim.run(until=0.005)
     sim.apply("crash p-1")
@@ -129,7 +129,7 @@ def test_a_crash_cancels_pending_requests() -> None:
     "wrong", [{"timeout": 0}, {"timeout": -5}, {"timeout": 5, "retries": -1}, {"timeout": 5, "backoff": 0.5}]
 )
 def test_an_invalid_request_is_rejected(wrong: dict[str, Any]) -> None:
-    sim = theatre()
+    sim = puppet_run()
     with pytest.raises(CommunicationError, match="a timeout of at least 1us"):
         sim.agent(0).ctx.request(1, "time?", **wrong)
     assert sim.messages["sent"] == 0
@@ -139,7 +139,7 @@ def test_an_invalid_request_is_rejected(wrong: dict[str, Any]) -> None:
 
 
 def test_delivery_is_acknowledged() -> None:
-    sim = theatre()
+    sim = puppet_run()
     correlation = sim.agent(0).ctx.send_acknowledged(1, "letter", timeout=10 * MS)
     sim.run(until=1)
     assert log_of(sim, 1) == [(1 * MS, "message", 0, "letter")]
@@ -148,54 +148,54 @@ def test_delivery_is_acknowledged() -> None:
 
 
 def test_an_acknowledged_message_is_delivered_once_despite_network_faults() -> None:
-    sim = theatre(2, seed=3)
+    sim = puppet_run(2, seed=3)
     for fault in ("loss 40%", "duplicate 30%", "reorder 30%", "latency 1ms..20ms"):
         sim.apply(fault)
     wanted = [f"letter {number}" for number in range(100)]
     for letter in wanted:
         sim.agent(0).ctx.send_acknowledged(1, letter, timeout=60 * MS, retries=30, backoff=1.0)
     sim.run(until=10)
-    assert sorted(heard(sim, 1)) == sorted(wanted)
+    assert sorted(received_messages(sim, 1)) == sorted(wanted)
     assert len(log_of(sim, 0, "acknowledged")) == 100
     assert not sim.agent(0).ctx.timers
     assert sim.messages["sent"] > 300  # so there were retries, and acknowledgements of doubles
 
 
 def test_the_sender_gives_up_without_an_ack() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("loss 100% p-2 > p-1")
     correlation = sim.agent(0).ctx.send_acknowledged(1, "letter", timeout=10 * MS, retries=2)
     sim.run(until=1)
     assert log_of(sim, 0) == [(70 * MS, "unacknowledged", correlation, 1, "letter")]
-    assert heard(sim, 1) == ["letter"]  # it arrived all the same, and only once
+    assert received_messages(sim, 1) == ["letter"]  # it arrived all the same, and only once
 
 
 def test_a_receiver_crash_may_cause_a_second_delivery() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("loss 100% p-2 > p-1")
     sim.agent(0).ctx.send_acknowledged(1, "letter", timeout=10 * MS, retries=1)
     sim.run(until=0.005)
-    assert heard(sim, 1) == ["letter"]
+    assert received_messages(sim, 1) == ["letter"]
     sim.apply("crash p-2")
     sim.apply("restart p-2")
     sim.run(until=1)
-    assert heard(sim, 1) == ["letter"]  # its log is new, so this is the second time
+    assert received_messages(sim, 1) == ["letter"]  # its log is new, so this is the second time
 
 
 def test_messages_of_different_senders_are_not_deduplicated_together() -> None:
-    sim = theatre()
+    sim = puppet_run()
     for sender in (0, 2):
         assert sim.agent(sender).ctx.send_acknowledged(1, f"from {sender}", timeout=10 * MS) == 1
     sim.run(until=1)
-    assert heard(sim, 1) == ["from 0", "from 2"]
+    assert received_messages(sim, 1) == ["from 0", "from 2"]
 
 
 def test_the_deduplication_window_is_bounded() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for number in range(DEDUPLICATION_WINDOW + 50):
         sim.agent(0).ctx.send_acknowledged(1, number, timeout=10 * MS)
     sim.run(until=1)
-    assert len(heard(sim, 1)) == DEDUPLICATION_WINDOW + 50
+    assert len(received_messages(sim, 1)) == DEDUPLICATION_WINDOW + 50
     assert len(sim.agent(1).ctx.requests.seen) == DEDUPLICATION_WINDOW
 
 
@@ -203,35 +203,35 @@ def test_the_deduplication_window_is_bounded() -> None:
 
 
 def test_an_expired_message_is_dropped() -> None:
-    sim = theatre(latency=0.01)
+    sim = puppet_run(latency=0.01)
     for lifetime in (9_999, 10_000, 10_001):
         sim.agent(0).ctx.send_expiring(1, lifetime, lifetime)
     sim.run(until=1)
-    assert heard(sim, 1) == [10_000, 10_001]
+    assert received_messages(sim, 1) == [10_000, 10_001]
     assert sim.messages == {"sent": 3, "delivered": 2, "dropped": 1, "duplicated": 0}
     dropped = [event for event in sim.trace.events() if event.kind == "dropped"]
     assert [event.message for event in dropped] == [9_999]
 
 
 def test_a_message_can_expire_while_the_receiver_is_frozen() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("freeze p-2")
     sim.agent(0).ctx.send_expiring(1, "short", 20 * MS)
     sim.agent(0).ctx.send_expiring(1, "long", 200 * MS)
     sim.run(until=0.1)
     sim.apply("thaw p-2")
     sim.run(until=0.2)
-    assert heard(sim, 1) == ["long"]
+    assert received_messages(sim, 1) == ["long"]
     assert sim.messages["dropped"] == 1
 
 
 def test_a_time_to_live_must_be_positive() -> None:
-    sim = theatre(latency=0.000001)
+    sim = puppet_run(latency=0.000001)
     sim.agent(0).ctx.send_expiring(1, "mayfly", 1)
     sim.run(until=1)
-    assert heard(sim, 1) == ["mayfly"]
+    assert received_messages(sim, 1) == ["mayfly"]
     with pytest.raises(CommunicationError, match="a time to live must be at least 1us, not 0"):
-        theatre().agent(0).ctx.send_expiring(1, "never", 0)
+        puppet_run().agent(0).ctx.send_expiring(1, "never", 0)
 
 
 # --- floods ---------------------------------------------------------------------------------------
@@ -252,7 +252,7 @@ def test_a_time_to_live_must_be_positive() -> None:
     ],
 )
 def test_a_flood_reaches_each_agent_within_its_hops_once(topology: str, hops: int, reached: set[int]) -> None:
-    sim = theatre(9, topology=topology)
+    sim = puppet_run(9, topology=topology)
     sim.agent(0).ctx.flood("high water", hops)
     sim.run(until=1)
     got = {agent: log_of(sim, agent) for agent in range(9) if log_of(sim, agent)}
@@ -269,32 +269,32 @@ def within(sim: Simulation, hops: int) -> set[int]:
 
 
 def test_on_a_tree_each_link_carries_a_flood_once() -> None:
-    sim = theatre(9, topology="tree")
+    sim = puppet_run(9, topology="tree")
     sim.agent(0).ctx.flood("high water", 99)
     sim.run(until=1)
     assert sim.messages["sent"] == 8
 
 
 def test_different_floods_are_not_deduplicated_together() -> None:
-    sim = theatre(5, topology="ring")
+    sim = puppet_run(5, topology="ring")
     sim.agent(0).ctx.flood("first", 9)
     sim.agent(0).ctx.flood("second", 9)
     sim.agent(3).ctx.flood("other", 9)
     sim.run(until=1)
-    assert heard(sim, 2) == ["other", "first", "second"]
-    assert heard(sim, 0) == ["other"]
+    assert received_messages(sim, 2) == ["other", "first", "second"]
+    assert received_messages(sim, 0) == ["other"]
 
 
 def test_a_flood_needs_a_hop() -> None:
     with pytest.raises(CommunicationError, match="at least 1 hop"):
-        theatre().agent(0).ctx.flood("drought", 0)
+        puppet_run().agent(0).ctx.flood("drought", 0)
 
 
 # --- topics ---------------------------------------------------------------------------------------
 
 
 def test_agents_subscribe_and_unsubscribe_during_a_run() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     for agent in (1, 2):
         sim.agent(agent).ctx.subscribe("news")
     assert sim.agent(0).ctx.publish("news", "one") == 2
@@ -311,7 +311,7 @@ def test_agents_subscribe_and_unsubscribe_during_a_run() -> None:
 
 
 def test_subscriptions_match_topic_patterns() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.agent(1).ctx.subscribe("sensor/*")
     sim.agent(2).ctx.subscribe("sensor/?/heat")
     sim.agent(3).ctx.subscribe("sensor/[ab]/cold")
@@ -324,7 +324,7 @@ def test_subscriptions_match_topic_patterns() -> None:
 
 
 def test_two_subscriptions_give_one_copy_and_the_publisher_gets_none() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     for agent in (0, 1):
         sim.agent(agent).ctx.subscribe("news")
         sim.agent(agent).ctx.subscribe("n*")
@@ -334,7 +334,7 @@ def test_two_subscriptions_give_one_copy_and_the_publisher_gets_none() -> None:
 
 
 def test_filters_match_the_fields_of_a_message() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.agent(1).ctx.subscribe("post", {"label": "urgent"})
     sim.agent(2).ctx.subscribe("post", {"label": "urgent", "size": 7})
     sim.agent(3).ctx.subscribe("post")
@@ -348,7 +348,7 @@ def test_filters_match_the_fields_of_a_message() -> None:
 
 
 def test_subscribing_again_replaces_the_filter() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(1).ctx.subscribe("post", {"label": "urgent"})
     sim.agent(1).ctx.subscribe("post", {"label": "plain"})
     assert sim.agent(0).ctx.publish("post", Parcel(label="urgent")) == 0
@@ -356,7 +356,7 @@ def test_subscribing_again_replaces_the_filter() -> None:
 
 
 def test_a_crash_removes_all_subscriptions() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     for agent in (1, 2, 3):
         sim.agent(agent).ctx.subscribe("news")
     sim.apply("crash p-2")
@@ -367,29 +367,29 @@ def test_a_crash_removes_all_subscriptions() -> None:
 
 def test_a_topic_needs_a_name() -> None:
     with pytest.raises(CommunicationError, match="a topic needs a name"):
-        theatre().agent(0).ctx.subscribe("")
+        puppet_run().agent(0).ctx.subscribe("")
 
 
 # --- to many --------------------------------------------------------------------------------------
 
 
 def test_broadcast_and_send_neighbours_reach_their_receivers() -> None:
-    sim = theatre(5, topology="ring")
+    sim = puppet_run(5, topology="ring")
     sim.agent(0).ctx.broadcast("to all")
     sim.agent(0).ctx.send_neighbours("to neighbours")
     sim.run(until=1)
-    assert [len(heard(sim, agent)) for agent in range(5)] == [0, 2, 1, 1, 2]
+    assert [len(received_messages(sim, agent)) for agent in range(5)] == [0, 2, 1, 1, 2]
     assert sim.agent(0).ctx.neighbours == (1, 4)
 
 
 def test_a_broadcast_skips_departed_agents_and_includes_new_ones() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("leave p-2")
     sim.apply("join")
     sim.apply("crash p-3")
     sim.agent(0).ctx.broadcast("hello")
     sim.run(until=1)
-    assert [heard(sim, agent) for agent in range(4)] == [[], [], [], ["hello"]]
+    assert [received_messages(sim, agent) for agent in range(4)] == [[], [], [], ["hello"]]
     assert sim.messages == {"sent": 2, "delivered": 1, "dropped": 1, "duplicated": 0}
 
 
@@ -397,7 +397,7 @@ def test_a_broadcast_skips_departed_agents_and_includes_new_ones() -> None:
 
 
 def test_each_message_records_the_event_that_sent_it() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.agent(2).ctx.subscribe("news")
     sim.agent(0).ctx.send(
         1,
@@ -422,19 +422,19 @@ def test_each_message_records_the_event_that_sent_it() -> None:
     reply = next(event for event in events.values() if event.summary.startswith("reply"))
     request = next(event for event in events.values() if event.summary.startswith("request"))
     assert reply.cause == request.index
-    assert [event.summary for event in why(sim, reply.index)[-2:]] == ["request time?", "reply re: time?"]
+    assert [event.summary for event in causes_of_event(sim, reply.index)[-2:]] == ["request time?", "reply re: time?"]
 
 
 def test_a_retry_is_caused_by_its_timer_and_the_timer_by_the_request() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.agent(0).ctx.send(0, Do((("request", 1, "ignore", {"timeout": 10 * MS, "retries": 1}),)))
     sim.run(until=0.02)
     second = [event for event in sim.trace.events() if event.summary == "request ignore"][1]
-    assert [event.kind for event in why(sim, second.index)[-3:]] == ["deliver", "timer", "deliver"]
+    assert [event.kind for event in causes_of_event(sim, second.index)[-3:]] == ["deliver", "timer", "deliver"]
 
 
 def test_a_cause_precedes_its_effect() -> None:
-    sim = hive()
+    sim = busy_run()
     sim.run(until=0.5)
     sim.apply("freeze b-1")
     sim.run(until=0.6)
@@ -450,16 +450,16 @@ def test_a_cause_precedes_its_effect() -> None:
 
 
 def test_a_message_that_arrives_exactly_at_its_time_to_live_is_delivered() -> None:
-    sim = theatre()
+    sim = puppet_run()
     for lifetime in (MS - 1, MS):
         sim.agents[0].ctx.send_expiring(1, lifetime, lifetime)
     sim.run(until=1)
-    assert heard(sim, 1) == [MS]
+    assert received_messages(sim, 1) == [MS]
 
 
 @pytest.mark.parametrize(("sender", "purpose", "is_waiting"), [(1, "ack", False), (2, "ack", True), (1, "reply", True)])
 def test_only_an_ack_of_the_addressee_ends_the_retries(sender: int, purpose: str, is_waiting: bool) -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("partition p-1 > p-2")
     ctx = sim.agents[0].ctx
     correlation = ctx.send_acknowledged(1, "a", timeout=5 * S)
@@ -469,8 +469,8 @@ def test_only_an_ack_of_the_addressee_ends_the_retries(sender: int, purpose: str
 
 
 def test_a_flood_is_not_forwarded_to_its_origin() -> None:
-    sim = theatre(3, topology="mesh")
+    sim = puppet_run(3, topology="mesh")
     sim.apply("loss 100% p-1 > p-3")
     sim.agents[0].ctx.flood("a", 5)
     sim.run(until=1)
-    assert (heard(sim, 2), sim.messages["sent"]) == (["a"], 3)
+    assert (received_messages(sim, 2), sim.messages["sent"]) == (["a"], 3)

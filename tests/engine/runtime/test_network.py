@@ -13,7 +13,20 @@ from engine.base.commands.values import Constant
 from engine.runtime.events import KIND, Kind
 from engine.runtime.topology.connectivity import Cut
 from engine.simulation import Simulation
-from tests.support.engine import FAULTS, MS, Do, Parcel, S, heard, held, hive, in_flight, log_of, theatre, try_command
+from tests.support.engine import (
+    FAULTS,
+    MS,
+    Do,
+    Parcel,
+    S,
+    busy_run,
+    held,
+    in_flight,
+    log_of,
+    puppet_run,
+    received_messages,
+    try_command,
+)
 
 MANY = 4_000
 
@@ -32,7 +45,7 @@ def arrivals(sim: Simulation, target: int) -> list[int]:
 
 
 def test_a_message_takes_the_latency_of_its_link() -> None:
-    sim = theatre(latency=0.0025)
+    sim = puppet_run(latency=0.0025)
     send(sim, 0, 1, "a")
     send(sim, 0, 0, "to myself")
     sim.run(until=1)
@@ -44,7 +57,7 @@ def test_a_message_takes_the_latency_of_its_link() -> None:
     ("model", "lowest", "highest"), [("constant", 10, 10), ("uniform", 5, 15), ("lognormal", 1, 80)]
 )
 def test_delays_follow_the_model(model: str, lowest: int, highest: int) -> None:
-    sim = theatre(2, latency=0.01, latency_model=model)
+    sim = puppet_run(2, latency=0.01, latency_model=model)
     send(sim, 0, 1, *range(MANY))
     sim.run(until=10)
     times = arrivals(sim, 1)
@@ -54,14 +67,14 @@ def test_delays_follow_the_model(model: str, lowest: int, highest: int) -> None:
 
 
 def test_messages_with_one_delay_keep_their_order() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     send(sim, 0, 1, *range(50))
     sim.run(until=1)
-    assert heard(sim, 1) == list(range(50))
+    assert received_messages(sim, 1) == list(range(50))
 
 
 def test_latency_can_be_set_for_all_links_or_some() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("latency 5ms")
     sim.apply("latency 2ms p-1 > p-2")
     sim.apply("latency 3ms p-1 - p-3")
@@ -73,7 +86,7 @@ def test_latency_can_be_set_for_all_links_or_some() -> None:
 
 
 def test_local_agents_have_latency_only_on_links_that_a_command_names() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.network.configure_latency(Constant(5 * MS), [2])
     for second, command in enumerate(["latency default", "latency 7ms", "latency 7ms p-1 > p-3", "latency default"]):
         sim.apply(command)
@@ -85,7 +98,7 @@ def test_local_agents_have_latency_only_on_links_that_a_command_names() -> None:
 
 
 def test_default_restores_the_scenarios_latency() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("latency 5ms")
     sim.apply("latency default p-1 > p-2")
     send(sim, 0, 1, "default")
@@ -99,7 +112,7 @@ def test_default_restores_the_scenarios_latency() -> None:
 
 
 def test_a_setting_for_all_links_overrides_per_link_settings() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("latency 9ms p-1 > p-2")
     sim.apply("loss 100% p-1 > p-2")
     sim.apply("latency 4ms")
@@ -111,7 +124,7 @@ def test_a_setting_for_all_links_overrides_per_link_settings() -> None:
 
 
 def test_link_properties_are_set_independently() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("latency 9ms p-1 > p-2")
     sim.apply("duplicate 100% p-1 > p-2")
     send(sim, 0, 1, "a")
@@ -124,7 +137,7 @@ def test_link_properties_are_set_independently() -> None:
 
 
 def test_a_slow_agent_takes_longer_to_send() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("slow p-1 2.5x")
     send(sim, 0, 1, "slow")
     send(sim, 1, 0, "usual")
@@ -142,31 +155,31 @@ def test_a_slow_agent_takes_longer_to_send() -> None:
 @pytest.mark.parametrize("odd", [False, True], ids=["quick way", "whole way"])
 @pytest.mark.parametrize("share", [0.0, 0.001, 0.3, 1.0])
 def test_the_loss_rate_matches_the_setting(share: float, odd: bool) -> None:
-    sim = theatre(3, loss=share)
+    sim = puppet_run(3, loss=share)
     if odd:
         sim.apply("latency 2ms p-3 > p-2")  # now no send takes the short cut
     send(sim, 0, 1, *range(MANY))
     sim.run(until=1)
     tolerance = 4 * (MANY * share * (1 - share)) ** 0.5
     assert abs(sim.messages["dropped"] - MANY * share) <= tolerance
-    assert sim.messages["delivered"] == MANY - sim.messages["dropped"] == len(heard(sim, 1))
+    assert sim.messages["delivered"] == MANY - sim.messages["dropped"] == len(received_messages(sim, 1))
 
 
 def test_loss_on_one_link_in_one_direction() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("loss 100% p-1 > p-2")
     send(sim, 0, 1, "a")
     send(sim, 1, 0, "b")
     send(sim, 0, 2, "c")
     sim.run(until=1)
-    assert [heard(sim, agent) for agent in range(3)] == [["b"], [], ["c"]]
+    assert [received_messages(sim, agent) for agent in range(3)] == [["b"], [], ["c"]]
     kinds = [event.kind for event in sim.trace.events() if event.number and event.kind != "start"]
     assert sorted(kinds) == ["deliver", "deliver", "lost"]
 
 
 def test_a_fault_on_one_link_does_not_shift_the_random_draws_of_others() -> None:
     def course(*commands: str) -> list[tuple[Any, ...]]:
-        sim = theatre(3, latency_model="lognormal", latency=0.01, loss=0.2)
+        sim = puppet_run(3, latency_model="lognormal", latency=0.01, loss=0.2)
         for command in commands:
             sim.apply(command)
         for number in range(200):
@@ -186,20 +199,20 @@ def test_a_fault_on_one_link_does_not_shift_the_random_draws_of_others() -> None
 
 
 def test_messages_are_duplicated() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("duplicate 25%")
     send(sim, 0, 1, *range(MANY))
     sim.run(until=1)
     doubled = sim.messages["duplicated"]
     assert abs(doubled - MANY / 4) < 120
     assert sim.messages == {"sent": MANY, "delivered": MANY + doubled, "dropped": 0, "duplicated": doubled}
-    got = heard(sim, 1)
+    got = received_messages(sim, 1)
     assert sorted(set(got)) == list(range(MANY))
     assert len(got) == MANY + doubled
 
 
 def test_a_duplicate_has_its_own_delay() -> None:
-    sim = theatre(2, latency_model="uniform")
+    sim = puppet_run(2, latency_model="uniform")
     sim.apply("duplicate 100%")
     send(sim, 0, 1, "a")
     sim.run(until=1)
@@ -208,13 +221,13 @@ def test_a_duplicate_has_its_own_delay() -> None:
 
 
 def test_reordered_messages_are_overtaken() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("reorder 20%")
     for number in range(1_000):
         send(sim, 0, 1, number)
         sim.run(until=(number + 1) * 0.0001)
     sim.run(until=1)
-    got = heard(sim, 1)
+    got = received_messages(sim, 1)
     assert sorted(got) == list(range(1_000))
     assert got != sorted(got)
     delays = [entry[0] - entry[3] * 100 for entry in log_of(sim, 1, "message")]
@@ -224,7 +237,7 @@ def test_reordered_messages_are_overtaken() -> None:
 
 
 def test_an_hour_of_latency_can_be_reordered_too() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("latency 5h")
     sim.apply("reorder 100%")
     send(sim, 0, 1, "slow")
@@ -236,7 +249,7 @@ def test_an_hour_of_latency_can_be_reordered_too() -> None:
 
 
 def test_a_link_with_limited_bandwidth_sends_messages_in_sequence() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("bandwidth 100kB/s p-1 > p-2")  # a parcel of 100 bytes in 1 ms
     send(sim, 0, 1, Parcel(), Parcel(), Parcel(size=50))
     send(sim, 0, 2, Parcel())
@@ -249,7 +262,7 @@ def test_a_link_with_limited_bandwidth_sends_messages_in_sequence() -> None:
 
 
 def test_the_default_size_is_256_bytes_and_an_envelope_has_the_size_of_its_content() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("bandwidth 256kB/s")
     send(sim, 0, 1, "text")
     sim.run(until=0.5)
@@ -259,7 +272,7 @@ def test_the_default_size_is_256_bytes_and_an_envelope_has_the_size_of_its_conte
 
 
 def test_bandwidth_off() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("bandwidth 1B/s")
     sim.apply("bandwidth off")
     send(sim, 0, 1, "a", "b")
@@ -271,13 +284,13 @@ def test_bandwidth_off() -> None:
 
 
 def test_a_partition_blocks_both_directions_and_no_other_links() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.apply("partition p-1,p-2 | p-3")
     for source in range(4):
         for target in range(4):
             send(sim, source, target, f"{source}{target}")
     sim.run(until=1)
-    got = sorted(message for agent in range(4) for message in heard(sim, agent))
+    got = sorted(message for agent in range(4) for message in received_messages(sim, agent))
     cut = {"02", "20", "12", "21"}
     assert got == sorted({f"{a}{b}" for a in range(4) for b in range(4)} - cut)
     assert sim.messages["dropped"] == 4
@@ -286,17 +299,17 @@ def test_a_partition_blocks_both_directions_and_no_other_links() -> None:
 
 
 def test_a_one_way_partition_blocks_one_direction() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("partition p-1 > p-2,p-3")
     send(sim, 0, 1, "no")
     send(sim, 1, 0, "yes")
     send(sim, 1, 2, "too")
     sim.run(until=1)
-    assert [heard(sim, agent) for agent in range(3)] == [["yes"], [], ["too"]]
+    assert [received_messages(sim, agent) for agent in range(3)] == [["yes"], [], ["too"]]
 
 
 def test_a_partition_blocks_messages_in_flight() -> None:
-    sim = theatre(3, latency=0.01)
+    sim = puppet_run(3, latency=0.01)
     send(sim, 0, 1, "cut off")
     sim.agent(0).ctx.send_expiring(1, "cut off too", 50 * MS)
     send(sim, 0, 2, "arrives")
@@ -307,30 +320,30 @@ def test_a_partition_blocks_messages_in_flight() -> None:
     sim.apply("heal")  # comes too late for what was cut off
     send(sim, 0, 1, "after the heal")
     sim.run(until=1)
-    assert heard(sim, 1) == ["after the heal"]
-    assert heard(sim, 2) == ["arrives"]
-    assert heard(sim, 0) == ["against the arrow"]
+    assert received_messages(sim, 1) == ["after the heal"]
+    assert received_messages(sim, 2) == ["arrives"]
+    assert received_messages(sim, 0) == ["against the arrow"]
     assert sim.messages["dropped"] == 2
 
 
 def test_partitions_accumulate_until_a_heal() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("partition p-1 | p-2")
     sim.apply("partition p-2 | p-3")
     send(sim, 0, 1, "a")
     send(sim, 2, 1, "b")
     send(sim, 0, 2, "c")
     sim.run(until=1)
-    assert (heard(sim, 1), heard(sim, 2)) == ([], ["c"])
+    assert (received_messages(sim, 1), received_messages(sim, 2)) == ([], ["c"])
     sim.apply("heal")
     assert not sim.network.cuts
     send(sim, 0, 1, "d")
     sim.run(until=2)
-    assert heard(sim, 1) == ["d"]
+    assert received_messages(sim, 1) == ["d"]
 
 
 def test_partitions_do_not_affect_timers() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("mine", 5 * MS)
     sim.apply("partition p-1 | p-2")
     sim.run(until=1)
@@ -338,7 +351,7 @@ def test_partitions_do_not_affect_timers() -> None:
 
 
 def test_reachability_considers_only_live_agents() -> None:
-    sim = theatre(4, topology="ring")
+    sim = puppet_run(4, topology="ring")
     assert sim.reachability().is_fully_connected
     sim.apply("partition p-1 | p-2")
     assert sim.reachability().reaches(0, 1)  # the long way round
@@ -370,7 +383,7 @@ ACTS = st.one_of(
 def test_each_message_is_delivered_dropped_held_or_in_flight(
     acts: list[str | tuple[str, int] | int], seed: int
 ) -> None:
-    sim = hive(seed=seed, loss=0.1)
+    sim = busy_run(seed=seed, loss=0.1)
     for act in acts:
         if isinstance(act, int):
             sim.run(events=act)
@@ -384,10 +397,10 @@ def test_each_message_is_delivered_dropped_held_or_in_flight(
 
 
 def test_message_counts_balance_with_an_unknown_receiver() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     send(sim, 0, 1, Do((("send", 99, "lost"), ("send", 2, "fine"))), "later")
     sim.run(until=1)
-    assert heard(sim, 2) == ["fine"]
+    assert received_messages(sim, 2) == ["fine"]
     assert sim.messages == {"sent": 4, "delivered": 3, "dropped": 1, "duplicated": 0}
     assert_books_balance(sim)
 
@@ -404,7 +417,7 @@ CUTS = st.builds(Cut, groups=st.lists(AGENT_SETS, min_size=2, max_size=3).map(tu
 @settings(max_examples=60)
 @given(st.lists(CUTS, min_size=1, max_size=3), st.sampled_from(["0%", "30%"]))
 def test_the_fast_path_agrees_with_the_general_path_during_partitions(cuts: list[Cut], loss: str) -> None:
-    fast, general = theatre(5), theatre(5)
+    fast, general = puppet_run(5), puppet_run(5)
     for sim in (fast, general):
         sim.apply(f"loss {loss}")
     for count, cut in enumerate(cuts, 1):
@@ -419,7 +432,7 @@ def test_the_fast_path_agrees_with_the_general_path_during_partitions(cuts: list
 
 
 def test_blocked_targets_follow_joins_heals_and_restores() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
 
     def is_blocked(target: int) -> bool:
         [number] = send(sim, 0, target, "hello")
@@ -439,16 +452,16 @@ def test_blocked_targets_follow_joins_heals_and_restores() -> None:
 
 
 def test_a_message_that_was_blocked_stays_lost_after_the_heal() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.agents[0].ctx.send(1, "a")
     sim.apply("partition p-1 | p-2")
     sim.apply("heal")
     sim.run(until=1)
-    assert heard(sim, 1) == []
+    assert received_messages(sim, 1) == []
 
 
 def test_overlapping_partitions_form_one_outage() -> None:
-    sim = theatre()
+    sim = puppet_run()
     for command in ("at 1s partition p-1 | p-2", "at 2s partition p-1 | p-3", "at 3s heal", "at 4s heal"):
         sim.apply(command)
     sim.run(until=5)

@@ -33,7 +33,7 @@ def ways(framer: Framer) -> list[list[str]]:
 
 def numbers(framer: Framer, selected: str, width: int = 118, height: int = 20) -> str:
     """The numbers on the stage, from top to bottom and from left to right."""
-    view = framer.stage(selected)
+    view = framer.main_view(selected)
     picture = compose(view.parts, width, height, Viewport(selected=selected, causes=view.causes))
     return "".join(text for line in picture.lines for text, ink in line if ink == CAUSE_INK and text.isdigit())
 
@@ -49,8 +49,8 @@ def test_an_update_is_traced_through_its_senders() -> None:
 @pytest.mark.integration
 def test_a_block_is_traced_through_its_ancestors_and_their_miners() -> None:
     sim, framer = run("pow", 60)
-    stage = framer.stage()
-    block = stage.parts[0].blocks[-1]  # type: ignore[union-attr]
+    main_view = framer.main_view()
+    block = main_view.parts[0].blocks[-1]  # type: ignore[union-attr]
     ask(framer, block.id)
     assert framer.causes[-1].thing == block.id
     assert framer.causes[-2].thing == block.parent
@@ -63,15 +63,15 @@ def test_a_block_is_traced_through_its_ancestors_and_their_miners() -> None:
 def test_the_first_block_is_traced_to_its_miner_alone() -> None:
     """The genesis block has no miner, so no path leads from it."""
     sim, framer = run("pow", 30)
-    block = next(block for block in framer.stage().parts[0].blocks if block.height == 1)
-    child = next(one for one in framer.stage().parts[0].blocks if one.parent == block.id)
+    block = next(block for block in framer.main_view().parts[0].blocks if block.height == 1)
+    child = next(one for one in framer.main_view().parts[0].blocks if one.parent == block.id)
     ask(framer, child.id)
     assert ways(framer)[0] == [sim.names[block.maker]]
 
 
 def test_a_message_in_flight_is_traced_in_the_default_main_view() -> None:
     sim, framer = run(str(ROOT / "docs/examples/election.py"), 0.001)
-    passage = next(one for one in framer.stage().parts[0].passages if one.fate == "moving")
+    passage = next(one for one in framer.main_view().parts[0].passages if one.fate == "moving")
     ask(framer, f"message {passage.number}")
     assert ways(framer) == [[sim.names[passage.source], sim.names[passage.target]]]
 
@@ -99,7 +99,7 @@ def test_a_task_is_traced_through_its_announcement_bid_and_award() -> None:
 )
 def test_the_main_view_numbers_the_causes(scenario: str, until: float, script: str, size: tuple[int, int]) -> None:
     _, framer = run(scenario, until, script)
-    view = framer.stage()
+    view = framer.main_view()
     items = compose(view.parts, *size, Viewport()).items
     if scenario == "pbft":  # its steps are numbered in the sequence diagram, which a small main view does not have
         size = max(size, (118, 19))
@@ -117,7 +117,7 @@ def test_the_main_view_numbers_the_causes(scenario: str, until: float, script: s
 def test_future_events_are_not_shown() -> None:
     sim, framer = run("gossip", 3)
     ask(framer, "a-17")
-    assert len(framer.network().causes) == len(framer.stage().causes) == 4
+    assert len(framer.network().causes) == len(framer.main_view().causes) == 4
     earlier = Framer(launch("gossip", {}, 7, record=True))
     earlier.sim.run(until=1.0)
     earlier.causes = framer.causes

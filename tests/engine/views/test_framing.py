@@ -19,18 +19,18 @@ from engine.views.framing import ENDED_MESSAGES, LAST_EVENTS, MAX_EVENT_LINES, P
 from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.demos import demo
-from tests.support.engine import MS, Do, Parcel, Theatre, TheatreParams, hive, picture, theatre
+from tests.support.engine import MS, Do, Parcel, PuppetParams, PuppetScenario, busy_run, observable_state, puppet_run
 
 
-def stories(framer: Framer) -> list[str]:
-    return [line.text for line in framer.narration()]
+def event_texts(framer: Framer) -> list[str]:
+    return [line.text for line in framer.event_lines()]
 
 
 # --- frames ---------------------------------------------------------------------------------------
 
 
 def test_a_frame_has_the_requested_parts() -> None:
-    framer = Framer(hive())
+    framer = Framer(busy_run())
     whole = framer.frame()
     assert all(getattr(whole, part) is not None for part in PARTS)
     for part in PARTS:
@@ -41,18 +41,18 @@ def test_a_frame_has_the_requested_parts() -> None:
 
 @pytest.mark.integration
 def test_building_a_frame_does_not_change_the_run() -> None:
-    plain, watched = hive(), hive()
+    plain, watched = busy_run(), busy_run()
     framer = Framer(watched)
     plain.run(events=600)
     for _ in range(60):
         watched.run(events=10)
         framer.frame()
         framer.inspect(0)
-    assert picture(watched) == picture(plain)
+    assert observable_state(watched) == observable_state(plain)
 
 
 def test_the_status_line() -> None:
-    sim = theatre(3, seed=9, topology="ring")
+    sim = puppet_run(3, seed=9, topology="ring")
     framer = Framer(sim)
     status = framer.status()
     assert (status.scenario, status.title, status.seed) == ("theatre", "Puppet theatre", 9)
@@ -68,7 +68,7 @@ def test_the_status_line() -> None:
 
 
 def test_each_agent_has_a_row_until_it_leaves() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     for command in ("crash p-1", "freeze p-2", "leave p-3", "byzantine p-4 liar", "join"):
         sim.apply(command)
     view = Framer(sim).agents()
@@ -82,11 +82,11 @@ def test_each_agent_has_a_row_until_it_leaves() -> None:
 
 
 def test_a_scenario_may_define_its_own_rows() -> None:
-    class Proud(Theatre):
+    class Proud(PuppetScenario):
         def agent_row(self, sim: Simulation, agent: Any) -> AgentRow:
             return AgentRow(agent.id, agent.name, "star", Health.UP, "bows") if agent.id == 1 else None
 
-    rows = Framer(Simulation(Proud(TheatreParams(agents=2)), 1)).agents().rows
+    rows = Framer(Simulation(Proud(PuppetParams(agents=2)), 1)).agents().rows
     assert [(row.role, row.state) for row in rows] == [("puppet", "up"), ("star", "bows")]
 
 
@@ -94,7 +94,7 @@ def test_a_scenario_may_define_its_own_rows() -> None:
 
 
 def test_the_network_view_shows_messages_in_flight() -> None:
-    sim = theatre(3, latency=0.01)
+    sim = puppet_run(3, latency=0.01)
     sim.apply("loss 100% p-1 > p-3")
     sim.agent(0).ctx.send(1, Parcel())
     sim.agent(0).ctx.send(2, ("plea", 1))
@@ -126,7 +126,7 @@ def test_the_scenario_sets_message_styles_and_informed_agents() -> None:
 
 
 def test_the_number_of_drawn_messages_is_limited() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for number in range(SHOWN_MESSAGES + 100):
         sim.agent(0).ctx.send(1, number)
     view = Framer(sim).network()
@@ -136,7 +136,7 @@ def test_the_number_of_drawn_messages_is_limited() -> None:
 
 
 def test_a_partly_included_broadcast_is_omitted() -> None:
-    sim = theatre(2, latency=0.01)
+    sim = puppet_run(2, latency=0.01)
     for second, many in enumerate((20, ENDED_MESSAGES - 10), 1):
         for number in range(many):
             sim.agent(0).ctx.send(1, number)
@@ -145,7 +145,7 @@ def test_a_partly_included_broadcast_is_omitted() -> None:
 
 
 def test_a_message_to_an_unknown_agent_is_not_drawn() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for nobody in (99, -1, "p-2"):
         sim.agent(0).ctx.send(nobody, "hello")
     framer = Framer(sim)
@@ -156,7 +156,7 @@ def test_a_message_to_an_unknown_agent_is_not_drawn() -> None:
 
 
 def test_the_network_view_shows_a_partition() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     framer = Framer(sim)
     assert framer.network().cuts == ()
     assert {node.group for node in framer.network().nodes} == {0}
@@ -171,7 +171,7 @@ def test_the_network_view_shows_a_partition() -> None:
 
 
 def test_a_layout_is_cached_until_an_agent_joins_or_leaves() -> None:
-    sim = theatre(4, topology="ring")
+    sim = puppet_run(4, topology="ring")
     framer = Framer(sim)
     first = framer.layout()
     sim.apply("crash p-1")
@@ -188,7 +188,7 @@ def test_a_layout_is_cached_until_an_agent_joins_or_leaves() -> None:
 
 @pytest.mark.integration
 def test_log_lines_are_formatted_on_demand() -> None:
-    sim = hive()
+    sim = busy_run()
     sim.run(events=CAPACITY + 500)
     log = Framer(sim).log()
     assert log.total == sim.events
@@ -209,7 +209,7 @@ def test_the_log_names_agents_and_omits_default_values() -> None:
 
 
 def test_log_lines_have_a_tone() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("loss 100% p-1 > p-3")
     sim.agent(0).ctx.send(1, "fine")
     sim.agent(0).ctx.send(2, "lost")
@@ -236,7 +236,7 @@ def test_log_lines_have_a_tone() -> None:
 
 
 @pytest.mark.parametrize(
-    ("command", "story", "tone"),
+    ("command", "event_text", "tone"),
     [
         ("crash p-1", "p-1 crashed and lost its volatile state.", "bad"),
         ("restart p-3", "p-3 restarted from its durable state.", "good"),
@@ -256,8 +256,8 @@ def test_log_lines_have_a_tone() -> None:
         ),
     ],
 )
-def test_engine_notes_have_event_lines(command: str, story: str, tone: str) -> None:
-    sim = theatre(4)
+def test_engine_notes_have_event_lines(command: str, event_text: str, tone: str) -> None:
+    sim = puppet_run(4)
     sim.apply("crash p-3")
     sim.apply("freeze p-4")
     if command == "heal":
@@ -265,24 +265,24 @@ def test_engine_notes_have_event_lines(command: str, story: str, tone: str) -> N
     elif "honest" in command:
         sim.apply("byzantine p-1 liar")
     framer = Framer(sim)
-    before = len(framer.narration())
+    before = len(framer.event_lines())
     sim.apply(command)
-    assert framer.narration()[before:] == (NarrationLine(0, story, tone, sim.events),)  # type: ignore[arg-type]
+    assert framer.event_lines()[before:] == (NarrationLine(0, event_text, tone, sim.events),)  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
     "kind", ["crash", "failed", "byzantine", "partition", "link", "broken", "refused", "join", "own"]
 )
 def test_agent_notes_may_use_engine_kinds(kind: str) -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.note(kind, strange=7)
     framer = Framer(sim)
-    assert len(framer.narration()) == (kind != "own")
+    assert len(framer.event_lines()) == (kind != "own")
     assert list(framer.log().lines)
 
 
 def test_failures_refusals_and_violations_have_event_lines() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     framer = Framer(sim)
     sim.agent(0).ctx.send(1, "stumble")
     sim.run(until=0.01)
@@ -290,7 +290,7 @@ def test_failures_refusals_and_violations_have_event_lines() -> None:
         sim.agent(0).ctx.note("scandal", by="p-1")
     with pytest.raises(Exception, match="no agent or role"):
         sim.apply("crash p-9")
-    assert stories(framer) == [
+    assert event_texts(framer) == [
         "p-2 raised an exception: ValueError: stumbled",
         "Invariant no scandal violated: p-1 made a scandal.",
         "Command refused: crash p-9: no agent or role matches 'p-9'; did you mean 'p-3'?",
@@ -298,11 +298,11 @@ def test_failures_refusals_and_violations_have_event_lines() -> None:
 
 
 def test_a_scenario_can_override_event_lines() -> None:
-    sim = hive()
+    sim = busy_run()
     framer = Framer(sim)
     for until in (0.05, 0.1):
         sim.run(until=until)
-        told = stories(framer)
+        told = event_texts(framer)
         flowers = sum(note.kind == "flower" for note in sim.trace.notes)
         often = [int(found[1]) if (found := re.search(r"\((\d+) times\)", text)) else 1 for text in told]
         assert sum(often) == flowers > 0
@@ -310,38 +310,38 @@ def test_a_scenario_can_override_event_lines() -> None:
 
 
 def test_event_lines_are_rewound_with_the_run() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     framer = Framer(sim)
     sim.apply("crash p-1")
     checkpoint = sim.checkpoint()
-    assert len(stories(framer)) == 1
+    assert len(event_texts(framer)) == 1
     sim.apply("crash p-2")
     sim.apply("restart p-1")
-    assert len(stories(framer)) == 3
+    assert len(event_texts(framer)) == 3
     sim.restore(checkpoint)
-    assert stories(framer) == ["p-1 crashed and lost its volatile state."]
+    assert event_texts(framer) == ["p-1 crashed and lost its volatile state."]
     sim.apply("crash p-3")
-    assert len(stories(framer)) == 2
+    assert len(event_texts(framer)) == 2
 
 
 def test_event_lines_follow_a_new_branch_without_a_frame_at_the_fork() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     framer = Framer(sim)
     checkpoint = sim.checkpoint()
     sim.apply("crash p-1")
-    assert stories(framer)[0].startswith("p-1 crashed")
+    assert event_texts(framer)[0].startswith("p-1 crashed")
     sim.restore(checkpoint)
     sim.apply("crash p-2")
     sim.apply("crash p-3")
-    assert [text[:11] for text in stories(framer)] == ["p-2 crashed", "p-3 crashed"]
+    assert [text[:11] for text in event_texts(framer)] == ["p-2 crashed", "p-3 crashed"]
 
 
 def test_repeated_event_lines_are_merged_with_a_count() -> None:
-    story = EventLines(3)
+    event_text = EventLines(3)
     one, other = ("asks", "c-1 asks again."), ("asks", "c-2 asks again.")
     for time, (kind, text) in enumerate([other, one, one, ("crash", "r1 crashes."), one]):
-        story.add(kind, NarrationLine(time, text))
-    assert [(line.time, line.text) for line in story.lines()] == [
+        event_text.add(kind, NarrationLine(time, text))
+    assert [(line.time, line.text) for line in event_text.lines()] == [
         (2, "c-1 asks again (2 times)."),
         (3, "r1 crashes."),
         (4, "c-1 asks again."),
@@ -349,22 +349,22 @@ def test_repeated_event_lines_are_merged_with_a_count() -> None:
 
 
 def test_event_lines_are_bounded() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     framer = Framer(sim)
     for _ in range(MAX_EVENT_LINES):
         sim.apply("freeze p-1")
         sim.apply("thaw p-1")
-    assert len(framer.narration()) == MAX_EVENT_LINES
+    assert len(framer.event_lines()) == MAX_EVENT_LINES
     for _ in range(CAPACITY):
         sim.agent(0).ctx.note("whisper")
-    assert len(framer.narration()) == MAX_EVENT_LINES  # what was told stays told
+    assert len(framer.event_lines()) == MAX_EVENT_LINES  # what was told stays told
 
 
 # --- one agent ------------------------------------------------------------------------------------
 
 
 def test_an_inspection_has_all_data_of_an_agent() -> None:
-    sim = theatre(3, latency=0.005)
+    sim = puppet_run(3, latency=0.005)
     sim.agent(0).ctx.send(1, "fame")
     sim.run(until=0.006)
     sim.agent(0).ctx.send(1, "on its way")
@@ -385,7 +385,7 @@ def test_an_inspection_has_all_data_of_an_agent() -> None:
 
 
 def test_only_visible_events_are_formatted(monkeypatch: pytest.MonkeyPatch) -> None:
-    sim = hive()
+    sim = busy_run()
     sim.run(events=5_000)
     told: list[int] = []
     describe_item = Trace.describe_item
@@ -395,7 +395,7 @@ def test_only_visible_events_are_formatted(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 def test_an_inspection_lists_unreachable_agents() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.apply("partition p-1 | p-2,p-3,p-4")
     assert Framer(sim).inspect(0).reach == "is partitioned from p-2…p-4"
     sim.apply("heal")
@@ -405,7 +405,7 @@ def test_an_inspection_lists_unreachable_agents() -> None:
 
 
 def test_a_departed_agent_can_still_be_inspected() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("leave p-2")
     assert Framer(sim).inspect(1).row.health == Health.CRASHED
 
@@ -439,7 +439,7 @@ def test_metric_values_are_formatted(value: Any, percent: bool, words: str) -> N
 
 @pytest.mark.integration
 def test_a_scenario_without_custom_views_shows_its_metrics() -> None:
-    sim = hive(record=True)
+    sim = busy_run(record=True)
     sim.run(until=0.5)
     honey, flowers = Framer(sim).frame(["metrics"]).metrics or ()
     assert (honey.name, honey.label, honey.help) == ("honey", "honey", "honey in the hive")
@@ -452,9 +452,9 @@ def test_a_scenario_without_custom_views_shows_its_metrics() -> None:
 
 
 def test_the_default_main_view_shows_the_description_if_the_agents_pane_has_the_attributes() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.scenario.columns = (Column("fame", "fame"),)
-    messages, words = Framer(sim).stage().parts
+    messages, words = Framer(sim).main_view().parts
     assert isinstance(messages, SpaceTime) and len(messages.lanes) == 2
     assert [text for text, _ in words.lines] == [  # type: ignore[union-attr]
         "Nothing moves by itself.",
@@ -464,7 +464,7 @@ def test_the_default_main_view_shows_the_description_if_the_agents_pane_has_the_
 
 
 def test_messages_nested_in_puppet_instructions_are_summarized() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, Do((("note", "x"),) * 9))
     assert [message.kind for message in Framer(sim).network().moving] == ["do"]
 

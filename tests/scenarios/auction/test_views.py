@@ -41,7 +41,7 @@ def board(sim: Simulation) -> Board:
 
 
 def event_text(sim: Simulation) -> str:
-    return "\n".join(line.text for line in Framer(sim).narration())
+    return "\n".join(line.text for line in Framer(sim).event_lines())
 
 
 @pytest.mark.integration
@@ -50,9 +50,9 @@ def test_the_main_view_can_be_drawn_at_any_time(which: int) -> None:
     sim = launch("auction", SETTINGS[which], 2, "at 2s crash c-01\nat 2.5s byzantine c-02 defaulter", record=True)
     for _ in range(80):
         sim.run(events=11)
-        stage = sim.scenario.stage(sim)
-        assert stage is not None and isinstance(stage.parts[0], Lifelines)
-        assert all(one.start <= one.end <= sim.now for line in stage.parts[0].lines for one in line.stretches)
+        main_view = sim.scenario.stage(sim)
+        assert main_view is not None and isinstance(main_view.parts[0], Lifelines)
+        assert all(one.start <= one.end <= sim.now for line in main_view.parts[0].lines for one in line.stretches)
         tasks = board(sim).tasks
         assert len({task.id for task in tasks}) == len(tasks)
         for task in tasks:
@@ -295,7 +295,7 @@ def test_events_are_reported(params: dict[str, Any], script: str, sentences: lis
 @pytest.mark.integration
 def test_events_start_soon_and_at_a_readable_rate() -> None:
     sim = play(10)
-    lines = Framer(sim).narration()
+    lines = Framer(sim).event_lines()
     assert 10 < len(lines) < 60
     still = play(sim.scenario.preview_at)
     assert len(board(still).tasks) >= 3

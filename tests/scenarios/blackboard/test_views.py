@@ -6,7 +6,7 @@ import pytest
 
 from engine.base.duration import NEVER, SECOND
 from tests.scenarios.blackboard.support import EASY_SOLUTION, run_board
-from tests.support.app import NARROW, WIDE, playing, press, shown
+from tests.support.app import NARROW, WIDE, open_live_screen, press, screen_text
 
 
 def statuses(sim):
@@ -37,12 +37,12 @@ def test_the_solution_does_not_widen_the_table_of_the_run_command(run_cli):
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 async def test_w_marks_the_support_of_the_selected_entry(size):
-    async with playing({"sources": "naked"}, scenario="blackboard", size=size) as (screen, pilot):
+    async with open_live_screen({"sources": "naked"}, scenario="blackboard", size=size) as (screen, pilot):
         screen.driver.history.advance(20 * SECOND, NEVER)
         screen.draw(everything=True)
         await press(pilot, "3", "right", "right", "right")
-        assert "r1c3 = 4" in shown(pilot.app) and "posted by naked" in shown(pilot.app)
+        assert "r1c3 = 4" in screen_text(pilot.app) and "posted by naked" in screen_text(pilot.app)
         await press(pilot, "w")
-        assert sorted(re.findall(r"\[(\d)\]", shown(pilot.app))) == list("12356789")
+        assert sorted(re.findall(r"\[(\d)\]", screen_text(pilot.app))) == list("12356789")
         await press(pilot, "w")
-        assert "Why: the causes of entry" in shown(pilot.app)
+        assert "Why: the causes of entry" in screen_text(pilot.app)

@@ -36,7 +36,7 @@ def test_a_merge_is_explained_once(sync, type_name, before, commands, outcome, m
     sim = run_crdt(concurrently(*commands, before=before), type=type_name, sync=sync)
     [merge] = main_part(sim).merges
     assert merge.outcome.startswith(outcome)
-    assert sum(outcome in line.text for line in Framer(sim).narration()) == merge.is_conflict
+    assert sum(outcome in line.text for line in Framer(sim).event_lines()) == merge.is_conflict
     assert any(outcome in text for text, _ in sim.scenario.detail(sim, merge.key).lines)
     assert (metadata, "dim") in sim.scenario.detail(sim, "r1").lines
 

@@ -6,7 +6,7 @@ import pytest
 
 from scenarios.delegation.scenario import METRICS, Delegation
 from scenarios.launch import launch_sides
-from tests.support.cli import told
+from tests.support.cli import command_output
 
 
 def finished(params, script=""):
@@ -47,7 +47,7 @@ def test_both_sides_run_a_task_file(tmp_path):
 
 def headless(capsys, *args):
     """Return the results of each side from `run --json`."""
-    results = json.loads(told(capsys, "run", "delegation", "--json", *args))
+    results = json.loads(command_output(capsys, "run", "delegation", "--json", *args))
     assert list(results) == ["Central", "Hierarchy"]
     return list(results.values())
 
@@ -58,7 +58,7 @@ def test_a_headless_run_ends_when_both_sides_have_finished(capsys, tmp_path):
     sides = headless(capsys, "--record", recording)
     end = max(side["metrics"]["makespan"] for side in sides)
     assert [(side["metrics"]["done"], side["time"]) for side in sides] == [(54, pytest.approx(end))] * 2
-    told(capsys, "replay", recording, "--verify")
+    command_output(capsys, "replay", recording, "--verify")
 
 
 @pytest.mark.integration

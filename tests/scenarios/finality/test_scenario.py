@@ -24,7 +24,7 @@ from scenarios.common.side_by_side import SideBySide
 from scenarios.finality.scenario import Finality
 from scenarios.finality.views import LEGEND, NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
 from scenarios.launch import launch_sides
-from tests.support.app import Clock, playing, press, shown
+from tests.support.app import Clock, open_live_screen, press, screen_text
 from widgets.inspector.pane import Inspector
 from widgets.main_view.layout import compose
 
@@ -45,14 +45,14 @@ def metrics_at(sim: Simulation, *times: float) -> Iterator[dict[str, Any]]:
         yield sim.metrics()
 
 
-def stage(sim: Simulation) -> StageView:
+def main_view(sim: Simulation) -> StageView:
     view = sim.scenario.stage(sim)
     assert view is not None
     return view
 
 
 def block_tree(sim: Simulation) -> Chain:
-    return next(part for part in stage(sim).parts if isinstance(part, Chain))
+    return next(part for part in main_view(sim).parts if isinstance(part, Chain))
 
 
 def unbroken(sim: Simulation) -> bool:
@@ -251,14 +251,14 @@ def test_a_new_branch_keeps_commands_that_only_one_side_supports() -> None:
 
 @pytest.mark.integration
 async def test_the_dialogs_offer_what_either_side_can_do() -> None:
-    async with playing(scenario="finality", params={}) as (screen, pilot):
+    async with open_live_screen(scenario="finality", params={}) as (screen, pilot):
         assert isinstance(screen.driver.runs, RunsInStep)
         await press(pilot, "b", *["down"] * 5, "enter")
         assert screen.driver.runs.histories[1].sim.agent(0).mode == "silent"
         await press(pilot, "b")
-        assert "Current behaviour: silent" in shown(screen.app)
+        assert "Current behaviour: silent" in screen_text(screen.app)
         await press(pilot, "escape", "i")
-        assert "pay: sign and broadcast a payment" in shown(screen.app)
+        assert "pay: sign and broadcast a payment" in screen_text(screen.app)
         await press(pilot, "escape")
         assert {"client", "c-1", "primary"} <= set(screen.commands.completions("crash "))
 
@@ -268,7 +268,7 @@ async def test_the_dialogs_offer_what_either_side_can_do() -> None:
 
 def ledgers(sim: Simulation, until: float) -> Ledgers:
     sim.run(until=until)
-    part = stage(sim).parts[0]
+    part = main_view(sim).parts[0]
     assert isinstance(part, Ledgers)
     return part
 
@@ -310,7 +310,7 @@ def test_a_partition_stalls_pbft_and_makes_proof_of_work_revert(seed: int) -> No
 def test_in_a_short_pane_the_block_tree_is_beside_the_ledgers() -> None:
     mining, _ = started("cut", 7)
     mining.run(until=175)
-    lines = ["".join(text for text, _ in line) for line in compose(stage(mining).parts, 119, 9).lines]
+    lines = ["".join(text for text, _ in line) for line in compose(main_view(mining).parts, 119, 9).lines]
     assert lines[0].startswith(" █ 14 settled  ✕ 11 reverted  · 19 pending  ░▒ 6 in a block")
     assert any("3 blocks reverted" in line for line in lines)
 
@@ -321,7 +321,7 @@ def test_a_partition_is_reported_once_for_all_sides() -> None:
     for sim in sims:
         sim.run(until=3)
     assert isinstance(pair, SideBySide)
-    events = [line.text for line in SidesFramer(pair, *sims).narration() if "partitioned" in line.text]
+    events = [line.text for line in SidesFramer(pair, *sims).event_lines() if "partitioned" in line.text]
     assert events == ["Network partitioned: {node-1…node-4} | {node-5…node-7}."]
 
 
@@ -329,10 +329,10 @@ def test_a_partition_is_reported_once_for_all_sides() -> None:
 def test_the_ledgers_are_right_after_going_back() -> None:
     driver = driven()
     driver.go_to_time(100 * SECOND)
-    before = [stage(sim).parts[0] for sim in (driver.sim, driver.runs.histories[1].sim)]
+    before = [main_view(sim).parts[0] for sim in (driver.sim, driver.runs.histories[1].sim)]
     driver.go_to_time(160 * SECOND)
     driver.go_to_time(100 * SECOND)
-    assert [stage(sim).parts[0] for sim in (driver.sim, driver.runs.histories[1].sim)] == before
+    assert [main_view(sim).parts[0] for sim in (driver.sim, driver.runs.histories[1].sim)] == before
 
 
 @pytest.mark.integration
@@ -375,7 +375,7 @@ def test_the_hybrid_side_gets_the_same_faults_and_rewinds_with_the_others() -> N
 
 @pytest.mark.integration
 async def test_each_side_can_be_focused_and_inspected() -> None:
-    async with playing(scenario="finality", params={}) as (screen, pilot):
+    async with open_live_screen(scenario="finality", params={}) as (screen, pilot):
         await press(pilot, "1", "3", "3", "3")
         assert screen.panes.main_views[2].has_focus_within
         await press(pilot, "1", "enter")

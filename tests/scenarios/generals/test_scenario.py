@@ -18,7 +18,7 @@ from scenarios.generals.messages import Attack, OrderMessage, Path, Retreat
 from scenarios.generals.scenario import Generals
 from scenarios.launch import launch
 from tests.scenarios.generals.support import FOUR, run_campaign, violated
-from tests.support.app import playing, press, shown
+from tests.support.app import open_live_screen, press, screen_text
 from widgets.main_view.layout import compose
 
 each_algorithm = pytest.mark.parametrize("algorithm", ["om", "sm"])
@@ -219,14 +219,14 @@ def test_invalid_traitor_rules_are_refused(words: str) -> None:
 
 @pytest.mark.integration
 async def test_rules_are_typed_in_the_dialog_and_keys_collapse_the_tree() -> None:
-    async with playing(FOUR, scenario="generals") as (screen, pilot):
+    async with open_live_screen(FOUR, scenario="generals") as (screen, pilot):
         await press(pilot, "b", "end", "enter", *"attac", "enter")
-        assert "invalid traitor rule 'attac'" in shown(screen.app)
+        assert "invalid traitor rule 'attac'" in screen_text(screen.app)
         await press(pilot, "k", "enter")
         assert screen.sim.agents[0].mode == "says attack"
-        assert shown(screen.app).count("g2 says g0 said") == 2  # below g1 and g3
+        assert screen_text(screen.app).count("g2 says g0 said") == 2  # below g1 and g3
         await press(pilot, "3", "down", "left")
-        assert shown(screen.app).count("g2 says g0 said") == 1
+        assert screen_text(screen.app).count("g2 says g0 said") == 1
 
 
 def test_the_causes_of_an_order_follow_its_path() -> None:
@@ -255,5 +255,5 @@ def test_a_commander_that_is_down_is_marked_before_the_verdict() -> None:
 def test_a_narrow_tree_still_marks_lies() -> None:
     sim = launch("generals", {"strategy": "flip", "commander": "loyal"}, 1)
     sim.finish()
-    lines = compose(views.stage(sim).parts, 58, 14).lines
+    lines = compose(views.main_view(sim).parts, 58, 14).lines
     assert "▽ a lie" in "".join(text for line in lines for text, _ in line)

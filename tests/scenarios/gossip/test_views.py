@@ -31,9 +31,9 @@ PARTITION = "at 5s partition a-0*,a-1* | a-2*,a-3*,a-4*\nat 6s rumour a-01 the b
 
 def parts(sim: Simulation) -> list[type]:
     """Return the kinds of parts in the zoomed main view."""
-    stage = sim.scenario.stage(sim)
-    assert isinstance(stage, StageView)
-    return [type(part) for part in stage.zoomed().parts]
+    main_view = sim.scenario.stage(sim)
+    assert isinstance(main_view, StageView)
+    return [type(part) for part in main_view.zoomed().parts]
 
 
 def glyphs(matrix: Matrix, name: str) -> str:
@@ -479,7 +479,7 @@ def test_the_inspector_shows_plain_data() -> None:
 
 
 def event_texts(sim: Simulation, framer: Framer) -> list[str]:
-    return [line.text for line in framer.narration()]
+    return [line.text for line in framer.event_lines()]
 
 
 @pytest.mark.integration
@@ -511,7 +511,7 @@ def test_events_do_not_depend_on_the_refresh_rate(timing: str, protocol: str) ->
     again, other = watch(0.0, FAULTS, **params)
     while again.now < 39_500_000:
         again.run_to(39_500_000, 1)
-        other.narration()
+        other.event_lines()
     assert event_texts(again, other) == at_once
     assert len(at_once) > 15
 
@@ -574,7 +574,7 @@ def test_every_pane_can_be_drawn_at_any_time(rumours: int, protocol: str, script
     sim, framer = watch(0.0, script, agents=agents, rumours=rumours, protocol=protocol)
     for _ in range(12):
         frame = framer.frame()
-        assert frame.stage is not None and frame.metrics is not None and frame.agents is not None
+        assert frame.main_view is not None and frame.metrics is not None and frame.agents is not None
         matrix, part = views.update_matrix(sim), views.spread_view(sim)
         assert all(len(row) == len(matrix.columns) for row in matrix.cells)
         assert len(matrix.rows) == len(matrix.cells) == len(sim.present())
@@ -642,7 +642,7 @@ def test_distrust_is_shown_only_if_agents_act_on_it(trust: bool) -> None:
     sim, framer = watch(30, "at 5s partition a-0[1-8] | *", agents=16, update_interval=6.0, trust=trust)
     [note] = [note for note in sim.trace.notes if note.kind == "first-distrust"]
     avoid = [column.title for column in sim.scenario.columns].index("avoid")
-    assert any("trust" in line.text for line in framer.narration()) == trust
+    assert any("trust" in line.text for line in framer.event_lines()) == trust
     assert (sim.scenario.key_event(sim, note) is not None) == trust
     assert any(row.cells[avoid] for row in framer.agents().rows) == trust
 
@@ -653,15 +653,18 @@ DEMO = Gossip.presets["demo"]
 @pytest.mark.integration
 def test_the_view_stays_on_the_users_update_and_the_metrics_on_the_latest():
     sim, framer = watch(12.3, "at 11.5s rumour a-01 hello", seed=2, **DEMO)
-    view = framer.stage()
+    view = framer.main_view()
     assert view.title == "Propagation of f2"
     assert {one.agent for one in view.parts[0].hearings} == {one.id for one in sim.agents if "f2" in one.facts}
     assert sim.metrics()["coverage"] == sum(one.facts["f1"].version == 3 for one in sim.agents) / 16
     assert metric_views(sim)["coverage"].label == "f1 coverage"
     sim.run(until=17.9)
-    assert (framer.stage().title, len(views.spread_view(sim).hearings)) == ("Propagation of f2", 16)
+    assert (framer.main_view().title, len(views.spread_view(sim).hearings)) == ("Propagation of f2", 16)
     sim.run(until=18.5)
-    assert (framer.stage().title, metric_views(sim)["coverage"].label) == ("Propagation of f1, version 4", "coverage")
+    assert (framer.main_view().title, metric_views(sim)["coverage"].label) == (
+        "Propagation of f1, version 4",
+        "coverage",
+    )
 
 
 @pytest.mark.integration
@@ -671,7 +674,7 @@ def test_the_view_stays_on_the_users_update_and_the_metrics_on_the_latest():
 )
 def test_the_view_leaves_an_update_that_cannot_reach_more_agents(fault, stays):
     _, framer = watch(37, f"at 7s {fault}\nat 7.5s rumour a-01 hello", **DEMO)
-    assert (framer.stage().title == "Propagation of f2") == stays
+    assert (framer.main_view().title == "Propagation of f2") == stays
 
 
 @pytest.mark.integration
@@ -681,7 +684,7 @@ def test_the_chart_claims_no_success_when_all_agents_are_down():
     sim.run(until=20)
     after = views.spread_view(sim)
     assert (len(after.hearings), after.agents) == (len(before.hearings), before.agents) != (16, 16)
-    title = "".join(text for text, _ in compose(framer.stage().parts, 120, 19).lines[0])
+    title = "".join(text for text, _ in compose(framer.main_view().parts, 120, 19).lines[0])
     assert "All agents are down" in title
 
 

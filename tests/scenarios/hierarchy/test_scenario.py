@@ -5,7 +5,7 @@ import pytest
 from engine.base.errors import CommandError, ParameterError
 from scenarios.launch import launch
 from tests.scenarios.hierarchy.planted import FollowsAnySibling
-from tests.support.cli import refused
+from tests.support.cli import command_error
 from tests.support.planted import Planted, with_fault
 
 
@@ -131,5 +131,5 @@ def test_impossible_runs_are_refused(params, message):
 
 
 def test_a_sweep_suggests_the_metric_for_its_label_on_the_screen(capsys):
-    error = refused(capsys, "sweep", "hierarchy", "-p", "span=2,3", "--metric", "utilization")
+    error = command_error(capsys, "sweep", "hierarchy", "-p", "span=2,3", "--metric", "utilization")
     assert error == "hierarchy has no metric 'utilization'; did you mean 'utilisation'?"

@@ -236,7 +236,7 @@ def test_committee_mode_passes_the_scenario_checks(check: Check) -> None:
 def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justified_one() -> None:
     sim = played(until=100)
     final = sim.metrics()["finalised_height"]
-    lines = ["".join(text for text, _ in line) for line in compose(views.stage(sim).parts[:1], 118, 12).lines]
+    lines = ["".join(text for text, _ in line) for line in compose(views.main_view(sim).parts[:1], 118, 12).lines]
     left, right = next(line for line in lines if f"◆{final}" in line).split("║")
     assert left.split()[-1] == f"◆{final}"
     assert right.split()[:3] == [f"#{final + 1}", f"#{final + 2}", f"◈{final + 3}"]
@@ -245,7 +245,7 @@ def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justifie
 
 def test_the_next_batch_shows_the_number_of_pending_payments() -> None:
     sim = played("at 0s byzantine miner-1,miner-2 silent\nat 1s pay miner-3 miner-4 5", 3, mode="committee")
-    lines = compose(views.stage(sim).parts, 78, 18).lines
+    lines = compose(views.main_view(sim).parts, 78, 18).lines
     assert any("1 tx waiting" in "".join(text for text, _ in line) for line in lines)
 
 

@@ -20,7 +20,7 @@ def test_the_decoders_recognize_every_message_of_a_run():
 
 def test_the_details_of_a_message_have_its_description_and_json():
     sim = run("at 1s submit pay-invoice", **IDLE)
-    diagram, latest = Framer(sim).stage().zoomed_parts
+    diagram, latest = Framer(sim).main_view().zoomed_parts
     assert any(text.endswith("MCP tools/call charge_card") for text, _ in latest.lines)
     [call] = [passage for passage in diagram.passages if passage.kind == "call-tool"]
     _, (description, _), (body, _), *_ = sim.scenario.detail(sim, f"message {call.number}").lines
@@ -30,7 +30,7 @@ def test_the_details_of_a_message_have_its_description_and_json():
 
 def test_the_labels_of_the_sequence_diagram_stand_apart():
     sim = run("at 1s submit translate", until=2, **IDLE)
-    labels = text_lines(compose(Framer(sim).stage().zoomed_parts, 119, 36))[1]
+    labels = text_lines(compose(Framer(sim).main_view().zoomed_parts, 119, 36))[1]
     assert len(labels.split()) > 2 and not re.search(r"[a-z] {1,2}[A-Z]", re.sub(r"\+\S+", "+", labels))
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from engine.views.framing import Framer
 from tests.scenarios.knowledge.support import asserts, run_graph
-from tests.support.app import playing, press, shown
+from tests.support.app import open_live_screen, press, screen_text
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Viewport
 from widgets.main_view.layout import compose
@@ -15,7 +15,7 @@ def drawn(sim, traced="", *, is_zoomed=False):
     framer.is_zoomed = is_zoomed
     if traced:
         framer.trace_back(traced, 0, sim.trace.event)
-    view = framer.stage()
+    view = framer.main_view()
     picture = compose(view.parts, 78, 12, Viewport(causes=view.causes))
     return "\n".join(" ".join("".join(text for text, _ in line).split()) for line in picture.lines)
 
@@ -83,7 +83,7 @@ def test_the_status_line_names_what_fails_with_an_agent():
 def test_long_wide_and_cyclic_facts_fit(size):
     long = "漢字" * 40
     sim = run_graph(asserts("a1", f"{long} subclass B, B subclass {long}, B {long} B, x type B"))
-    view = Framer(sim).stage()
+    view = Framer(sim).main_view()
     for picture in (compose(view.parts, *size), compose(view.zoomed_parts, *size)):
         assert len(picture.lines) == size[1]
         assert all(line_cells(line) <= size[0] for line in picture.lines)
@@ -91,9 +91,9 @@ def test_long_wide_and_cyclic_facts_fit(size):
 
 @pytest.mark.integration
 async def test_w_shows_a_proof_although_one_agent_stated_every_premise():
-    async with playing({"dataset": "chain", "rate": 0, "agents": 2}, scenario="knowledge") as (screen, pilot):
+    async with open_live_screen({"dataset": "chain", "rate": 0, "agents": 2}, scenario="knowledge") as (screen, pilot):
         await press(pilot, "3", "down", "w")
-        assert "Proof of c1 subclass c10" in shown(screen.app)
+        assert "Proof of c1 subclass c10" in screen_text(screen.app)
 
 
 def test_the_proof_of_a_fact_from_the_dataset_names_its_source():

@@ -20,7 +20,7 @@ def notes_of(sim: Simulation, kind: type[Any]) -> list[Any]:
 
 
 def event_text(sim: Simulation) -> str:
-    return " ".join(line.text for line in Framer(sim).narration())
+    return " ".join(line.text for line in Framer(sim).event_lines())
 
 
 def violations(sim: Simulation) -> list[str]:

@@ -30,7 +30,7 @@ def run_experiment(name: str, until: float, **changed: Any) -> tuple[Simulation,
 
 
 def journeys(sim: Simulation) -> Journeys:
-    part = Framer(sim).stage().parts[0]
+    part = Framer(sim).main_view().parts[0]
     assert isinstance(part, Journeys)
     return part
 
@@ -170,7 +170,7 @@ def test_a_task_is_shown_as_done_even_if_its_report_is_lost() -> None:
     assigned = [row for row in part.journeys if any(stay.agent >= 0 for stay in row.stays)]
     assert assigned
     assert all(row.outcome.startswith("done by") for row in assigned)
-    pool = Framer(sim).stage().parts[1]
+    pool = Framer(sim).main_view().parts[1]
     assert isinstance(pool, Pool) and {worker.text for worker in pool.workers} == {"0 tasks"}
 
 
@@ -179,20 +179,22 @@ def test_a_task_is_shown_as_done_even_if_its_report_is_lost() -> None:
 
 def test_a_publication_has_a_delivery_matrix() -> None:
     script = "at 1s subscribe a-03 tea\nat 2s publish a-01 tea hello"
-    matrix = Framer(play(5, pattern="pubsub", rate=0, script=script)).stage().parts[1]
+    matrix = Framer(play(5, pattern="pubsub", rate=0, script=script)).main_view().parts[1]
     assert isinstance(matrix, Matrix)
     assert [row[0] for row in matrix.cells][:3] == [SENDER, 0, DELIVERED]
     matrix = (
-        Framer(play(5, pattern="pubsub", rate=0, script=f"at 0s byzantine b-1 stammerer\n{script}")).stage().parts[1]
+        Framer(play(5, pattern="pubsub", rate=0, script=f"at 0s byzantine b-1 stammerer\n{script}"))
+        .main_view()
+        .parts[1]
     )
     assert isinstance(matrix, Matrix) and matrix.cells[2][0] == DUPLICATE
 
 
 def test_a_queue_shows_its_workers() -> None:
     sim = play(5, pattern="queue", rate=5)
-    stage = Framer(sim).stage()
-    assert [part.title for part in stage.parts] == ["Message delivery", "Workers"]
-    assert isinstance(stage.parts[1], Pool) and stage.parts[1].queue > 20
+    main_view = Framer(sim).main_view()
+    assert [part.title for part in main_view.parts] == ["Message delivery", "Workers"]
+    assert isinstance(main_view.parts[1], Pool) and main_view.parts[1].queue > 20
     words = sim.scenario.detail(sim, "a-01")
     assert words is not None and words.lines[0][0].endswith("from b-1")
 

@@ -155,7 +155,7 @@ def test_each_misbehaviour_violates_its_declared_invariant(agent: str, mode: str
 def test_events_name_the_proposer_of_a_ballot_so_that_equal_rounds_differ() -> None:
     sim = launch("paxos", {"latency_model": "constant"}, 1, "propose p-1 tea\npropose p-2 milk", record=True)
     sim.run(until=1.0)
-    text = "\n".join(line.text for line in Framer(sim).narration())
+    text = "\n".join(line.text for line in Framer(sim).event_lines())
     assert "p-2 sends prepare with ballot 1:p-2 for slot 1" in text
     assert "p-1 is preempted by p-2 and abandons ballot 1:p-1" in text
 
@@ -163,7 +163,7 @@ def test_events_name_the_proposer_of_a_ballot_so_that_equal_rounds_differ() -> N
 def test_the_main_view_has_a_row_and_an_outcome_for_each_ballot() -> None:
     sim = launch("paxos", {"proposers": 1, "latency_model": "constant", "requests": 2}, 1)
     sim.run(until=5.0)
-    view = next(part for part in Framer(sim).stage().parts if isinstance(part, Polls))
+    view = next(part for part in Framer(sim).main_view().parts if isinstance(part, Polls))
     assert view.voters == tuple([agent.name for agent in sim.agents if isinstance(agent, Acceptor)])
     assert [(poll.group, poll.name, poll.votes, poll.words) for poll in view.polls] == [
         ("slot 1", "1:p-1", bytes([4] * 5), "“p-1.1” chosen"),
@@ -175,7 +175,7 @@ def test_the_main_view_marks_a_second_chosen_value() -> None:
     params = {"acceptors": 3, "proposers": 3, "requests": 12, "rate": 5.0, "loss": 0.2}
     sim = launch("paxos", params, 0, "at 0s byzantine p-1 stubborn")
     sim.run(until=1.75)
-    view = next(part for part in Framer(sim).stage().parts if isinstance(part, Polls))
+    view = next(part for part in Framer(sim).main_view().parts if isinstance(part, Polls))
     chosen = [(poll.words, poll.tone) for poll in view.polls if CHOSEN in poll.votes]
     assert chosen[-2:] == [("“p-2.1” chosen", "good"), ("! “p-1.1” too", "bad")]
     assert [note.data.value for note in sim.trace.notes if note.kind == "proposes"][-1] == "p-1.1"
@@ -191,7 +191,7 @@ def test_split_votes_of_a_fast_ballot_are_not_shown_as_a_choice() -> None:
     sim = launch("paxos", {"variant": "fast", "rate": 5.0, "requests": 0}, 1)
     while not sim.metrics()["collisions"]:
         sim.step()
-    view = next(part for part in Framer(sim).stage().parts if isinstance(part, Polls))
+    view = next(part for part in Framer(sim).main_view().parts if isinstance(part, Polls))
     (split,) = [poll for poll in view.polls if "collide" in poll.words]
     assert CHOSEN not in split.votes and len(set(split.votes) - {0}) == 2
 

@@ -28,7 +28,7 @@ def play(until: float, seed: int = 1, script: str = "", **params: Any) -> Simula
 
 
 def event_lines(sim: Simulation) -> list[str]:
-    return [line.text for line in Framer(sim).narration()]
+    return [line.text for line in Framer(sim).event_lines()]
 
 
 def row(sim: Simulation, name: str) -> PhaseRow:
@@ -108,7 +108,7 @@ def test_the_primary_is_crowned_and_a_view_change_is_seen() -> None:
 @pytest.mark.parametrize(("size", "has_diagram"), [((78, 12), False), ((118, 19), True), ((198, 30), True)])
 @pytest.mark.parametrize("script", ["", "at 1s crash r0", "at 1s partition r0,r1 | *"])
 def test_zooming_adds_the_committed_chain(script: str, size: tuple[int, int], has_diagram: bool) -> None:
-    view = Framer(play(2.2, script=script)).stage()
+    view = Framer(play(2.2, script=script)).main_view()
     unzoomed = "".join(text for line in compose(view.parts, *size).lines for text, _ in line)
     assert ("Committed chain" in unzoomed, "Sequence diagram" in unzoomed) == (False, has_diagram)
     picture = compose(view.zoomed().parts, *size)
@@ -221,7 +221,7 @@ def test_a_fork_is_shown_when_agreement_is_violated() -> None:
     _, chain = parts(sim)
     stale = [block for block in chain.blocks if block.status == "stale"]
     assert stale and all("agreement violated" in block.note for block in stale)
-    assert chain in pbft_views.stage(sim).parts
+    assert chain in pbft_views.main_view(sim).parts
 
 
 @pytest.mark.integration
@@ -436,7 +436,7 @@ def test_a_frame_can_be_built_at_any_time() -> None:
     for _ in range(40):
         sim.run(events=60)
         frame = framer.frame()
-        assert frame.stage is not None and len(frame.stage.zoomed().parts) == 4
+        assert frame.main_view is not None and len(frame.main_view.zoomed().parts) == 4
     for agent in sim.present():
         assert framer.inspect(agent).row.name == sim.names[agent]
 

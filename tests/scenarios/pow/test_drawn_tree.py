@@ -72,7 +72,7 @@ def real_blocks(sim):
 
 
 def drawn_trees(sim, name):
-    parts = [part for part in Framer(sim).stage().parts if part.is_comparable or name != "finality"]
+    parts = [part for part in Framer(sim).main_view().parts if part.is_comparable or name != "finality"]
     return [DrawnTree(compose(tuple(parts), *size), real_blocks(sim)) for size in PANES[name]]
 
 

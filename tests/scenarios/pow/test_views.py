@@ -31,7 +31,7 @@ def agent(sim: Simulation, name: str) -> Miner:
     return found
 
 
-def stage(sim: Simulation) -> tuple[Chain, Plot]:
+def main_view(sim: Simulation) -> tuple[Chain, Plot]:
     view = sim.scenario.stage(sim)
     assert isinstance(view, StageView)
     chain, _, plot = view.parts
@@ -53,14 +53,14 @@ def consistent(chain: Chain) -> bool:
 
 
 def event_text(sim: Simulation) -> str:
-    return "\n".join(line.text for line in Framer(sim).narration())
+    return "\n".join(line.text for line in Framer(sim).event_lines())
 
 
 # --- main view --------------------------------------------------------------------------------------
 
 
 def test_the_first_frame_shows_all_nodes_on_genesis() -> None:
-    chain, _ = stage(launch("pow", QUICK, 1))
+    chain, _ = main_view(launch("pow", QUICK, 1))
     [block] = chain.blocks
     assert block.status == "canonical" and block.height == 0 and block.maker == -1
     assert [tip.agents for tip in chain.tips] == [tuple(range(8))]
@@ -70,7 +70,7 @@ def test_the_first_frame_shows_all_nodes_on_genesis() -> None:
 @pytest.mark.integration
 def test_the_block_tree_shows_forks_and_reorgs() -> None:
     sim = play(600, latency=3.0)
-    chain, _ = stage(sim)
+    chain, _ = main_view(sim)
     assert consistent(chain)
     canonical = [block for block in chain.blocks if block.status == "canonical"]
     assert [block.height for block in canonical] == list(range(len(canonical)))
@@ -87,7 +87,7 @@ def test_the_block_tree_shows_forks_and_reorgs() -> None:
 @pytest.mark.integration
 def test_a_partition_shows_two_tips_and_a_crashed_agent_stays_where_it_was() -> None:
     script = "at 20s crash miner-2\nat 50s partition miner-1,miner-3,miner-4,miner-5 | miner-6,miner-7,miner-8"
-    chain, _ = stage(play(250, script=script))
+    chain, _ = main_view(play(250, script=script))
     assert consistent(chain)
     groups = sorted(tip.agents for tip in chain.tips)
     assert (0, 2, 3, 4) in groups and (5, 6, 7) in groups
@@ -100,20 +100,20 @@ def test_a_tip_names_a_crashed_miner_and_counts_several() -> None:
     notes = []
     for name in ("miner-3", "miner-5"):
         sim.apply(f"crash {name}")
-        notes += [tip.note for tip in stage(sim)[0].tips]
+        notes += [tip.note for tip in main_view(sim)[0].tips]
     assert notes == ["miner 3 down", "2 of 8 down"]
 
 
 @pytest.mark.integration
 def test_a_reorgs_age_counts_the_blocks_mined_since() -> None:
     sim = play(600, latency=3.0)
-    chain, _ = stage(sim)
+    chain, _ = main_view(sim)
     ages = [reorg.age for reorg in chain.reorganisations]
     assert ages == sorted(ages, reverse=True)
     found = sum(len(node.mined_blocks) for node in miners(sim))
     while sum(len(node.mined_blocks) for node in miners(sim)) < found + 2:
         sim.run(events=1)
-    newer = {reorg.left: reorg.age for reorg in stage(sim)[0].reorganisations}
+    newer = {reorg.left: reorg.age for reorg in main_view(sim)[0].reorganisations}
     last = chain.reorganisations[-1]
     assert newer[last.left] == last.age + 2
 
@@ -126,7 +126,7 @@ def test_a_private_branch_is_shown_with_the_attackers_plan() -> None:
     for _ in range(900):
         sim.run(events=5)
         if len(attacker.hidden) in (1, 2, 3):
-            chain, _ = stage(sim)
+            chain, _ = main_view(sim)
             assert len([block for block in chain.blocks if block.status == "hidden"]) == len(attacker.hidden)
             assert consistent(chain)
             notes.add(chain.hidden_note)
@@ -140,12 +140,12 @@ def test_a_double_spend_shows_both_branch_lengths() -> None:
     attacker = agent(sim, "miner-8")
     while not attacker.hidden:
         sim.run(events=1)
-    assert stage(sim)[0].hidden_note == "miner-8: 1 private vs 0 public, publishes when ahead after 4 confirmations"
+    assert main_view(sim)[0].hidden_note == "miner-8: 1 private vs 0 public, publishes when ahead after 4 confirmations"
 
 
 @pytest.mark.integration
 def test_invalid_blocks_are_shown_with_the_reason() -> None:
-    chain, _ = stage(play(300, script="at 1s byzantine miner-3 invalid-blocks"))
+    chain, _ = main_view(play(300, script="at 1s byzantine miner-3 invalid-blocks"))
     bad = [block for block in chain.blocks if block.status == "invalid"]
     assert bad and all(block.maker == 2 and block.note for block in bad)
     assert consistent(chain)
@@ -164,7 +164,7 @@ def test_only_the_newest_blocks_are_shown() -> None:
         latency=0.2,
     )
     sim.finish()
-    chain, _ = stage(sim)
+    chain, _ = main_view(sim)
     assert MAX_SHOWN_BLOCKS - 30 < len(chain.blocks) <= MAX_SHOWN_BLOCKS
     assert consistent(chain)
 
@@ -172,25 +172,25 @@ def test_only_the_newest_blocks_are_shown() -> None:
 @pytest.mark.integration
 def test_the_block_tree_is_cached_until_it_changes() -> None:
     sim = play(300)
-    before, _ = stage(sim)
+    before, _ = main_view(sim)
     sim.run(until=sim.seconds + 0.001)
-    again, _ = stage(sim)
+    again, _ = main_view(sim)
     assert again is before
     made = len(agent(sim, "miner-1").mined_blocks)
     while len(agent(sim, "miner-1").mined_blocks) == made:
         sim.run(events=1)
-    assert stage(sim)[0].blocks is not before.blocks
+    assert main_view(sim)[0].blocks is not before.blocks
 
 
 @pytest.mark.integration
 def test_rewinding_shows_the_earlier_block_tree() -> None:
     sim = play(200)
-    then = stage(sim)[0]
+    then = main_view(sim)[0]
     moment = sim.checkpoint()
     sim.run(until=400)
-    assert stage(sim)[0] != then
+    assert main_view(sim)[0] != then
     sim.restore(moment)
-    assert stage(sim)[0] == then
+    assert main_view(sim)[0] == then
 
 
 @pytest.mark.integration
@@ -203,7 +203,7 @@ def test_the_title_mentions_sampled_mining() -> None:
 @pytest.mark.integration
 def test_the_interval_distribution_is_shown_until_a_block_is_stale() -> None:
     sim = play(13, 7, bits=12.0)
-    _, waits = stage(sim)
+    _, waits = main_view(sim)
     assert [curve.label for curve in waits.curves] == ["measured", "current: 10.9 s", "theory, mean 10 s"]
     race = views.hash_power(sim)
     assert race.note == "10.9 s since the last block"
@@ -218,9 +218,9 @@ def test_the_interval_distribution_is_shown_until_a_block_is_stale() -> None:
 
 @pytest.mark.integration
 def test_the_plot_has_theory_beside_it() -> None:
-    _, stale = stage(play(300, latency=1.0, relay="direct"))
+    _, stale = main_view(play(300, latency=1.0, relay="direct"))
     assert stale.percent and {curve.theory for curve in stale.curves} == {True, False}
-    _, revenue = stage(play(300, attacker="selfish", mining="sampled"))
+    _, revenue = main_view(play(300, attacker="selfish", mining="sampled"))
     assert [curve.label for curve in revenue.curves] == ["measured", "theory", "hash power"]
 
 
@@ -230,7 +230,7 @@ def test_the_plot_has_theory_beside_it() -> None:
 @pytest.mark.integration
 def test_block_details() -> None:
     sim = play(300, transactions=1.0)
-    chain, _ = stage(sim)
+    chain, _ = main_view(sim)
     block = [shown_block for shown_block in chain.blocks if shown_block.status == "canonical"][-3]
     words = sim.scenario.detail(sim, block.id)
     assert words is not None and words.title == f"block {block.label} at height {block.height}"
@@ -264,7 +264,7 @@ def test_details_mark_invalid_and_private_blocks() -> None:
     sim = play(
         900, script="at 1s byzantine miner-3 invalid-blocks\nat 1s byzantine miner-4 withholder", mining="sampled"
     )
-    chain, _ = stage(sim)
+    chain, _ = main_view(sim)
     for status, words in (("invalid", "invalid: "), ("hidden", "private: not published")):
         block = next(block for block in chain.blocks if block.status == status)
         about = sim.scenario.detail(sim, block.id)
@@ -333,7 +333,7 @@ def test_two_hundred_agents_are_shown() -> None:
     sim.finish()
     frame = Framer(sim).frame()
     assert frame.agents is not None and len(frame.agents.rows) == 200
-    assert consistent(stage(sim)[0])
+    assert consistent(main_view(sim)[0])
     assert all(isinstance(node, Miner) for node in miners(sim))
 
 

@@ -17,7 +17,7 @@ from scenarios.launch import launch
 from scenarios.raft.cluster import current_leader, servers
 from scenarios.raft.messages import Snapshot, Vote
 from scenarios.raft.tutorials import FIGURE_8_SCRIPT
-from scenarios.raft.views import agent_row, logs_view, stage
+from scenarios.raft.views import agent_row, logs_view, main_view
 from tests.scenarios.raft.support import TIMEOUT, Cluster
 from widgets.main_view.layout import compose
 
@@ -346,7 +346,7 @@ def run_with_misbehaviour(mode: str) -> Simulation:
 
 
 def test_a_stale_read_is_shown_below_the_logs_with_the_preceding_writes() -> None:
-    view: Any = Framer(run_with_misbehaviour("answers-alone")).stage().parts[1]
+    view: Any = Framer(run_with_misbehaviour("answers-alone")).main_view().parts[1]
     assert [line.note for line in view.lines] == ["write x 1", "write x 2", "read x → 1"]
 
 
@@ -378,14 +378,14 @@ def test_the_sequence_diagram_labels_each_message_kind() -> None:
     params = {"servers": 3, "latency_model": "constant", "election_timeout": "2s-4s", "rate": 0}
     sim = launch("raft", params, 1, "at 100ms campaign s1\nat 130ms put c-1 x 1")
     sim.run(until=0.4)
-    lines = compose(stage(sim).parts, 78, 18).lines
+    lines = compose(main_view(sim).parts, 78, 18).lines
     assert "AppendEntriesReply" in "".join(text for line in lines for text, _ in line)
 
 
 def test_a_partitioned_leaders_dropped_messages_are_shown() -> None:
     sim = launch("raft", {"rate": 20}, 1, "at 1s partition leader | *")
     sim.run(until=4)
-    lines = compose(stage(sim).parts, 198, 36).lines
+    lines = compose(main_view(sim).parts, 198, 36).lines
     assert "✕" in "".join(text for line in lines for text, _ in line)
 
 
@@ -393,7 +393,7 @@ def test_a_lane_still_shows_that_its_server_was_down() -> None:
     sim = launch("raft", MANUAL, 1, "at 100ms campaign s1\nat 112ms crash s2\nat 135ms restart s2")
     sim.run(until=0.15)
     assert [lane.outages for lane in spacetime(sim, range(3)).lanes] == [(), ((112_000, 135_000),), ()]
-    assert any("╌" in text for line in compose(stage(sim).parts, 198, 36).lines for text, _ in line)
+    assert any("╌" in text for line in compose(main_view(sim).parts, 198, 36).lines for text, _ in line)
 
 
 def test_a_server_that_has_left_can_be_removed() -> None:

@@ -6,7 +6,7 @@ from engine.base.duration import MILLISECOND, NEVER, SECOND
 from scenarios.launch import launch
 from scenarios.raft.cluster import current_leader, servers
 from scenarios.raft.views import logs_view
-from tests.support.app import playing, settle, shown
+from tests.support.app import open_live_screen, screen_text, settle
 
 
 def started(seed=1):
@@ -81,7 +81,7 @@ def test_a_leader_and_a_crashed_server_have_no_timer():
 
 @pytest.mark.integration
 async def test_rewinding_shows_the_timers_of_that_moment():
-    async with playing(scenario="raft") as (screen, pilot):
+    async with open_live_screen(scenario="raft") as (screen, pilot):
 
         def timers():
             screen.draw(everything=True)
@@ -94,4 +94,4 @@ async def test_rewinding_shows_the_timers_of_that_moment():
         screen.driver.history.go_to_time(913 * MILLISECOND)
         assert screen.sim.now == 913 * MILLISECOND and timers() == earlier
         await settle(pilot)
-        assert all(f"{-(-one.remaining // MILLISECOND)} ms" in shown(pilot.app) for one in earlier if one)
+        assert all(f"{-(-one.remaining // MILLISECOND)} ms" in screen_text(pilot.app) for one in earlier if one)

@@ -16,7 +16,7 @@ from scenarios.launch import launch
 from scenarios.scaling import cluster
 from scenarios.scaling.params import POLICIES
 from scenarios.scaling.scenario import Scaling
-from tests.support.engine import theatre
+from tests.support.engine import puppet_run
 
 OWN = {spec.name: spec for spec in Scaling.commands}
 
@@ -193,7 +193,7 @@ def test_detector_changes_who_is_suspected(teams: int) -> None:
 
 
 def test_an_agent_starts_another_one_and_leaves() -> None:
-    sim = theatre()
+    sim = puppet_run()
     ctx = sim.agent(0).ctx
     new = ctx.spawn("extra", fame=7)
     assert sim.names[new] == "x-4"
@@ -207,14 +207,14 @@ def test_an_agent_starts_another_one_and_leaves() -> None:
     assert sim.present() == [0, 1, 2]
     assert [note.kind for note in sim.trace.notes] == ["join", "leave"]
     checkpoint = sim.checkpoint()
-    other = theatre()
+    other = puppet_run()
     other.restore(checkpoint)
     assert other.digest == sim.digest
     assert vars(other.agent(new))["fame"] == 7
 
 
 def test_spawn_accepts_only_existing_attributes() -> None:
-    sim = theatre()
+    sim = puppet_run()
     with pytest.raises(StateError, match="p-1 spawned a Puppet with 'wings', which is not one of its attributes"):
         sim.agent(0).ctx.spawn("extra", wings=2)
     with pytest.raises(StateError, match="'rng'"):
@@ -222,7 +222,7 @@ def test_spawn_accepts_only_existing_attributes() -> None:
 
 
 def test_the_last_agent_stays() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.retire()
     sim.agent(1).ctx.retire()
     assert sim.present() == [1]

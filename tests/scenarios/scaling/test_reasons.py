@@ -40,7 +40,7 @@ def test_each_change_of_size_follows_from_its_event(policy: str) -> None:
     sim = launch("scaling", {"policy": policy, "target": 0.65}, 3, "at 10s spike x3 for 10s", record=True)
     sim.run(until=60)
     checked = 0
-    for line in Framer(sim).narration():
+    for line in Framer(sim).event_lines():
         size = re.search(r"recommended (\d+)", line.text) or re.search(r"scales \w+ from \d+ to (\d+)", line.text)
         for pattern, size_for in SIZE_BY_PATTERN.items():
             if size and (numbers := re.search(pattern, line.text)):

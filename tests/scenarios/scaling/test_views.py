@@ -33,7 +33,7 @@ def run(until: float, script: str = "", seed: int = 1, **params: Any) -> Simulat
     return sim
 
 
-def stage_of(sim: Simulation) -> tuple[Pool, Plot]:
+def main_view_of(sim: Simulation) -> tuple[Pool, Plot]:
     return views.pool_view(sim), views.forecast_plot(sim)
 
 
@@ -46,7 +46,7 @@ def timeline_states(sim: Simulation) -> dict[str, list[str]]:
 
 
 def event_text(sim: Simulation) -> str:
-    return "\n".join(line.text for line in Framer(sim).narration())
+    return "\n".join(line.text for line in Framer(sim).event_lines())
 
 
 # Metrics
@@ -162,7 +162,7 @@ def test_predictions_are_withheld_if_healthy_workers_are_suspected(settings: dic
 @pytest.mark.integration
 def test_the_required_size_is_not_shown_with_slow_workers() -> None:
     for script, shown in (("", True), ("at 2s crash w-1", True), ("at 2s slow w-1 3x", False)):
-        labels = [curve.label for curve in stage_of(run(5, script))[1].curves]
+        labels = [curve.label for curve in main_view_of(run(5, script))[1].curves]
         assert ("required" in labels) is shown
 
 
@@ -259,7 +259,7 @@ def test_the_pool_is_shown_if_tasks_queue_at_the_workers() -> None:
 
 
 def test_the_pool_as_it_starts() -> None:
-    pool, plot = stage_of(run(0.001))
+    pool, plot = main_view_of(run(0.001))
     assert [tile.name for tile in pool.workers] == ["w-1", "w-2", "w-3"]
     assert all(tile.health == Health.UP and tile.text == "idle" and tile.fill == 0 for tile in pool.workers)
     assert (pool.queue, pool.actual, pool.wanted) == (0, 3, 3)
@@ -269,7 +269,7 @@ def test_the_pool_as_it_starts() -> None:
 @pytest.mark.integration
 def test_starting_draining_and_suspected_workers_are_shown() -> None:
     sim = run(13)
-    pool, _ = stage_of(sim)
+    pool, _ = main_view_of(sim)
     starting = [tile for tile in pool.workers if tile.health == Health.STARTING]
     assert starting and all(tile.text.startswith("start") and 0 < tile.fill <= 1 for tile in starting)
     assert pool.queue > 10 and pool.wanted > 3
@@ -277,7 +277,7 @@ def test_starting_draining_and_suspected_workers_are_shown() -> None:
     assert working and all(tile.suspicion is not None for tile in working)
     sim.apply("crash w-1")
     sim.run(until=16.5)
-    pool, _ = stage_of(sim)
+    pool, _ = main_view_of(sim)
     [crashed] = [tile for tile in pool.workers if tile.name == "w-1"]
     assert crashed.health == Health.CRASHED and crashed.suspected and (crashed.suspicion or 0) >= 8
     assert any("suspected: w-1" in text for text, _ in pool.notes)
@@ -291,14 +291,14 @@ def test_starting_draining_and_suspected_workers_are_shown() -> None:
     seen = set()
     for second in range(2, 60):
         sim.run(until=second)
-        seen |= {tile.text for tile in stage_of(sim)[0].workers if tile.health == Health.DRAINING}
+        seen |= {tile.text for tile in main_view_of(sim)[0].workers if tile.health == Health.DRAINING}
     assert any(text.startswith("draining, ") for text in seen)
 
 
 @pytest.mark.integration
 def test_the_main_view_reports_load_shedding() -> None:
     sim = run(30, "at 1s spike x6 for 40s", arrivals="poisson", max_workers=5)
-    pool, _ = stage_of(sim)
+    pool, _ = main_view_of(sim)
     text = " ".join(text for text, _ in pool.notes)
     assert "saturated: shedding low-priority tasks" in text
     assert "spike: 6× load" in text
@@ -307,7 +307,7 @@ def test_the_main_view_reports_load_shedding() -> None:
 
 @pytest.mark.integration
 def test_the_plot_has_the_forecast() -> None:
-    _, plot = stage_of(run(90, policy="predictive", arrivals="diurnal"))
+    _, plot = main_view_of(run(90, policy="predictive", arrivals="diurnal"))
     forecast = next(curve for curve in plot.curves if curve.label == "forecast")
     assert forecast.theory and len(forecast.xs) > 20 and max(forecast.xs) > 90
 
@@ -315,7 +315,7 @@ def test_the_plot_has_the_forecast() -> None:
 @pytest.mark.integration
 def test_teams_are_shown_apart() -> None:
     sim = run(5, teams=3, workers=7)
-    pool, _ = stage_of(sim)
+    pool, _ = main_view_of(sim)
     assert [sum(tile.group == f"lead-{number}" for tile in pool.workers) for number in (1, 2, 3)] == [3, 2, 2]
     rows = Framer(sim).agents().rows
     assert [row.role for row in rows[:6]] == ["coordinator", "lead", "lead", "lead", "client", "worker"]

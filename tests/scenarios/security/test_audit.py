@@ -8,7 +8,7 @@ import pytest
 from scenarios.security.evidence import MAX_REPORTED, evidence_of
 from tests.scenarios.security import planted
 from tests.scenarios.security.support import UNDEFENDED, run, violated
-from tests.support.cli import told
+from tests.support.cli import command_output
 from tests.support.planted import Planted, with_fault
 
 
@@ -80,7 +80,7 @@ def test_the_report_lists_each_breach(script, params, expected):
 
 def test_the_report_is_printed_as_text_and_as_json(capsys):
     command = "run", "security", "-p", "encryption=no"
-    text, data = told(capsys, *command), json.loads(told(capsys, *command, "--json"))
+    text, data = command_output(capsys, *command), json.loads(command_output(capsys, *command, "--json"))
     assert "certifies nothing" in data["compliance"][0]["notice"]
     assert len(data["accesses"]) == len(data["breaches"]) == 24
     words = " ".join(text.split())

@@ -5,7 +5,7 @@ from tests.scenarios.security.support import run
 
 
 def rows(sim):
-    tree = Framer(sim).stage().parts[0]
+    tree = Framer(sim).main_view().parts[0]
     return [(node.value.meaning, "".join(mark.glyph for mark in node.marks), node.outcome) for node in tree.roots]
 
 
@@ -24,12 +24,12 @@ def test_each_decision_shows_the_interference_and_the_check_that_stopped_it():
 
 
 def test_the_matrix_marks_the_shares_that_the_adversary_knows():
-    matrix = Framer(run("at 0s byzantine p-1 curious", mode="mpc", parties=3)).stage().parts[0]
+    matrix = Framer(run("at 0s byzantine p-1 curious", mode="mpc", parties=3)).main_view().parts[0]
     assert [list(row) for row in matrix.cells] == [[1, 2, 2, 1], [1, 1, 1, 1], [1, 1, 1, 1]]
 
 
 def test_the_cause_of_an_audit_entry_is_the_event_that_wrote_it():
     sim = run("at 0s task c-2 write 1", rate=0, attack="replay")
-    events = [sim.scenario.item_event(sim, node.key) for node in Framer(sim).stage().parts[0].roots]
+    events = [sim.scenario.item_event(sim, node.key) for node in Framer(sim).main_view().parts[0].roots]
     decisions = [note.index for note in sim.trace.notes if note.kind in ("allowed", "denied")]
     assert len(events) == 2 and events == decisions[::-1]

@@ -110,4 +110,4 @@ def test_an_election_may_exceed_the_ranges_of_generated_ones(write):
     orders = "".join(f"50: {','.join(map(str, rng.sample(range(1, 61), 5)))}\n" for _ in range(100))
     sim = run_election(profile=write("city.soi", f"{names}5100: 60,1\n{orders}"), rule="irv")
     assert (len(sim.agents), sim.metrics()["winner"]) == (10_101, "Candidate 60")
-    assert len(set(Framer(sim).stage().parts[0].marks)) == 60
+    assert len(set(Framer(sim).main_view().parts[0].marks)) == 60

@@ -33,7 +33,7 @@ def metric_values(sim: Simulation, names: str) -> list[Any]:
 
 
 def rendered(sim: Simulation, width: int, height: int) -> str:
-    lines = compose(Framer(sim).stage().zoomed_parts, width, height).lines
+    lines = compose(Framer(sim).main_view().zoomed_parts, width, height).lines
     assert all(line_cells(line) <= width for line in lines)
     return " ".join(" ".join("".join(text for text, _ in line) for line in lines).split())
 

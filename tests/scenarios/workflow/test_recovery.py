@@ -9,7 +9,7 @@ from engine.base.errors import CommandError
 from scenarios.launch import launch
 from tests.scenarios.workflow import planted
 from tests.scenarios.workflow.support import first, machine, mock_file, run, run_definition, save, state, violated
-from tests.support.cli import told
+from tests.support.cli import command_output
 from tests.support.planted import Planted, with_fault
 
 OLD = machine(A=state("Wait", Seconds=5, Next="B"), B=state("Task"))
@@ -103,11 +103,13 @@ def test_a_recording_replays_without_its_files(tmp_path, capsys, monkeypatch):
     script = save(tmp_path, "script.txt", f"at 7s redefine {new}")
     recording = str(tmp_path / "run.swarm")
     options = [f"-p{name}={value}" for name, value in {**files, "executions": 2, "rate": 0.2}.items()]
-    outcome = json.loads(told(capsys, "run", "workflow", *options, "--script", script, "--record", recording, "--json"))
+    outcome = json.loads(
+        command_output(capsys, "run", "workflow", *options, "--script", script, "--record", recording, "--json")
+    )
     assert [entry["output"] for entry in outcome["executions"]] == [7, "né"]
     for file in (*files.values(), new, script):
         Path(file).unlink()
-    assert "was not changed" in told(capsys, "replay", recording, "--verify")
+    assert "was not changed" in command_output(capsys, "replay", recording, "--verify")
 
 
 RESTART = "at 1.5s crash orchestrator\nat 2s restart *"

@@ -9,7 +9,7 @@ from widgets.main_view.layout import compose
 
 
 def drawing(sim, width=80, height=11, selected=""):
-    picture = compose(Framer(sim).stage().parts[:1], width, height, Viewport(selected=selected))
+    picture = compose(Framer(sim).main_view().parts[:1], width, height, Viewport(selected=selected))
     assert all(line_cells(line) <= width for line in picture.lines)
     return "\n".join("".join(text for text, _ in line) for line in picture.lines)
 

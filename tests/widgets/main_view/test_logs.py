@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import LogRow, Logs
 from scenarios.launch import launch
-from scenarios.raft.views import stage
+from scenarios.raft.views import main_view
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT
@@ -84,7 +84,7 @@ def test_messages_below_the_logs_have_a_lane_for_each_server_or_are_not_shown() 
     sim = launch("raft", {}, 1, "at 1s partition leader | *")
     sim.run(until=2)
     for height in range(7, 30):
-        picture = compose(stage(sim).parts, 80, height)
+        picture = compose(main_view(sim).parts, 80, height)
         shown = "".join(piece for line in picture.lines for piece, _ in line)
         assert {shown.count(word) for word in ("s1", "s2", "s3", "s4", "s5")} == {1 if height < 17 else 2}
 

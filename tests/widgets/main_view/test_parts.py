@@ -5,6 +5,6 @@ from widgets.main_view.parts import RENDERERS
 
 
 def test_every_kind_of_part_has_a_renderer_and_is_exported() -> None:
-    kinds = set(main_view.StagePart.__subclasses__())
+    kinds = set(main_view.MainViewPart.__subclasses__())
     assert RENDERERS.keys() == kinds
     assert {kind.__name__ for kind in kinds} <= set(main_view.__all__)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.viewdata.main_view import MatrixCell, Poll, Polls
 from scenarios.launch import launch
-from scenarios.paxos.views import stage
+from scenarios.paxos.views import main_view
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
 from widgets.main_view import layout, polls
@@ -66,6 +66,6 @@ def test_the_table_fits_any_size() -> None:
 
 
 def test_the_sequence_diagram_is_shown_below_only_with_enough_lanes() -> None:
-    parts = stage(launch("paxos", {}, 1)).parts
+    parts = main_view(launch("paxos", {}, 1)).parts
     texts = ["".join(text for line in layout.compose(parts, 60, rows).lines for text, _ in line) for rows in (12, 18)]
     assert ["Sequence diagram" in text for text in texts] == [False, True]

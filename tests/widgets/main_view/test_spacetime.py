@@ -201,7 +201,7 @@ def test_an_agent_that_was_never_up_has_a_dashed_lane() -> None:
 def test_the_diagrams_of_the_scenarios_are_labelled_box_drawings(scenario: str) -> None:
     sim = launch(scenario, {}, 7, record=True)
     sim.run(until=sim.scenario.preview_at)
-    parts = Framer(sim).stage().zoomed().parts
+    parts = Framer(sim).main_view().zoomed().parts
     [part] = [entry for entry in parts if isinstance(entry, SpaceTime)]
     assert "Sequence diagram" in "".join(text_lines(compose(parts, 118, 19)))
     lines = text_lines(drawn(part, 116, 10))

@@ -17,7 +17,7 @@ from engine.runtime.events import Kind
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.messages.sequence import ITEMS, LANES, sequence
-from tests.support.engine import MS, S, hive, theatre
+from tests.support.engine import MS, S, busy_run, puppet_run
 from tests.support.views import summary
 from tests.support.widgets import bench, posted, screen
 from widgets.kit.text import cells, shorten
@@ -49,7 +49,7 @@ def marks(view: SequenceView) -> list[SequenceMark]:
 
 
 def test_a_message_is_an_arrow_from_its_sender_to_its_receiver() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     send(sim, 0, 2, ("vote", 7))
     in_flight = arrows(sequence(sim, 0))
     assert [(item.fate, item.index) for item in in_flight] == [("moving", 0)]
@@ -60,7 +60,7 @@ def test_a_message_is_an_arrow_from_its_sender_to_its_receiver() -> None:
 
 
 def test_a_lost_message_says_why() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("crash p-2")
     send(sim, 0, 1, "hello")
     sim.apply("partition p-1,p-2 | p-3")
@@ -71,7 +71,7 @@ def test_a_lost_message_says_why() -> None:
 
 
 def test_a_lane_is_down_from_the_crash_to_the_restart() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("crash p-2")
     crash = sim.events
     [_, lane] = sorted(sequence(sim).lanes, key=lambda item: item.id)
@@ -82,7 +82,7 @@ def test_a_lane_is_down_from_the_crash_to_the_restart() -> None:
 
 
 def test_starts_timers_commands_and_notes_are_marks() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.set_timer("tick", MS)
     sim.run(until=1)
     sim.apply("crash p-1")
@@ -93,7 +93,7 @@ def test_starts_timers_commands_and_notes_are_marks() -> None:
 
 @pytest.mark.integration
 def test_the_view_is_bounded_and_in_order() -> None:
-    sim = hive(6)
+    sim = busy_run(6)
     sim.run(events=6_000)
     view = sequence(sim, 0)
     happened = [(item.index, item.serial if isinstance(item, SequenceMark) else 0) for item in view.items if item.index]
@@ -103,7 +103,7 @@ def test_the_view_is_bounded_and_in_order() -> None:
 
 
 def test_the_selected_agent_and_its_peers_get_lanes_first() -> None:
-    sim = theatre(60)
+    sim = puppet_run(60)
     sim.run(until=1)
     for _ in range(3):
         send(sim, 40, 50, "often")
@@ -117,7 +117,7 @@ def test_the_selected_agent_and_its_peers_get_lanes_first() -> None:
 
 
 def test_a_filter_leaves_lanes_only_to_agents_with_the_text() -> None:
-    sim = theatre(30)
+    sim = puppet_run(30)
     send(sim, 10, 3, "hello")
     sim.run(until=1)
     view = sequence(sim, 0, "P-1")
@@ -128,7 +128,7 @@ def test_a_filter_leaves_lanes_only_to_agents_with_the_text() -> None:
 
 
 def test_the_framer_builds_the_sequence_only_on_request() -> None:
-    framer = Framer(theatre(2))
+    framer = Framer(puppet_run(2))
     assert framer.frame({"log"}).sequence is None
     framer.watched = 1
     view = framer.frame({"sequence"}).sequence
@@ -136,7 +136,7 @@ def test_the_framer_builds_the_sequence_only_on_request() -> None:
 
 
 def test_a_held_message_waits() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("freeze p-2")
     send(sim, 0, 1, "hello")
     sim.run(until=1)

@@ -42,7 +42,7 @@ from engine.base.viewdata.main_view.messages import (
 )
 from engine.base.viewdata.main_view.order_book import BookOrder, OrderBook, TapeTrade
 from engine.base.viewdata.main_view.org_chart import OrgChart, OrgMessage, OrgNode
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 from engine.base.viewdata.main_view.partitions import Partitions, PartitionStrip, StripReplica
 from engine.base.viewdata.main_view.replicas import Ledgers, LogRow, Logs, PhaseCell, PhaseGrid, PhaseRow
 from engine.base.viewdata.main_view.resources import (
@@ -58,7 +58,7 @@ from engine.base.viewdata.main_view.table import TableCell, TextTable
 from engine.base.viewdata.main_view.tasks import BidStatus, Board, BoardBid, BoardTask, Pool, PoolWorker
 from engine.base.viewdata.main_view.timers import Countdown, Wait
 from engine.base.viewdata.main_view.tree import Tree, TreeNode, walk
-from engine.base.viewdata.main_view.view import StageHeight, StageView, at_least
+from engine.base.viewdata.main_view.view import MainViewHeight, StageView, at_least
 from engine.base.viewdata.main_view.votes import Election, Poll, Polls, RuleRow
 
 __all__ = [
@@ -115,6 +115,8 @@ __all__ = [
     "Lifelines",
     "LogRow",
     "Logs",
+    "MainViewHeight",
+    "MainViewPart",
     "Matrix",
     "MatrixCell",
     "MessageKind",
@@ -143,8 +145,6 @@ __all__ = [
     "SpaceTime",
     "Spread",
     "StackedBar",
-    "StageHeight",
-    "StagePart",
     "StageView",
     "StateGraph",
     "StateSpan",

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal
 from msgspec import Struct
 
 from engine.base.viewdata.main_view.charts import Bars
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 from engine.base.viewdata.passages import Cause
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ class BlackboardEntry(Struct, frozen=True):
         return f"entry {self.number}"
 
 
-class Blackboard(StagePart, frozen=True):
+class Blackboard(MainViewPart, frozen=True):
     """A blackboard: the state of its problem, its entries, and the agenda of its knowledge sources."""
 
     title: str

@@ -9,7 +9,7 @@ from msgspec import Struct
 from engine.base import deprecation
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.guide import ChartGuide
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 from engine.base.viewdata.passages import Cause
 
 if TYPE_CHECKING:
@@ -72,7 +72,7 @@ class Reorganisation(Struct, frozen=True):
         return self.age <= min(2 * self.depth, _MAX_REORG_AGE)
 
 
-class Chain(StagePart, frozen=True):
+class Chain(MainViewPart, frozen=True):
     """A block tree with the tips of the agents.
 
     `blocks` is sorted by height, and then by age. It must contain each block's parent, unless that parent is below the

@@ -17,7 +17,7 @@ from engine.base.viewdata.filtering import Filtered
 from engine.base.viewdata.guide import ChartGuide
 from engine.base.viewdata.main_view.call_filter import CallFilter
 from engine.base.viewdata.main_view.charts import Words
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 
 if TYPE_CHECKING:
     from engine.views.causes import CauseFinder
@@ -94,7 +94,7 @@ class OpenedCall(NamedTuple):
     first_attempt: CallRow | None
 
 
-class CallList(StagePart, frozen=True):
+class CallList(MainViewPart, frozen=True):
     """Calls on a shared time axis, oldest first. The calls that are made during another one follow it.
 
     Only the visible rows are drawn, so there may be very many.

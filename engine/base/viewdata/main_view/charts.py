@@ -11,7 +11,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.filtering import Filtered, filter_table
 from engine.base.viewdata.guide import ChartGuide
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class Curve(Struct, frozen=True):
@@ -23,7 +23,7 @@ class Curve(Struct, frozen=True):
     theory: bool = False
 
 
-class Plot(StagePart, frozen=True):
+class Plot(MainViewPart, frozen=True):
     """Curves on common axes. An axis without a range is fitted to the data."""
 
     title: str
@@ -54,7 +54,7 @@ class MatrixCell(Struct, frozen=True):
     tone: Tone = "plain"
 
 
-class Matrix(StagePart, frozen=True):
+class Matrix(MainViewPart, frozen=True):
     """A grid with a row per agent and a column per item, such as which agents have which updates.
 
     `cells[row][column]` is an index into `legend`. If the rows do not fit, the pane merges them and draws shades.
@@ -88,7 +88,7 @@ class Matrix(StagePart, frozen=True):
         return filter_table(self, self.rows, ("rows", "cells", "row_ids"), text)
 
 
-class Words(StagePart, frozen=True):
+class Words(MainViewPart, frozen=True):
     """A titled block of text, with a tone for each line."""
 
     title: str
@@ -115,7 +115,7 @@ class BarRow(Struct, frozen=True):
     grows: bool = False  # the value is still increasing
 
 
-class Bars(StagePart, frozen=True):
+class Bars(MainViewPart, frozen=True):
     """A horizontal bar chart, with the most important rows first."""
 
     title: str
@@ -138,7 +138,7 @@ class BarSegment(Struct, frozen=True):
     is_faulty: bool = False  # the agent is Byzantine
 
 
-class StackedBar(StagePart, frozen=True):
+class StackedBar(MainViewPart, frozen=True):
     """One bar that divides a total among its segments. The segments of each side of a partition are drawn together."""
 
     title: str

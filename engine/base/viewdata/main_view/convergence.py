@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from engine.base.tone import Health
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class ConvergenceRow(Struct, frozen=True):
@@ -29,7 +29,7 @@ class ConvergenceMerge(Struct, frozen=True):
     is_conflict: bool = False
 
 
-class Convergence(StagePart, frozen=True):
+class Convergence(MainViewPart, frozen=True):
     """The value and vector clock of each replica, and the latest merges of concurrent updates, newest first."""
 
     title: str

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal
 from msgspec import Struct
 
 from engine.base.viewdata.main_view.charts import Words
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 from engine.base.viewdata.passages import Cause
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ class GraphFact(Struct, frozen=True):
         return self.status in ("inferred", "new")
 
 
-class FactGraph(StagePart, frozen=True):
+class FactGraph(MainViewPart, frozen=True):
     """A knowledge graph with labelled edges, beside a list of its inferences. A causal trace shows a proof tree."""
 
     title: str

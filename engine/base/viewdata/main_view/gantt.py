@@ -9,7 +9,7 @@ from msgspec import Struct
 from engine.base.tone import Tone
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.guide import ChartGuide
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 
 if TYPE_CHECKING:
     from engine.views.causes import CauseFinder
@@ -49,7 +49,7 @@ class GanttRow(Struct, frozen=True):
     has_bars: bool = True
 
 
-class Gantt(StagePart, frozen=True):
+class Gantt(MainViewPart, frozen=True):
     """Rows of tasks on a time axis from `start` to `end`, which may reach past `now`. Times are µs."""
 
     title: str

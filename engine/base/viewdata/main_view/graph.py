@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal
 from msgspec import Struct
 
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 
 if TYPE_CHECKING:
     from engine.views.causes import CauseFinder
@@ -47,7 +47,7 @@ class GraphEdge(Struct, frozen=True):
     is_unreached: bool = False  # such a transition has a hollow arrowhead
 
 
-class StateGraph(StagePart, frozen=True):
+class StateGraph(MainViewPart, frozen=True):
     """States and their transitions, from left to right. List `nodes` so that only loops lead to an earlier one."""
 
     title: str

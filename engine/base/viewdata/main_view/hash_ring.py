@@ -7,7 +7,7 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.base.tone import Health
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 CopyStatus = Literal["latest", "stale", "hint"]
 """Whether a replica is up to date. A `hint` is a copy that a node keeps for another node."""
@@ -39,7 +39,7 @@ class RingNode(Struct, frozen=True):
     copies: tuple[KeyCopy | None, ...]  # one for each key of the ring; None if the key does not belong on this node
 
 
-class HashRing(StagePart, frozen=True):
+class HashRing(MainViewPart, frozen=True):
     """A consistent-hashing ring, beside a table of the version that each node holds of each key."""
 
     title: str

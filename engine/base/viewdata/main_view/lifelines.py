@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from engine.base.tone import Tone
 from engine.base.viewdata.filtering import Filtered, row_contains
 from engine.base.viewdata.main_view.charts import Curve
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 from engine.base.viewdata.main_view.timers import Countdown, Wait
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ class Period(Struct, frozen=True):
     tone: Tone = "warn"
 
 
-class Lifelines(StagePart, frozen=True):
+class Lifelines(MainViewPart, frozen=True):
     """The states of agents over the last `window` µs, below curves on the same time axis.
 
     The first curve is filled and has its own scale. The others share a second scale.

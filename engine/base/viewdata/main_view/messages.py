@@ -12,7 +12,7 @@ from engine.base.tone import Health, Tone
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.guide import ChartGuide
 from engine.base.viewdata.main_view.charts import Curve
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 from engine.base.viewdata.passages import Cause, Passage
 
 if TYPE_CHECKING:
@@ -77,7 +77,7 @@ class MessageKind(Struct, frozen=True):
     quiet: bool = False  # background traffic, such as heartbeats, which is hidden in favour of other messages
 
 
-class SpaceTime(StagePart, frozen=True):
+class SpaceTime(MainViewPart, frozen=True):
     """A sequence diagram: a lane per agent, time to the right, and an arrow per message or broadcast.
 
     A silence longer than half of `window` µs is marked. The selection key of a message has the form `message 17`, and
@@ -137,7 +137,7 @@ class RingMember(Struct, frozen=True):
     frozen: bool = False
 
 
-class Spread(StagePart, frozen=True):
+class Spread(MainViewPart, frozen=True):
     """The propagation of an update: the share of informed agents over time and, with `members`, a ring of agents."""
 
     title: str
@@ -204,7 +204,7 @@ class Share(Struct, frozen=True):
     glyph: str
 
 
-class Journeys(StagePart, frozen=True):
+class Journeys(MainViewPart, frozen=True):
     """Message deliveries from the first attempt to the last ack, each with a sender's and a receiver's line."""
 
     title: str

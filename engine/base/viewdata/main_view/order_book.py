@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class BookOrder(Struct, frozen=True):
@@ -30,7 +30,7 @@ class TapeTrade(Struct, frozen=True):
     limits: tuple[int, int] | None = None  # the prices of its bid and its ask, which the book lists as filled
 
 
-class OrderBook(StagePart, frozen=True):
+class OrderBook(MainViewPart, frozen=True):
     """A limit order book, beside the tape of its trades and the supply and demand curves."""
 
     title: str

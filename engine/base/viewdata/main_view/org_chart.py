@@ -10,7 +10,7 @@ from engine.base.tone import Health, Tone
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.guide import ChartGuide
 from engine.base.viewdata.main_view.charts import MatrixCell
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class OrgNode(Struct, frozen=True):
@@ -36,7 +36,7 @@ class OrgMessage(Struct, frozen=True):
     position: float  # from 0 at the source to 1 at the target
 
 
-class OrgChart(StagePart, frozen=True):
+class OrgChart(MainViewPart, frozen=True):
     """A tree of agents with the messages on its links. The lowest levels are hidden if they do not fit."""
 
     title: str

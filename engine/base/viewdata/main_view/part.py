@@ -23,7 +23,7 @@ class Explanation(NamedTuple):
     steps: Sequence[Cause] = ()  # oldest first
 
 
-class StagePart(Struct, frozen=True):
+class MainViewPart(Struct, frozen=True):
     """The data of one part of the main view.
 
     Each kind of part is a subclass, and overrides the rules in which it differs from the defaults. Other code asks for
@@ -66,6 +66,6 @@ class StagePart(Struct, frozen=True):
         """Return the title and the lines of a part that `is_text`."""
         return ()
 
-    def align_followers(self, others: tuple[StagePart, ...]) -> tuple[StagePart, ...]:
+    def align_followers(self, others: tuple[MainViewPart, ...]) -> tuple[MainViewPart, ...]:
         """Return the parts to show after this one, which is the first, when it belongs to one of several runs."""
         return others

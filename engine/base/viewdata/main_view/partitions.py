@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from engine.base.tone import Health, Tone
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class StripReplica(Struct, frozen=True):
@@ -38,7 +38,7 @@ class PartitionStrip(Struct, frozen=True):
     previous_owner: str = ""  # the name of the agent from which it has just moved
 
 
-class Partitions(StagePart, frozen=True):
+class Partitions(MainViewPart, frozen=True):
     """The partitions of a log as strips, each in the colour of its owner. `outputs` are shown only if there is room."""
 
     title: str

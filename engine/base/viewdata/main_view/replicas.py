@@ -12,7 +12,7 @@ from engine.base.viewdata.filtering import Filtered, filter_table
 from engine.base.viewdata.guide import ChartGuide
 from engine.base.viewdata.main_view.charts import MatrixCell
 from engine.base.viewdata.main_view.messages import Share, Stay
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 from engine.base.viewdata.main_view.timers import Countdown, Wait
 
 
@@ -44,7 +44,7 @@ class PhaseRow(Struct, frozen=True):
     timer: Countdown | None = None  # its view-change timer
 
 
-class PhaseGrid(StagePart, frozen=True):
+class PhaseGrid(MainViewPart, frozen=True):
     """The votes of each replica in each phase of the requests in flight, with the newest request at the right."""
 
     title: str
@@ -79,7 +79,7 @@ class LogRow(Struct, frozen=True):
     timer: Countdown | None = None  # its election timer, if one is running
 
 
-class Logs(StagePart, frozen=True):
+class Logs(MainViewPart, frozen=True):
     """Replicated logs, aligned by index.
 
     An entry has the colour of its term's leader. Its selection key has the form `entry 17`.
@@ -93,7 +93,7 @@ class Logs(StagePart, frozen=True):
     max_timeout: int = 0  # the duration in µs of a timer that fills its column; with 0, there is no such column
 
 
-class Ledgers(StagePart, frozen=True):
+class Ledgers(MainViewPart, frozen=True):
     """The status of the same transactions in each agent's ledger, with a column per transaction, oldest first."""
 
     title: str
@@ -114,7 +114,7 @@ class Ledgers(StagePart, frozen=True):
         """Keep the rows whose name contains `text`."""
         return filter_table(self, self.rows, ("rows", "cells", "row_ids"), text)
 
-    def align_followers(self, others: tuple[StagePart, ...]) -> tuple[StagePart, ...]:
+    def align_followers(self, others: tuple[MainViewPart, ...]) -> tuple[MainViewPart, ...]:
         """Put the comparable parts next, so that the sides line up, and leave out sequence diagrams."""
         rest = [part for part in others if not part.is_comparable and not part.shows_traffic]
         return *[part for part in others if part.is_comparable], *rest

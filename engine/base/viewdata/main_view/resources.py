@@ -7,7 +7,7 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.base.tone import Health, Tone
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 CycleStatus = Literal["none", "cycle", "deadlock"]
 """Whether a node or edge lies on a cycle. A `cycle` may still dissolve by itself, and a `deadlock` will not."""
@@ -33,7 +33,7 @@ class WaitEdge(Struct, frozen=True):
     status: CycleStatus = "none"
 
 
-class WaitGraph(StagePart, frozen=True):
+class WaitGraph(MainViewPart, frozen=True):
     """A directed graph of agents that wait for each other, drawn around a rectangle with its cycles highlighted."""
 
     title: str
@@ -64,7 +64,7 @@ class AllocationRow(Struct, frozen=True):
     key: str = ""  # the selection key, such as its owner's name; empty if it cannot be selected
 
 
-class Allocations(StagePart, frozen=True):
+class Allocations(MainViewPart, frozen=True):
     """A bar for each resource, divided among its holders."""
 
     title: str

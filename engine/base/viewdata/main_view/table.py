@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.filtering import Filtered, filter_table
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 
 class TableCell(Struct, frozen=True):
@@ -20,7 +20,7 @@ class TableCell(Struct, frozen=True):
     health: Health = Health.UP
 
 
-class TextTable(StagePart, frozen=True):
+class TextTable(MainViewPart, frozen=True):
     """Rows of cells in left-aligned columns. The last cell of a row extends to the right edge."""
 
     title: str  # may be empty

@@ -7,7 +7,7 @@ from typing import ClassVar, Literal
 from msgspec import Struct
 
 from engine.base.tone import Health, Tone
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 
 BidStatus = Literal["open", "best", "won", "lost", "refused", "late"]
 
@@ -38,7 +38,7 @@ class BoardTask(Struct, frozen=True):
     note: str = ""
 
 
-class Board(StagePart, frozen=True):
+class Board(MainViewPart, frozen=True):
     """Open and closed tasks with their bids, newest first."""
 
     title: str
@@ -64,7 +64,7 @@ class PoolWorker(Struct, frozen=True):
     group: str = ""  # the name of its team, if there are teams
 
 
-class Pool(StagePart, frozen=True):
+class Pool(MainViewPart, frozen=True):
     """A worker pool and its queue."""
 
     title: str

@@ -11,7 +11,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.guide import ChartGuide
 from engine.base.viewdata.main_view.charts import MatrixCell
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 
 if TYPE_CHECKING:
     from engine.views.causes import CauseFinder
@@ -33,7 +33,7 @@ class TreeNode(Struct, frozen=True):
     events: tuple[int, ...] = ()  # the events that delivered the value, oldest first, for the causal trace
 
 
-class Tree(StagePart, frozen=True):
+class Tree(MainViewPart, frozen=True):
     """A collapsible outline of nodes."""
 
     title: str

@@ -8,10 +8,10 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from engine.base.viewdata.main_view.part import StagePart
+from engine.base.viewdata.main_view.part import MainViewPart
 from engine.base.viewdata.passages import Cause
 
-StageHeight = int | Sequence[int] | Literal["low", "usual", "high", "tall"]
+MainViewHeight = int | Sequence[int] | Literal["low", "usual", "high", "tall"]
 """The rows that a main view needs, or several heights that it can fill. Each of the words selects the default."""
 MAX_HEIGHT = 200
 LARGE_ROWS, LARGE_CELLS = 19, 2400  # a pane with both shows what a smaller one shows only while it is zoomed
@@ -31,14 +31,14 @@ class StageView(Struct, frozen=True):
     """
 
     title: str
-    parts: tuple[StagePart, ...]
+    parts: tuple[MainViewPart, ...]
     wide: bool = True  # if false, the lecture layout shows Messages beside it
     causes: tuple[Cause, ...] = ()  # the causal trace of the selection; set by the engine, not by the scenario
-    height: StageHeight = "usual"  # read once, when the screen opens, so that the layout does not change in a run
-    zoomed_parts: tuple[StagePart, ...] = ()  # if there are any, they replace `parts` while the pane is zoomed
+    height: MainViewHeight = "usual"  # read once, when the screen opens, so that the layout does not change in a run
+    zoomed_parts: tuple[MainViewPart, ...] = ()  # if there are any, they replace `parts` while the pane is zoomed
     zoomed_title: str = ""  # the title above `zoomed_parts`; default: `title`
     draws_messages: bool = False  # if true, a small Messages pane has only lanes, and no picture
-    large_parts: tuple[StagePart, ...] = ()  # they replace `parts` in a large pane; default: `zoomed_parts`
+    large_parts: tuple[MainViewPart, ...] = ()  # they replace `parts` in a large pane; default: `zoomed_parts`
 
     def zoomed(self) -> StageView:
         """Return the view for a zoomed pane."""
@@ -53,7 +53,7 @@ class StageView(Struct, frozen=True):
         has_room = height >= max(self.useful_heights(), default=0) + ROWS_FOR_LARGE_PARTS
         return self._with_parts(self.large_parts, self.title) if has_room else self
 
-    def _with_parts(self, parts: tuple[StagePart, ...], title: str) -> StageView:
+    def _with_parts(self, parts: tuple[MainViewPart, ...], title: str) -> StageView:
         return replace(self, title=title, parts=parts, zoomed_parts=(), large_parts=())
 
     def useful_heights(self) -> tuple[int, ...]:

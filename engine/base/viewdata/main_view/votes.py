@@ -10,7 +10,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.guide import ChartGuide
 from engine.base.viewdata.main_view.charts import MatrixCell
-from engine.base.viewdata.main_view.part import Explanation, StagePart
+from engine.base.viewdata.main_view.part import Explanation, MainViewPart
 
 if TYPE_CHECKING:
     from engine.views.causes import CauseFinder
@@ -27,7 +27,7 @@ class Poll(Struct, frozen=True):
     agent: int = -1  # the proposer, whose colour the name has
 
 
-class Polls(StagePart, frozen=True):
+class Polls(MainViewPart, frozen=True):
     """A table with a row per poll, oldest first, and a column per voter."""
 
     title: str
@@ -50,7 +50,7 @@ class RuleRow(Struct, frozen=True):
     is_binding: bool = False  # this rule decides the election; the others are for comparison
 
 
-class Election(StagePart, frozen=True):
+class Election(MainViewPart, frozen=True):
     """A poll's ballots counted under several rules, and the pairwise matrix. A rule's name is its selection key."""
 
     title: str

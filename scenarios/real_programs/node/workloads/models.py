@@ -30,8 +30,8 @@ _UNCOMMITTED = frozenset({"garbage read", "duplicate element", "G0"})
 _COMMITTED = _UNCOMMITTED | {"G1a", "G1b", "G1c", "incompatible order"}
 _CURSOR_STABILITY = _COMMITTED | {"lost update"}
 _CONSISTENT_VIEW = _CURSOR_STABILITY | {"G-single"}
-_SNAPSHOT = _CONSISTENT_VIEW | {"internal", "G-nonadjacent"}
-_SERIALIZABLE = _SNAPSHOT | {"G2"}
+_RUN_STATE = _CONSISTENT_VIEW | {"internal", "G-nonadjacent"}
+_SERIALIZABLE = _RUN_STATE | {"G2"}
 
 _NAMES = {
     ConsistencyModel(_UNCOMMITTED): "read-uncommitted PL-1",
@@ -48,9 +48,9 @@ _NAMES = {
     ConsistencyModel(_CONSISTENT_VIEW): (
         "consistent-view PL-2+ forward-consistent-view PL-FCV update-serializable PL-3U"
     ),
-    ConsistencyModel(_SNAPSHOT): "snapshot-isolation PL-SI",
-    ConsistencyModel(_SNAPSHOT, "process"): "strong-session-snapshot-isolation",
-    ConsistencyModel(_SNAPSHOT, "realtime"): "strong-snapshot-isolation",
+    ConsistencyModel(_RUN_STATE): "snapshot-isolation PL-SI",
+    ConsistencyModel(_RUN_STATE, "process"): "strong-session-snapshot-isolation",
+    ConsistencyModel(_RUN_STATE, "realtime"): "strong-snapshot-isolation",
     ConsistencyModel(_SERIALIZABLE - {"internal"}): "repeatable-read PL-2.99",
     ConsistencyModel(_SERIALIZABLE): "serializable conflict-serializable PL-3",
     ConsistencyModel(_SERIALIZABLE, "process"): "strong-session-serializable",

@@ -13,7 +13,7 @@ from app.live.tutorials.headless import complete_step, play_headless, start_head
 from app.screens.live.screen import LiveScreen
 from scenarios.launch import read_script
 from scenarios.registry import find
-from tests.support.app import choosing, live, playing, press, shown, toasts
+from tests.support.app import live, open_live_screen, open_menu, press, screen_text, toasts
 
 pytestmark = pytest.mark.integration
 
@@ -32,27 +32,27 @@ def leave(screen: LiveScreen, file: Path) -> None:
 async def left(tmp_path: Path) -> Path:
     """The run of a tutorial that was left at its third step, after the network was cut."""
     file = tmp_path / "left.swarm"
-    async with playing(**TUTORIAL) as (screen, pilot):
+    async with open_live_screen(**TUTORIAL) as (screen, pilot):
         for _ in range(2):
             screen.tutorial.runner.skip(screen.commands.run)
         screen.draw()
-        assert "3 of 5" in shown(pilot.app)
+        assert "3 of 5" in screen_text(pilot.app)
         leave(screen, file)
     return file
 
 
 async def test_it_resumes_at_the_step_where_it_was_left(left: Path) -> None:
-    async with playing(**TUTORIAL) as (screen, pilot):
-        text = shown(pilot.app)
+    async with open_live_screen(**TUTORIAL) as (screen, pilot):
+        text = screen_text(pilot.app)
         assert "3 of 5" in text and f"✓ {screen.tutorial.runner.tutorial.steps[1].seen[:16]}" in text
         assert "Resumed. R starts over." in text and not toasts(pilot.app)
         assert screen.sim.network.cuts and screen.driver.paused
         await press(pilot, "T")
         assert screen.sim.commands[-1].endswith('rumour a-01 "the bridge is closed"')
         await press(pilot, "backspace")
-        assert "2 of 5" in shown(pilot.app) and not screen.sim.network.cuts
+        assert "2 of 5" in screen_text(pilot.app) and not screen.sim.network.cuts
         await press(pilot, "R")
-        assert "1 of 5" in shown(pilot.app)
+        assert "1 of 5" in screen_text(pilot.app)
         assert not live(pilot.app).sim.events
 
 
@@ -72,33 +72,33 @@ def test_an_answer_is_restored_by_its_text_because_a_release_can_reorder_them(st
 
 
 async def test_the_menu_says_where_it_resumes(left: Path) -> None:
-    async with choosing(scenario="gossip") as (menu, pilot):
+    async with open_menu(scenario="gossip") as (menu, pilot):
         await press(pilot, "tab", "down", "down")
-        assert "enter Resume at step 3 of 5" in shown(menu.app)
+        assert "enter Resume at step 3 of 5" in screen_text(menu.app)
         await press(pilot, "enter")
         assert live(menu.app).session.bookmark.step == 2
 
 
 async def test_without_its_run_it_starts_over_with_a_notice(left: Path) -> None:
     left.unlink()
-    async with playing(**TUTORIAL) as (_, pilot):
-        assert "1 of 5" in shown(pilot.app)
+    async with open_live_screen(**TUTORIAL) as (_, pilot):
+        assert "1 of 5" in screen_text(pilot.app)
         assert "Cannot resume the tutorial at step 3: its saved run was deleted." in toasts(pilot.app)[-1]
 
 
 async def test_with_another_seed_it_is_another_run(left: Path) -> None:
-    async with playing(**TUTORIAL, seed=8) as (_, pilot):
-        assert "1 of 5" in shown(pilot.app)
+    async with open_live_screen(**TUTORIAL, seed=8) as (_, pilot):
+        assert "1 of 5" in screen_text(pilot.app)
         assert not toasts(pilot.app)
 
 
 async def test_no_bookmark_is_kept_at_the_first_step_or_after_the_last(left: Path, tmp_path: Path) -> None:
-    async with playing(**TUTORIAL) as (screen, _):
+    async with open_live_screen(**TUTORIAL) as (screen, _):
         for _ in range(3):
             screen.tutorial.runner.skip(screen.commands.run)
         leave(screen, tmp_path / "done.swarm")
     assert load_bookmark("gossip", "partition") is None
-    async with playing(**TUTORIAL) as (screen, _):
+    async with open_live_screen(**TUTORIAL) as (screen, _):
         leave(screen, tmp_path / "begun.swarm")
     assert load_bookmark("gossip", "partition") is None
 
@@ -106,15 +106,15 @@ async def test_no_bookmark_is_kept_at_the_first_step_or_after_the_last(left: Pat
 async def test_a_bookmark_beyond_the_last_step_starts_over(left: Path) -> None:
     [file] = Path.home().rglob("bookmarks.json")
     file.write_text(file.read_text(encoding="utf-8").replace('"step":2', '"step":9'), encoding="utf-8")
-    async with playing(**TUTORIAL) as (_, pilot):
-        assert "1 of 5" in shown(pilot.app)
+    async with open_live_screen(**TUTORIAL) as (_, pilot):
+        assert "1 of 5" in screen_text(pilot.app)
         assert toasts(pilot.app)[-1].endswith("at step 10: it has only 5 steps.")
 
 
 @pytest.mark.parametrize("has_starts", [True, False], ids=["current", "released"])
 @pytest.mark.parametrize(("scenario", "name", "skipped"), [("raft", "minority", 4), ("finality", "crash", 3)])
 async def test_a_step_left_after_its_action_resumes_before_it(tmp_path, scenario, name, skipped, has_starts) -> None:
-    async with playing({}, scenario=scenario, tutorial=name) as (screen, _):
+    async with open_live_screen({}, scenario=scenario, tutorial=name) as (screen, _):
         runner = screen.tutorial.runner
         for _ in range(skipped):
             runner.skip(screen.commands.run)
@@ -125,7 +125,7 @@ async def test_a_step_left_after_its_action_resumes_before_it(tmp_path, scenario
         result = play_headless(find(scenario), runner.tutorial, 7).results[skipped]
     if not has_starts:
         BOOKMARKS.update(lambda stored: {key: replace(place, starts={}) for key, place in stored.items()})
-    async with playing({}, scenario=scenario, tutorial=name) as (screen, _):
+    async with open_live_screen({}, scenario=scenario, tutorial=name) as (screen, _):
         runner = screen.tutorial.runner
         assert runner.number == skipped and runner.needs_action and runner.can_go_back == has_starts
         assert [history.sim.digest for history in runner.runs.histories] == digests
@@ -138,14 +138,14 @@ async def test_a_resumed_tutorial_keeps_the_rest_of_its_script(tmp_path) -> None
     [tutorial] = [experiment for experiment in find("raft").experiments if experiment.name == "figure-8"]
     script = tuple(read_script(tutorial.script, find("raft")))
     options = {"params": dict(tutorial.params), "scenario": "raft", "tutorial": tutorial.name, "script": script}
-    async with playing(**options) as (screen, _):
+    async with open_live_screen(**options) as (screen, _):
         runner = screen.tutorial.runner
         for _ in range(2):
             runner.skip(screen.commands.run)
         runner.answer(1)
         runner.fast_forward(max_events=10)
         leave(screen, tmp_path / "left.swarm")
-    async with playing(**options) as (screen, _):
+    async with open_live_screen(**options) as (screen, _):
         runner = screen.tutorial.runner
         for _ in range(2):
             runner.skip(screen.commands.run)

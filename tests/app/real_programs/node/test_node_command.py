@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from app.commandline.cli import main
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.processes import EXAMPLE_NODES, PYTHON, broken_copy
 
 pytestmark = pytest.mark.integration
@@ -60,14 +60,14 @@ def test_ids_stay_unique_across_a_restart_and_the_recording_needs_no_program(cap
     assert len(result["commands"]) == 4
 
     monkeypatch.delattr("subprocess.Popen")
-    verified = told(capsys, "replay", recording, "--verify")
+    verified = command_output(capsys, "replay", recording, "--verify")
     assert "is complete and was not changed" in verified
     assert "restart n2" in verified and "says" not in verified
-    told(capsys, "diff", recording, recording)
-    analysis = json.loads(told(capsys, "analyze", recording, "--json", "--every-event"))
+    command_output(capsys, "diff", recording, recording)
+    analysis = json.loads(command_output(capsys, "analyze", recording, "--json", "--every-event"))
     assert analysis["digest"] == result["digest"]
     assert "violation" not in [finding["kind"] for finding in analysis["findings"]]
-    told(capsys, "export", recording, "--to", "csv", "--out", str(tmp_path / "metrics.csv"))
+    command_output(capsys, "export", recording, "--to", "csv", "--out", str(tmp_path / "metrics.csv"))
     assert "availability" in (tmp_path / "metrics.csv").read_text(encoding="utf-8")
 
 
@@ -140,7 +140,7 @@ def test_bin_takes_maelstroms_command_line(capsys, tmp_path, monkeypatch):
     assert result["metrics"]["stable_latency_max"] is not None
     assert "n0 stderr: arguments: one --two\n" in err
     assert 'n1 recv: {"id":' in err and 'n1 send: {"src": "n1"' in err
-    assert "was not changed" in told(capsys, "replay", "run.swarm", "--verify")
+    assert "was not changed" in command_output(capsys, "replay", "run.swarm", "--verify")
 
 
 def test_an_option_with_a_typographic_dash_gives_a_warning(capsys):
@@ -177,13 +177,13 @@ def test_the_nemesis_skips_a_node_that_is_already_down(capsys, tmp_path):
     options = (*faults, "--timeout", "0.1", "--record", str(tmp_path / "run.swarm"))
     result = run_node(capsys, "unique-ids", EXAMPLE_NODES / "unique_ids.py", *options, status=1)
     assert anomalies(result) == [("available", "unavailable")]
-    assert "was not changed" in told(capsys, "replay", str(tmp_path / "run.swarm"), "--verify")
+    assert "was not changed" in command_output(capsys, "replay", str(tmp_path / "run.swarm"), "--verify")
 
 
 def test_a_node_that_exits_later_fails_the_test(capsys):
     program = (*PYTHON, "-c", ANSWER_INIT + "input(); raise KeyError('oops')")
     options = ("--init-timeout", "90s", "--nodes", "1", "--time-limit", "1s", "--timeout", "6s")
-    text = told(capsys, "node", "-w", "echo", *options, "--", *program, status=1)
+    text = command_output(capsys, "node", "-w", "echo", *options, "--", *program, status=1)
     assert "n1 exited with status 1 (standard error: KeyError: 'oops')" in " ".join(text.split())
 
 
@@ -199,22 +199,24 @@ def test_a_node_that_exits_later_fails_the_test(capsys):
     ],
 )
 def test_a_program_that_breaks_the_protocol_is_refused(capsys, code, expected):
-    assert expected in refused(capsys, "node", "-w", "echo", *PATIENT, "--", *PYTHON, "-c", code)
+    assert expected in command_error(capsys, "node", "-w", "echo", *PATIENT, "--", *PYTHON, "-c", code)
 
 
 def test_a_silent_program_is_refused(capsys):
-    message = refused(capsys, "node", "-w", "echo", "--init-timeout", "0.2s", "--nodes", "1", "--", "sleep", "600")
+    message = command_error(
+        capsys, "node", "-w", "echo", "--init-timeout", "0.2s", "--nodes", "1", "--", "sleep", "600"
+    )
     assert message.startswith("n1 did not answer init within 0.2s")
 
 
 def test_a_program_that_cannot_start_is_refused(capsys, tmp_path):
     file = tmp_path / "node.py"
     command = ("node", "-w", "echo", *PATIENT, "--", str(file))
-    assert "there is no such file" in refused(capsys, *command)
+    assert "there is no such file" in command_error(capsys, *command)
     file.write_text("#!/no/such/interpreter\n", encoding="utf-8")
-    assert "chmod +x" in refused(capsys, *command)
+    assert "chmod +x" in command_error(capsys, *command)
     file.chmod(0o755)
-    assert "check its #! line" in refused(capsys, *command)
+    assert "check its #! line" in command_error(capsys, *command)
 
 
 @pytest.mark.parametrize(
@@ -230,11 +232,11 @@ def test_a_program_that_cannot_start_is_refused(capsys, tmp_path):
     ],
 )
 def test_invalid_options_are_refused(capsys, options, expected):
-    assert expected in refused(capsys, "node", *options, "--", "cat")
+    assert expected in command_error(capsys, "node", *options, "--", "cat")
 
 
 def test_a_script_error_names_its_line(capsys, tmp_path):
-    message = refused(capsys, "node", "-w", "echo", *script(tmp_path, "crash n9"), "--", "cat")
+    message = command_error(capsys, "node", "-w", "echo", *script(tmp_path, "crash n9"), "--", "cat")
     assert "faults.txt, line 1" in message
 
 
@@ -261,5 +263,5 @@ def test_run_points_to_the_command(capsys):
     ],
 )
 def test_an_error_names_the_flag(capsys, flag):
-    message = refused(capsys, "node", "-w", "echo", flag, "-1", "--", "cat")
+    message = command_error(capsys, "node", "-w", "echo", flag, "-1", "--", "cat")
     assert message.startswith(f"{flag}=-1 is invalid: ") and f"{flag} must be" in message

@@ -15,7 +15,7 @@ from engine.base.streams import Stream
 from engine.tools.hunt.strategies import TrialPlan, run_plan
 from scenarios.launch import launch
 from scenarios.real_programs.node.virtual_time import search
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.planted_nodes import BUGS, RAFT, SERVICE_BUG, SERVICE_COUNTER, build, with_election_timeout
 from tests.support.processes import EXAMPLE_NODES, PYTHON, broken_copy
 
@@ -29,13 +29,13 @@ def in_empty_folder(tmp_path, monkeypatch):
 
 
 def hunt(capsys, *arguments, status):
-    return json.loads(told(capsys, "node", "--hunt", "--json", *SMALL, *arguments, status=status))
+    return json.loads(command_output(capsys, "node", "--hunt", "--json", *SMALL, *arguments, status=status))
 
 
 def repeat(capsys, command):
     """Run the `command` that a search has printed, and return the invariants that fail."""
     _, subcommand, *arguments = shlex.split(command)
-    result = json.loads(told(capsys, subcommand, "--json", *arguments, status=1))
+    result = json.loads(command_output(capsys, subcommand, "--json", *arguments, status=1))
     return [found["name"] for found in result["invariants"] if found["holds"] is False]
 
 
@@ -47,7 +47,7 @@ def test_a_failure_is_minimized_and_its_command_repeats_it(capsys, tmp_path):
     params = result["params"]
     assert params["nodes"] == 2 and params["rate"] * params["time_limit"] < 5
     assert repeat(capsys, result["command"]) == ["no-lost-values"]
-    assert json.loads(told(capsys, "analyze", result["recording"], "--json"))["digest"] == result["digest"]
+    assert json.loads(command_output(capsys, "analyze", result["recording"], "--json"))["digest"] == result["digest"]
 
 
 @pytest.mark.integration
@@ -74,7 +74,7 @@ def test_until_limits_the_faults_but_not_the_final_checks(capsys, tmp_path):
 @pytest.mark.integration
 @pytest.mark.parametrize(("option", "advice"), [("--until", "use a later"), ("--time-limit", "raise")])
 def test_a_search_without_a_place_for_a_fault_says_why(capsys, option, advice):
-    text = told(capsys, "node", "--hunt", *SMALL, *LOSS, option, "5ms", "--", *BROADCAST)
+    text = command_output(capsys, "node", "--hunt", *SMALL, *LOSS, option, "5ms", "--", *BROADCAST)
     assert text.startswith(
         "? Inconclusive: there was no place for a fault: "
         f"no message between nodes arrives in the first 5ms; {advice} {option}"
@@ -92,9 +92,9 @@ def test_a_dropped_message_carries_over_to_a_changed_program_or_there_is_no_verd
         "threading.Thread(target=lambda: [time.sleep(0.03) for _ in range(30)], daemon=True).start()\n"
     )
     program.write_text(timer + broken, encoding="utf-8")
-    assert "A check failed" in told(capsys, *replay, status=1)
+    assert "A check failed" in command_output(capsys, *replay, status=1)
     program.write_text(timer + correct, encoding="utf-8")
-    assert "All checks passed" in told(capsys, *replay)
+    assert "All checks passed" in command_output(capsys, *replay)
 
     program.write_text(correct.replace("gossip", "rumour"), encoding="utf-8")
     assert main(list(replay)) == 2
@@ -105,7 +105,7 @@ def test_a_dropped_message_carries_over_to_a_changed_program_or_there_is_no_verd
 
 @pytest.mark.posix
 def test_an_unsupported_program_gets_an_error_that_reads_as_one_line(capsys):
-    error = refused(capsys, "node", "-w", "broadcast", "--hunt", "--", "cat")
+    error = command_error(capsys, "node", "-w", "broadcast", "--hunt", "--", "cat")
     assert "or a WebAssembly module. " in error and "--hunt --real-time" in error
 
 
@@ -181,7 +181,7 @@ def test_a_given_time_limit_is_kept(tmp_path):
 def test_bugs_are_found_with_a_long_election_timeout(capsys, tmp_path, bug):
     program = build(with_election_timeout(bug.source, 2), tmp_path / RAFT.file)
     options = ("-w", "lin-kv", "--hunt", "--json", "--budget", "60", "--jobs", "1")
-    result = json.loads(told(capsys, "node", *options, "--", *program, status=1))
+    result = json.loads(command_output(capsys, "node", *options, "--", *program, status=1))
     assert result["script"] and result["invariant"] in repeat(capsys, result["command"])
 
 
@@ -191,10 +191,10 @@ COUNTER = ("node", "-w", "g-counter", "--hunt", "--time-limit", "1", "--nodes", 
 @pytest.mark.integration
 def test_a_bug_in_the_use_of_a_service_needs_the_suggested_option(capsys, tmp_path):
     program = build(SERVICE_BUG.source, tmp_path / SERVICE_COUNTER.file)
-    text = told(capsys, *COUNTER, "--budget", "1", "--", *program)
+    text = command_output(capsys, *COUNTER, "--budget", "1", "--", *program)
     assert re.search("nodes talk only to lin-kv.* add --service-faults", text)
     options = ("--service-faults", "--json", "--exhaustive", "1", "--faults", "drop")
-    result = json.loads(told(capsys, *COUNTER, *options, "--", *program, status=1))
+    result = json.loads(command_output(capsys, *COUNTER, *options, "--", *program, status=1))
     assert re.fullmatch(r".*drop cas.ok from lin-kv to n\d", *result["exhaustive"]["injected"])
     assert repeat(capsys, result["command"]) == ["counter-total"]
 
@@ -202,8 +202,12 @@ def test_a_bug_in_the_use_of_a_service_needs_the_suggested_option(capsys, tmp_pa
 @pytest.mark.slow
 def test_the_default_search_with_service_faults_finds_only_the_bug(capsys, tmp_path):
     options = ("node", "-w", "g-counter", "--hunt", "--service-faults", "--budget", "40", "--jobs", "1", "--")
-    assert "counter-total violated" in told(capsys, *options, *build(SERVICE_BUG.source, tmp_path / "a.py"), status=1)
-    assert "add --service-faults" not in told(capsys, *options, *build(SERVICE_COUNTER.source, tmp_path / "b.py"))
+    assert "counter-total violated" in command_output(
+        capsys, *options, *build(SERVICE_BUG.source, tmp_path / "a.py"), status=1
+    )
+    assert "add --service-faults" not in command_output(
+        capsys, *options, *build(SERVICE_COUNTER.source, tmp_path / "b.py")
+    )
 
 
 @pytest.mark.integration
@@ -220,9 +224,9 @@ def test_service_faults_affect_only_the_links_of_services(tmp_path):
 @pytest.mark.parametrize("options", [("--budget", "2"), ("--exhaustive", "1", "--until", "50ms", "--faults", "drop")])
 def test_the_options_line_repeats_the_search(capsys, options):
     test = ("-w", "broadcast", "--rate", "20", "--latency", "0", "--time-limit", "0.3", "--recovery", "1")
-    text = told(capsys, "node", "--hunt", *test, *options, "--seed", "3", "--jobs", "1", "--", *BROADCAST)
+    text = command_output(capsys, "node", "--hunt", *test, *options, "--seed", "3", "--jobs", "1", "--", *BROADCAST)
     printed = shlex.split(text.rpartition("Options: ")[2])
-    again = told(capsys, "node", *printed, "--jobs", "1", "--", *BROADCAST)
+    again = command_output(capsys, "node", *printed, "--jobs", "1", "--", *BROADCAST)
     assert again.rpartition("Options: ")[0] == text.rpartition("Options: ")[0]
     assert "--service-faults" not in text
 

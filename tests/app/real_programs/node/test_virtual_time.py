@@ -19,7 +19,7 @@ from engine.base.duration import NEVER, SECOND
 from engine.views.causal_chains import causal_chain
 from scenarios.launch import launch
 from tests.support.app import forward, live, press
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.processes import EXAMPLE_NODES, PYTHON, broken_copy, status_of, until
 
 pytestmark = pytest.mark.integration
@@ -60,7 +60,7 @@ def test_slow_and_skew_change_the_timers_of_a_program(program, fault, retries):
 def test_colours_are_removed_from_standard_error(capsys, tmp_path):
     source = tmp_path / "coloured.py"
     source.write_text(r'raise SystemExit("\x1b[31mno leader\x1b[0m")', encoding="utf-8")
-    assert "(standard error: no leader)" in refused(capsys, "node", *OPTIONS, "--", *PYTHON, str(source))
+    assert "(standard error: no leader)" in command_error(capsys, "node", *OPTIONS, "--", *PYTHON, str(source))
 
 
 def test_a_fault_in_the_past_gives_the_same_run_as_a_script(program):
@@ -107,7 +107,7 @@ def test_a_recording_needs_no_program_and_tests_a_fixed_one(capsys, tmp_path, mo
     (tmp_path / "faults.txt").write_text("at 0.5s partition n1 | n2", encoding="utf-8")
     monkeypatch.chdir(tmp_path)
     options = (*OPTIONS, "--script", "faults.txt", "--record", "run.swarm", "--json")
-    result = json.loads(told(capsys, "node", *options, "--", *PYTHON, broken.name, status=1))
+    result = json.loads(command_output(capsys, "node", *options, "--", *PYTHON, broken.name, status=1))
     assert [found["anomaly"] for found in result["violations"]] == ["lost value"]
     assert result["nondeterminism"] is None
 
@@ -116,8 +116,8 @@ def test_a_recording_needs_no_program_and_tests_a_fixed_one(capsys, tmp_path, mo
     assert (fixed["valid"], fixed["commands"]) == (True, result["commands"])
 
     monkeypatch.delattr("subprocess.Popen")
-    assert "is complete and was not changed" in told(capsys, "replay", "run.swarm", "--verify")
-    assert json.loads(told(capsys, "analyze", "run.swarm", "--json"))["digest"] == result["digest"]
+    assert "is complete and was not changed" in command_output(capsys, "replay", "run.swarm", "--verify")
+    assert json.loads(command_output(capsys, "analyze", "run.swarm", "--json"))["digest"] == result["digest"]
 
 
 def test_a_failure_that_does_not_repeat_names_the_first_different_output(capsys, tmp_path):
@@ -140,7 +140,7 @@ def test_a_failure_that_does_not_repeat_names_the_first_different_output(capsys,
     ],
 )
 def test_a_program_that_cannot_be_tested_gets_an_error(capsys, code, message):
-    assert message in refused(capsys, "node", *OPTIONS, "--", *PYTHON, "-c", code)
+    assert message in command_error(capsys, "node", *OPTIONS, "--", *PYTHON, "-c", code)
 
 
 async def test_no_process_or_file_outlives_swarmscope(tmp_path, monkeypatch):

@@ -24,7 +24,7 @@ from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from scenarios.launch import launch
 from scenarios.real_programs.continuation.scenario import omitted_rows
-from tests.support.app import shown
+from tests.support.app import screen_text
 from tests.support.processes import until
 from tests.support.watching import NO_TIMEOUT, Conversation, anomalies, http_proxy, tool_call, tool_result
 
@@ -215,18 +215,18 @@ async def test_a_paused_screen_keeps_the_old_history_until_it_returns_to_the_pre
     async with app.run_test(size=(120, 40)) as pilot:
         await until(lambda: talk.is_open)
         talk.call(0, "", "oldest")
-        await until(lambda: "oldest" in shown(app))
+        await until(lambda: "oldest" in screen_text(app))
         await pilot.press("space")
         await until(lambda: app.screen.driver.paused)
         for number in range(1, 12):
             talk.call(number, "")
         await until(lambda: talk.run.start_commands)
         await pilot.pause()
-        assert "oldest" in shown(app)
+        assert "oldest" in screen_text(app)
         await pilot.press("end")
         talk.say("client", tool_call(12, "lost"))
-        await until(lambda: "8 older rows dropped" in shown(app) and "request dropped" in shown(app))
-        assert "live" in shown(app).splitlines()[0] and app.screen.driver.sim.digest == talk.sim.digest
+        await until(lambda: "8 older rows dropped" in screen_text(app) and "request dropped" in screen_text(app))
+        assert "live" in screen_text(app).splitlines()[0] and app.screen.driver.sim.digest == talk.sim.digest
         await pilot.pause()
         gc.collect()
         assert old_run() is None

@@ -4,7 +4,7 @@ import pytest
 
 from app.application import SwarmscopeApp
 from app.live.session import Session
-from tests.support.app import opened, press, shown, until, write
+from tests.support.app import open_application, press, screen_text, until, write
 from tests.support.watching import NO_TIMEOUT, Conversation
 
 
@@ -12,26 +12,26 @@ from tests.support.watching import NO_TIMEOUT, Conversation
 async def test_a_call_is_found_read_copied_compared_and_broken():
     talk = Conversation("fault drop replies count=1", is_headless=False)
     app = SwarmscopeApp(Session("watch-mcp", NO_TIMEOUT, 0, real_time=talk.run))
-    async with opened(app, (80, 24)) as pilot:
+    async with open_application(app, (80, 24)) as pilot:
         await until(pilot, lambda: talk.is_open)
         talk.call(1, '{"total": 5, "unit": "cents"}', cents=5)
         talk.call(2, '{"total": 10, "unit": "cents"}', cents=6)
         talk.call(3, '{"total": 15, "unit": "cents"}', cents=5)
         talk.call(4, "sunny", "weather", api_key="hunter2")
-        await until(pilot, lambda: "4 calls" in shown(app))
-        assert "hunter2" not in shown(app)
+        await until(pilot, lambda: "4 calls" in screen_text(app))
+        assert "hunter2" not in screen_text(app)
 
         await write(pilot, "/retry")
         await press(pilot, "enter")
-        await until(pilot, lambda: "1 of 1" in shown(app))
+        await until(pilot, lambda: "1 of 1" in screen_text(app))
         await press(pilot, "enter", "y")
         assert "tools/call charge" in app.clipboard and '\\"total\\": 15' in app.clipboard
         await press(pilot, "end")
-        assert '"total": 15,' in shown(app) and "retry 1" not in shown(app)
+        assert '"total": 15,' in screen_text(app) and "retry 1" not in screen_text(app)
         await press(pilot, "d")
-        assert "first attempt" in shown(app)
+        assert "first attempt" in screen_text(app)
         await press(pilot, "question_mark")
-        assert "Compare a retry" in shown(app)
+        assert "Compare a retry" in screen_text(app)
 
         await press(pilot, "escape", "i", "2", "enter")
         await until(pilot, lambda: len(talk.sim.user_commands) == 2)

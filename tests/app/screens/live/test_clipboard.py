@@ -11,7 +11,7 @@ from textual.widget import Widget
 
 from app.terminal import clipboard
 from app.terminal.clipboard import preview_text
-from tests.support.app import choosing, forward, playing, press, settle, toasts
+from tests.support.app import forward, open_live_screen, open_menu, press, settle, toasts
 from widgets.events import EventsPane
 
 
@@ -25,7 +25,7 @@ async def drag(pilot: Pilot[Any], widget: Widget, start: tuple[int, int], end: t
 
 @pytest.mark.integration
 async def test_key_copy() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 5)
         await press(pilot, "y")
         agent, run = screen.app.clipboard.splitlines()
@@ -36,7 +36,7 @@ async def test_key_copy() -> None:
 
 @pytest.mark.integration
 async def test_an_event_is_copied_with_its_time_and_its_text_from_events() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 100)
         await press(pilot, "5", "down", "y")
         told = screen.app.clipboard.splitlines()[0]
@@ -45,11 +45,11 @@ async def test_an_event_is_copied_with_its_time_and_its_text_from_events() -> No
 
 @pytest.mark.integration
 async def test_text_marked_with_the_mouse_is_copied() -> None:
-    async with playing() as (screen, pilot):
-        story = screen.query_one(EventsPane).children[0]
-        said = story.render_line(0).text
+    async with open_live_screen() as (screen, pilot):
+        events = screen.query_one(EventsPane).children[0]
+        said = events.render_line(0).text
         at = said.index("publishes")
-        await drag(pilot, story, (at, 0), (at + 8, 0))
+        await drag(pilot, events, (at, 0), (at + 8, 0))
         assert screen.app.clipboard == "publishes"
         await press(pilot, "y")  # again, although an agent is selected
         assert screen.app.clipboard == "publishes"
@@ -59,23 +59,23 @@ async def test_text_marked_with_the_mouse_is_copied() -> None:
 
 @pytest.mark.integration
 async def test_a_drag_marks_text_only_in_the_pane_where_it_started() -> None:
-    async with playing() as (screen, pilot):
-        story = screen.query_one(EventsPane).children[0]
-        await pilot.mouse_down(story, offset=(14, 0))
+    async with open_live_screen() as (screen, pilot):
+        events = screen.query_one(EventsPane).children[0]
+        await pilot.mouse_down(events, offset=(14, 0))
         await pilot.hover(screen.panes.metrics, offset=(3, 3))
-        assert list(screen.selections) == [story]
+        assert list(screen.selections) == [events]
 
 
 @pytest.mark.integration
 async def test_the_menu_copies_the_shell_command_for_the_selected_entry() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "y")
         assert menu.app.clipboard == "swarmscope play gossip"
 
 
 @pytest.mark.integration
 async def test_the_inspector_and_the_causal_trace_are_copied_in_full() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "enter", "y")
         assert "Last events" in screen.app.clipboard
@@ -85,7 +85,7 @@ async def test_the_inspector_and_the_causal_trace_are_copied_in_full() -> None:
 
 @pytest.mark.integration
 async def test_key_mouse() -> None:
-    async with playing() as (_, pilot):
+    async with open_live_screen() as (_, pilot):
         await press(pilot, "M")
         assert toasts(pilot.app) == ["Cannot release the mouse in this terminal."]
 

@@ -20,7 +20,7 @@ from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
-from tests.support.app import Clock, forward, live, playing, press, send, settle, shown, toasts
+from tests.support.app import Clock, forward, live, open_live_screen, press, screen_text, send, settle, toasts
 from tests.support.live_screen import FIRST_END, FORK, SECOND_END, branch_off
 from widgets.kit.text import line_cells
 from widgets.metrics.sparkline import two_sparklines
@@ -339,7 +339,7 @@ def test_a_series_stops_at_the_end_of_its_branch() -> None:
 def test_events_show_the_divergence_and_the_branch_of_each_line() -> None:
     _, pair = compared()
     framer = BranchesFramer(pair.runs, 1)
-    lines = framer.narration()
+    lines = framer.event_lines()
     assert [line.time for line in lines] == sorted(line.time for line in lines)
     assert [line.text for line in lines if line.tone == "accent"][-3:] == list(
         pair.runs.shared_prefix.describe(framer.labels)
@@ -348,9 +348,9 @@ def test_events_show_the_divergence_and_the_branch_of_each_line() -> None:
     assert crash.text.startswith("branch 2: ")
     assert crash.index > 0
     framer.shown = 0
-    assert next(line for line in framer.narration() if line.text == crash.text).index == -crash.index
+    assert next(line for line in framer.event_lines() if line.text == crash.text).index == -crash.index
     pair.go_to_time(FORK - 1)
-    assert not any("Diverged at" in line.text for line in framer.narration())  # the divergence is still in the future
+    assert not any("Diverged at" in line.text for line in framer.event_lines())  # the divergence is still in the future
 
 
 # --- two series in one sparkline --------------------------------------------------------------------
@@ -390,12 +390,12 @@ def test_two_series_always_fill_their_width(
 
 @pytest.mark.integration
 async def test_closing_the_comparison_returns_to_the_unchanged_run() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         branch_off(screen)
         place = screen.driver.history.position
         await press(pilot, "d", "enter")
         assert isinstance(live(pilot.app), CompareScreen)
-        text = shown(pilot.app)
+        text = screen_text(pilot.app)
         assert "command crash a-03" in text.splitlines()[1]
         assert "2 Messages: branch 2" in text
         assert "⠒⠒ branch 2 · ⠂⠂ branch 1" in text
@@ -412,22 +412,22 @@ async def test_closing_the_comparison_returns_to_the_unchanged_run() -> None:
 
 @pytest.mark.integration
 async def test_x_shows_the_messages_of_the_other_branch() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         branch_off(screen)
         await press(pilot, "d", "enter")
         both = live(pilot.app)
         assert isinstance(both, CompareScreen)
         await press(pilot, "v", "v")
-        assert "crash" in shown(pilot.app).partition("Messages: branch 2")[2]
+        assert "crash" in screen_text(pilot.app).partition("Messages: branch 2")[2]
         await press(pilot, "x")
-        assert "Messages: branch 1" in shown(pilot.app)
+        assert "Messages: branch 1" in screen_text(pilot.app)
         assert both.sim is both.run.history.sim is both.branches.sides[0].sim
         assert [side.branch.number for side in both.branches.sides] == [1, 2]
 
 
 @pytest.mark.integration
 async def test_the_time_keys_move_both_branches() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         branch_off(screen)
         await press(pilot, "d", "enter")
         both = live(pilot.app)
@@ -435,7 +435,7 @@ async def test_the_time_keys_move_both_branches() -> None:
         pair = both.driver
         await press(pilot, "end")
         assert [side.sim.now for side in pair.runs.sides] == [FIRST_END, SECOND_END]
-        assert "branch 2 (ended at 5.0s)" in shown(pilot.app)
+        assert "branch 2 (ended at 5.0s)" in screen_text(pilot.app)
         await press(pilot, ".")
         assert "Both branches have ended" in toasts(pilot.app)[-1]
         await press(pilot, "P")
@@ -452,7 +452,7 @@ async def test_the_time_keys_move_both_branches() -> None:
 
 @pytest.mark.integration
 async def test_keys_that_would_change_the_run_are_refused() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         branch_off(screen)
         await press(pilot, "d", "enter")
         both = live(pilot.app)
@@ -465,7 +465,7 @@ async def test_keys_that_would_change_the_run_are_refused() -> None:
         assert "Cannot save a comparison" in toasts(pilot.app)[-1]
         await press(pilot, "e")
         assert "Cannot export a comparison" in toasts(pilot.app)[-1]
-        footer = shown(pilot.app).splitlines()[-1]
+        footer = screen_text(pilot.app).splitlines()[-1]
         assert "P Divergence" in footer
         assert "Crash" not in footer
         assert not {"crash", "save", "branch", "command"} & {action.id for action in COMPARE}
@@ -474,7 +474,7 @@ async def test_keys_that_would_change_the_run_are_refused() -> None:
 
 @pytest.mark.integration
 async def test_escape_clears_the_selection_before_it_closes_the_comparison() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         branch_off(screen)
         await press(pilot, "d", "enter", "t", "escape")
         assert isinstance(live(pilot.app), CompareScreen)
@@ -486,13 +486,13 @@ async def test_escape_clears_the_selection_before_it_closes_the_comparison() -> 
 
 @pytest.mark.integration
 async def test_an_event_is_traced_in_its_own_branch() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         branch_off(screen)
         await press(pilot, "d", "enter")
         both = live(pilot.app)
         assert isinstance(both, CompareScreen)
         await press(pilot, "x")  # Messages shows the other branch
-        index = next(-line.index for line in both.run.framer.narration() if line.text.endswith("volatile state."))
+        index = next(-line.index for line in both.run.framer.event_lines() if line.text.endswith("volatile state."))
         both.causes.explain(-index)
         await settle(pilot)
         asked = pilot.app.screen
@@ -505,21 +505,21 @@ async def test_an_event_is_traced_in_its_own_branch() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(80, 24), (200, 60)])
 async def test_the_comparison_fits_small_and_large_terminals(size: tuple[int, int]) -> None:
-    async with playing(size=size) as (screen, pilot):
+    async with open_live_screen(size=size) as (screen, pilot):
         branch_off(screen)
         await press(pilot, "d", "enter", "3")
-        assert "command crash a-03" in shown(pilot.app).splitlines()[1]
-        assert "branch 1: Propagation" in shown(pilot.app)
-        assert "branch 2: Propagation" in shown(pilot.app)
+        assert "command crash a-03" in screen_text(pilot.app).splitlines()[1]
+        assert "branch 1: Propagation" in screen_text(pilot.app)
+        assert "branch 2: Propagation" in screen_text(pilot.app)
         send(pilot, "2")
         await settle(pilot)
-        assert all(stage.heading in shown(pilot.app) for stage in pilot.app.screen.panes.main_views)
+        assert all(main_view.heading in screen_text(pilot.app) for main_view in pilot.app.screen.panes.main_views)
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("scenario", ["auction", "gossip", "pow", "scaling"])
 async def test_both_series_are_drawn_if_the_names_leave_room(scenario: str) -> None:
-    async with playing(scenario=scenario, params={}, size=(120, 40)) as (screen, pilot):
+    async with open_live_screen(scenario=scenario, params={}, size=(120, 40)) as (screen, pilot):
         pace = round(screen.sim.scenario.default_speed * SECOND)
         screen.driver.history.advance(8 * pace, NEVER)
         screen.driver.go_to_time(2 * pace)
@@ -535,7 +535,7 @@ async def test_both_series_are_drawn_if_the_names_leave_room(scenario: str) -> N
 
 @pytest.mark.integration
 async def test_only_two_different_branches_can_be_compared() -> None:
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         branch_off(screen)
         with pytest.raises(CommandError, match="Branch 2 is the current branch"):
             create_comparison(screen, 2)
@@ -545,7 +545,7 @@ async def test_only_two_different_branches_can_be_compared() -> None:
 
 @pytest.mark.integration
 async def test_a_run_is_paused_while_two_of_its_branches_are_compared() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
         screen.driver.go_to(10)
         screen.driver.branch_off()

@@ -19,7 +19,20 @@ from engine.base.duration import SECOND
 from scenarios.launch import read_script
 from scenarios.registry import find
 from swarmscope import simulate
-from tests.support.app import NARROW, WIDE, Clock, forward, live, opened, playing, press, shown, toasts, until, within
+from tests.support.app import (
+    NARROW,
+    WIDE,
+    Clock,
+    forward,
+    live,
+    open_application,
+    open_live_screen,
+    press,
+    screen_text,
+    toasts,
+    until,
+    within,
+)
 from tests.support.random_faults import demo_screen, play_until, read, rewind
 
 pytestmark = pytest.mark.integration
@@ -68,7 +81,7 @@ def script(text):
 def counter(tmp_path, handler="pass", metric="pass"):
     path = tmp_path / "counter.py"
     path.write_text(COUNTER.replace("HANDLER", handler).replace("METRIC", metric))
-    return playing(scenario=str(path), script=script("at 1.05s crash t"))
+    return open_live_screen(scenario=str(path), script=script("at 1.05s crash t"))
 
 
 def committed(seconds, commands=""):
@@ -100,7 +113,7 @@ async def test_a_second_fault_is_not_blamed_for_the_first():
         for seconds, control in ((8, "1"), (6, "0")):
             await frame_at(screen, pilot, seconds)
             assert (metric(screen, "view").value, metric(screen, "view").control) == ("1", control)
-            assert ("crash r3: with│without" if seconds == 8 else "now│no fault") in shown(pilot.app)
+            assert ("crash r3: with│without" if seconds == 8 else "now│no fault") in screen_text(pilot.app)
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])
@@ -130,12 +143,12 @@ async def test_events_gives_the_cost_of_a_period_that_max_speed_has_skipped():
         play_until(screen, 14 * SECOND)  # as at max speed, the control has not even started
         screen.draw(everything=True)
         await until(pilot, lambda: not screen.control.controls.has_work)
-        assert "no fault" not in shown(pilot.app)
+        assert "no fault" not in screen_text(pilot.app)
         await press(pilot, "d")
         assert "rewind into the fault period" in toasts(screen.app)[-1]
         screen.app.clear_notifications()
         await frame_at(screen, pilot, 5.1)
-        assert re.search(sentence, shown(pilot.app))
+        assert re.search(sentence, screen_text(pilot.app))
 
 
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
@@ -172,7 +185,7 @@ async def test_d_gives_both_sides_the_same_axes(name, fault, axis):
     async with demo_screen(name, 1, WIDE, script=commands) as (screen, pilot):
         await frame_at(screen, pilot, 22)
         await press(pilot, "d")
-        lines = shown(pilot.app).split("\n")
+        lines = screen_text(pilot.app).split("\n")
         left, right = (re.findall(axis, "\n".join(within(view, lines))) for view in pilot.app.screen.panes.main_views)
         assert left == right != []
 
@@ -191,8 +204,8 @@ async def test_d_keeps_the_stall_and_the_columns_of_the_live_screen():
 async def test_a_frozen_agent_is_not_up_and_keeps_its_state_for_selectors():
     async with demo_screen("pbft", 1, WIDE, script=script("at 1s freeze r2,r3")) as (screen, pilot):
         await frame_at(screen, pilot, 1.1)
-        assert "4/6 up" in shown(pilot.app)
-        assert re.search("r2 +frozen", shown(pilot.app))
+        assert "4/6 up" in screen_text(pilot.app)
+        assert re.search("r2 +frozen", screen_text(pilot.app))
         screen.sim.apply("crash state:backup")
         assert screen.sim.lifecycle.is_down(2)
 
@@ -201,7 +214,7 @@ async def test_events_says_that_a_filter_hides_everything():
     async with demo_screen("pbft", 1, WIDE, script=script(OUTAGE)) as (screen, pilot):
         await frame_at(screen, pilot, 3)
         await press(pilot, "5", "slash", "x", "x", "enter")
-        assert "No events match the filter." in shown(pilot.app)
+        assert "No events match the filter." in screen_text(pilot.app)
 
 
 async def test_the_control_waits_at_max_speed_and_catches_up_in_a_pause():
@@ -224,7 +237,7 @@ async def test_charts_draw_the_control_from_the_fault_on():
         row = metric(screen, "committed")
         assert 0.15 < sum(map(math.isnan, row.control_series)) / len(row.series) <= 0.2
         await press(pilot, "4", "z")
-        lines = shown(pilot.app).split("\n")
+        lines = screen_text(pilot.app).split("\n")
         assert f"no fault {committed(10)}" in "".join(lines)
         chart = [line for line in lines if re.match(r"[ \d]+[┤│]", line)]
         assert re.search("[▁─▔]{5}", "".join(chart[: len(chart) // 3]))  # far above the stalled run
@@ -236,7 +249,7 @@ async def test_d_plays_the_control_beside_the_run_and_leaves_the_run_alone():
         await press(pilot, "d")
         both = pilot.app.screen
         assert isinstance(both, CompareScreen)
-        assert "Diverged at 2s" in shown(pilot.app)
+        assert "Diverged at 2s" in screen_text(pilot.app)
         for seconds in (4, 9, 3):
             both.driver.go_to_time(seconds * SECOND)
             values = [side.sim.metrics()["committed"] for side in both.branches.sides]
@@ -249,9 +262,9 @@ async def test_d_plays_the_control_beside_the_run_and_leaves_the_run_alone():
 
 
 async def test_d_offers_the_control_among_the_branches():
-    async with playing() as (_, pilot):
+    async with open_live_screen() as (_, pilot):
         await press(pilot, ".", ".", ",", "c", "d")
-        assert re.search(r"no fault +this run without “crash a-01”.*\n.*branch 1", shown(pilot.app))
+        assert re.search(r"no fault +this run without “crash a-01”.*\n.*branch 1", screen_text(pilot.app))
         await press(pilot, "up", "enter")
         assert pilot.app.screen.branches.labels == ("fault", "no fault")
 
@@ -277,7 +290,7 @@ async def test_an_error_in_the_control_does_not_affect_the_run(tmp_path, where):
 async def test_side_by_side_runs_have_no_control():
     async with demo_screen("delegation", 1, WIDE, script=script("at 1s crash w-2")) as (screen, pilot):
         await frame_at(screen, pilot, 2)
-        assert "no fault" not in shown(pilot.app)
+        assert "no fault" not in screen_text(pilot.app)
 
 
 async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen(tmp_path):
@@ -295,7 +308,7 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
 
     for session in (open_replay_session(file), read_link(link, {})):
         app = SwarmscopeApp(replace(ensure_checked(session), paused=True), clock=Clock(), settings=Settings())
-        async with opened(app) as pilot:
+        async with open_application(app) as pilot:
             live(app).driver.go_to_end()
             assert (await read(live(app), pilot)).rows == frame.rows
             assert cost in live(app).panes.events._list.full_text

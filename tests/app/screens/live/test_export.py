@@ -19,7 +19,7 @@ from app.screens.live.dialogs.export import ExportDialog
 from app.screens.live.screen import LiveScreen
 from app.storage.files import unused_file_name
 from engine.base.duration import SECOND, format_duration
-from tests.support.app import forward, playing, press, settle, shown, toasts, until
+from tests.support.app import forward, open_live_screen, press, screen_text, settle, toasts, until
 
 
 @pytest.fixture(autouse=True)
@@ -49,7 +49,7 @@ async def wait_for_exports(pilot: Pilot[Any]) -> list[str]:
 
 @pytest.mark.integration
 async def test_the_default_is_an_animation_of_the_last_ten_seconds() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot)
         assert isinstance(pilot.app.screen, ExportDialog)
         defaults = {name: field(pilot, name).value for name in ("from", "until", "file")}
@@ -58,7 +58,7 @@ async def test_the_default_is_an_animation_of_the_last_ten_seconds() -> None:
 
 @pytest.mark.integration
 async def test_each_format_has_its_own_defaults() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot, "shiviz")
         assert field(pilot, "from").value == "0s"
         assert field(pilot, "file").value == "gossip-7.log"
@@ -74,7 +74,7 @@ def test_a_name_that_is_taken_gets_a_number() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("format_name", ["svg", "csv"])
 async def test_an_export_runs_while_the_run_continues(format_name: str) -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot, format_name)
         await press(pilot, "enter")
         assert pilot.app.screen is screen
@@ -88,7 +88,7 @@ async def test_an_export_runs_while_the_run_continues(format_name: str) -> None:
 
 @pytest.mark.integration
 async def test_a_failed_export_shows_its_error() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot, "csv")
         field(pilot, "file").value = "no/such/folder.csv"
         await press(pilot, "enter")
@@ -109,13 +109,13 @@ async def test_a_failed_export_shows_its_error() -> None:
 )
 async def test_invalid_values_are_refused_in_the_dialog(values: dict[str, str], error: str) -> None:
     Path("mine.gif").write_bytes(b"mine")
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot)
         for name, value in values.items():
             field(pilot, name).value = value
         await press(pilot, "enter")
         assert isinstance(pilot.app.screen, ExportDialog)
-        assert error in " ".join(shown(pilot.app).split())
+        assert error in " ".join(screen_text(pilot.app).split())
     assert Path("mine.gif").read_bytes() == b"mine"
 
 
@@ -130,7 +130,7 @@ async def test_quitting_deletes_an_unfinished_file() -> None:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(asyncio, "create_subprocess_exec", watched)
-        async with playing() as (screen, pilot):
+        async with open_live_screen() as (screen, pilot):
             await open_export_dialog(screen, pilot)
             field(pilot, "from").value = "0"
             await press(pilot, "enter")
@@ -171,12 +171,12 @@ def held(monkeypatch):
 async def start_export(screen, pilot):
     await open_export_dialog(screen, pilot, "csv")
     await press(pilot, "enter")
-    await until(pilot, lambda: "Exporting gossip-7.csv ████░░░░░░  40%" in shown(pilot.app))
+    await until(pilot, lambda: "Exporting gossip-7.csv ████░░░░░░  40%" in screen_text(pilot.app))
 
 
 @pytest.mark.integration
 async def test_the_child_process_reports_its_progress():
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         screen.sim.run_to(14 * SECOND)
         screen.lifecycle.recording.open_recorder("run.swarm").finish()
     shares = []
@@ -187,22 +187,22 @@ async def test_the_child_process_reports_its_progress():
 
 @pytest.mark.integration
 async def test_progress_stays_visible_in_the_menu_until_the_export_ends(held):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await start_export(screen, pilot)
         await press(pilot, "m")
         assert pilot.app.screen is not screen
-        await until(pilot, lambda: "Exporting gossip-7.csv" in shown(pilot.app))
+        await until(pilot, lambda: "Exporting gossip-7.csv" in screen_text(pilot.app))
         held.released.set()
         await wait_for_exports(pilot)
         await settle(pilot)
-        assert "Exporting" not in shown(pilot.app)
+        assert "Exporting" not in screen_text(pilot.app)
         assert Path("gossip-7.csv").stat().st_size > 1000
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("keys", [("q",), ("ctrl+q",), ("m", "q"), ("q", "ctrl+q")])
 async def test_quitting_during_an_export_asks_first_and_can_wait_for_it(held, keys):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await start_export(screen, pilot)
         await press(pilot, *keys)
         assert isinstance(pilot.app.screen, QuitDialog)
@@ -215,7 +215,7 @@ async def test_quitting_during_an_export_asks_first_and_can_wait_for_it(held, ke
 
 @pytest.mark.integration
 async def test_the_quit_dialog_can_be_cancelled_or_quit_at_once(held):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await start_export(screen, pilot)
         await press(pilot, "q", "escape")
         assert pilot.app.screen is screen and not pilot.app._exit
@@ -225,7 +225,7 @@ async def test_the_quit_dialog_can_be_cancelled_or_quit_at_once(held):
 
 @pytest.mark.integration
 async def test_an_export_that_fails_while_the_user_waits_is_reported_instead_of_quitting(held):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await start_export(screen, pilot)
         await press(pilot, "q", "enter")
         held.error = "No space left on device"
@@ -237,16 +237,16 @@ async def test_an_export_that_fails_while_the_user_waits_is_reported_instead_of_
 
 @pytest.mark.integration
 async def test_a_second_export_to_the_same_file_is_refused(held):
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await start_export(screen, pilot)
         await open_export_dialog(screen, pilot, "csv")
         await press(pilot, "enter")
-        assert "An export to gossip-7.csv is already running" in shown(pilot.app)
+        assert "An export to gossip-7.csv is already running" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_a_log_of_side_by_side_runs_is_of_the_selected_side() -> None:
-    async with playing({"f": 1}, scenario="finality") as (screen, pilot):
+    async with open_live_screen({"f": 1}, scenario="finality") as (screen, pilot):
         screen.driver.go_to_time(2 * SECOND)
         screen.show_side(1)
         await press(pilot, "e")
@@ -260,11 +260,11 @@ async def test_a_log_of_side_by_side_runs_is_of_the_selected_side() -> None:
 @pytest.mark.integration
 async def test_an_export_needs_no_temporary_folder(monkeypatch):
     monkeypatch.setattr("tempfile.tempdir", "/no/such/folder")
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot, "csv")
         field(pilot, "file").value = "no/such/folder.csv"
         await press(pilot, "enter")
-        assert "set TMPDIR to a writable folder" in shown(pilot.app)
+        assert "set TMPDIR to a writable folder" in screen_text(pilot.app)
         field(pilot, "file").value = "run.csv"
         await press(pilot, "enter")
         await wait_for_exports(pilot)
@@ -273,7 +273,7 @@ async def test_an_export_needs_no_temporary_folder(monkeypatch):
 
 @pytest.mark.integration
 async def test_a_causal_trace_is_exported_as_it_is_shown() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen.sim.run_to(5 * SECOND)
         screen.causes.explain(screen.sim.events)
         await settle(pilot)
@@ -288,7 +288,7 @@ async def test_a_causal_trace_is_exported_as_it_is_shown() -> None:
 
 @pytest.mark.integration
 async def test_all_branches_are_exported_to_shiviz() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot, "shiviz")
         pilot.app.screen.query_one("#export-branches", Select).value = "all"
         await press(pilot, "enter")

@@ -7,13 +7,13 @@ from textual.widgets import Input, Select
 
 from engine.views.faults import active_faults
 from scenarios.registry import find, names
-from tests.support.app import NARROW, play_to, playing, press, settle, shown, toasts
+from tests.support.app import NARROW, open_live_screen, play_to, press, screen_text, settle, toasts
 
 pytestmark = pytest.mark.integration
 
 
 async def test_heal_removes_a_partition_and_then_gives_the_links_their_configured_values():
-    async with playing({"agents": 6, "loss": 0.1}) as (screen, pilot):
+    async with open_live_screen({"agents": 6, "loss": 0.1}) as (screen, pilot):
         for command in ("loss 80%", "latency 1s a-01 > *", "bandwidth 1kB/s", "partition a-01 | *"):
             screen.run_command(command)
         await press(pilot, "h")
@@ -23,12 +23,12 @@ async def test_heal_removes_a_partition_and_then_gives_the_links_their_configure
 
 
 async def test_the_link_dialog_shows_the_current_values_and_resets_them():
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         screen.run_command("loss 80%")
         screen.run_command("loss 5% a-01 > *")
         await press(pilot, "l")
         dialog = screen.app.screen
-        assert "5% or 80%" in shown(screen.app)
+        assert "5% or 80%" in screen_text(screen.app)
         dialog.query_one(Select).value = "a-01 > *"
         await settle(pilot)
         assert dialog.query_one("#link-loss", Input).placeholder == "5%"
@@ -38,7 +38,7 @@ async def test_the_link_dialog_shows_the_current_values_and_resets_them():
 
 
 async def test_restart_takes_the_only_crashed_agent_and_byzantine_refuses_one():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "c", "b")
         assert "a-01 Byzantine: it is down" in toasts(screen.app)[0]
         await press(pilot, "down", "r")
@@ -51,8 +51,8 @@ async def test_restart_takes_the_only_crashed_agent_and_byzantine_refuses_one():
 # Delegation has no commands, and hierarchy's only command is for runs with a fixed number of jobs.
 @pytest.mark.parametrize("name", [name for name in names() if name not in ("delegation", "hierarchy")])
 async def test_inject_works_with_enter_and_its_defaults(name):
-    async with playing(find(name).presets["demo"], scenario=name, size=NARROW) as (screen, pilot):
+    async with open_live_screen(find(name).presets["demo"], scenario=name, size=NARROW) as (screen, pilot):
         await play_to(screen, pilot, 5, everything=False)
         await press(pilot, "i", "enter")
-        assert screen.app.screen is screen, shown(screen.app)
+        assert screen.app.screen is screen, screen_text(screen.app)
         assert any(sim.commands for sim in screen.run.sims)

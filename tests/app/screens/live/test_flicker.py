@@ -12,7 +12,7 @@ from app.screens.live.screen import LiveScreen
 from engine.base.viewdata.main_view import Journeys, Lifelines, SpaceTime, Spread
 from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
-from tests.support.app import play_to, playing, shown, within
+from tests.support.app import open_live_screen, play_to, screen_text, within
 from tests.support.cases import cases
 from widgets.status.banner import BAR
 
@@ -47,27 +47,27 @@ def words(line: str) -> list[tuple[int, str]]:
 
 def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     """Return the positions of all elements that a single event must not move."""
-    lines = shown(screen.app).splitlines()
-    stage, rule = within(screen.panes.main_view, lines)[1:], "".join(within(screen.panes.messages, lines)[:1])
+    lines = screen_text(screen.app).splitlines()
+    main_view, rule = within(screen.panes.main_view, lines)[1:], "".join(within(screen.panes.messages, lines)[:1])
     has_legend = not isinstance(screen.panes.main_view._stage._view.parts[0], SpaceTime | Spread)  # their labels move
     has_rows = isinstance(screen.panes.main_view._stage._view.parts[0], Lifelines | Journeys)
-    head = stage[0].partition(" │ ")[0]  # of its first chart
+    head = main_view[0].partition(" │ ")[0]  # of its first chart
     figures = [metric.name for metric, _ in screen.panes.metrics.charts._order]
-    tasks = [(found[1], found.start(), y) for y, line in enumerate(stage) for found in re.finditer(TASK, line)]
+    tasks = [(found[1], found.start(), y) for y, line in enumerate(main_view) for found in re.finditer(TASK, line)]
     return {
         "header": places("✓|seed", lines[:1]),
         "tint of the headline": lines[1].startswith(BAR),
         "panes": [pane.region for pane in screen.panes.by_number.values()],
         "keys": places("Crash|Heal|Quit", lines[-1:]),
         "rules and axes of the stage": [
-            (y, end) for y, _, end in places("^[ └]+[─┴][─┴0-9.s]{30,}(?= |$)", stage) if "now" not in stage[y]
+            (y, end) for y, _, end in places("^[ └]+[─┴][─┴0-9.s]{30,}(?= |$)", main_view) if "now" not in main_view[y]
         ],
         "columns of the agents": [line for line in within(screen.panes.agents, lines) if line.startswith("   agent ")],
         "legend of the network": words(rule),
         "legends of the stage": [(y, x) for y, x, _ in places(r"[^\w\s] [\d ]*[a-z]{2}", [head]) if has_legend],
         "ticks of the stage": [
             (places("┴", [axis]), re.findall(r"┴[\d.]+", axis) or re.findall(r"[\d.]+", below))
-            for axis, below in pairwise([*stage, ""])
+            for axis, below in pairwise([*main_view, ""])
             if re.search(TICK, axis) and "now" not in axis
         ],
         **{f"task {name}": place for name, *place in tasks},
@@ -88,7 +88,10 @@ def test_only_a_value_that_returns_quickly_counts_as_flicker() -> None:
 async def test_no_fixed_element_flickers(scenario: str, size: tuple[int, int]) -> None:
     kind, frames = find(scenario), []
     script = "\n".join(f"at {at * kind.default_speed:.3f}s {command}" for at, command in cases()[scenario].faults)
-    async with playing({}, scenario=scenario, size=size, script=tuple(read_script(script, kind))) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario, size=size, script=tuple(read_script(script, kind))) as (
+        screen,
+        pilot,
+    ):
         screen.driver.frame = 1 / FRAMES_PER_SECOND
         for number in range(FRAMES):
             await play_to(screen, pilot, number / FRAMES_PER_SECOND, everything=True)

@@ -21,8 +21,8 @@ from engine.views.framing import Framer
 from engine.views.state import MAX_ENTRIES, MAX_NESTED_ENTRIES
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find, names
-from tests.support.app import forward, live, playing, press, shown
-from tests.support.engine import Parcel, theatre
+from tests.support.app import forward, live, open_live_screen, press, screen_text
+from tests.support.engine import Parcel, puppet_run
 from tests.support.paths import ROOT
 from widgets.inspector.value_diff import pair_items
 
@@ -92,7 +92,7 @@ class Node:
 
 
 def test_nested_state_is_expanded_to_a_limited_depth() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     agent: Any = sim.agent(0)
     agent.parcel = {"inside": [Parcel(size=1)]}
     agent.point = namedtuple("Point", "x y")(1, Node(None))
@@ -115,7 +115,7 @@ def test_nested_state_is_expanded_to_a_limited_depth() -> None:
 
 
 def test_the_last_event_of_an_agent_is_one_that_it_handled_or_a_fault() -> None:
-    sim = theatre(3, latency=0.005)
+    sim = puppet_run(3, latency=0.005)
     sim.agent(0).ctx.send(1, "fame")
     sim.run(until=0.006)
     taken = last_event_of_agent(sim.trace, 1)
@@ -137,12 +137,12 @@ def test_named_values_are_compared_by_name_and_others_by_value() -> None:
 
 
 def rows(screen: Any) -> list[str]:
-    return [line.strip("│ ▐") for line in shown(screen.app).splitlines()]
+    return [line.strip("│ ▐") for line in screen_text(screen.app).splitlines()]
 
 
 @pytest.mark.integration
 async def test_the_changes_of_the_last_event_are_shown_after_a_step_or_a_seek() -> None:
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         sim = forward(screen, 130)
         while state(sim, 0)["lastExecuted"].text != "5":
             sim.step()
@@ -158,21 +158,21 @@ async def test_the_changes_of_the_last_event_are_shown_after_a_step_or_a_seek() 
 
 @pytest.mark.integration
 async def test_the_declared_state_is_aligned_and_the_rest_is_collapsed() -> None:
-    async with playing(scenario="raft") as (screen, pilot):
+    async with open_live_screen(scenario="raft") as (screen, pilot):
         forward(screen, 40)
         await press(pilot, "enter")
-        lines = shown(screen.app).splitlines()
+        lines = screen_text(screen.app).splitlines()
         term, vote = (next(line for line in lines if name in line) for name in ("currentTerm", "votedFor"))
         assert term.index("the latest term") == vote.index("the candidate it voted for")
-        assert "▸ Other state" in shown(screen.app) and "snapshot" not in shown(screen.app)
+        assert "▸ Other state" in screen_text(screen.app) and "snapshot" not in screen_text(screen.app)
         position = next(at for at, line in enumerate(lines) if "Other state" in line) - lines.index(term) + 2
         await press(pilot, *["down"] * position, "right")
-        assert "▾ Other state" in shown(screen.app)
+        assert "▾ Other state" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_state_lost_in_a_crash_is_marked() -> None:
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         forward(screen, 130)
         await press(pilot, "c", "enter")
         there = rows(screen)
@@ -183,7 +183,7 @@ async def test_state_lost_in_a_crash_is_marked() -> None:
 
 @pytest.mark.integration
 async def test_two_agents_or_two_states_of_one_agent_are_compared() -> None:
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         forward(screen, 83)
         await press(pilot, "enter", "d")
         looking = screen.app.screen
@@ -203,6 +203,6 @@ async def test_two_agents_or_two_states_of_one_agent_are_compared() -> None:
 
 @pytest.mark.integration
 async def test_the_inspector_lists_its_keys_at_the_bottom() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "enter")
-        assert all(action.label in shown(screen.app) for action in INSPECT)
+        assert all(action.label in screen_text(screen.app) for action in INSPECT)

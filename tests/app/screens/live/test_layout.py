@@ -16,7 +16,7 @@ from app.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES,
 from app.screens.live.pane_container import PaneContainer
 from app.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from scenarios.registry import SCENARIOS
-from tests.support.app import forward, playing, press, settle, shown
+from tests.support.app import forward, open_live_screen, press, screen_text, settle
 from tests.support.live_screen import branch_off, regions
 from widgets.messages.pane import MessagesPane
 
@@ -39,21 +39,21 @@ async def drag(pilot: Pilot[Any], start: tuple[int, int], end: tuple[int, int]) 
 
 async def test_key_layout_cycles_through_the_layouts_and_names_each(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("app.screens.live.layout.NOTICE_DURATION_S", 3600.0)
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         assert set(regions(screen)) == {AGENTS, MESSAGES, MAIN_VIEW, METRICS, EVENTS}
         for number, (name, first) in enumerate(
             [("main view", MAIN_VIEW), ("messages", MESSAGES), ("metrics", METRICS)], 2
         ):
             await press(pilot, "f2")
-            assert f"Layout {number}/5: {name}" in shown(pilot.app)
+            assert f"Layout {number}/5: {name}" in screen_text(pilot.app)
             assert regions(screen)[first] == max(regions(screen).values(), key=lambda region: region.area)
         await press(pilot, "f2", "f2")
-        assert shown(pilot.app).count("1/5: overview") == 1
+        assert screen_text(pilot.app).count("1/5: overview") == 1
         assert set(regions(screen)) == {AGENTS, MESSAGES, MAIN_VIEW, METRICS, EVENTS}
 
 
 async def test_the_palette_has_each_layout() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         commands = {command.title: command for command in pilot.app.get_system_commands(screen)}
         commands["Layout: metrics"].callback()
         await settle(pilot)
@@ -61,7 +61,7 @@ async def test_the_palette_has_each_layout() -> None:
 
 
 async def test_focusing_a_hidden_pane_shows_it_in_place_of_another() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "f2", "4")
         assert set(regions(screen)) == {METRICS, EVENTS}
         await press(pilot, "3")
@@ -73,7 +73,7 @@ def sizes_around_keys() -> Moved:
     """Return the size of a pane before and after the keys are pressed in it."""
 
     async def press_in_pane(*keys: str) -> tuple[Region, Region]:
-        async with playing(scenario="pbft") as (screen, pilot):
+        async with open_live_screen(scenario="pbft") as (screen, pilot):
             await press(pilot, keys[0])
             before = regions(screen)[int(keys[0])]
             await press(pilot, *keys[1:])
@@ -113,7 +113,7 @@ async def test_key_sizes_restores_the_default_sizes(sizes_around_keys: Moved) ->
 
 
 async def test_borders_are_dragged_with_the_mouse() -> None:
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         before = regions(screen)
         metrics, network = before[METRICS], before[MESSAGES]
         await drag(pilot, (metrics.x, metrics.y + 3), (metrics.x - 10, metrics.y + 3))
@@ -125,25 +125,25 @@ async def test_borders_are_dragged_with_the_mouse() -> None:
 
 
 async def test_a_click_on_a_view_name_in_a_border_selects_that_view() -> None:
-    async with playing(scenario="pbft") as (screen, pilot):
-        line = shown(pilot.app).splitlines()[regions(screen)[MESSAGES].y]
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
+        line = screen_text(pilot.app).splitlines()[regions(screen)[MESSAGES].y]
         await pilot.click(MessagesPane, offset=(line.index("…") - regions(screen)[MESSAGES].x, 0))
         await settle(pilot)
         assert screen.panes.messages.view_name == "exchanges"
 
 
 async def test_layout_and_sizes_survive_a_restart_for_this_scenario_and_size() -> None:
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         await press(pilot, "f2", "f2", "f2", "J")
         left = regions(screen)
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         assert regions(screen) == left
         assert screen.pane_layout.current == METRICS
         await press(pilot, "R")
         assert regions(pilot.app.screen) == left  # type: ignore[arg-type]
-    async with playing(scenario="pbft", size=(200, 60)) as (screen, _):
+    async with open_live_screen(scenario="pbft", size=(200, 60)) as (screen, _):
         assert len(regions(screen)) == 5
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         assert len(regions(screen)) == 5
 
 
@@ -161,7 +161,7 @@ async def test_layout_and_sizes_survive_a_restart_for_this_scenario_and_size() -
 async def test_a_damaged_layout_file_is_ignored(text: str) -> None:
     layouts_file().parent.mkdir(parents=True)
     layouts_file().write_text(text, encoding="utf-8")
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         assert len(regions(screen)) == 5
         await press(pilot, "f2")
     assert SavedLayouts().get("pbft", "medium") == SavedLayout("hero")
@@ -170,14 +170,14 @@ async def test_a_damaged_layout_file_is_ignored(text: str) -> None:
 async def test_a_layout_that_cannot_be_saved_lasts_until_exit() -> None:
     layouts_file().parent.parent.mkdir(parents=True, exist_ok=True)
     layouts_file().parent.write_text("no folder", encoding="utf-8")
-    async with playing(scenario="pbft") as (_, pilot):
+    async with open_live_screen(scenario="pbft") as (_, pilot):
         await press(pilot, "f2", "K", "R")
         assert set(regions(pilot.app.screen)) == {MAIN_VIEW, EVENTS}  # type: ignore[arg-type]
         assert regions(pilot.app.screen)[EVENTS].height == 6  # type: ignore[arg-type]
 
 
 async def test_a_comparison_has_its_own_layout() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         branch_off(screen)
         await press(pilot, "d", "enter", "f2")
         assert set(regions(pilot.app.screen)) == {MAIN_VIEW, EVENTS}  # type: ignore[arg-type]
@@ -187,13 +187,13 @@ async def test_a_comparison_has_its_own_layout() -> None:
 
 
 async def test_the_lecture_layout_enlarges_the_numbers_of_the_status_line() -> None:
-    async with playing(scenario="pbft", script="at 1s partition r0,r1 | r2,r3") as (screen, pilot):
+    async with open_live_screen(scenario="pbft", script="at 1s partition r0,r1 | r2,r3") as (screen, pilot):
         await press(pilot, "f2", "f2", "f2", "f2")
         screen.driver.go_to_time(4_000_000)
         await settle(pilot)
         screen.draw(everything=True)
         await settle(pilot)
-        lines = shown(pilot.app).splitlines()[1:5]
+        lines = screen_text(pilot.app).splitlines()[1:5]
         assert "▀▀█" in lines[1] and "replicas connected" in lines[1]
 
 
@@ -201,7 +201,7 @@ async def test_the_lecture_layout_enlarges_the_numbers_of_the_status_line() -> N
 @pytest.mark.parametrize("scenario", [*SCENARIOS])
 @pytest.mark.parametrize("size", SIZES)
 async def test_every_layout_of_every_scenario_is_drawn_without_overlap(scenario: str, size: tuple[int, int]) -> None:
-    async with playing({}, scenario=scenario, size=size) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario, size=size) as (screen, pilot):
         forward(screen, 60)
         for _ in PRESETS:
             await press(pilot, "f2")
@@ -214,7 +214,7 @@ async def test_every_layout_of_every_scenario_is_drawn_without_overlap(scenario:
 
 
 async def test_the_table_gets_the_focus_when_a_resize_replaces_the_charts() -> None:
-    async with playing({}, size=(120, 40)) as (screen, pilot):
+    async with open_live_screen({}, size=(120, 40)) as (screen, pilot):
         await pilot.resize_terminal(80, 24)
         await press(pilot, "4")
         assert screen.focused is screen.query_one("MetricTable")

@@ -11,7 +11,7 @@ from app.screens.live.why import WhyScreen
 from engine.runtime.events import IN_FLIGHT, KIND, NUMBER
 from scenarios.pow.chain import decode_target
 from scenarios.pow.cluster import canonical_chain
-from tests.support.app import forward, playing, press, settle, shown
+from tests.support.app import forward, open_live_screen, press, screen_text, settle
 from widgets.inspector.message_details import page_lines
 from widgets.kit.text import line_cells
 
@@ -23,12 +23,12 @@ def first_delivery(sim, kind):
 
 
 async def test_a_delivered_message_shows_its_fields_the_rule_and_the_changes_and_leaves_the_run_alone():
-    async with playing({"prevote": False}, scenario="raft") as (screen, pilot):
+    async with open_live_screen({"prevote": False}, scenario="raft") as (screen, pilot):
         sim = forward(screen, 40)
         request = first_delivery(sim, "request-vote")
         screen.causes.inspect_event(request.index)
         await settle(pilot)
-        text = shown(pilot.app)
+        text = screen_text(pilot.app)
         assert f"RequestVote  {request.peer} → {request.agent}  delivered" in text
         assert re.search(r"lastLogIndex +0 +the index of the candidate's last log entry", text)
         assert "Receiver's rule" in text
@@ -46,7 +46,7 @@ async def test_a_delivered_message_shows_its_fields_the_rule_and_the_changes_and
 
 
 async def test_enter_opens_the_selected_message_in_the_sequence_and_in_the_filtered_log():
-    async with playing({"prevote": False}, scenario="raft") as (screen, pilot):
+    async with open_live_screen({"prevote": False}, scenario="raft") as (screen, pilot):
         forward(screen, 40)
         await press(pilot, "2", "v", "v")
         screen.draw(everything=True)
@@ -57,16 +57,16 @@ async def test_enter_opens_the_selected_message_in_the_sequence_and_in_the_filte
         screen.draw(everything=True)
         await press(pilot, "up", "enter")
         assert isinstance(pilot.app.screen, MessageScreen)
-        assert re.search(r"voteGranted +yes", shown(pilot.app))
+        assert re.search(r"voteGranted +yes", screen_text(pilot.app))
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 async def test_enter_on_a_block_shows_its_nonce_and_its_whole_hash_above_the_target(size):
-    async with playing({"bits": 8.0, "transactions": 2.0}, scenario="pow", size=size) as (screen, pilot):
+    async with open_live_screen({"bits": 8.0, "transactions": 2.0}, scenario="pow", size=size) as (screen, pilot):
         sim = forward(screen, 1500)
         await press(pilot, "3", "left", "enter")
         tip = canonical_chain(sim).tip
-        lines = shown(pilot.app).splitlines()
+        lines = screen_text(pilot.app).splitlines()
         row = next(index for index, line in enumerate(lines) if f"hash   {tip.id.hex()}" in line)
         assert tip.height and f"nonce  {tip.body.header.nonce} " in lines[row - 1]
         assert lines[row + 1].index(f"{decode_target(tip.body.header.target):064x}") == lines[row].index(tip.id.hex())

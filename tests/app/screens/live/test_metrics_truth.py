@@ -12,7 +12,7 @@ from engine.declarations.recent import Percentile, Ratio
 from engine.simulation import Simulation
 from scenarios.pow import cluster as pow_cluster
 from scenarios.pow.chain import short_id
-from tests.support.app import NARROW, WIDE, playing
+from tests.support.app import NARROW, WIDE, open_live_screen
 from tests.support.random_faults import demo_screen, faulty_run, play_until, read
 from tests.support.scenarios import NAMES, SINGLE
 
@@ -240,7 +240,7 @@ async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(siz
 
 @pytest.mark.integration
 async def test_gossip_labels_the_mean_coverage_of_several_updates():
-    async with playing({}, seed=1, script="at 5s rumour a-02 hello") as (screen, pilot):
+    async with open_live_screen({}, seed=1, script="at 5s rumour a-02 hello") as (screen, pilot):
         play_until(screen, 4 * SECOND)
         assert "coverage" in (await read(screen, pilot)).rows
         play_until(screen, 5_100_000)

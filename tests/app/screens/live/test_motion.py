@@ -11,7 +11,7 @@ from app.export.time_span import TimeSpan
 from app.live.runs import Runs
 from app.rewinding.branches import DigestMark
 from engine.base.duration import SECOND
-from tests.support.app import WIDE, play_to, press, settle, shown, within
+from tests.support.app import WIDE, play_to, press, screen_text, settle, within
 from tests.support.demos import recorded_demo
 from tests.support.random_faults import demo_screen
 
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.integration
 
 
 def network_lines(screen):
-    return within(screen.panes.messages.network, shown(screen.app).splitlines())
+    return within(screen.panes.messages.network, screen_text(screen.app).splitlines())
 
 
 @pytest.mark.parametrize(("name", "label"), [("auction", "1/20×"), ("pow", "1/2×")])

@@ -15,7 +15,7 @@ from app.screens.live.dialogs.script import ScriptDialog
 from app.screens.live.screen import LiveScreen
 from engine.base.duration import NEVER
 from scenarios.launch import launch
-from tests.support.app import Clock, forward, playing, press, settle, toasts
+from tests.support.app import Clock, forward, open_live_screen, press, settle, toasts
 
 SCRIPT = "# trouble\ncrash a-02\ncrash a-02\nat 5s heal\ncrush a-03\n"
 
@@ -45,7 +45,7 @@ def test_each_error_is_reported_with_its_line_and_nothing_runs() -> None:
 
 @pytest.mark.integration
 async def test_several_lines_can_be_corrected_and_run_as_a_script() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 10)
         await paste(pilot, SCRIPT)
         assert isinstance(pilot.app.screen, ScriptDialog)
@@ -64,7 +64,7 @@ async def test_several_lines_can_be_corrected_and_run_as_a_script() -> None:
 
 @pytest.mark.integration
 async def test_ctrl_z_undoes_typing_in_a_script() -> None:
-    async with playing() as (_, pilot):
+    async with open_live_screen() as (_, pilot):
         await paste(pilot, "heal\nheal")
         text = pilot.app.screen.query_one(TextArea)
         await press(pilot, "x")
@@ -76,7 +76,7 @@ async def test_ctrl_z_undoes_typing_in_a_script() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("keys", [(), ("colon",)])
 async def test_one_line_goes_to_the_command_prompt_and_waits_for_enter(keys: tuple[str, ...]) -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, *keys)
         await paste(pilot, "crash a-02\n")
         assert screen.query_one("#command-bar Input", Input).value == "crash a-02"
@@ -85,7 +85,7 @@ async def test_one_line_goes_to_the_command_prompt_and_waits_for_enter(keys: tup
 
 @pytest.mark.integration
 async def test_several_lines_in_the_command_line_are_a_script_as_well() -> None:
-    async with playing() as (_, pilot):
+    async with open_live_screen() as (_, pilot):
         await press(pilot, "colon")
         await paste(pilot, "crash a-02\nheal")
         assert isinstance(pilot.app.screen, ScriptDialog)
@@ -93,6 +93,6 @@ async def test_several_lines_in_the_command_line_are_a_script_as_well() -> None:
 
 @pytest.mark.integration
 async def test_too_many_lines_are_refused() -> None:
-    async with playing() as (_, pilot):
+    async with open_live_screen() as (_, pilot):
         await paste(pilot, "heal\n" * 1001)
         assert toasts(pilot.app) == ["Cannot paste 1,001 lines: the limit is 1,000. Use --script FILE."]

@@ -10,7 +10,7 @@ from textual.pilot import Pilot
 from app.bindings.keymap import KeyBindings
 from app.screens.live.screen import LiveScreen
 from engine.runtime.execution.matching import pending_messages
-from tests.support.app import playing, press, settle, shown, toasts, write
+from tests.support.app import open_live_screen, press, screen_text, settle, toasts, write
 
 MINERS = {"miners": 3, "transactions": 0}
 TWO_REQUESTS = {"clients": 2, "requests": 2}
@@ -34,35 +34,35 @@ async def choose(screen: LiveScreen, pilot: Pilot[Any], row: str, *keys: str, nt
 
 @pytest.mark.integration
 async def test_two_miners_find_a_block_at_once_and_a_rewind_restores_manual_mode() -> None:
-    async with playing(MINERS, scenario="pow", size=(80, 24)) as (screen, pilot):
+    async with open_live_screen(MINERS, scenario="pow", size=(80, 24)) as (screen, pilot):
         await press(pilot, "u")
-        assert "enter Fire" in shown(pilot.app) and "u Auto" in shown(pilot.app)
+        assert "enter Fire" in screen_text(pilot.app) and "u Auto" in screen_text(pilot.app)
         await choose(screen, pilot, "miner-1 find", "enter")
-        assert "miner-2 +◂ miner-1 inv" in shown(pilot.app) and "enter Deliver" in shown(pilot.app)
+        assert "miner-2 +◂ miner-1 inv" in screen_text(pilot.app) and "enter Deliver" in screen_text(pilot.app)
         await choose(screen, pilot, "miner-2 find", "enter")
         assert given(screen) == ["hold *", "hold timers", "fire miner-1 find", "fire miner-2 find"]
         assert screen.sim.now == 0 and len(pending_messages(screen.sim)) == 4
         await press(pilot, "u")
         assert given(screen)[-1] == "unhold" and not screen.driver.paused and not screen.pending.is_manual
         await press(pilot, "comma")
-        assert screen.pending.is_manual and "manual mode" in shown(pilot.app)
+        assert screen.pending.is_manual and "manual mode" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_each_key_gives_a_command_that_names_the_selected_message() -> None:
-    async with playing(TWO_REQUESTS, scenario="pbft", notifications=True) as (screen, pilot):
+    async with open_live_screen(TWO_REQUESTS, scenario="pbft", notifications=True) as (screen, pilot):
         await press(pilot, "u", "x")
         assert "Cannot drop a timer" in toasts(pilot.app)[-1]
         await press(pilot, "enter", "enter")
         assert given(screen)[2:] == ["fire c-1 ask", "deliver request c-1 > r0"]
-        assert "sends PRE-PREPARE" in shown(pilot.app)
+        assert "sends PRE-PREPARE" in screen_text(pilot.app)
         await choose(screen, pilot, "r2 PRE-PREPARE", "D")
         await choose(screen, pilot, "r2 PRE-PREPARE", nth=1)
         copy = screen.panes.messages.selected_pending.number
         await press(pilot, "x")
         await choose(screen, pilot, "r3 PRE-PREPARE", "x")
         await choose(screen, pilot, "r1 PRE-PREPARE", "equals_sign", "tab", "x", "enter")
-        assert "seq needs a JSON value" in shown(pilot.app)
+        assert "seq needs a JSON value" in screen_text(pilot.app)
         await press(pilot, "ctrl+u")
         await write(pilot, "7")
         await press(pilot, "enter")
@@ -74,12 +74,12 @@ async def test_each_key_gives_a_command_that_names_the_selected_message() -> Non
         ]
         assert [(event[2], event[5].seq) for event in pending_messages(screen.sim)] == [(1, 7), (2, 1)]
         await press(pilot, "o")
-        assert "Receiver's rule" in shown(pilot.app)
+        assert "Receiver's rule" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_a_delivery_that_was_rewound_halfway_is_not_given_twice() -> None:
-    async with playing(TWO_REQUESTS, scenario="pbft") as (screen, pilot):
+    async with open_live_screen(TWO_REQUESTS, scenario="pbft") as (screen, pilot):
         await press(pilot, "u", "enter", "enter", "comma")
         before = given(screen)
         await press(pilot, "ctrl+home", "enter")
@@ -88,7 +88,7 @@ async def test_a_delivery_that_was_rewound_halfway_is_not_given_twice() -> None:
 
 @pytest.mark.integration
 async def test_selecting_pauses_the_run_and_a_held_message_waits_until_it_is_released() -> None:
-    async with playing(TWO_REQUESTS, scenario="pbft") as (screen, pilot):
+    async with open_live_screen(TWO_REQUESTS, scenario="pbft") as (screen, pilot):
         while not pending_messages(screen.sim):
             screen.driver.step()
         await press(pilot, "2", *"vvvv", "space", "down")
@@ -98,14 +98,14 @@ async def test_selecting_pauses_the_run_and_a_held_message_waits_until_it_is_rel
         screen.driver.go_to_time(item.due + 1)
         screen.draw(everything=True)
         await settle(pilot)
-        assert list(screen.sim.holds.held) == [item.number] and "H Unhold" in shown(pilot.app)
+        assert list(screen.sim.holds.held) == [item.number] and "H Unhold" in screen_text(pilot.app)
         await press(pilot, "H")
         assert given(screen)[0] == f"hold m{item.number}" and "r1 PRE-PREPARE" in rows(screen)
 
 
 @pytest.mark.integration
 async def test_a_clicked_message_that_has_just_arrived_is_pending_again() -> None:
-    async with playing(TWO_REQUESTS, scenario="pbft") as (screen, _):
+    async with open_live_screen(TWO_REQUESTS, scenario="pbft") as (screen, _):
         while not (messages := pending_messages(screen.sim)):
             screen.driver.step()
         due, number = messages[0][:2]
@@ -124,8 +124,8 @@ def test_the_users_keys_win_over_those_of_the_pending_view() -> None:
 
 @pytest.mark.integration
 async def test_enter_fires_no_timeout_while_messages_wait_and_the_export_is_an_exercise() -> None:
-    async with playing({"clients": 1, "requests": 1}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({"clients": 1, "requests": 1}, scenario="pbft") as (screen, pilot):
         await press(pilot, "u", *["enter"] * 8)
         assert [text.split()[0] for text in given(screen)[2:]] == ["fire", *["deliver"] * 7]
         await press(pilot, "e")
-        assert "Exercise: commands" in shown(pilot.app)
+        assert "Exercise: commands" in screen_text(pilot.app)

@@ -11,7 +11,7 @@ from app.screens.live.dialogs.go_to import GoToDialog, parse_target
 from app.screens.live.screen import LiveScreen
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
-from tests.support.app import NARROW, Clock, forward, live, playing, press, shown, toasts, write
+from tests.support.app import NARROW, Clock, forward, live, open_live_screen, press, screen_text, toasts, write
 from widgets.timeline.timeline import Timeline
 
 CUT = "partition a-01,a-02 | a-03,a-04"
@@ -33,17 +33,17 @@ def partition_and_heal(screen: LiveScreen) -> None:
 
 
 async def test_key_landmark_before_and_next() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         await press(pilot, "left_square_bracket")
         while screen.sim.now > 2_000_000:
             await press(pilot, "left_square_bracket")
         assert screen.sim.commands[-1] == "at 2s heal"
-        assert "Cost of “partition" in shown(screen.app).splitlines()[1]
+        assert "Cost of “partition" in screen_text(screen.app).splitlines()[1]
         while screen.sim.now > 1_000_000:
             await press(pilot, "left_square_bracket")
         assert screen.sim.network.cuts
-        assert "Network partitioned" in shown(screen.app).splitlines()[1]
+        assert "Network partitioned" in screen_text(screen.app).splitlines()[1]
         while screen.sim.now < 2_000_000:
             await press(pilot, "right_square_bracket")
         assert not screen.sim.network.cuts
@@ -52,7 +52,7 @@ async def test_key_landmark_before_and_next() -> None:
 
 @pytest.mark.integration
 async def test_key_landmark_before_ends_at_the_start() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 10)
         for _ in range(6):
             await press(pilot, "left_square_bracket")
@@ -62,7 +62,7 @@ async def test_key_landmark_before_ends_at_the_start() -> None:
 
 @pytest.mark.integration
 async def test_key_landmark_next_runs_until_the_next_key_event() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen.run_command("at 2s crash a-05")
         while screen.sim.now < 2_000_000:
             before = screen.sim.events
@@ -76,7 +76,7 @@ async def test_key_landmark_next_runs_until_the_next_key_event() -> None:
 
 @pytest.mark.integration
 async def test_key_landmark_next_reports_that_no_key_event_is_left(relay: str) -> None:
-    async with playing({"stumble": "yes"}, scenario=relay) as (screen, pilot):
+    async with open_live_screen({"stumble": "yes"}, scenario=relay) as (screen, pilot):
         for _ in range(60):
             await press(pilot, "right_square_bracket")
             if any("No more key events" in said for said in toasts(screen.app)):
@@ -86,7 +86,7 @@ async def test_key_landmark_next_reports_that_no_key_event_is_left(relay: str) -
 
 @pytest.mark.integration
 async def test_key_go_to_a_time_and_to_an_event() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         await press(pilot, "g")
         await write(pilot, "1.5s")
@@ -101,7 +101,7 @@ async def test_key_go_to_a_time_and_to_an_event() -> None:
 
 @pytest.mark.integration
 async def test_key_go_to_the_future() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "g")
         await write(pilot, "12s")
         await press(pilot, "enter")
@@ -112,14 +112,14 @@ async def test_key_go_to_the_future() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("text", ["", "soon", "-3s", "#", "#x", "event"])
 async def test_key_go_refuses_an_invalid_target(text: str) -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "g")
         dialog = screen.app.screen
         assert isinstance(dialog, GoToDialog)
         dialog.query_one("#go-to-target", Input).value = text
         await press(pilot, "enter")
         assert screen.app.screen is dialog
-        assert "Enter a time such as 12.5s" in shown(screen.app)
+        assert "Enter a time such as 12.5s" in screen_text(screen.app)
 
 
 def test_the_target_can_be_written_in_several_forms() -> None:
@@ -132,7 +132,7 @@ def test_the_target_can_be_written_in_several_forms() -> None:
 
 @pytest.mark.integration
 async def test_key_start_and_end() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         events, digest = screen.sim.events, screen.sim.digest
         for pane in "12345":
@@ -144,7 +144,7 @@ async def test_key_start_and_end() -> None:
 
 @pytest.mark.integration
 async def test_key_end_after_the_last_command_of_a_recording_cut_short() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         branch = screen.driver.history.branch
         await press(pilot, "home")
@@ -155,7 +155,7 @@ async def test_key_end_after_the_last_command_of_a_recording_cut_short() -> None
 
 @pytest.mark.integration
 async def test_key_timeline() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         await press(pilot, "t")
         line = screen.query_one(Timeline)
@@ -174,7 +174,7 @@ async def test_key_timeline() -> None:
 
 @pytest.mark.integration
 async def test_the_timeline_is_clicked_and_dragged() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         end = screen.sim.digest
         line = screen.query_one(Timeline)
@@ -190,18 +190,18 @@ async def test_the_timeline_is_clicked_and_dragged() -> None:
 
 @pytest.mark.integration
 async def test_another_command_in_the_past_begins_a_branch() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         screen.driver.go_to_time(1_500_000)
         await press(pilot, "1", "c")
         assert screen.driver.history.branch.number == 2
-        assert "branch 2 of 2" in shown(screen.app)
-        assert "crash a-01" in shown(screen.app).splitlines()[-2]
+        assert "branch 2 of 2" in screen_text(screen.app)
+        assert "crash a-01" in screen_text(screen.app).splitlines()[-2]
 
 
 @pytest.mark.integration
 async def test_key_branch_asks_which_later_commands_to_keep() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         screen.driver.go_to_time(500_000)
         await press(pilot, "n")
@@ -217,7 +217,7 @@ async def test_key_branch_asks_which_later_commands_to_keep() -> None:
 
 @pytest.mark.integration
 async def test_key_branch_without_later_commands_opens_no_dialog() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 40)
         await press(pilot, "comma", "n")
         assert live(screen.app).driver.history.branch.number == 2
@@ -226,7 +226,7 @@ async def test_key_branch_without_later_commands_opens_no_dialog() -> None:
 
 @pytest.mark.integration
 async def test_key_branch_at_the_end_says_to_rewind_first() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 10)
         await press(pilot, "n")
         assert "rewind first" in toasts(screen.app)[-1]
@@ -235,7 +235,7 @@ async def test_key_branch_at_the_end_says_to_rewind_first() -> None:
 
 @pytest.mark.integration
 async def test_key_switch() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         screen.driver.go_to_time(1_500_000)
         screen.run_command("crash a-04")
@@ -250,7 +250,7 @@ async def test_key_switch() -> None:
 
 @pytest.mark.integration
 async def test_key_switch_and_compare_say_that_there_is_one_branch_only() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for key in "xd":
             await press(pilot, key)
             assert "There is only one branch" in toasts(screen.app)[-1]
@@ -258,14 +258,14 @@ async def test_key_switch_and_compare_say_that_there_is_one_branch_only() -> Non
 
 @pytest.mark.integration
 async def test_key_compare() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         screen.driver.go_to_time(1_500_000)
         screen.run_command("crash a-04")
         pass_time(screen, 1)
         await press(pilot, "d")
         assert screen.app.screen is not screen
-        assert "branch 1" in shown(screen.app) and "branch 2" in shown(screen.app)
+        assert "branch 1" in screen_text(screen.app) and "branch 2" in screen_text(screen.app)
         await press(pilot, "escape")
         assert live(screen.app) is screen
         assert screen.sim.now == 2_500_000
@@ -273,7 +273,7 @@ async def test_key_compare() -> None:
 
 @pytest.mark.integration
 async def test_with_three_branches_a_dialog_asks_which_to_compare() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         for command in ("crash a-04", "crash a-05"):
             screen.driver.go_to_time(1_500_000)
@@ -281,7 +281,7 @@ async def test_with_three_branches_a_dialog_asks_which_to_compare() -> None:
             pass_time(screen, 1)
         await press(pilot, "d")
         assert isinstance(screen.app.screen, ChooseBranchDialog)
-        assert "branch 2  from 1.5s of branch 1 to 2.5s: crash a-04" in shown(screen.app)
+        assert "branch 2  from 1.5s of branch 1 to 2.5s: crash a-04" in screen_text(screen.app)
         await press(pilot, "enter")
         assert not isinstance(screen.app.screen, (ChooseBranchDialog, type(None)))
         assert screen.app.screen is not screen
@@ -289,38 +289,38 @@ async def test_with_three_branches_a_dialog_asks_which_to_compare() -> None:
 
 @pytest.mark.integration
 async def test_a_branch_is_described_in_one_line() -> None:
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         partition_and_heal(screen)
         assert describe_branch(screen.driver.history.branch) == f"branch 1  from the start to 3s: {CUT}, heal"
 
 
 @pytest.mark.integration
 async def test_the_timeline_stays_visible_in_a_small_terminal() -> None:
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         partition_and_heal(screen)
-        assert "▌┤ t legend" in shown(screen.app).splitlines()[-2]
+        assert "▌┤ t legend" in screen_text(screen.app).splitlines()[-2]
         await press(pilot, "home")
-        assert "0.0s of 3.0s" in shown(screen.app).splitlines()[-2]
+        assert "0.0s of 3.0s" in screen_text(screen.app).splitlines()[-2]
 
 
 @pytest.mark.integration
 async def test_the_footer_explains_each_mark_while_the_timeline_has_the_focus() -> None:
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         partition_and_heal(screen)
-        keys = shown(screen.app).splitlines()[-1]
+        keys = screen_text(screen.app).splitlines()[-1]
         await press(pilot, "t")
-        timeline, footer = shown(screen.app).splitlines()[-2:]
+        timeline, footer = screen_text(screen.app).splitlines()[-2:]
         drawn = set(timeline[timeline.index("├") + 1 : timeline.index("▌┤")]) - {"━"}
         names = {mark.glyph: mark.kind for mark in screen.driver.history.branch.key_events}
         assert len(drawn) > 3 and all(f"{glyph} {names[glyph]}" in footer for glyph in drawn)
         await press(pilot, "escape")
-        assert shown(screen.app).splitlines()[-1] == keys
+        assert screen_text(screen.app).splitlines()[-1] == keys
 
 
 @pytest.mark.integration
 async def test_an_impossible_comparison_is_refused() -> None:
     """Side-by-side runs have no comparison, also when a dialog first asks for the branch."""
-    async with playing(scenario="finality", params={}) as (screen, pilot):
+    async with open_live_screen(scenario="finality", params={}) as (screen, pilot):
         screen.driver.go_to(40)
         for steps in (20, 10):
             screen.driver.go_to(steps)
@@ -338,12 +338,12 @@ async def test_an_impossible_comparison_is_refused() -> None:
 
 def status_line_text(screen: LiveScreen) -> str:
     """Return the text of the status line."""
-    return shown(screen.app).splitlines()[1].strip()
+    return screen_text(screen.app).splitlines()[1].strip()
 
 
 @pytest.mark.integration
 async def test_a_step_shows_the_event_its_changes_and_its_effects() -> None:
-    async with playing({}, scenario="pbft", size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft", size=NARROW) as (screen, pilot):
         screen.driver.go_to(259)
         await press(pilot, "full_stop")
         assert status_line_text(screen) == "REQUEST from c-1 to r0: pre-prepared 9; sends PRE-PREPARE to r3, r1, r2"
@@ -355,7 +355,7 @@ async def test_a_step_shows_the_event_its_changes_and_its_effects() -> None:
 
 @pytest.mark.integration
 async def test_a_step_without_effects_says_so() -> None:
-    async with playing({}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.driver.go_to(257)
         await press(pilot, "full_stop")
         assert status_line_text(screen) == "REPLY from r2 to c-1: no change; sends nothing"
@@ -363,7 +363,7 @@ async def test_a_step_without_effects_says_so() -> None:
 
 @pytest.mark.integration
 async def test_key_noted_next_counts_what_it_skips() -> None:
-    async with playing({}) as (screen, pilot):
+    async with open_live_screen({}) as (screen, pilot):
         screen.driver.go_to(184)
         await press(pilot, "o")
         step = "PullReply from a-04 to a-09: received f1; sends nothing"
@@ -372,7 +372,7 @@ async def test_key_noted_next_counts_what_it_skips() -> None:
 
 @pytest.mark.integration
 async def test_key_noted_before() -> None:
-    async with playing({}) as (screen, pilot):
+    async with open_live_screen({}) as (screen, pilot):
         screen.driver.go_to(195)
         await press(pilot, "O")
         assert screen.sim.events == 192
@@ -381,7 +381,7 @@ async def test_key_noted_before() -> None:
 
 @pytest.mark.integration
 async def test_key_agent_next_passes_over_timers_that_did_nothing() -> None:
-    async with playing({}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.driver.go_to(260)
         screen.selection.mark_agent(screen.sim.ids["r3"])
         seen = []
@@ -393,7 +393,7 @@ async def test_key_agent_next_passes_over_timers_that_did_nothing() -> None:
 
 @pytest.mark.integration
 async def test_key_agent_before() -> None:
-    async with playing({}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.driver.go_to(276)
         screen.selection.mark_agent(screen.sim.ids["r3"])
         await press(pilot, "A", "A")
@@ -402,7 +402,7 @@ async def test_key_agent_before() -> None:
 
 @pytest.mark.integration
 async def test_key_phase_next() -> None:
-    async with playing({}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.driver.go_to(257)
         sends = []
         for _ in range(4):
@@ -413,7 +413,7 @@ async def test_key_phase_next() -> None:
 
 @pytest.mark.integration
 async def test_key_phase_before() -> None:
-    async with playing({}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.driver.go_to(281)
         await press(pilot, "(", "(")
         assert screen.sim.events == 266
@@ -422,7 +422,7 @@ async def test_key_phase_before() -> None:
 
 @pytest.mark.integration
 async def test_stepping_by_phase_reports_a_protocol_without_phases() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, ")")
         assert toasts(screen.app) == ["Gossip has no phases. Press o to run to the next note."]
 
@@ -432,7 +432,7 @@ async def test_stepping_by_phase_reports_a_protocol_without_phases() -> None:
 
 @pytest.mark.integration
 async def test_a_failed_search_ahead_does_not_advance_the_run() -> None:
-    async with playing(scenario="messaging", params={}) as (screen, _):
+    async with open_live_screen(scenario="messaging", params={}) as (screen, _):
         forward(screen, 50)
         before = screen.driver.history.view(), screen.sim.digest
         far = []
@@ -451,7 +451,7 @@ async def test_any_key_cancels_a_search_ahead_and_does_nothing_else() -> None:
         clock.pass_by(1)
         return False
 
-    async with playing({}, clock=clock) as (screen, pilot):
+    async with open_live_screen({}, clock=clock) as (screen, pilot):
         forward(screen, 50)
         screen.driver.look_ahead(slowly, lambda _: None)
         assert "any key stops" in screen.driver.speed_label
@@ -462,34 +462,34 @@ async def test_any_key_cancels_a_search_ahead_and_does_nothing_else() -> None:
 
 @pytest.mark.integration
 async def test_the_screen_names_the_branch_that_a_command_would_start() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 50)
         await press(pilot, "1")
-        assert "→ branch" not in shown(screen.app)
+        assert "→ branch" not in screen_text(screen.app)
         await press(pilot, "comma")
-        assert "c → branch 2" in shown(screen.app)
+        assert "c → branch 2" in screen_text(screen.app)
         await press(pilot, ":")
-        assert "starts branch 2 :" in shown(screen.app)
+        assert "starts branch 2 :" in screen_text(screen.app)
         await press(pilot, "escape", "l")
-        assert "starts branch 2" in shown(screen.app)
+        assert "starts branch 2" in screen_text(screen.app)
         await press(pilot, "escape", "c")
         assert screen.driver.history.branch.number == 2
-        assert "→ branch" not in shown(screen.app)
+        assert "→ branch" not in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_events_keeps_its_key_events_in_a_long_run() -> None:
-    async with playing({"rate": 1000.0}, scenario="raft") as (screen, pilot):
+    async with open_live_screen({"rate": 1000.0}, scenario="raft") as (screen, pilot):
         screen.run_command("at 1s crash s5")
         screen.driver.go_to(14_000)
         await press(pilot, "5", "z")
         assert all(note.kind != "crash" for note in screen.sim.trace.notes)
-        assert "s5 crash" in shown(screen.app) and "s4 leads term 1" in shown(screen.app)
+        assert "s5 crash" in screen_text(screen.app) and "s4 leads term 1" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_keys_and_clicks_in_a_zoomed_metric_without_samples_do_nothing():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen.driver.idle_tasks.clear()  # with a stopped clock, the runs of other seeds would never yield
         forward(screen, 200)
         await press(pilot, "4", "z", "left", "home", "left", "right", "down")

@@ -10,7 +10,7 @@ from textual.pilot import Pilot
 from textual.widgets import Input
 
 from app.screens.live.screen import LiveScreen
-from tests.support.app import choosing, forward, playing, press, send, settle, write
+from tests.support.app import forward, open_live_screen, open_menu, press, send, settle, write
 
 pytestmark = pytest.mark.integration
 
@@ -28,7 +28,7 @@ async def check_accepts_all_characters(pilot: Pilot[int], field: Input) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("keys", [(":",), ("/",), ("g",), ("s",), ("l",), ("e",), ("i",), ("ctrl+p",)])
 async def test_every_field_of_the_live_screen_takes_every_character(keys: tuple[str, ...]) -> None:
-    async with playing({"agents": 8}) as (screen, pilot):
+    async with open_live_screen({"agents": 8}) as (screen, pilot):
         forward(screen, 20)
         await press(pilot, *keys)
         fields = [one for one in screen.app.screen.query(Input) if one.focusable]
@@ -38,7 +38,7 @@ async def test_every_field_of_the_live_screen_takes_every_character(keys: tuple[
 
 
 async def test_the_fields_of_the_menu_take_every_character() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "p")
         await check_accepts_all_characters(pilot, menu.query_one("#input-agents", Input))
         await press(pilot, "escape", "slash")
@@ -46,14 +46,14 @@ async def test_the_fields_of_the_menu_take_every_character() -> None:
 
 
 async def test_the_readme_example_can_be_typed() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":bandwidth 64kB/s")
         await press(pilot, "enter")
         assert screen.sim.commands[0].endswith("bandwidth 64kB/s")
 
 
 async def test_text_typed_while_a_prompt_opens_is_not_lost() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for key in (":", *"crash a-02", "ctrl+u", *"crash a-03", "enter", "g", *"2s", "enter"):
             send(pilot, key)
         await settle(pilot)
@@ -63,7 +63,7 @@ async def test_text_typed_while_a_prompt_opens_is_not_lost() -> None:
 
 
 async def test_no_printable_key_has_a_priority_binding() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for keys in ((), ("g",), ("escape", "p"), ("escape", "l")):
             await press(pilot, *keys)
             for _, bindings in screen.app._binding_chain:

@@ -6,9 +6,9 @@ import pytest
 
 from app.live.driver import FRAME
 from app.screens.live.redraw_schedule import MANY_AGENTS, STATUS, due_parts, next_frame_at_max_speed
-from tests.support.app import play_to, playing, shown, within
+from tests.support.app import open_live_screen, play_to, screen_text, within
 
-COMPARED = {STATUS, "stage", "agents", "metrics", "narration", "headline"}
+COMPARED = {STATUS, "main_view", "agents", "metrics", "events", "headline"}
 
 
 @pytest.mark.parametrize("agents", [5, MANY_AGENTS])
@@ -32,11 +32,11 @@ def test_at_max_speed_the_state_and_the_lists_of_messages_alternate(agents):
 async def test_all_panes_agree_on_the_coverage_in_every_frame(agents):
     counts = set()
     first_frame = 15 if agents < MANY_AGENTS else 45
-    async with playing({"agents": agents}) as (screen, pilot):
+    async with open_live_screen({"agents": agents}) as (screen, pilot):
         panes = screen.panes
         for number in range(first_frame, first_frame + 30):
             await play_to(screen, pilot, number / 30, everything=not counts)
-            lines = shown(screen.app).splitlines()
+            lines = screen_text(screen.app).splitlines()
             text = "\n".join([lines[1], *within(panes.main_view, lines), *within(panes.messages, lines)])
             informed = [int(count) for count in re.findall(rf"(\d+) of {agents}", text)]
             informed.append(sum(node.tone != "dim" for node in panes.messages.network._view.nodes))
@@ -49,8 +49,8 @@ async def test_all_panes_agree_on_the_coverage_in_every_frame(agents):
 
 @pytest.mark.integration
 async def test_the_header_shows_a_new_speed_at_once():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen.driver._paused = False
         for speed in (2, 4, 8):
             screen.playback.set_speed(speed)
-            assert f"{speed}×" in shown(pilot.app).splitlines()[0]
+            assert f"{speed}×" in screen_text(pilot.app).splitlines()[0]

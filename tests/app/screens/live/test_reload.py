@@ -5,7 +5,7 @@ import pytest
 from app.bindings.keymap import KeyBindings
 from app.screens.live.dialogs.reload import ReloadDialog, ReloadReportDialog
 from engine.base.duration import SECOND
-from tests.support.app import live, playing, press, shown, toasts, until
+from tests.support.app import live, open_live_screen, press, screen_text, toasts, until
 from tests.support.edited_scenario import FIX, edit, write_scenario
 
 
@@ -19,7 +19,7 @@ def break_the_server(screen):
 @pytest.mark.integration
 async def test_key_reload_reports_the_changed_verdict_and_a_reset_then_starts_without_the_faults(tmp_path):
     path = write_scenario(tmp_path)
-    async with playing(scenario=str(path)) as (screen, pilot):
+    async with open_live_screen(scenario=str(path)) as (screen, pilot):
         app = pilot.app
         break_the_server(screen)
         await press(pilot, "U")
@@ -27,7 +27,7 @@ async def test_key_reload_reports_the_changed_verdict_and_a_reset_then_starts_wi
         edit(path, *FIX)
         await press(pilot, "U")
         await until(pilot, lambda: isinstance(app.screen, ReloadReportDialog))
-        assert "unique at 6s: violated → OK" in shown(app)
+        assert "unique at 6s: violated → OK" in screen_text(app)
         await press(pilot, "enter")
         sim = live(app).sim
         assert (sim.now, len(sim.commands), bool(sim.invariant_checker.broken)) == (6 * SECOND, 2, False)
@@ -49,7 +49,7 @@ async def test_key_reload_reports_the_changed_verdict_and_a_reset_then_starts_wi
 @pytest.mark.integration
 async def test_an_error_and_escape_both_keep_the_run(tmp_path):
     path = write_scenario(tmp_path)
-    async with playing(scenario=str(path)) as (screen, pilot):
+    async with open_live_screen(scenario=str(path)) as (screen, pilot):
         app = pilot.app
         break_the_server(screen)
         edit(path, "DURABLE = ()", "DURABLE = (")
@@ -59,7 +59,7 @@ async def test_an_error_and_escape_both_keep_the_run(tmp_path):
         edit(path, "DURABLE = (", "DURABLE = ()")
         edit(path, "self.round += 1", "self.round += None")
         await press(pilot, "U")
-        await until(pilot, lambda: "c1 failed at 1s: TypeError" in shown(app))
+        await until(pilot, lambda: "c1 failed at 1s: TypeError" in screen_text(app))
         await press(pilot, "escape")
         edit(path, "self.round += None", "pass")
         edit(path, 'set_timer("take", SECOND)', 'set_timer("take", 1)')  # millions of events
@@ -71,7 +71,7 @@ async def test_an_error_and_escape_both_keep_the_run(tmp_path):
 
 @pytest.mark.integration
 async def test_a_built_in_scenario_has_no_file_to_reload():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "U")
         assert "no scenario file" in toasts(pilot.app)[0] and "reload" in screen.unavailable_actions
 

@@ -38,13 +38,13 @@ from tests.support.app import (
     Clock,
     forward,
     live,
-    opened,
-    playing,
+    open_application,
+    open_live_screen,
     press,
+    screen_text,
     selection_line,
     send,
     settle,
-    shown,
     toasts,
     write,
 )
@@ -53,7 +53,7 @@ from widgets.agents.pane import AgentsPane
 from widgets.events import EventsPane
 from widgets.inspector.pane import Inspector
 from widgets.kit.pane import Pane
-from widgets.main_view.pane import StagePane
+from widgets.main_view.pane import MainViewPane
 from widgets.messages.network import NetworkPane
 from widgets.messages.pane import MessagesPane
 
@@ -103,7 +103,7 @@ def commands(screen: LiveScreen) -> list[str]:
 
 
 async def test_key_pause() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "space")
         assert not screen.driver.paused
         await press(pilot, "space")
@@ -111,7 +111,7 @@ async def test_key_pause() -> None:
 
 
 async def test_key_step() -> None:
-    async with playing(paused=False) as (screen, pilot):
+    async with open_live_screen(paused=False) as (screen, pilot):
         before = screen.sim.events
         await press(pilot, "full_stop")
         assert screen.driver.paused
@@ -120,7 +120,7 @@ async def test_key_step() -> None:
 
 @pytest.mark.integration
 async def test_key_step_says_when_nothing_is_left(relay: str) -> None:
-    async with playing({"stumble": "yes"}, scenario=relay) as (screen, pilot):
+    async with open_live_screen({"stumble": "yes"}, scenario=relay) as (screen, pilot):
         while screen.sim.step():
             pass
         await press(pilot, "full_stop")
@@ -128,7 +128,7 @@ async def test_key_step_says_when_nothing_is_left(relay: str) -> None:
 
 
 async def test_key_back() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         sim = forward(screen, 20)
         digest = sim.digest
         sim.step()
@@ -140,53 +140,53 @@ async def test_key_back() -> None:
 
 @pytest.mark.integration
 async def test_key_back_says_when_this_is_the_start() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "comma")
         assert toasts(screen.app) == ["This is the start of the run."]
 
 
 async def test_key_faster() -> None:
-    async with playing(speed=1.0) as (screen, pilot):
+    async with open_live_screen(speed=1.0) as (screen, pilot):
         await press(pilot, "plus", "equals_sign")
         assert screen.driver.speed == 4.0
-        assert "4×" in shown(screen.app)
+        assert "4×" in screen_text(screen.app)
 
 
 async def test_key_slower() -> None:
-    async with playing(speed=1.0) as (screen, pilot):
+    async with open_live_screen(speed=1.0) as (screen, pilot):
         await press(pilot, "minus", "minus")
         assert screen.driver.speed == 0.25
-        assert "1/4×" in shown(screen.app)
+        assert "1/4×" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_key_real_time() -> None:
-    async with playing(speed=16.0) as (screen, pilot):
+    async with open_live_screen(speed=16.0) as (screen, pilot):
         await press(pilot, "0")
         assert screen.driver.speed == 1.0
 
 
 @pytest.mark.integration
 async def test_key_flat_out() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "f")
         assert screen.driver.speed is None
-        assert "max speed" in shown(screen.app)
+        assert "max speed" in screen_text(screen.app)
         await press(pilot, "minus")
         assert screen.driver.speed == 1.0
 
 
 async def test_key_crash() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "1", "down", "c")
         assert health(screen, "a-02") == Health.CRASHED
         assert commands(screen) == ["crash a-02"]
-        assert "✕ a-02" in shown(screen.app)
+        assert "✕ a-02" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_key_crash_refuses_an_agent_that_is_down() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "c", "c")
         [sentence] = toasts(screen.app)
         assert sentence == "Cannot crash a-01: already down."
@@ -194,24 +194,24 @@ async def test_key_crash_refuses_an_agent_that_is_down() -> None:
 
 
 async def test_key_restart() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "c", "r")
         assert health(screen, "a-01") == Health.UP
         assert commands(screen) == ["crash a-01", "restart a-01"]
 
 
 async def test_key_partition() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "p")
         assert isinstance(screen.app.screen, PartitionDialog)
         await press(pilot, "enter")
         assert live(screen.app) is screen
         assert commands(screen) == ["partition a-01,a-02,a-03 | a-04,a-05,a-06"]
-        assert "PARTITIONED 3|3" in shown(screen.app)
+        assert "PARTITIONED 3|3" in screen_text(screen.app)
 
 
 async def test_key_heal() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen.run_command("partition a-01 | a-02")
         await press(pilot, "h")
         assert not screen.sim.network.cuts
@@ -220,7 +220,7 @@ async def test_key_heal() -> None:
 
 @pytest.mark.integration
 async def test_key_heal_is_refused_without_a_partition() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "h")
         assert toasts(screen.app) == ["Nothing to heal: the network is not partitioned."]
         assert screen.sim.commands == []
@@ -228,14 +228,14 @@ async def test_key_heal_is_refused_without_a_partition() -> None:
 
 @pytest.mark.integration
 async def test_key_links() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "l", *"20ms", "tab", *"12.5", "enter")
         assert live(screen.app) is screen
         assert commands(screen) == ["latency 20ms", "loss 12.5%"]
 
 
 async def test_key_misbehave() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "b")
         assert isinstance(screen.app.screen, ByzantineDialog)
         await press(pilot, "down", "enter")
@@ -246,22 +246,22 @@ async def test_key_misbehave() -> None:
 
 @pytest.mark.integration
 async def test_key_misbehave_offers_the_faults_of_the_agents_role() -> None:
-    async with playing({"clients": 1}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({"clients": 1}, scenario="pbft") as (screen, pilot):
         await press(pilot, "1", *["down"] * 4, "b", "enter")
         assert commands(screen) == ["byzantine c-1 two-faced"]
 
 
 @pytest.mark.integration
 async def test_key_own() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "i", *"the owl has landed", "enter")
         assert live(screen.app) is screen
         assert commands(screen) == ['rumour a-01 "the owl has landed"']
-        assert "the owl has landed" in screen.run.framer.narration()[-1].text
+        assert "the owl has landed" in screen.run.framer.event_lines()[-1].text
 
 
 async def test_key_command() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":freeze a-04")
         await press(pilot, "enter")
         assert health(screen, "a-04") == Health.FROZEN
@@ -269,11 +269,11 @@ async def test_key_command() -> None:
 
 
 async def press_a_number(number: int) -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "1" if number != 1 else "5", str(number))
         panes = [pane.number for pane in screen.query(Pane) if pane.has_focus_within]
         assert panes == [number]
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         await press(pilot, str(number))
         [current] = [pane for pane in screen.query(Pane) if pane.has_focus_within]
         assert current.number == number and current.display
@@ -305,7 +305,7 @@ async def test_key_story() -> None:
 
 
 async def test_key_zoom() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "3", "z")
         [alone] = [pane for pane in screen.query(Pane) if pane.display]
         assert alone.number == 3
@@ -319,7 +319,7 @@ async def test_key_zoom() -> None:
 
 @pytest.mark.integration
 async def test_key_face() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         messages = screen.query_one(MessagesPane)
         forward(screen, 10)
         await press(pilot, "v")
@@ -340,7 +340,7 @@ async def test_key_face() -> None:
 
 @pytest.mark.integration
 async def test_key_manual() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "u")
         assert screen.panes.messages.pending.has_focus and screen.driver.paused
         await press(pilot, "u")
@@ -349,7 +349,7 @@ async def test_key_manual() -> None:
 
 @pytest.mark.integration
 async def test_key_face_shows_a_hidden_messages_pane_first() -> None:
-    async with playing(size=(60, 18)) as (screen, pilot):
+    async with open_live_screen(size=(60, 18)) as (screen, pilot):
         messages = screen.query_one(MessagesPane)
         await press(pilot, "1", "v")
         assert messages.display and messages.view_name == "network"
@@ -358,7 +358,7 @@ async def test_key_face_shows_a_hidden_messages_pane_first() -> None:
 @pytest.mark.integration
 async def test_key_next() -> None:
     for size in (WIDE, NARROW):
-        async with playing(size=size) as (screen, pilot):
+        async with open_live_screen(size=size) as (screen, pilot):
             seen = []
             for _ in range(5):
                 await press(pilot, "tab")
@@ -368,13 +368,13 @@ async def test_key_next() -> None:
 
 @pytest.mark.integration
 async def test_key_previous() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "shift+tab")
         assert screen.query_one(EventsPane).has_focus_within
 
 
 async def test_key_inspect() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 10)
         await press(pilot, "1", "down")
         for pane in "12345":
@@ -388,7 +388,7 @@ async def test_key_inspect() -> None:
 
 
 async def test_key_why() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
         for pane in "12345":
             await press(pilot, pane, "w")
@@ -402,18 +402,18 @@ async def test_key_why() -> None:
 
 @pytest.mark.integration
 async def test_key_cause() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "W")
         assert toasts(screen.app) == ["The status line refers to no single event. Press w to trace the selection."]
         forward(screen, 20)
         await press(pilot, "c", "W")
         assert isinstance(screen.app.screen, WhyScreen)
-        assert "a-01" in shown(screen.app)
+        assert "a-01" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_key_broken() -> None:
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         await press(pilot, "!")
         assert toasts(screen.app) == ["No invariant is violated."]
         forward(screen, 40)
@@ -436,7 +436,7 @@ async def test_key_broken() -> None:
 
 @pytest.mark.integration
 async def test_enter_goes_to_the_event_that_violated_an_invariant() -> None:
-    async with playing({"requests": 40}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({"requests": 40}, scenario="pbft") as (screen, pilot):
         screen.run_command("at 2s byzantine r0,r1 colluder")
         screen.driver.history.advance(5_000_000, 10_000)
         screen.draw(everything=True)
@@ -455,26 +455,26 @@ async def test_enter_goes_to_the_event_that_violated_an_invariant() -> None:
 
 @pytest.mark.integration
 async def test_key_peel() -> None:
-    async with playing({}, scenario="pbft") as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.sim.run(until=1)
         screen.draw(everything=True)
         await press(pilot, "3", "z", "right", "w")
         await write(pilot, "/r")
         await press(pilot, "enter")
-        stage = screen.panes.main_view
-        selected = stage.selected
+        main_view = screen.panes.main_view
+        selected = main_view.selected
         assert selected and screen.selection.traced is None  # going to a match changes the selection
         await press(pilot, "w")
         for left in ((True, selected), (True, ""), (False, "")):
             while screen.filters.texts.get(3) or screen.selection.traced:
                 await press(pilot, "escape")
-            assert (screen.pane_layout.is_zoomed, stage.selected) == left
+            assert (screen.pane_layout.is_zoomed, main_view.selected) == left
             await press(pilot, "escape")
 
 
 @pytest.mark.integration
 async def test_key_match_next() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "2")
         await write(pilot, "/a-0")
@@ -486,7 +486,7 @@ async def test_key_match_next() -> None:
 
 @pytest.mark.integration
 async def test_key_match_before() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "1", "{")
         assert screen.selection.agent == 0
@@ -496,7 +496,7 @@ async def test_key_match_before() -> None:
 
 @pytest.mark.integration
 async def test_one_item_is_selected_at_a_time() -> None:
-    async with playing({}, scenario="pow") as (screen, pilot):
+    async with open_live_screen({}, scenario="pow") as (screen, pilot):
         screen.sim.run(until=60)
         screen.draw(everything=True)
         await press(pilot, "3", "left")
@@ -515,19 +515,19 @@ async def test_one_item_is_selected_at_a_time() -> None:
 
 @pytest.mark.integration
 async def test_key_filter() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "1")
         await write(pilot, "/a-03")
         await press(pilot, "enter")
-        assert "5 of 6 hidden" in shown(screen.app)
+        assert "5 of 6 hidden" in screen_text(screen.app)
         assert screen.selection.agent == 2
         await press(pilot, "escape")
-        assert "hidden" not in shown(screen.app)
+        assert "hidden" not in screen_text(screen.app)
         await press(pilot, "2")
         await write(pilot, "/a-03")
         await press(pilot, "enter")
-        assert "5 of 6 hidden" in shown(screen.app)  # in the network
+        assert "5 of 6 hidden" in screen_text(screen.app)  # in the network
         await press(pilot, "v", "v")
         assert re.findall(r"a-\d+", screen.query_one(MessagesPane).sequence.render_line(0).text) == ["a-03"]
         await press(pilot, "v")
@@ -541,7 +541,7 @@ async def test_key_filter() -> None:
 
 @pytest.mark.integration
 async def test_fault_keys_never_target_an_agent_that_the_filter_hides() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "1")
         await write(pilot, "/a-03")
@@ -551,7 +551,7 @@ async def test_fault_keys_never_target_an_agent_that_the_filter_hides() -> None:
 
 @pytest.mark.integration
 async def test_fault_keys_are_refused_if_the_filter_hides_all_agents() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "1")
         await write(pilot, "/nobody")
@@ -562,7 +562,7 @@ async def test_fault_keys_are_refused_if_the_filter_hides_all_agents() -> None:
 
 @pytest.mark.integration
 async def test_fault_keys_target_the_agent_selected_in_the_main_view() -> None:
-    async with playing({}, scenario="scaling") as (screen, pilot):
+    async with open_live_screen({}, scenario="scaling") as (screen, pilot):
         screen.sim.run(until=5)
         screen.draw(everything=True)
         await press(pilot, "3", "right", "right")
@@ -574,7 +574,7 @@ async def test_fault_keys_target_the_agent_selected_in_the_main_view() -> None:
 
 @pytest.mark.integration
 async def test_ctrl_c_says_how_to_quit() -> None:
-    async with playing() as (_, pilot):
+    async with open_live_screen() as (_, pilot):
         await press(pilot, "ctrl+c")
         assert toasts(pilot.app) == ["Press ctrl+q to quit Swarmscope."]
 
@@ -590,7 +590,7 @@ async def test_ctrl_c_says_how_to_quit() -> None:
     ],
 )
 async def test_key_own_suggests_valid_arguments(scenario: str, command: str) -> None:
-    async with playing({}, scenario=scenario) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario) as (screen, pilot):
         screen.sim.run(until=0.5)
         await press(pilot, "i", "ctrl+s")
         assert not isinstance(screen.app.screen, Dialog)
@@ -599,28 +599,28 @@ async def test_key_own_suggests_valid_arguments(scenario: str, command: str) -> 
 
 @pytest.mark.integration
 async def test_the_main_view_shows_its_keys() -> None:
-    async with playing({}, scenario="pow") as (screen, pilot):
+    async with open_live_screen({}, scenario="pow") as (screen, pilot):
         screen.sim.run(until=60)
         screen.draw(everything=True)
         await press(pilot, "3")
-        assert "arrows select a block" in shown(screen.app)
+        assert "arrows select a block" in screen_text(screen.app)
         await press(pilot, "left")
-        assert "esc deselects" in shown(screen.app)
-        assert re.search(r"block \w+ at height \d+", shown(screen.app))
+        assert "esc deselects" in screen_text(screen.app)
+        assert re.search(r"block \w+ at height \d+", screen_text(screen.app))
         await press(pilot, "escape", "1")
-        assert "arrows select" not in shown(screen.app)
+        assert "arrows select" not in screen_text(screen.app)
         await press(pilot, "?", "5")  # the section of the keys
-        pages = [shown(screen.app)]
+        pages = [screen_text(screen.app)]
         for _ in range(4):
             await press(pilot, "pagedown")
-            pages.append(shown(screen.app))
+            pages.append(screen_text(screen.app))
         assert any("Zoom out to show more blocks" in page for page in pages)
 
 
 @pytest.mark.integration
 async def test_key_save(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
         await press(pilot, "s", "enter")
         assert (tmp_path / "gossip-7.swarm").read_text(encoding="utf-8").startswith("swarmscope recording 3")
@@ -635,18 +635,18 @@ async def test_the_screen_writes_to_new_files_only_and_waits_for_no_pipe(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     os.mkfifo("pipe")
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for name, said in (("pipe", "pipe already exists"), ("-", "in use by the screen"), ("", "needs a file")):
             await press(pilot, key)
             pilot.app.screen.query(Input).last().value = name
             await press(pilot, "enter")
-            assert said in shown(screen.app)
+            assert said in screen_text(screen.app)
             await press(pilot, "escape")
 
 
 @pytest.mark.integration
 async def test_key_export() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
         await press(pilot, "e")
         assert isinstance(screen.app.screen, ExportDialog)
@@ -656,7 +656,7 @@ async def test_key_export() -> None:
 
 @pytest.mark.integration
 async def test_key_over() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
         await press(pilot, "3", "z", "R")
         again = live(screen.app)
@@ -667,7 +667,7 @@ async def test_key_over() -> None:
 
 @pytest.mark.integration
 async def test_key_over_after_the_end_plays_the_run_again() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         screen.driver.paused = screen.driver.ended = True
         await press(pilot, "R")
         assert not live(screen.app).driver.paused
@@ -676,7 +676,7 @@ async def test_key_over_after_the_end_plays_the_run_again() -> None:
 @pytest.mark.integration
 async def test_key_new_seed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("random.SystemRandom.randrange", lambda *_: 4711)
-    async with playing(speed=2.0) as (screen, pilot):
+    async with open_live_screen(speed=2.0) as (screen, pilot):
         await press(pilot, "ctrl+r")
         again = live(screen.app)
         assert again.sim.seed == 4711
@@ -685,22 +685,22 @@ async def test_key_new_seed(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def test_key_help() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "question_mark")
         assert isinstance(screen.app.screen, HelpScreen)
-        assert "Gossip spreads updates" in shown(screen.app)
+        assert "Gossip spreads updates" in screen_text(screen.app)
         await press(pilot, "escape")
         assert live(screen.app) is screen
 
 
 async def test_key_menu() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "m")
         assert isinstance(screen.app.screen, MenuScreen)
 
 
 async def test_key_quit() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "q")
         assert screen.app._exit
         assert screen.app.return_code == 0
@@ -719,7 +719,7 @@ def hint(screen: LiveScreen) -> str:
 
 @pytest.mark.integration
 async def test_tab_completes() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":cra")
         await press(pilot, "tab")
         assert line(screen).value == "crash"
@@ -731,14 +731,14 @@ async def test_tab_completes() -> None:
 
 @pytest.mark.integration
 async def test_completions_are_shown_above_the_prompt() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":crash a")
         assert "a-01  a-02  a-03" in hint(screen)
 
 
 @pytest.mark.integration
 async def test_up_and_down_recall_earlier_commands() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for text in ("crash a-02", "restart a-02"):
             await press(pilot, "colon", *text, "enter")
         await write(pilot, ":fr")
@@ -752,7 +752,7 @@ async def test_up_and_down_recall_earlier_commands() -> None:
 
 @pytest.mark.integration
 async def test_an_error_keeps_the_text_and_gives_its_position() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":crash a-01 now")
         await press(pilot, "enter")
         assert line(screen).value == "crash a-01 now"
@@ -765,7 +765,7 @@ async def test_an_error_keeps_the_text_and_gives_its_position() -> None:
 
 @pytest.mark.integration
 async def test_escape_cancels_the_command() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":crash a-01")
         await press(pilot, "escape")
         assert screen.sim.commands == []
@@ -776,7 +776,7 @@ async def test_escape_cancels_the_command() -> None:
 
 @pytest.mark.integration
 async def test_a_command_with_a_time_is_scheduled() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":at 2s crash a-03")
         await press(pilot, "enter")
         assert health(screen, "a-03") == Health.UP
@@ -786,7 +786,7 @@ async def test_a_command_with_a_time_is_scheduled() -> None:
 
 @pytest.mark.integration
 async def test_keys_typed_right_after_the_colon_belong_to_the_command() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for key in ":crash":
             send(pilot, key)
         await settle(pilot)
@@ -796,7 +796,7 @@ async def test_keys_typed_right_after_the_colon_belong_to_the_command() -> None:
 
 @pytest.mark.integration
 async def test_a_key_typed_right_after_an_arrow_acts_on_the_new_selection() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for pane, arrow in (("1", "down"), ("2", "down")):
             await press(pilot, pane)
             send(pilot, arrow)
@@ -814,7 +814,7 @@ async def test_a_key_typed_right_after_an_arrow_acts_on_the_new_selection() -> N
 
 @pytest.mark.integration
 async def test_opening_the_prompt_twice_keeps_its_text() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":crash")
         screen.action_command()
         await settle(pilot)
@@ -845,7 +845,7 @@ CUTS = {
 
 @pytest.mark.integration
 async def test_the_selected_partition_is_applied() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "1", "down")
         for keys, command in CUTS.items():
             await partition(pilot, *keys)
@@ -856,7 +856,7 @@ async def test_the_selected_partition_is_applied() -> None:
 
 @pytest.mark.integration
 async def test_a_partition_needs_two_sides() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await partition(pilot, "2", "space", "enter")
         dialog = screen.app.screen
         assert isinstance(dialog, PartitionDialog)
@@ -867,16 +867,16 @@ async def test_a_partition_needs_two_sides() -> None:
 
 @pytest.mark.integration
 async def test_the_dialog_summarizes_the_partition_before_applying_it() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await partition(pilot, "2")
-        assert "1 agent (a-01)  |  5 agents (a-02, a-03 … a-06)" in shown(screen.app)
+        assert "1 agent (a-01)  |  5 agents (a-02, a-03 … a-06)" in screen_text(screen.app)
         await press(pilot, "o")
-        assert "(a-01)  >  5" in shown(screen.app)
+        assert "(a-01)  >  5" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_enter_on_cancel_cancels() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await partition(pilot)
         screen.app.screen.query_one("#cancel").focus()
         await press(pilot, "enter")
@@ -886,7 +886,7 @@ async def test_enter_on_cancel_cancels() -> None:
 
 @pytest.mark.integration
 async def test_a_single_agent_cannot_be_partitioned() -> None:
-    async with playing({"agents": 2}) as (screen, pilot):
+    async with open_live_screen({"agents": 2}) as (screen, pilot):
         screen.run_command("leave a-02")
         await press(pilot, "p")
         assert live(screen.app) is screen
@@ -895,7 +895,7 @@ async def test_a_single_agent_cannot_be_partitioned() -> None:
 
 @pytest.mark.integration
 async def test_links_of_all_or_of_the_selected_agent() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for where, command in enumerate(("loss 50%", "loss 50% a-01 - *", "loss 50% a-01 > *")):
             await press(pilot, "l")
             dialog = screen.app.screen
@@ -908,7 +908,7 @@ async def test_links_of_all_or_of_the_selected_agent() -> None:
 
 @pytest.mark.integration
 async def test_an_error_in_a_dialog_keeps_it_open() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "l", *"soon", "enter")
         dialog = screen.app.screen
         assert isinstance(dialog, LinkDialog)
@@ -919,7 +919,7 @@ async def test_an_error_in_a_dialog_keeps_it_open() -> None:
 
 @pytest.mark.integration
 async def test_an_unknown_agent_is_reported_in_the_dialog() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "i")
         dialog = screen.app.screen
         assert isinstance(dialog, InjectDialog)
@@ -932,14 +932,14 @@ async def test_an_unknown_agent_is_reported_in_the_dialog() -> None:
 
 @pytest.mark.integration
 async def test_a_missing_argument_is_named() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "i", "backspace", "enter")  # the text is selected
-        assert "rumour requires text" in shown(screen.app)
+        assert "rumour requires text" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_a_byzantine_agent_can_be_made_honest_again() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "b", "enter")
         assert health(screen, "a-01") == Health.BYZANTINE
         await press(pilot, "b")
@@ -950,7 +950,7 @@ async def test_a_byzantine_agent_can_be_made_honest_again() -> None:
 
 @pytest.mark.integration
 async def test_keys_do_nothing_behind_a_dialog() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 10)
         for key in ("p", "l", "b", "i", "question_mark", "enter"):
             await press(pilot, key)
@@ -964,7 +964,7 @@ async def test_keys_do_nothing_behind_a_dialog() -> None:
 
 @pytest.mark.integration
 async def test_the_inspector_closes_when_its_agent_is_gone() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "enter")
         screen.run_command("leave a-01")
         inspecting = screen.app.screen
@@ -984,7 +984,7 @@ async def click_network(pilot: Pilot[Any], screen: LiveScreen, spot: tuple[int, 
 
 @pytest.mark.integration
 async def test_a_click_on_an_agent_selects_it() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "f2", "f2")  # the layout with a large Messages pane
         network = screen.query_one(NetworkPane)
         await click_network(pilot, screen, network.positions[3])
@@ -996,7 +996,7 @@ async def test_a_click_on_an_agent_selects_it() -> None:
 
 @pytest.mark.integration
 async def test_a_double_click_on_an_agent_inspects_it() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "f2", "f2")  # the layout with a large Messages pane
         network = screen.query_one(NetworkPane)
         await click_network(pilot, screen, network.positions[3], times=2)
@@ -1005,7 +1005,7 @@ async def test_a_double_click_on_an_agent_inspects_it() -> None:
 
 @pytest.mark.integration
 async def test_a_click_on_a_link_opens_its_dialog() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "2", "z")
         forward(screen, 12)
         await settle(pilot)
@@ -1020,7 +1020,7 @@ async def test_a_click_on_a_link_opens_its_dialog() -> None:
 
 @pytest.mark.integration
 async def test_a_click_on_a_message_selects_it_for_the_keys_of_the_pending_view() -> None:
-    async with playing({"agents": 6, "topology": "star", "latency": 1}) as (screen, pilot):
+    async with open_live_screen({"agents": 6, "topology": "star", "latency": 1}) as (screen, pilot):
         await press(pilot, "2", "z")
         sim = forward(screen, 1)
         while not (moving := screen.run.framer.network().moving):
@@ -1040,7 +1040,7 @@ async def test_a_click_on_a_message_selects_it_for_the_keys_of_the_pending_view(
 
 @pytest.mark.integration
 async def test_a_click_on_a_pane_focuses_it() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         for number in (3, 5, 2, 4):
             pane = screen.panes.by_number[number]
             await pilot.click(pane, offset=(2, pane.size.height - 1))
@@ -1052,7 +1052,7 @@ async def test_a_click_on_a_pane_focuses_it() -> None:
 
 @pytest.mark.integration
 async def test_a_click_on_a_row_selects_its_agent() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "1")
         await pilot.click(AgentsPane, offset=(5, 4))
         await settle(pilot)
@@ -1062,7 +1062,7 @@ async def test_a_click_on_a_row_selects_its_agent() -> None:
 
 @pytest.mark.integration
 async def test_a_click_on_a_view_name_switches_to_it() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "2", "z")
         messages = screen.query_one(MessagesPane)
         start, _, face = messages._view_spans[-1]
@@ -1073,7 +1073,7 @@ async def test_a_click_on_a_view_name_switches_to_it() -> None:
 
 @pytest.mark.integration
 async def test_exchanges_are_beside_a_wide_network_and_below_a_tall_one() -> None:
-    async with playing(size=(200, 60)) as (screen, pilot):
+    async with open_live_screen(size=(200, 60)) as (screen, pilot):
         messages = screen.query_one(MessagesPane)
         forward(screen, 10)
         await press(pilot, "f2", "f2")
@@ -1087,7 +1087,7 @@ async def test_exchanges_are_beside_a_wide_network_and_below_a_tall_one() -> Non
 
 @pytest.mark.integration
 async def test_a_click_on_a_tab_goes_to_its_pane() -> None:
-    async with playing(size=(60, 18)) as (screen, pilot):
+    async with open_live_screen(size=(60, 18)) as (screen, pilot):
         await pilot.click("#tabs", offset=(15, 0))
         await settle(pilot)
         assert [pane.number for pane in screen.query(Pane) if pane.display] == [2]
@@ -1095,8 +1095,8 @@ async def test_a_click_on_a_tab_goes_to_its_pane() -> None:
 
 @pytest.mark.integration
 async def test_a_click_in_the_footer_runs_the_action() -> None:
-    async with playing() as (screen, pilot):
-        at = shown(screen.app).splitlines()[-1].index("Crash")
+    async with open_live_screen() as (screen, pilot):
+        at = screen_text(screen.app).splitlines()[-1].index("Crash")
         await pilot.click("KeyHints", offset=(at, 0))
         await settle(pilot)
         assert commands(screen) == ["crash a-01"]
@@ -1104,7 +1104,7 @@ async def test_a_click_in_the_footer_runs_the_action() -> None:
 
 @pytest.mark.integration
 async def test_an_event_of_the_log_can_be_traced() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
         await press(pilot, "2", "v", "v", "v")
         await press(pilot, "up", "up", "up")
@@ -1124,23 +1124,23 @@ async def resize(pilot: Pilot[Any], width: int, height: int) -> None:
 
 @pytest.mark.integration
 async def test_shrinking_and_enlarging_the_terminal_restores_the_screen() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 25)
         await press(pilot, "1", "down", "down")
-        before = shown(screen.app)
+        before = screen_text(screen.app)
         await resize(pilot, 60, 18)
         assert [pane.number for pane in screen.query(Pane) if pane.display] == [1]
-        assert "2 Messages" in shown(screen.app)
+        assert "2 Messages" in screen_text(screen.app)
         await resize(pilot, 20, 5)
-        sentence = " ".join(shown(screen.app).split())
+        sentence = " ".join(screen_text(screen.app).split())
         assert sentence == "Swarmscope needs 60×18 characters; this terminal has 20×5."
         await press(pilot, "colon")
-        assert " ".join(shown(screen.app).split()) == sentence
+        assert " ".join(screen_text(screen.app).split()) == sentence
         await press(pilot, "escape", "full_stop")
         await resize(pilot, 120, 40)
         await press(pilot, "comma")
         assert screen.selection.agent == 2
-        now, then = without_timeline(shown(screen.app)), without_timeline(before)
+        now, then = without_timeline(screen_text(screen.app)), without_timeline(before)
         assert (now[0], now[2:-1]) == (then[0], then[2:-1]), (
             "all but what was done last, and what a command would begin"
         )
@@ -1154,34 +1154,34 @@ def without_timeline(text: str) -> list[str]:
 
 @pytest.mark.integration
 async def test_a_small_terminal_shows_the_status_line_the_main_view_and_the_selection() -> None:
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         forward(screen, 25)
         await settle(pilot)
-        lines = shown(screen.app).splitlines()
+        lines = screen_text(screen.app).splitlines()
         assert len(lines) == 24
         assert "gossip" in lines[0]
         assert "have f1" in lines[1]
-        assert screen.query_one(StagePane).heading in lines[2]
+        assert screen.query_one(MainViewPane).heading in lines[2]
         assert re.search("1 Agents.*2 Messages.*4 Metrics", lines[15])
         assert "a-01" in lines[-2] and "c Crash" in lines[-1] and "? Help" in lines[-1]
 
 
 @pytest.mark.integration
 async def test_zoom_keeps_the_status_line_in_a_small_terminal() -> None:
-    async with playing(size=NARROW) as (screen, pilot):
-        status = shown(screen.app).splitlines()[1]
+    async with open_live_screen(size=NARROW) as (screen, pilot):
+        status = screen_text(screen.app).splitlines()[1]
         await press(pilot, "3", "z")
-        assert shown(screen.app).splitlines()[1] == status
-        assert screen.query_one(StagePane).outer_size == (80, 20)
+        assert screen_text(screen.app).splitlines()[1] == status
+        assert screen.query_one(MainViewPane).outer_size == (80, 20)
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(60, 18), (80, 24), (100, 30), (120, 40), (200, 60)])
 async def test_no_line_is_wider_than_the_terminal(size: tuple[int, int]) -> None:
-    async with playing({"agents": 40}, size=size) as (screen, pilot):
+    async with open_live_screen({"agents": 40}, size=size) as (screen, pilot):
         forward(screen, 100)
         await settle(pilot)
-        lines = shown(screen.app).splitlines()
+        lines = screen_text(screen.app).splitlines()
         assert len(lines) == size[1]
         assert all(len(line) <= size[0] for line in lines)
 
@@ -1195,7 +1195,7 @@ def drivers(app: SwarmscopeApp) -> int:
 
 @pytest.mark.integration
 async def test_returning_to_the_menu_stops_the_run() -> None:
-    async with playing(paused=False) as (screen, pilot):
+    async with open_live_screen(paused=False) as (screen, pilot):
         app = screen.app
         assert isinstance(app, SwarmscopeApp)
         assert drivers(app) == 1
@@ -1213,7 +1213,7 @@ async def test_returning_to_the_menu_stops_the_run() -> None:
 @pytest.mark.integration
 async def test_virtual_time_follows_the_clock() -> None:
     clock = Clock()
-    async with playing(clock=clock, speed=2.0) as (screen, pilot):
+    async with open_live_screen(clock=clock, speed=2.0) as (screen, pilot):
         await press(pilot, "space")
         clock.pass_by(0.25)
         for _ in range(100):
@@ -1233,7 +1233,7 @@ async def test_a_failed_script_command_is_reported_and_the_run_continues() -> No
 
     clock = Clock()
     script = tuple(parse_script("at 100ms crash a-02\nat 200ms crash a-02\nat 300ms crash a-03", {}))
-    async with playing(clock=clock, speed=1.0, script=script) as (screen, pilot):
+    async with open_live_screen(clock=clock, speed=1.0, script=script) as (screen, pilot):
         await press(pilot, "space")
         clock.pass_by(1.0)
         for _ in range(100):
@@ -1242,12 +1242,12 @@ async def test_a_failed_script_command_is_reported_and_the_run_continues() -> No
                 break
         assert health(screen, "a-03") == Health.CRASHED
         await press(pilot, "space")
-        assert "Command refused" in " ".join(line.text for line in screen.run.framer.narration())
+        assert "Command refused" in " ".join(line.text for line in screen.run.framer.event_lines())
 
 
 @pytest.mark.integration
 async def test_the_command_history_is_kept_across_runs() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await write(pilot, ":crash a-02")
         await press(pilot, "enter")
         await press(pilot, "R")
@@ -1257,7 +1257,7 @@ async def test_the_command_history_is_kept_across_runs() -> None:
 
 @pytest.mark.integration
 async def test_keys_act_on_the_agent_that_is_shown_when_the_selected_one_has_left() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "1", "down", "down")
         screen.run_command("leave a-03")
         screen.draw(everything=True)
@@ -1272,7 +1272,7 @@ async def test_keys_act_on_the_agent_that_is_shown_when_the_selected_one_has_lef
 @pytest.mark.integration
 @pytest.mark.parametrize("pane", ["1", "2"])
 async def test_another_worker_is_selected_when_the_selected_one_has_left(pane: str) -> None:
-    async with playing(scenario="scaling") as (screen, pilot):
+    async with open_live_screen(scenario="scaling") as (screen, pilot):
         sim = screen.sim
         await press(pilot, pane)
         last = sim.names[sim.ids["clients"] - 1]
@@ -1288,19 +1288,19 @@ async def test_another_worker_is_selected_when_the_selected_one_has_left(pane: s
 
 @pytest.mark.integration
 async def test_an_agent_that_joins_is_shown() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "1")
         await write(pilot, ":join")
         await press(pilot, "enter")
         assert screen.query_one(AgentsPane).match_count == 7
-        assert "joined" in shown(screen.app)
+        assert "joined" in screen_text(screen.app)
         await press(pilot, "comma")
         assert screen.query_one(AgentsPane).match_count == 6
 
 
 @pytest.mark.integration
 async def test_a_run_with_two_agents_is_shown() -> None:
-    async with playing({"agents": 2}) as (screen, pilot):
+    async with open_live_screen({"agents": 2}) as (screen, pilot):
         screen.sim.run(until=10.0)
         screen.draw(everything=True)
         await partition(pilot, "enter")
@@ -1311,7 +1311,7 @@ async def test_a_run_with_two_agents_is_shown() -> None:
 
 @pytest.mark.slow
 async def test_a_run_with_a_thousand_agents_is_shown() -> None:
-    async with playing({"agents": 1000}) as (screen, pilot):
+    async with open_live_screen({"agents": 1000}) as (screen, pilot):
         screen.sim.run(until=5.0)
         screen.draw(everything=True)
         await press(pilot, "1", "end", "c", "3", "v", "v", "2", "v")
@@ -1357,47 +1357,47 @@ class Bare(Scenario):
 async def test_a_scenario_without_views_gets_default_views(
     write: Callable[[str, str], str], size: tuple[int, int]
 ) -> None:
-    async with playing({}, scenario=write("mine.py", BARE), size=size) as (screen, pilot):
+    async with open_live_screen({}, scenario=write("mine.py", BARE), size=size) as (screen, pilot):
         screen.sim.run(until=5.0)
         screen.draw(everything=True)
         await settle(pilot)
         for number in range(1, 6):
             await press(pilot, str(number))
-            assert "bare" in shown(screen.app)
+            assert "bare" in screen_text(screen.app)
         await press(pilot, "b")
         assert toasts(screen.app) == ["Nothing but agents has no Byzantine faults. Use crash, freeze or slow."]
         await press(pilot, "i")
         [told] = toasts(screen.app)
         assert told.startswith("Nothing but agents has no commands of its own")
         await press(pilot, "1", "enter")
-        assert "count" in shown(screen.app)
+        assert "count" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_an_agent_that_raises_is_shown_as_failed(relay: str) -> None:
-    async with playing({"stumble": "yes"}, scenario=relay) as (screen, pilot):
+    async with open_live_screen({"stumble": "yes"}, scenario=relay) as (screen, pilot):
         screen.sim.run(until=5.0)
         screen.draw(everything=True)
         await settle(pilot)
         assert health(screen, "r-2") == Health.FAILED
-        assert "failed" in shown(screen.app)
-        assert "stumbled" in screen.run.framer.narration()[-1].text
+        assert "failed" in screen_text(screen.app)
+        assert "stumbled" in screen.run.framer.event_lines()[-1].text
         await press(pilot, "1", "down", "enter")
-        assert "stumbled" in shown(screen.app)
+        assert "stumbled" in screen_text(screen.app)
 
 
 @pytest.mark.integration
 async def test_a_violated_invariant_is_shown_in_the_header(relay: str) -> None:
-    async with playing({"limit": "3"}, scenario=relay) as (screen, pilot):
+    async with open_live_screen({"limit": "3"}, scenario=relay) as (screen, pilot):
         screen.sim.run(events=30)
         screen.draw(everything=True)
         await settle(pilot)
-        assert "invariants 1/2 VIOLATED: limit kept" in shown(screen.app).splitlines()[0]
+        assert "invariants 1/2 VIOLATED: limit kept" in screen_text(screen.app).splitlines()[0]
 
 
 @pytest.mark.integration
 async def test_the_inject_dialog_fits_any_arguments(relay: str) -> None:
-    async with playing({}, scenario=relay) as (screen, pilot):
+    async with open_live_screen({}, scenario=relay) as (screen, pilot):
         await press(pilot, "i")
         assert screen.app.screen.query_one("#argument-runner", Input).value == "r-1"
         await press(pilot, "ctrl+s")
@@ -1409,7 +1409,7 @@ async def test_the_inject_dialog_fits_any_arguments(relay: str) -> None:
 
 @pytest.mark.integration
 async def test_the_palette_lists_every_action() -> None:
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         app = screen.app
         titles = {command.title: command.help for command in app.get_system_commands(screen)}
         for action in LIVE:
@@ -1419,7 +1419,7 @@ async def test_the_palette_lists_every_action() -> None:
 
 @pytest.mark.integration
 async def test_the_palette_runs_the_selected_action() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "ctrl+p", *"crash")
         await pilot.pause(0.2)
         await press(pilot, "enter")
@@ -1434,20 +1434,20 @@ async def test_the_palette_runs_the_selected_action() -> None:
 
 @pytest.mark.integration
 async def test_the_users_theme_and_keys_are_applied() -> None:
-    async with playing(settings=Settings({"crash": "x", "pause": "f5"}, "textual-light")) as (screen, pilot):
+    async with open_live_screen(settings=Settings({"crash": "x", "pause": "f5"}, "textual-light")) as (screen, pilot):
         assert screen.app.theme == "textual-light"
-        assert "x Crash" in shown(screen.app) and "f5 Resume" in shown(screen.app)
+        assert "x Crash" in screen_text(screen.app) and "f5 Resume" in screen_text(screen.app)
         await press(pilot, "c")
         assert screen.sim.commands == []
         await press(pilot, "x")
         assert commands(screen) == ["crash a-01"]
         await press(pilot, "r", "question_mark", "5")  # the section of the keys
-        assert any(" x " in row and "Crash the selected" in row for row in shown(screen.app).splitlines())
+        assert any(" x " in row and "Crash the selected" in row for row in screen_text(screen.app).splitlines())
 
 
 @pytest.mark.integration
 async def test_an_unknown_theme_is_reported() -> None:
-    async with playing(settings=Settings(theme="sepia")) as (screen, _):
+    async with open_live_screen(settings=Settings(theme="sepia")) as (screen, _):
         [told] = toasts(screen.app)
         assert told.endswith("unknown theme 'sepia'; press ctrl+p and choose Theme to list the themes")
 
@@ -1455,7 +1455,7 @@ async def test_an_unknown_theme_is_reported() -> None:
 @pytest.mark.integration
 async def test_a_run_that_cannot_start_is_reported_in_the_menu() -> None:
     app = SwarmscopeApp(Session("gossip", {"agents": "none"}), clock=Clock(), settings=Settings())
-    async with opened(app):
+    async with open_application(app):
         assert isinstance(app.screen, MenuScreen)
         [told] = toasts(app)
         assert "agents" in told
@@ -1464,7 +1464,7 @@ async def test_a_run_that_cannot_start_is_reported_in_the_menu() -> None:
 @pytest.mark.integration
 async def test_every_dialog_fits_its_frame() -> None:
     """The buttons and the error of each dialog are visible at the smallest supported size."""
-    async with playing({"agents": 40}, size=NARROW) as (screen, pilot):
+    async with open_live_screen({"agents": 40}, size=NARROW) as (screen, pilot):
         for key in ("p", "l", "b", "i"):
             await press(pilot, key)
             dialog = screen.app.screen

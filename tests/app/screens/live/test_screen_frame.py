@@ -12,7 +12,7 @@ from app.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES,
 from app.storage.saved_layouts import LAYOUTS
 from engine.base.duration import NEVER, SECOND
 from scenarios.registry import SCENARIOS
-from tests.support.app import NARROW, forward, playing, press, settle, shown, toasts, write
+from tests.support.app import NARROW, forward, open_live_screen, press, screen_text, settle, toasts, write
 from tests.support.live_screen import branch_off, dimmed, regions
 from tests.support.paths import RELEASES
 
@@ -68,7 +68,7 @@ def with_narrow_agents(places, size):
 def pane_lines(screen, number):
     """Return the lines that the terminal shows where a pane is, starting with its title."""
     region = regions(screen)[number]
-    lines = shown(screen.app).splitlines()[region.y : region.bottom]
+    lines = screen_text(screen.app).splitlines()[region.y : region.bottom]
     return [line[region.x : region.right].rstrip() for line in lines]
 
 
@@ -77,11 +77,11 @@ def pane_text(screen, number):
 
 
 def status_line(screen):
-    return shown(screen.app).splitlines()[1]
+    return screen_text(screen.app).splitlines()[1]
 
 
 def footer(screen):
-    return shown(screen.app).splitlines()[-1]
+    return screen_text(screen.app).splitlines()[-1]
 
 
 async def advance(screen, pilot, seconds):
@@ -97,7 +97,7 @@ async def advance(screen, pilot, seconds):
 @pytest.mark.parametrize("size", PLACES)
 @pytest.mark.parametrize("scenario", [*SCENARIOS])
 async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size):
-    async with playing({}, scenario=scenario, size=size) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario, size=size) as (screen, pilot):
         await advance(screen, pilot, 2 * screen.sim.scenario.default_speed)
         spare_rows = PLACES[size][MAIN_VIEW].height - regions(screen)[MAIN_VIEW].height
         places = places_with_spare_rows(size, spare_rows)
@@ -120,14 +120,14 @@ async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size
 
 @pytest.mark.parametrize(("size", "panes"), [((80, 24), 4), ((120, 40), 5)])
 async def test_a_tutorial_leaves_room_for_the_panes_and_the_footer(size, panes):
-    async with playing({}, scenario="pbft", size=size, tutorial="crash") as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft", size=size, tutorial="crash") as (screen, pilot):
         assert len(regions(screen)) == panes
         assert all(TITLES[number] in pane_lines(screen, number)[0] for number in (AGENTS, MESSAGES, METRICS))
-        assert FOOTER.partition("Resume")[2] in shown(pilot.app)
+        assert FOOTER.partition("Resume")[2] in screen_text(pilot.app)
 
 
 async def test_a_terminal_with_room_for_one_pane_starts_with_the_main_view():
-    async with playing(size=(60, 18)) as (screen, _):
+    async with open_live_screen(size=(60, 18)) as (screen, _):
         assert set(regions(screen)) == {MAIN_VIEW}
 
 
@@ -135,9 +135,9 @@ async def test_the_layout_stored_by_release_71bdb66_is_applied():
     stored = LAYOUTS.path
     stored.parent.mkdir(parents=True, exist_ok=True)
     shutil.copy(RELEASES / "71bdb66/state/layouts.json", stored)
-    async with playing() as (screen, _):
+    async with open_live_screen() as (screen, _):
         assert set(regions(screen)) == {MAIN_VIEW, EVENTS}
-    async with playing(size=NARROW) as (screen, _):
+    async with open_live_screen(size=NARROW) as (screen, _):
         assert regions(screen) == PLACES[NARROW]
 
 
@@ -145,7 +145,7 @@ async def test_the_layout_stored_by_release_71bdb66_is_applied():
 
 
 async def test_arrows_choose_the_target_without_any_other_key():
-    async with playing({}, scenario="pow", size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
         await press(pilot, *["down"] * 6, "c")
         assert screen.sim.lifecycle.is_down(screen.sim.ids["miner-7"])
         assert "▸✕ miner-7 crashed" in pane_text(screen, AGENTS)
@@ -155,7 +155,7 @@ async def test_arrows_choose_the_target_without_any_other_key():
 
 
 async def test_arrows_choose_the_target_in_a_large_group():
-    async with playing({"agents": 40}, size=NARROW) as (screen, pilot):
+    async with open_live_screen({"agents": 40}, size=NARROW) as (screen, pilot):
         await press(pilot, "down", "right", "c")
         assert screen.sim.lifecycle.is_down(screen.sim.ids["a-13"])
         lines = pane_lines(screen, AGENTS)
@@ -165,7 +165,7 @@ async def test_arrows_choose_the_target_in_a_large_group():
 
 
 async def test_zooming_a_large_group_lists_it_and_keeps_the_target():
-    async with playing({"agents": 40}, size=NARROW) as (screen, pilot):
+    async with open_live_screen({"agents": 40}, size=NARROW) as (screen, pilot):
         await press(pilot, "right", "right", "z", "down")
         assert screen.sim.names[screen.selection.agent] == "a-04"
         assert "a-05" in pane_text(screen, AGENTS)
@@ -174,7 +174,7 @@ async def test_zooming_a_large_group_lists_it_and_keeps_the_target():
 
 
 async def test_a_crash_outside_the_visible_part_of_a_huge_group_is_named():
-    async with playing({"agents": 300}, size=NARROW) as (screen, pilot):
+    async with open_live_screen({"agents": 300}, size=NARROW) as (screen, pilot):
         await write(pilot, ":crash a-290")
         await press(pilot, "enter")
         assert "✕ a-290" in pane_text(screen, AGENTS)
@@ -182,14 +182,14 @@ async def test_a_crash_outside_the_visible_part_of_a_huge_group_is_named():
 
 @pytest.mark.parametrize("pane", "2345")
 async def test_the_target_is_named_while_agents_is_hidden(pane):
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         await press(pilot, "down", pane, "z")
         assert AGENTS not in regions(screen)
-        assert "▌ a-02" in shown(pilot.app).splitlines()[-2]
+        assert "▌ a-02" in screen_text(pilot.app).splitlines()[-2]
 
 
 async def test_restarting_a_running_agent_says_why_not():
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "r")
         assert toasts(pilot.app) == ["Cannot restart a-01: already running."]
         assert not screen.sim.commands
@@ -224,39 +224,39 @@ async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_pause
             in_agents in pane_text(screen, AGENTS),
         )
 
-    async with playing({}, scenario="pbft", size=size) as (screen, pilot):
+    async with open_live_screen({}, scenario="pbft", size=size) as (screen, pilot):
         await advance(screen, pilot, 1)
         assert await visible("") == (False, False)
-        assert await visible(keys) == (True, True), shown(pilot.app)
+        assert await visible(keys) == (True, True), screen_text(pilot.app)
         assert screen.driver.paused
-        assert await visible(undo) == (False, False), shown(pilot.app)
+        assert await visible(undo) == (False, False), screen_text(pilot.app)
 
 
 @pytest.mark.parametrize("scenario", [*SCENARIOS])
 async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
-    async with playing({}, scenario=scenario, size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario, size=NARROW) as (screen, pilot):
         await advance(screen, pilot, screen.sim.scenario.default_speed)
         await press(pilot, "c", "p", "enter")
         assert status_line(screen).startswith(" PARTITIONED ") and "✕ 1 crashed" in status_line(screen)
         assert "▸✕" in pane_text(screen, AGENTS) and " A " in pane_text(screen, AGENTS)
         await press(pilot, "r", "h")
-        assert "PARTITIONED" not in shown(pilot.app) and "1 crashed" not in shown(pilot.app)
+        assert "PARTITIONED" not in screen_text(pilot.app) and "1 crashed" not in screen_text(pilot.app)
         assert not pilot.app.errors
 
 
 async def test_faults_stay_in_the_status_line_and_follow_a_rewind():
-    async with playing({}, scenario="pow", size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
         await advance(screen, pilot, 8)
         screen.run_command("partition miner-1,miner-2,miner-3,miner-4 | *")
         screen.run_command("crash miner-7,miner-8")
         await advance(screen, pilot, 60)
         assert status_line(screen).startswith(" PARTITIONED 4|4   ✕ 2 crashed")
         await press(pilot, "home")
-        assert "PARTITIONED" not in shown(pilot.app) and "crashed" not in shown(pilot.app)
+        assert "PARTITIONED" not in screen_text(pilot.app) and "crashed" not in screen_text(pilot.app)
 
 
 async def test_the_status_line_and_messages_list_the_sides_in_the_same_order():
-    async with playing({}, scenario="pow", size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
         await advance(screen, pilot, 8)
         await press(pilot, "down", "p", "2", "enter")
         assert status_line(screen).startswith(" PARTITIONED 7|1")
@@ -264,12 +264,12 @@ async def test_the_status_line_and_messages_list_the_sides_in_the_same_order():
 
 
 async def test_a_run_that_ends_during_a_partition_is_not_called_done():
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         screen.run_command("partition a-01,a-02,a-03 | *")
         screen.run_command("crash *")
         await advance(screen, pilot, 60)
         assert screen.sim.over
-        header, status = shown(pilot.app).splitlines()[:2]
+        header, status = screen_text(pilot.app).splitlines()[:2]
         assert "■ idle" in header and "Idle while partitioned" in status
         assert "done" not in (header + status).lower()
 
@@ -278,7 +278,7 @@ async def test_a_run_that_ends_during_a_partition_is_not_called_done():
 
 
 async def test_footer_keys_keep_their_places_and_are_dimmed_when_unavailable():
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         assert (footer(screen), dimmed(screen)) == (FOOTER, {"r Restart", "h Heal"})
         await press(pilot, "c", "p", "enter")
         assert (footer(screen), dimmed(screen)) == (FOOTER, {"c Crash"})
@@ -287,7 +287,7 @@ async def test_footer_keys_keep_their_places_and_are_dimmed_when_unavailable():
 
 
 async def test_a_wider_footer_has_more_keys():
-    async with playing(size=(120, 40)) as (screen, _):
+    async with open_live_screen(size=(120, 40)) as (screen, _):
         assert footer(screen) == (
             " space Resume  . Step  u Manual  c Crash  r Restart  p Partition  h Heal  l Links  b Byzantine"
             "  m Menu  ? Help  q Quit"
@@ -297,20 +297,20 @@ async def test_a_wider_footer_has_more_keys():
 @pytest.mark.integration
 @pytest.mark.parametrize(("scenario", "label"), [("gossip", "Rumour"), ("pbft", "Pay")])
 async def test_the_key_for_the_scenarios_commands_is_named_after_the_one_that_it_opens(scenario, label):
-    async with playing(scenario=scenario, size=(160, 40)) as (screen, pilot):
+    async with open_live_screen(scenario=scenario, size=(160, 40)) as (screen, pilot):
         assert f"  i {label}  " in footer(screen)
         await press(pilot, "i")
-        assert f"{label.lower()}: " in shown(screen.app)
+        assert f"{label.lower()}: " in screen_text(screen.app)
 
 
 async def test_the_footer_shows_the_users_keys():
     settings = Settings(keys={"crash": "f5", "heal": "alt+h"})
-    async with playing(size=NARROW, settings=settings) as (screen, _):
+    async with open_live_screen(size=NARROW, settings=settings) as (screen, _):
         assert footer(screen) == " space Resume f5 Crash r Restart p Partition alt+h Heal m Menu ? Help q Quit"
 
 
 async def test_the_narrowest_footer_keeps_every_key():
-    async with playing(size=(60, 18)) as (screen, _):
+    async with open_live_screen(size=(60, 18)) as (screen, _):
         assert footer(screen) == " space c Crash r Restart p Partition h Heal m Menu ? Help q"
 
 
@@ -318,7 +318,7 @@ async def test_the_narrowest_footer_keeps_every_key():
 
 
 async def test_the_small_panes_show_the_selected_side():
-    async with playing({}, scenario="finality", size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario="finality", size=NARROW) as (screen, pilot):
         await advance(screen, pilot, 10)
         assert "mining" in pane_text(screen, AGENTS) and "stale rate" in pane_text(screen, METRICS)
         await press(pilot, "down", "3", "3")
@@ -335,7 +335,7 @@ async def test_the_small_panes_show_the_selected_side():
 
 
 async def test_a_comparison_shows_the_selected_branch_and_labels_the_other_ones_faults():
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         forward(screen, 10)
         branch_off(screen)
         await press(pilot, "d", "enter")

@@ -15,7 +15,7 @@ from engine.base.duration import SECOND
 from scenarios.guides import guide_of
 from scenarios.registry import find
 from swarmscope import FaultToTry, Guide
-from tests.support.app import NARROW, WIDE, Clock, playing, press, settle, shown, toasts
+from tests.support.app import NARROW, WIDE, Clock, open_live_screen, press, screen_text, settle, toasts
 
 pytestmark = pytest.mark.integration
 
@@ -24,9 +24,9 @@ PBFT = {"scenario": "pbft", "params": find("pbft").presets["demo"]}
 
 async def test_an_effect_has_the_value_of_a_parameter_in_this_run():
     params = {**find("blackboard").presets["demo"], "strikes": 3}
-    async with playing(params, scenario="blackboard") as (screen, pilot):
+    async with open_live_screen(params, scenario="blackboard") as (screen, pilot):
         await press(pilot, "N")
-        assert "has refuted it 3 times." in shown(screen.app).splitlines()[-1]
+        assert "has refuted it 3 times." in screen_text(screen.app).splitlines()[-1]
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
@@ -45,11 +45,11 @@ def test_a_member_is_dead_in_every_view_when_that_is_seen(seed):
 def offer(screen):
     """Return the drawn text to the right of the timeline."""
     region = screen.panes.offer.region
-    return shown(screen.app).splitlines()[region.y][region.x :].strip() if screen.panes.offer.display else ""
+    return screen_text(screen.app).splitlines()[region.y][region.x :].strip() if screen.panes.offer.display else ""
 
 
 def footer(screen):
-    return shown(screen.app).splitlines()[-1].strip()
+    return screen_text(screen.app).splitlines()[-1].strip()
 
 
 async def go_to_time(screen, pilot, now):
@@ -61,7 +61,7 @@ async def go_to_time(screen, pilot, now):
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rewinds(size):
     effect = "The backups time out and change the view."
-    async with playing(**PBFT, size=size) as (screen, pilot):
+    async with open_live_screen(**PBFT, size=size) as (screen, pilot):
         sim = screen.sim
         await go_to_time(screen, pilot, SECOND)
         assert offer(screen) == "N Crash the primary" and "c Crash" in footer(screen)
@@ -96,21 +96,21 @@ async def test_key_next_fault_follows_the_run_through_a_fault_its_repair_and_rew
 
 
 async def test_the_effect_is_found_when_the_user_jumps_past_it():
-    async with playing(**PBFT) as (screen, pilot):
+    async with open_live_screen(**PBFT) as (screen, pilot):
         await press(pilot, "N")
         await go_to_time(screen, pilot, 10 * SECOND)
         assert footer(screen).startswith("✓ Seen:")
 
 
 async def test_a_repair_by_hand_leads_to_the_next_fault():
-    async with playing(find("gossip").presets["demo"]) as (screen, pilot):
+    async with open_live_screen(find("gossip").presets["demo"]) as (screen, pilot):
         await press(pilot, "N", "h")
         assert offer(screen) == "N Lose most messages"
 
 
 async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repairs(monkeypatch):
     monkeypatch.setattr(find("gossip"), "guide", Guide(), raising=False)
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         await press(pilot, "down")
         offers = []
         for _ in range(6):
@@ -126,7 +126,7 @@ async def test_a_refused_fault_is_skipped_and_a_missing_effect_is_reported(monke
         FaultToTry("Freeze an agent", "freeze a-01", "a-02 crashes. Press {why}.", causes="a-02 crashed"),
     )
     monkeypatch.setattr(find("gossip"), "guide", Guide(faults=faults), raising=False)
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "N")
         assert toasts(screen.app)[0].startswith("Skipped “Crash a stranger”") and offer(screen) == "N Freeze an agent"
         await press(pilot, "N", "N")
@@ -137,7 +137,7 @@ async def test_a_refused_fault_is_skipped_and_a_missing_effect_is_reported(monke
 async def test_a_condition_that_was_already_true_is_not_called_seen(monkeypatch):
     fault = FaultToTry("Crash", "crash a-01", "Time passes.", causes="time >= 0")
     monkeypatch.setattr(find("gossip"), "guide", Guide(faults=(fault,)), raising=False)
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "N", "N")
         assert footer(screen).startswith("Watch:") and offer(screen) == "N Restart a-01"
 
@@ -145,13 +145,13 @@ async def test_a_condition_that_was_already_true_is_not_called_seen(monkeypatch)
 async def test_a_users_binding_keeps_the_key(tmp_path):
     file = tmp_path / "settings.toml"
     file.write_text('[keys]\ncrash = "N"\n', encoding="utf-8")
-    async with playing(settings=read_settings(file)) as (screen, pilot):
+    async with open_live_screen(settings=read_settings(file)) as (screen, pilot):
         await press(pilot, "N")
         assert screen.sim.commands[-1].endswith("crash a-01") and offer(screen) == "^p Restart a-01"
 
 
 async def test_a_tutorial_has_no_offer():
-    async with playing({"agents": 40}, tutorial="first") as (screen, pilot):
+    async with open_live_screen({"agents": 40}, tutorial="first") as (screen, pilot):
         await press(pilot, "N")
         assert offer(screen) == "" and "A tutorial is running" in toasts(screen.app)[0]
         await press(pilot, "E")
@@ -159,7 +159,7 @@ async def test_a_tutorial_has_no_offer():
 
 
 async def test_the_footer_names_the_agent_that_a_fault_selects():
-    async with playing(scenario="scaling") as (screen, pilot):
+    async with open_live_screen(scenario="scaling") as (screen, pilot):
         await press(pilot, "N")
         sim = screen.sim
         [crashed] = [sim.names[one] for one in sim.present() if sim.lifecycle.is_down(one)]
@@ -167,7 +167,7 @@ async def test_the_footer_names_the_agent_that_a_fault_selects():
 
 
 async def test_a_run_that_has_finished_says_so_and_names_the_demo():
-    async with playing(scenario="generals", size=NARROW) as (screen, pilot):
+    async with open_live_screen(scenario="generals", size=NARROW) as (screen, pilot):
         await go_to_time(screen, pilot, 5 * SECOND)
         await press(pilot, "N", "N", "N", "N")
         assert footer(screen) == "✗ Not seen: The run had finished; try the demo (swarmscope play generals)."

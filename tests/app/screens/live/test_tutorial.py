@@ -17,20 +17,23 @@ from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Step
 from scenarios.launch import launch
 from scenarios.pbft.scenario import Pbft
-from tests.support.app import NARROW, WIDE, forward, playing, press, shown
+from tests.support.app import NARROW, WIDE, forward, open_live_screen, press, screen_text
 
 
 @asynccontextmanager
 async def in_tutorial(size: tuple[int, int] = WIDE) -> AsyncIterator[tuple[LiveScreen, Pilot[Any]]]:
     """Open gossip's partition tutorial at its start."""
-    async with playing(scenario="gossip", params={"agents": 40}, tutorial="partition", size=size) as (screen, pilot):
+    async with open_live_screen(scenario="gossip", params={"agents": 40}, tutorial="partition", size=size) as (
+        screen,
+        pilot,
+    ):
         yield screen, pilot
 
 
 @pytest.mark.integration
 async def test_key_tour_on_does_what_a_step_asks_for() -> None:
     async with in_tutorial() as (screen, pilot):
-        assert "1 of 5" in shown(pilot.app)
+        assert "1 of 5" in screen_text(pilot.app)
         skip_to(screen, 2)
         assert not screen.sim.commands
         await press(pilot, "T")
@@ -54,9 +57,9 @@ async def test_key_tour_on_does_what_a_step_asks_for() -> None:
 async def test_a_key_and_enter_give_the_command_of_the_step(monkeypatch, key, command, has_dialog) -> None:
     step = Step("disturb", text="Press the key.", command=command, when="time > 9s")
     monkeypatch.setattr(Pbft, "experiments", (Experiment("mine", "Mine", "", steps=(step,), strict=True),))
-    async with playing(scenario="pbft", tutorial="mine") as (screen, pilot):
+    async with open_live_screen(scenario="pbft", tutorial="mine") as (screen, pilot):
         await press(pilot, key)
-        assert ("Filled in by the tutorial" in shown(pilot.app)) == has_dialog
+        assert ("Filled in by the tutorial" in screen_text(pilot.app)) == has_dialog
         await press(pilot, "enter")
         runner = screen.tutorial.runner
         assert not runner.problem and not runner.attempt.remaining_commands
@@ -77,18 +80,18 @@ async def test_key_tour_on_speeds_up_a_step_that_waits_for_the_run() -> None:
 @pytest.mark.integration
 async def test_key_tour_back_goes_to_the_step_before() -> None:
     async with in_tutorial() as (screen, pilot):
-        assert "1 of 5" in shown(pilot.app)
+        assert "1 of 5" in screen_text(pilot.app)
         skip_to(screen, 2)
-        assert "2 of 5" in shown(pilot.app)
+        assert "2 of 5" in screen_text(pilot.app)
         await press(pilot, "backspace")
-        assert "1 of 5" in shown(pilot.app) and screen.sim.events == 0
+        assert "1 of 5" in screen_text(pilot.app) and screen.sim.events == 0
 
 
 @pytest.mark.integration
 async def test_key_tour_leave_keeps_the_run() -> None:
     async with in_tutorial() as (screen, pilot):
         await press(pilot, "E")
-        assert "1 of 5" not in shown(pilot.app)
+        assert "1 of 5" not in screen_text(pilot.app)
         assert not any(pane.dimmed for pane in screen.panes.by_number.values())
         assert forward(screen, 100).events == 100
 
@@ -96,7 +99,7 @@ async def test_key_tour_leave_keeps_the_run() -> None:
 @pytest.mark.integration
 async def test_all_panes_but_the_highlighted_one_are_dimmed() -> None:
     async with in_tutorial() as (screen, _):
-        assert [pane.id for pane in screen.panes.by_number.values() if not pane.dimmed] == ["stage"]
+        assert [pane.id for pane in screen.panes.by_number.values() if not pane.dimmed] == ["main_view"]
 
 
 @pytest.mark.integration
@@ -104,7 +107,7 @@ async def test_a_question_is_answered_by_its_number_before_anything_happens() ->
     async with in_tutorial() as (screen, pilot):
         assert screen.tutorial is not None
         skip_to(screen, 4)
-        assert screen.tutorial.runner.step.ask.text in shown(pilot.app)
+        assert screen.tutorial.runner.step.ask.text in screen_text(pilot.app)
         assert screen.driver.paused
         await press(pilot, "2")
         assert not screen.tutorial.runner.is_asking
@@ -113,16 +116,19 @@ async def test_a_question_is_answered_by_its_number_before_anything_happens() ->
 
 @pytest.mark.integration
 async def test_a_step_completes_as_soon_as_its_key_is_pressed() -> None:
-    async with playing(scenario="gossip", params={"agents": 40}, tutorial="first") as (screen, pilot):
+    async with open_live_screen(scenario="gossip", params={"agents": 40}, tutorial="first") as (screen, pilot):
         assert screen.tutorial is not None
         skip_to(screen, 2)
         await press(pilot, ".", ",")
-        assert "space  continue" in shown(pilot.app)
+        assert "space  continue" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_a_step_with_several_targets_selects_each_in_turn() -> None:
-    async with playing(scenario="paxos", params={"proposers": 4, "backoff": 0.0}, tutorial="duel") as (screen, pilot):
+    async with open_live_screen(scenario="paxos", params={"proposers": 4, "backoff": 0.0}, tutorial="duel") as (
+        screen,
+        pilot,
+    ):
         assert screen.tutorial is not None
         skip_to(screen, 2)
         for crashed in ("p-2", "p-3", "p-4"):
@@ -160,7 +166,7 @@ async def until_paused(screen: LiveScreen, pilot: Pilot[Any]) -> None:
 async def test_a_dialog_is_filled_in_and_beside_the_step(
     scenario: str, tutorial: str, step: int, key: str, given: str
 ) -> None:
-    async with playing({}, scenario=scenario, tutorial=tutorial, size=(120, 40)) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario, tutorial=tutorial, size=(120, 40)) as (screen, pilot):
         skip_to(screen, step)
         await press(pilot, key)
         assert pilot.app.screen.query_one("#dialog").region.right <= screen.query_one("#tutorial").region.x
@@ -170,7 +176,7 @@ async def test_a_dialog_is_filled_in_and_beside_the_step(
 
 @pytest.mark.integration
 async def test_a_step_s_metric_is_visible_at_any_size() -> None:
-    async with playing({}, scenario="pow", tutorial="retarget", size=(120, 40)) as (_, pilot):
+    async with open_live_screen({}, scenario="pow", tutorial="retarget", size=(120, 40)) as (_, pilot):
         assert pilot.app.screen.panes.metrics.table.render_line(0).text.startswith("▸difficulty")
         await pilot.resize_terminal(*NARROW)
         await press(pilot, ".")
@@ -191,7 +197,7 @@ def test_at_max_speed_a_run_continues_past_its_end_to_a_step_s_goal(chunk: int) 
 
 @pytest.mark.integration
 async def test_a_step_may_give_several_commands() -> None:
-    async with playing({"generals": 3, "m": 1, "traitors": 0}, scenario="generals", tutorial="three") as (
+    async with open_live_screen({"generals": 3, "m": 1, "traitors": 0}, scenario="generals", tutorial="three") as (
         screen,
         pilot,
     ):
@@ -204,15 +210,15 @@ async def test_a_step_may_give_several_commands() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 async def test_a_wrong_action_is_named_and_one_key_retries_the_step(size) -> None:
-    async with playing({}, scenario="raft", tutorial="leader", size=size) as (screen, pilot):
+    async with open_live_screen({}, scenario="raft", tutorial="leader", size=size) as (screen, pilot):
         runner = screen.tutorial.runner
         skip_to(screen, 3)
         leader, start = screen.selection.agent, screen.sim.digest
         follower = (leader + 1) % 5
         screen.selection.mark_agent(follower)
         await press(pilot, "c")
-        assert f"You ran “crash {screen.sim.names[follower]}”" in shown(pilot.app)
-        assert "⌫  retry this step" in shown(pilot.app) and not runner.is_step_complete
+        assert f"You ran “crash {screen.sim.names[follower]}”" in screen_text(pilot.app)
+        assert "⌫  retry this step" in screen_text(pilot.app) and not runner.is_step_complete
         await press(pilot, "backspace")
         assert (screen.sim.digest, screen.selection.agent, runner.number) == (start, leader, 2)
         await press(pilot, "c")
@@ -222,16 +228,16 @@ async def test_a_wrong_action_is_named_and_one_key_retries_the_step(size) -> Non
 @pytest.mark.integration
 @pytest.mark.parametrize("keys", ["space", ".", "f space"])
 async def test_no_key_runs_past_a_step_that_waits_for_an_action(keys) -> None:
-    async with playing({"requests": 2, "backoff": 0.0}, scenario="paxos", tutorial="late") as (screen, pilot):
+    async with open_live_screen({"requests": 2, "backoff": 0.0}, scenario="paxos", tutorial="late") as (screen, pilot):
         await press(pilot, *keys.split())
         await until_paused(screen, pilot)
         assert (screen.sim.events, screen.sim.now) == (0, 0)
-        assert "Waiting for your action." in shown(pilot.app)
+        assert "Waiting for your action." in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_the_first_tutorial_survives_rewinding_the_event_that_completed_a_step() -> None:
-    async with playing({"agents": 40}, tutorial="first") as (screen, pilot):
+    async with open_live_screen({"agents": 40}, tutorial="first") as (screen, pilot):
         runner = screen.tutorial.runner
         screen.driver.go_to_time(10_000_000)
         screen.draw()

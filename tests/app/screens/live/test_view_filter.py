@@ -21,7 +21,7 @@ def test_a_filtered_main_view_keeps_matching_rows_and_can_be_drawn(
 ) -> None:
     sim = launch(scenario, {}, 7)
     sim.run(until=4)
-    view, *found = filter_view(Framer(sim).stage(), text)
+    view, *found = filter_view(Framer(sim).main_view(), text)
     assert found == [hidden, total]
     assert len(compose(view.parts, 118, 20, DEFAULT_VIEWPORT).lines) == 20
 
@@ -29,7 +29,7 @@ def test_a_filtered_main_view_keeps_matching_rows_and_can_be_drawn(
 def test_an_agent_keeps_all_its_lines_if_one_matches() -> None:
     sim = launch("auction", {}, 7)
     sim.run(until=9)
-    view, _, _ = filter_view(Framer(sim).stage(), "t-07")
+    view, _, _ = filter_view(Framer(sim).main_view(), "t-07")
     lines = view.parts[0]
     assert isinstance(lines, Lifelines)
     assert {"c-08", "m-1"} >= {line.name for line in lines.lines if line.name} >= {"c-08"}
@@ -45,7 +45,7 @@ def test_the_network_keeps_matching_agents() -> None:
 def test_metrics_and_events_match_by_their_text() -> None:
     sim = launch("pbft", {}, 7, "at 1s crash r3")
     sim.run(until=2)
-    story, _, _ = filter_view(Framer(sim).narration(), "crashed")
-    assert [line.text[:10] for line in story] == ["r3 crashed"]
+    events, _, _ = filter_view(Framer(sim).event_lines(), "crashed")
+    assert [line.text[:10] for line in events] == ["r3 crashed"]
     metrics, _, total = filter_view(sim.scenario.metric_views(sim), "latency")
     assert 0 < len(metrics) < total

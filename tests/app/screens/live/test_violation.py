@@ -16,7 +16,18 @@ from app.live.replays import ensure_checked, open_replay_session
 from app.rewinding.explainer import Explainer
 from app.screens.live.violation import ViolationScreen
 from engine.runtime.observers.invariants import FirstViolation
-from tests.support.app import NARROW, WIDE, Clock, forward, live, opened, playing, press, settle, shown
+from tests.support.app import (
+    NARROW,
+    WIDE,
+    Clock,
+    forward,
+    live,
+    open_application,
+    open_live_screen,
+    press,
+    screen_text,
+    settle,
+)
 from tests.support.explanations import assert_tells, checked_summary, replayed
 
 pytestmark = [pytest.mark.integration, pytest.mark.posix]
@@ -72,7 +83,7 @@ def record(folder, options, source=NODE):
 @asynccontextmanager
 async def at_end(recording, size, **options):
     session = replace(ensure_checked(open_replay_session(str(recording), **options)), paused=True)
-    async with opened(SwarmscopeApp(session, clock=Clock(), settings=Settings()), size) as pilot:
+    async with open_application(SwarmscopeApp(session, clock=Clock(), settings=Settings()), size) as pilot:
         screen = live(pilot.app)
         screen.run.history.go_to(screen.run.history.branch.events)
         screen.draw(everything=True)
@@ -88,7 +99,7 @@ async def explained(pilot, *keys):
         await worker.wait()
     await settle(pilot)
     box = dialog.query_one("#why-box").region
-    return " ".join(" ".join(shown(pilot.app).splitlines()[box.y : box.bottom]).replace("│", "").split())
+    return " ".join(" ".join(screen_text(pilot.app).splitlines()[box.y : box.bottom]).replace("│", "").split())
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])
@@ -139,18 +150,18 @@ def test_the_export_of_a_violation_has_the_fault_and_the_dropped_message(tmp_pat
 
 
 async def test_a_selected_violation_is_explained_and_its_text_is_not_markup():
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         sim = forward(screen, 40)
         name = sim.scenario.invariants[0].name
         sim.invariant_checker.broken[name] = FirstViolation(sim.now, 20, "[b]made up[/]")
         await press(pilot, "!")
-        assert f"✗ {name}" in shown(pilot.app).splitlines()[-2]
+        assert f"✗ {name}" in screen_text(pilot.app).splitlines()[-2]
         assert f"invariant {name} is violated ✗ [b]made up[/]" in await explained(pilot, "w")
         assert pilot.app.screen.events[-1].index == 20
 
 
 async def test_an_exception_is_explained():
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         sim = forward(screen, 40)
         sim.failed(0, "KeyError: 7")
         screen.draw(everything=True)
@@ -190,7 +201,7 @@ def test_a_wrong_total_without_faults_shows_additions_and_gossip(tmp_path, monke
 
 @pytest.mark.parametrize("step", ["replay", "replay_without_faults"])
 async def test_escape_ends_the_replay_and_leaves_the_run_unchanged(monkeypatch, step):
-    async with playing(scenario="pbft") as (screen, pilot):
+    async with open_live_screen(scenario="pbft") as (screen, pilot):
         sim = forward(screen, 40)
         sim.failed(0, "KeyError: 7")
         screen.draw(everything=True)

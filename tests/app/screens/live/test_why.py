@@ -22,11 +22,11 @@ from engine.views.causal_chains import ROOT_KINDS, causal_chain, describe_cause,
 from engine.views.framing import Framer
 from engine.views.messages.sequence import sequence_of
 from scenarios.registry import SCENARIOS
-from tests.support.app import NARROW, forward, live, playing, press, settle, shown, toasts
-from tests.support.engine import MS, Do, S, hive, theatre
+from tests.support.app import NARROW, forward, live, open_live_screen, press, screen_text, settle, toasts
+from tests.support.engine import MS, Do, S, busy_run, puppet_run
 from tests.support.widgets import bench, posted
 from widgets.events import EventsPane
-from widgets.main_view.pane import Stage
+from widgets.main_view.pane import MainViewBody
 from widgets.messages.pane import MessagesPane
 from widgets.messages.sequence import SequencePane
 
@@ -39,7 +39,7 @@ def describe_chain(events: list[TraceEvent], sim: Simulation) -> list[str]:
 
 def relayed() -> Simulation:
     """Return a run in which a command makes p-1 send to p-2, p-2 sends to p-3, and p-3's timer fires."""
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("tell p-1 begin")
     ring = Do((("send", 1, Do((("send", 2, Do((("set_timer", "last", 5 * MS),))),))),))
     sim.agent(0).ctx.send(0, ring)
@@ -84,7 +84,7 @@ def test_a_chain_that_is_cut_off_says_so() -> None:
 
 
 def test_a_future_event_has_no_chain() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     assert causal_chain(0, sim.trace.event) == causal_chain(99, sim.trace.event) == []
 
 
@@ -92,7 +92,7 @@ def test_a_future_event_has_no_chain() -> None:
 @settings(max_examples=30, deadline=None)
 @given(st.integers(1, 900), st.integers(0, 20))
 def test_every_chain_goes_back_in_time_from_cause_to_cause(index: int, seed: int) -> None:
-    sim = hive(5, seed=seed)
+    sim = busy_run(5, seed=seed)
     sim.run(events=900)
     found = causal_chain(index, sim.trace.event)
     assert found[-1].index == index
@@ -102,7 +102,7 @@ def test_every_chain_goes_back_in_time_from_cause_to_cause(index: int, seed: int
 
 
 def test_the_last_event_of_an_agent() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.send(1, "hello")
     sim.run(until=1)
     assert last_change_of_agent(sim.trace, 1) == sim.events
@@ -114,7 +114,7 @@ def test_the_last_event_of_an_agent() -> None:
 
 
 def test_a_lost_message_is_described_as_lost() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("crash p-2")
     sim.agent(0).ctx.send(1, "hello")
     sim.run(until=1)
@@ -123,7 +123,7 @@ def test_a_lost_message_is_described_as_lost() -> None:
 
 
 def test_the_diagram_has_lanes_only_for_agents_in_the_chain() -> None:
-    sim = theatre(9)
+    sim = puppet_run(9)
     sim.apply("send p-4 p-7 hello")
     sim.run(until=1)
     found = causal_chain(sim.events, sim.trace.event)
@@ -137,11 +137,11 @@ def test_the_diagram_has_lanes_only_for_agents_in_the_chain() -> None:
 
 
 def test_each_line_of_events_has_its_event_index() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     framer = Framer(sim)
     sim.apply("crash p-1")
     sim.run(until=1)
-    assert [line.index for line in framer.narration()] == [sim.events]
+    assert [line.index for line in framer.event_lines()] == [sim.events]
 
 
 LONG = tuple(
@@ -181,13 +181,13 @@ def why_screen(pilot: Pilot[Any]) -> WhyScreen:
 
 @pytest.mark.integration
 async def test_the_cursor_moves_in_both_the_diagram_and_the_list() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
         await press(pilot, "1", "w", "w")
         why = why_screen(pilot)
         assert why.events[-1].index == last_change_of_agent(screen.sim.trace, screen.selection.agent)
         assert len(why.events) > 1
-        text = shown(pilot.app)
+        text = screen_text(pilot.app)
         assert "start of the trace" in text and "━" in text and "sent " in text
         picture = why.query_one(SequencePane)
         assert picture.selected_event == why.events[-1].index
@@ -202,13 +202,13 @@ async def test_the_cursor_moves_in_both_the_diagram_and_the_list() -> None:
     [("pow", 60.0, "", "found"), ("pbft", 4.0, "seq ", "executed"), ("auction", 6.0, "t-", "began")],
 )
 async def test_w_traces_the_item_selected_in_the_main_view(scenario: str, seconds: float, key: str, kind: str) -> None:
-    async with playing({}, scenario=scenario, seed=6) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario, seed=6) as (screen, pilot):
         screen.sim.run(until=seconds)
         screen.draw(everything=True)
         await press(pilot, "3")
-        stage = screen.query_one(Stage)
+        main_view = screen.query_one(MainViewBody)
         if key:  # select an item that a note refers to
-            stage._select(next(item.key for item in stage._items if item.key.startswith(key)))
+            main_view._select(next(item.key for item in main_view._items if item.key.startswith(key)))
         else:
             await press(pilot, "left")
         await press(pilot, "w", "w")
@@ -219,7 +219,7 @@ async def test_w_traces_the_item_selected_in_the_main_view(scenario: str, second
 
 @pytest.mark.integration
 async def test_w_goes_further_back_from_the_timer() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
         await press(pilot, "1", "w", "w")
         why = why_screen(pilot)
@@ -238,7 +238,7 @@ async def test_w_goes_further_back_from_the_timer() -> None:
 async def test_enter_goes_to_the_selected_event(monkeypatch: pytest.MonkeyPatch) -> None:
     went: list[int] = []
     monkeypatch.setattr(PlaybackController, "go_to_event", lambda _, index: went.append(index))
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
         await press(pilot, "1", "w")
         for key in ("enter", "g"):
@@ -253,7 +253,7 @@ async def test_enter_goes_to_the_selected_event(monkeypatch: pytest.MonkeyPatch)
 
 @pytest.mark.integration
 async def test_the_chain_stays_highlighted_in_the_sequence_view_until_escape() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
         await press(pilot, "2", "v", "v", "up", "w", "w")
         why = why_screen(pilot)
@@ -267,7 +267,7 @@ async def test_the_chain_stays_highlighted_in_the_sequence_view_until_escape() -
 
 @pytest.mark.integration
 async def test_a_message_in_flight_is_traced_from_the_event_that_sent_it() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         sim = forward(screen, 60)
         while not any(event[4] in IN_FLIGHT for event in sim.calendar):
             forward(screen, 1)
@@ -276,23 +276,23 @@ async def test_a_message_in_flight_is_traced_from_the_event_that_sent_it() -> No
         assert moving is not None and moving.cause
         await press(pilot, "w", "w")
         assert why_screen(pilot).events[-1].index == moving.cause
-        assert f"m{moving.number}, in flight" in shown(pilot.app)
+        assert f"m{moving.number}, in flight" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_a_line_of_events_is_traced() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
         await press(pilot, "c")
         crash = screen.sim.events
         await press(pilot, "5", "up", "enter")
         assert [event.index for event in why_screen(pilot).events] == [crash]
-        assert "command “crash a-01”: start of the trace" in shown(pilot.app)
+        assert "command “crash a-01”: start of the trace" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
 async def test_a_selection_without_a_cause_is_reported() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         await press(pilot, "1", "w", "w")
         assert live(pilot.app) is screen
         assert toasts(pilot.app)[0].startswith("Cannot trace what last changed a-01: it has not happened yet")
@@ -300,7 +300,7 @@ async def test_a_selection_without_a_cause_is_reported() -> None:
 
 @pytest.mark.integration
 async def test_an_event_dropped_from_the_trace_is_read_from_the_history() -> None:
-    async with playing() as (screen, pilot):
+    async with open_live_screen() as (screen, pilot):
         sim = forward(screen, 40)
         asked: list[int] = []
 
@@ -315,29 +315,29 @@ async def test_an_event_dropped_from_the_trace_is_read_from_the_history() -> Non
 
 @pytest.mark.integration
 async def test_the_causal_trace_fits_a_small_terminal() -> None:
-    async with playing(size=NARROW) as (screen, pilot):
+    async with open_live_screen(size=NARROW) as (screen, pilot):
         forward(screen, 60)
         await press(pilot, "w", "w")
         box = why_screen(pilot).query_one("#why-box").region
         assert box.contains_region(why_screen(pilot).query_one(CauseList).region)
         assert why_screen(pilot).query_one(CauseList).size.height >= 4
-        assert "start of the trace" in shown(pilot.app)
+        assert "start of the trace" in screen_text(pilot.app)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("scenario", SCENARIOS)
 async def test_each_kind_of_item_in_the_main_view_has_a_cause(scenario: str) -> None:
-    async with playing({}, scenario=scenario, size=(200, 60)) as (screen, pilot):
+    async with open_live_screen({}, scenario=scenario, size=(200, 60)) as (screen, pilot):
         for history in screen.driver.runs.histories:
             history.advance(round(14 * screen.run.scenario.default_speed * SECOND), NEVER)
         screen.draw(everything=True)
         await press(pilot, "3")
-        stage = screen.panes.main_view._stage
-        kinds = {re.sub(r"[0-9a-f]{8,}|\d+", "", item.key): item.key for item in reversed(stage._items)}
-        moving = [item.key for item in stage._items if item.key.startswith("message ")][-1:]  # if there is one
+        main_view = screen.panes.main_view._stage
+        kinds = {re.sub(r"[0-9a-f]{8,}|\d+", "", item.key): item.key for item in reversed(main_view._items)}
+        moving = [item.key for item in main_view._items if item.key.startswith("message ")][-1:]  # if there is one
         unexplained = []
         for key in (*kinds.values(), *moving):
-            stage._select(key)
+            main_view._select(key)
             await settle(pilot)
             await press(pilot, "w")
             if not screen.run.framer.causes and pilot.app.screen is screen:

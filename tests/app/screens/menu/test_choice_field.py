@@ -5,7 +5,7 @@ from textual.events import Resize
 
 from app.screens.fields import ChoiceInput
 from tests.app.screens.menu.support import field
-from tests.support.app import choosing, press
+from tests.support.app import open_menu, press
 
 
 @pytest.mark.integration
@@ -14,7 +14,7 @@ async def test_choices_are_drawn_without_a_resize_event(monkeypatch):
     monkeypatch.setattr(
         ChoiceInput, "post_message", lambda self, message: isinstance(message, Resize) or post_message(self, message)
     )
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "p")
         control = field(menu, "mode").control
         assert "[push-pull]" in control.render_line(0).text

@@ -10,7 +10,7 @@ from app.live.tutorials.progress import completed_tutorials, mark_completed
 from app.screens.menu.course import course_progress
 from scenarios.course import COURSE, Chapter
 from scenarios.registry import find, names
-from tests.support.app import NARROW, WIDE, choosing, live, playing, press, shown, until
+from tests.support.app import NARROW, WIDE, live, open_live_screen, open_menu, press, screen_text, until
 
 SHORT = (Chapter("One", "gossip", ("partition", "last")), Chapter("Two", "pow", ("fork",)))
 
@@ -24,19 +24,19 @@ def test_each_tutorial_is_an_experiment_of_its_scenario(chapter: Chapter) -> Non
 @pytest.mark.integration
 @pytest.mark.parametrize("with_mouse", [False, True])
 async def test_the_menu_offers_the_first_tutorial_until_it_is_completed(with_mouse: bool) -> None:
-    async with choosing(size=NARROW, scenario="raft") as (_, pilot):
+    async with open_menu(size=NARROW, scenario="raft") as (_, pilot):
         await press(pilot, "tab", "down", "down", "shift+tab")
-        offer = shown(pilot.app).splitlines()[1]
+        offer = screen_text(pilot.app).splitlines()[1]
         assert "Press tab, then enter, for the tutorial “Your first five minutes”" in offer
         if with_mouse:
             await pilot.click(offset=(offer.index("Your"), 1))
         await press(pilot, *["tab", "enter"] * (not with_mouse))
-        await until(pilot, lambda: "Course" not in shown(pilot.app))
+        await until(pilot, lambda: "Course" not in screen_text(pilot.app))
         assert (live(pilot.app).session.scenario, live(pilot.app).session.tutorial) == ("gossip", "first")
         assert find("gossip").experiments[0].title in offer
     mark_completed("gossip", "first")
-    async with choosing(size=NARROW) as (_, pilot):
-        assert shown(pilot.app).splitlines()[1] == ""
+    async with open_menu(size=NARROW) as (_, pilot):
+        assert screen_text(pilot.app).splitlines()[1] == ""
 
 
 def test_every_scenario_has_a_chapter() -> None:
@@ -74,7 +74,7 @@ def test_completed_tutorials_are_stored_and_a_damaged_file_is_tolerated() -> Non
 
 @pytest.mark.integration
 async def test_a_tutorial_is_done_at_its_last_step() -> None:
-    async with playing({"agents": 40}, tutorial="partition") as (screen, _):
+    async with open_live_screen({"agents": 40}, tutorial="partition") as (screen, _):
         [tutorial] = [one for one in find("gossip").experiments if one.name == "partition"]
         assert screen.tutorial is not None
         for _ in tutorial.steps:
@@ -89,17 +89,17 @@ async def test_a_tutorial_is_done_at_its_last_step() -> None:
 async def test_the_progress_of_the_course_fits_in_80_columns() -> None:
     for tutorial in COURSE[0].tutorials:
         mark_completed(COURSE[0].scenario, tutorial)
-    async with choosing(size=NARROW) as (menu, _):
-        assert f"Course 1/{len(COURSE)} ▰▱▱" in shown(menu.app).splitlines()[0]
+    async with open_menu(size=NARROW) as (menu, _):
+        assert f"Course 1/{len(COURSE)} ▰▱▱" in screen_text(menu.app).splitlines()[0]
 
 
 @pytest.mark.integration
 async def test_enter_continues_the_course() -> None:
     for lesson in COURSE[0].tutorials:
         mark_completed(COURSE[0].scenario, lesson)
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "tab")
-        text = " ".join(shown(menu.app).split())
+        text = " ".join(screen_text(menu.app).split())
         assert f"Course 1/{len(COURSE)} ▰▱▱" in text
         assert "● 1 First steps 1/1" in text and "◉ 2 Message delivery" in text and "○ 3 Partitions and joins" in text
         await press(pilot, "enter")
@@ -107,7 +107,7 @@ async def test_enter_continues_the_course() -> None:
         for lesson in COURSE[1].tutorials:
             mark_completed("messaging", lesson)
         await press(pilot, "m")
-        assert "◉ 3 Partitions and joins" in " ".join(shown(menu.app).split())
+        assert "◉ 3 Partitions and joins" in " ".join(screen_text(menu.app).split())
         await press(pilot, "enter")
         assert live(menu.app).session.experiment == "partition"
 
@@ -115,15 +115,15 @@ async def test_enter_continues_the_course() -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 async def test_the_first_tutorial_counts_and_a_key_starts_the_next(size) -> None:
-    async with choosing(size=size) as (menu, pilot):
+    async with open_menu(size=size) as (menu, pilot):
         await press(pilot, "tab", "enter")
         first = live(menu.app)
         assert first.session.tutorial == "first"
         while first.tutorial.runner.attempt:
             await press(pilot, "T")
         following = next(one for one in find("messaging").experiments if one.name == "two-generals")
-        assert f"start “{following.title[:10]}" in shown(menu.app)
+        assert f"start “{following.title[:10]}" in screen_text(menu.app)
         await press(pilot, "T")
         assert live(menu.app).tutorial.runner.tutorial == following
         await press(pilot, "m")
-        assert f"Course 1/{len(COURSE)}" in shown(menu.app)
+        assert f"Course 1/{len(COURSE)}" in screen_text(menu.app)

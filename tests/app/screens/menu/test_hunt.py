@@ -17,7 +17,7 @@ from app.screens.menu.hunt import HuntScreen
 from app.screens.menu.screen import MenuScreen
 from engine.base.viewdata.hunt import TrialSummary
 from tests.app.screens.menu.support import enter
-from tests.support.app import NARROW, WIDE, Clock, choosing, live, opened, press, settle, shown, toasts
+from tests.support.app import NARROW, WIDE, Clock, live, open_application, open_menu, press, screen_text, settle, toasts
 from widgets.hunt import MAX_ROWS, ScheduleList
 
 pytestmark = pytest.mark.integration
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.integration
 async def hunting(spec: HuntSpec, size: tuple[int, int] = WIDE) -> AsyncIterator[tuple[HuntScreen, Pilot[Any]]]:
     """Start a fault search from the menu, and wait until it ends."""
     app = SwarmscopeApp(clock=Clock(), settings=Settings())
-    async with opened(app, size) as pilot:
+    async with open_application(app, size) as pilot:
         screen = HuntScreen(spec, "Two-phase commit")
         await app.push_screen(screen)
         while not screen.is_over:
@@ -37,7 +37,7 @@ async def hunting(spec: HuntSpec, size: tuple[int, int] = WIDE) -> AsyncIterator
 
 
 async def test_the_search_uses_the_selected_scenario_and_parameters_and_stops_on_leaving() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await enter(pilot, menu, "agents", "5")
         await press(pilot, "escape", "h")
         screen = menu.app.screen
@@ -45,7 +45,7 @@ async def test_the_search_uses_the_selected_scenario_and_parameters_and_stops_on
         while not screen.query_one(ScheduleList).rows:
             await pilot.pause(0.02)
         await settle(pilot)
-        text = shown(menu.app)
+        text = screen_text(menu.app)
         assert "Gossip  searching for faults that violate an invariant  agents=5" in text
         assert "No violation after " in text and "a few faults of any kind" in text
         runs = re.search(r"No violation after ([\d,]+ runs?)", text)[1]
@@ -58,7 +58,7 @@ async def test_the_search_uses_the_selected_scenario_and_parameters_and_stops_on
 
 
 async def test_an_invalid_parameter_must_be_corrected_first() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await enter(pilot, menu, "agents", "0")
         await press(pilot, "escape", "h")
         assert menu.app.screen is menu and menu.focused.id == "input-agents"
@@ -68,7 +68,7 @@ async def test_a_violation_opens_at_its_event_and_the_search_stays_open(faulty: 
     async with hunting(HuntSpec(faulty)) as (screen, pilot):
         found = screen.found
         assert found is not None and found.violation is not None and 1 <= len(found.script) <= 3
-        text = shown(screen.app)
+        text = screen_text(screen.app)
         assert "✗ atomicity violated after " in text and "enter opens the run at the violation" in text
         assert all(line in text for line in found.script)
         await press(pilot, "enter")
@@ -83,14 +83,16 @@ async def test_a_violation_opens_at_its_event_and_the_search_stays_open(faulty: 
 
 async def test_in_a_narrow_terminal_the_violation_replaces_the_schedules(faulty: str) -> None:
     async with hunting(HuntSpec(faulty), NARROW) as (screen, _):
-        text = shown(screen.app)
+        text = screen_text(screen.app)
         assert "Violation" in text and "Fault schedules" not in text
         assert screen.found is not None and all(line in text for line in screen.found.script)
 
 
 async def test_a_scenario_that_cannot_be_searched_is_reported() -> None:
     async with hunting(HuntSpec("finality")) as (screen, _):
-        assert "✗ finality is a side-by-side scenario; search each of its scenarios separately" in shown(screen.app)
+        assert "✗ finality is a side-by-side scenario; search each of its scenarios separately" in screen_text(
+            screen.app
+        )
 
 
 async def test_a_line_lists_the_faults_that_fit_and_old_lines_are_dropped() -> None:
@@ -119,5 +121,5 @@ async def test_a_violation_opens_with_its_agent_selected(faulty: str) -> None:
 async def test_a_liveness_violation_opens_with_its_pending_invariant(faulty: str) -> None:
     async with hunting(HuntSpec(faulty, invariant="all-decided", faults=("leave",))) as (screen, pilot):
         await press(pilot, "enter")
-        assert "all-decided is still pending: " in shown(screen.app)
-        assert "✗ invariants 1/2 VIOLATED" in shown(screen.app).splitlines()[0]
+        assert "all-decided is still pending: " in screen_text(screen.app)
+        assert "✗ invariants 1/2 VIOLATED" in screen_text(screen.app).splitlines()[0]

@@ -11,7 +11,7 @@ from app.screens.menu.entries import MenuEntry, Section
 from app.screens.menu.launchers import DemoLauncher
 from app.screens.menu.preview import Preview
 from scenarios import catalog, registry
-from tests.support.app import NARROW, WIDE, choosing, press, settle, shown
+from tests.support.app import NARROW, WIDE, open_menu, press, screen_text, settle
 
 pytestmark = pytest.mark.integration
 
@@ -38,30 +38,30 @@ def fill_catalog(monkeypatch, families):
 @pytest.mark.parametrize("first_size", [NARROW, WIDE])
 async def test_30_scenarios_fit_without_scrolling_also_after_a_resize(monkeypatch, families, first_size):
     items = fill_catalog(monkeypatch, families)
-    async with choosing(size=first_size) as (menu, pilot):
+    async with open_menu(size=first_size) as (menu, pilot):
         for size in (first_size, (60, 18), NARROW, WIDE, (100, 30), (200, 60), NARROW):
             await pilot.resize_terminal(*size)
             await settle(pilot)
             await press(pilot, "end")
             if size != (60, 18):
-                text = shown(menu.app)
+                text = screen_text(menu.app)
                 assert [item.title for item in items if item.title not in text] == [], size
                 assert menu.entries.selected.summary[0] in text
 
 
 async def test_the_scenarios_leave_room_for_the_preview_at_80x24():
     assert len(catalog.CATALOG) >= 26
-    async with choosing(size=NARROW) as (menu, _):
+    async with open_menu(size=NARROW) as (menu, _):
         assert menu.query_one(Preview).outer_size.height >= 6
 
 
 async def test_at_60x18_the_list_scrolls_to_the_selection(monkeypatch):
     fill_catalog(monkeypatch, FIVE_SECTIONS)
-    async with choosing(size=(60, 18)) as (menu, pilot):
+    async with open_menu(size=(60, 18)) as (menu, pilot):
         for _ in range(2):
             for entry in menu.entries.entries:
                 assert menu.entries.selected is entry
-                assert any(entry.label in line.partition("▌")[2] for line in shown(menu.app).splitlines())
+                assert any(entry.label in line.partition("▌")[2] for line in screen_text(menu.app).splitlines())
                 await press(pilot, "down")
             await press(pilot, "tab")
 
@@ -75,26 +75,26 @@ async def test_at_60x18_the_list_scrolls_to_the_selection(monkeypatch):
     ],
 )
 async def test_the_tabs_the_scenarios_and_the_footer_are_visible(size, footer):
-    async with choosing(size=size) as (menu, _):
-        lines = shown(menu.app).splitlines()
+    async with open_menu(size=size) as (menu, _):
+        lines = screen_text(menu.app).splitlines()
         assert lines[0].split()[:5] == ["Swarmscope", "[Scenarios]", "Tutorials", "Saved", "runs"]
         assert lines[-1].strip() == footer
         # Below 80×24 the list scrolls.
         visible = [item for item in catalog.CATALOG if size >= NARROW or item.name in catalog.FEATURED]
-        assert all(item.title in shown(menu.app) for item in visible)
+        assert all(item.title in screen_text(menu.app) for item in visible)
 
 
 async def test_a_terminal_that_is_too_small_shows_one_sentence():
-    async with choosing(size=(20, 5)) as (menu, pilot):
+    async with open_menu(size=(20, 5)) as (menu, pilot):
         sentence = "Swarmscope needs 60×18 characters; this terminal has 20×5."
-        assert " ".join(shown(menu.app).split()) == sentence
+        assert " ".join(screen_text(menu.app).split()) == sentence
         await pilot.resize_terminal(*WIDE)
         await settle(pilot)
-        assert "Gossip" in shown(menu.app)
+        assert "Gossip" in screen_text(menu.app)
         for width, height in ((1, 1), (5, 40), (120, 2), (20, 5)):
             await pilot.resize_terminal(width, height)
             await settle(pilot)
-        assert " ".join(shown(menu.app).split()) == sentence
+        assert " ".join(screen_text(menu.app).split()) == sentence
 
 
 @given(st.lists(st.integers(1, 15), max_size=8), st.integers(1, 5), st.integers(0, 30))

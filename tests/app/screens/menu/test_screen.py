@@ -34,14 +34,14 @@ from tests.support.app import (
     NARROW,
     WIDE,
     Clock,
-    choosing,
     live,
-    opened,
+    open_application,
+    open_menu,
     press,
+    screen_text,
     select,
     send,
     settle,
-    shown,
     toasts,
     write,
 )
@@ -53,7 +53,7 @@ def help_line(one: ParameterField) -> str:
 
 async def click(pilot: Pilot[Any], text: str, times: int = 1) -> None:
     """Click the first place on the screen that shows `text`."""
-    y, line = next((y, line) for y, line in enumerate(shown(pilot.app).splitlines()) if text in line)
+    y, line = next((y, line) for y, line in enumerate(screen_text(pilot.app).splitlines()) if text in line)
     await pilot.click(offset=(line.index(text), y), times=times)
     await settle(pilot)
 
@@ -63,7 +63,7 @@ def listed(menu: MenuScreen) -> list[str]:
 
 
 def current_tab(menu: MenuScreen) -> str:
-    return shown(menu.app).partition("[")[2].partition("]")[0]
+    return screen_text(menu.app).partition("[")[2].partition("]")[0]
 
 
 def demo_params(name: str, **overrides: Any) -> Any:
@@ -95,10 +95,10 @@ def test_the_catalog_agrees_with_the_scenario(item: Any) -> None:
 
 @pytest.mark.integration
 async def test_every_scenario_is_listed_once_with_the_featured_ones_first() -> None:
-    async with choosing() as (menu, _):
+    async with open_menu() as (menu, _):
         assert listed(menu)[:5] == ["gossip", "auction", "pow", "pbft", "scaling"]
         assert sorted(listed(menu)) == sorted(names())
-        text = shown(menu.app)
+        text = screen_text(menu.app)
         assert all(row in text for row in ("1 Gossip", "2 Auction", "3 Proof of work", "4 PBFT", "5 Dynamic scaling"))
 
 
@@ -107,7 +107,7 @@ async def test_every_scenario_is_listed_once_with_the_featured_ones_first() -> N
     ("key", "name"), list(zip("12345", ("gossip", "auction", "pow", "pbft", "scaling"), strict=True))
 )
 async def test_a_number_runs_a_featured_scenario(key: str, name: str) -> None:
-    async with choosing(scenario="raft") as (menu, pilot):
+    async with open_menu(scenario="raft") as (menu, pilot):
         await press(pilot, key)
         screen = live(menu.app)
         assert (screen.session.scenario, screen.sim.params) == (name, demo_params(name))
@@ -118,7 +118,7 @@ async def test_a_number_runs_a_featured_scenario(key: str, name: str) -> None:
 
 @pytest.mark.integration
 async def test_enter_runs_the_demo_preset_unpaused(small_demo: None) -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "enter")
         screen = live(menu.app)
         assert (len(screen.sim.agents), screen.sim.params.topology) == (14, "ring")
@@ -127,8 +127,8 @@ async def test_enter_runs_the_demo_preset_unpaused(small_demo: None) -> None:
 
 @pytest.mark.integration
 async def test_the_page_describes_the_selected_scenario() -> None:
-    async with choosing(size=(200, 60), scenario="pow") as (menu, _):
-        text = " ".join(shown(menu.app).split())
+    async with open_menu(size=(200, 60), scenario="pow") as (menu, _):
+        text = " ".join(screen_text(menu.app).split())
         kind = find("pow")
         assert "Proof of work pow · Nakamoto 2008" in text and "Miners extend the chain" in text
         assert kind.description[:40] in text and "$ swarmscope play pow" in text
@@ -140,7 +140,7 @@ async def test_the_page_describes_the_selected_scenario() -> None:
 async def test_without_a_seed_each_run_has_its_own(monkeypatch: pytest.MonkeyPatch) -> None:
     seeds = iter((11, 12))
     monkeypatch.setattr("random.SystemRandom.randrange", lambda *_: next(seeds))
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         played = []
         for key in ("ctrl+s", "space"):
             await press(pilot, key)
@@ -154,7 +154,7 @@ async def test_without_a_seed_each_run_has_its_own(monkeypatch: pytest.MonkeyPat
 
 @pytest.mark.integration
 async def test_the_preview_runs_the_demo_preset_with_the_changed_parameters(small_demo: None) -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         preview = menu.query_one(Preview)
         assert preview.corner == f"preview · 14 agents · seed 7 · {Gossip.preview_at:g}s"
         await enter(pilot, menu, "seed", "3")
@@ -163,13 +163,13 @@ async def test_the_preview_runs_the_demo_preset_with_the_changed_parameters(smal
         await enter(pilot, menu, "agents", "0")
         assert "12 agents" in preview.corner
         await enter(pilot, menu, "agents", str(MAX_AGENTS + 1))
-        assert "No preview for 201 agents" in shown(menu.app)
+        assert "No preview for 201 agents" in screen_text(menu.app)
 
 
 @pytest.mark.integration
 async def test_every_scenario_has_a_preview(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("app.screens.menu.preview.MAX_FRAME_S", float("inf"))
-    async with choosing(size=NARROW) as (menu, pilot):
+    async with open_menu(size=NARROW) as (menu, pilot):
         for name in listed(menu):
             await select(pilot, name)
             assert menu.query_one(Preview).corner.startswith("preview · "), name
@@ -181,7 +181,7 @@ async def test_only_an_animated_preview_draws_every_frame(
     is_animated: bool, frames: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("app.screens.menu.preview.FRAME_INTERVAL_S", 0.001)
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         preview = menu.query_one(Preview)
         preview.force_animation = is_animated
         views: list[Any] = []
@@ -201,7 +201,7 @@ async def test_only_an_animated_preview_draws_every_frame(
     [("blockchain", {"pow", "hybrid", "finality"}), ("BITCOIN mining", {"pow"}), ("epidemic", {"gossip"})],
 )
 async def test_search_matches_families_and_tags(query: str, expected: set[str]) -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await write(pilot, f"/{query}")
         assert set(listed(menu)) == expected
 
@@ -209,7 +209,7 @@ async def test_search_matches_families_and_tags(query: str, expected: set[str]) 
 @pytest.mark.integration
 async def test_search_matches_summaries_and_descriptions(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(find("voting"), "description", "Counts aardvarks.")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await write(pilot, "/autoscaler adds")
         assert listed(menu) == ["scaling"]
         await press(pilot, "ctrl+u")
@@ -219,7 +219,7 @@ async def test_search_matches_summaries_and_descriptions(monkeypatch: pytest.Mon
 
 @pytest.mark.integration
 async def test_search_selects_the_scenario_that_it_names_and_enter_runs_it() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await write(pilot, "/finality")
         assert listed(menu).index("hybrid") < listed(menu).index("finality")
         assert menu.entries.selected.key == "finality"
@@ -232,9 +232,9 @@ async def test_search_selects_the_scenario_that_it_names_and_enter_runs_it() -> 
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 async def test_a_search_without_matches_says_so_and_runs_nothing(size: tuple[int, int]) -> None:
-    async with choosing(size=size) as (menu, pilot):
+    async with open_menu(size=size) as (menu, pilot):
         await write(pilot, "/[b]pqe?1")
-        assert 'No scenarios match "[b]pqe?1".' in shown(menu.app)
+        assert 'No scenarios match "[b]pqe?1".' in screen_text(menu.app)
         await press(pilot, "enter", "down")
         menu.focus_default()
         await press(pilot, "enter", "space", "p", "h", "y", "end", "left")
@@ -243,7 +243,7 @@ async def test_a_search_without_matches_says_so_and_runs_nothing(size: tuple[int
 
 @pytest.mark.integration
 async def test_escape_clears_the_search_and_keeps_the_selection() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await write(pilot, "/paxos")
         await press(pilot, "escape")
         assert len(listed(menu)) == len(names()) and not menu.query(Input)
@@ -252,12 +252,12 @@ async def test_escape_clears_the_search_and_keeps_the_selection() -> None:
 
 @pytest.mark.integration
 async def test_a_search_continues_in_the_next_tab() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await write(pilot, "/eclipse")
         await press(pilot, "tab")
         assert listed(menu) == ["pow eclipse"]
         await press(pilot, "tab")
-        assert 'No saved runs match "eclipse".' in shown(menu.app)
+        assert 'No saved runs match "eclipse".' in screen_text(menu.app)
 
 
 # --- parameters -------------------------------------------------------------------------------------
@@ -265,7 +265,7 @@ async def test_a_search_continues_in_the_next_tab() -> None:
 
 @pytest.mark.integration
 async def test_every_field_has_its_demo_value_range_and_help(small_demo: None) -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "p")
         assert [one.spec.name for one in menu.query(ParameterField)] == [
             *(spec.name for spec in specs(Gossip.Params)),
@@ -277,7 +277,7 @@ async def test_every_field_has_its_demo_value_range_and_help(small_demo: None) -
                 allowed = "←/→ or a file path" if one.spec.accepts_file else one.spec.range_text
                 assert allowed in str(one.query_one(".field-range", Label).content)
         assert [field(menu, name).value for name in ("agents", "topology", "trust")] == ["14", "ring", "yes"]
-        assert field(menu, "agents").spec.help in shown(menu.app)
+        assert field(menu, "agents").spec.help in screen_text(menu.app)
 
 
 INVALID_VALUES = (
@@ -293,7 +293,7 @@ INVALID_VALUES = (
 
 @pytest.mark.integration
 async def test_an_invalid_value_shows_its_error_and_starts_no_run() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "p")
         for name, text, words in INVALID_VALUES:
             before = field(menu, name).value
@@ -307,7 +307,7 @@ async def test_an_invalid_value_shows_its_error_and_starts_no_run() -> None:
 
 @pytest.mark.integration
 async def test_a_corrected_value_is_used(small_demo: None) -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         one = await enter(pilot, menu, "agents", "1")
         await press(pilot, "2")
         assert help_line(one) == f"{one.spec.help}; default 14"
@@ -318,17 +318,17 @@ async def test_a_corrected_value_is_used(small_demo: None) -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [(60, 18), NARROW])
 async def test_running_with_an_invalid_value_reopens_the_form_at_that_field(size: tuple[int, int]) -> None:
-    async with choosing(size=size) as (menu, pilot):
+    async with open_menu(size=size) as (menu, pilot):
         await enter(pilot, menu, "seed", "x")
         await press(pilot, "escape", "down", "1")
         assert menu.focused is field(menu, "seed").control
         await settle(pilot)
-        assert "✗ seed=x" in shown(menu.app)
+        assert "✗ seed=x" in screen_text(menu.app)
 
 
 @pytest.mark.integration
 async def test_the_values_of_the_form_are_used() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         for name, text in (("agents", "8"), ("topology", "ring"), ("interval", "2s"), ("trust", "no"), ("seed", "42")):
             await enter(pilot, menu, name, text)
         await press(pilot, "ctrl+s")
@@ -339,7 +339,7 @@ async def test_the_values_of_the_form_are_used() -> None:
 
 @pytest.mark.integration
 async def test_each_scenario_keeps_its_own_values() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await enter(pilot, menu, "agents", "9")
         await press(pilot, "enter", "m")
         assert field(menu, "agents").value == "9"
@@ -351,7 +351,7 @@ async def test_each_scenario_keeps_its_own_values() -> None:
 
 @pytest.mark.integration
 async def test_parameters_that_do_not_fit_together_are_reported() -> None:
-    async with choosing(scenario="generals") as (menu, pilot):
+    async with open_menu(scenario="generals") as (menu, pilot):
         await enter(pilot, menu, "traitors", "9")
         await press(pilot, "enter")
         assert menu.app.screen is menu
@@ -361,7 +361,7 @@ async def test_parameters_that_do_not_fit_together_are_reported() -> None:
 
 @pytest.mark.integration
 async def test_tab_and_arrows_stay_in_the_form() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "p", "tab", "2")
         assert menu.focused.id == "input-mode"
         await press(pilot, "shift+tab", "shift+tab")
@@ -381,7 +381,7 @@ async def test_tab_and_arrows_stay_in_the_form() -> None:
 async def test_the_copied_command_starts_the_same_run(
     keys: tuple[str, ...], small_demo: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, *keys, "y")
         command = menu.app.clipboard
         sessions: list[Session] = []
@@ -402,20 +402,20 @@ async def test_the_copied_command_starts_the_same_run(
 
 @pytest.mark.integration
 async def test_tab_cycles_through_the_tabs_and_each_keeps_its_selection() -> None:
-    async with choosing(scenario="raft") as (menu, pilot):
-        footer = shown(menu.app).splitlines()[-1]
+    async with open_menu(scenario="raft") as (menu, pilot):
+        footer = screen_text(menu.app).splitlines()[-1]
         seen = []
         for key in ("tab", "tab", "tab", "shift+tab", "escape"):
             await press(pilot, key)
             seen.append(current_tab(menu))
-            assert shown(menu.app).splitlines()[-1] == footer
+            assert screen_text(menu.app).splitlines()[-1] == footer
         assert seen == ["Tutorials", "Saved runs", "Scenarios", "Saved runs", "Scenarios"]
         assert menu.entries.selected.key == "raft"
 
 
 @pytest.mark.integration
 async def test_the_tutorials_tab_reaches_every_tutorial_and_experiment() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "tab")
         for name in names():
             expected = {f"{name} {one.name}" for one in find(name).experiments}
@@ -432,9 +432,9 @@ async def test_the_tutorials_tab_reaches_every_tutorial_and_experiment() -> None
 async def test_t_starts_the_first_tutorial_that_is_not_completed() -> None:
     first, second, third = Gossip.experiments[:3]
     mark_completed("gossip", first.name)
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "t")
-        assert f"● {first.title}" in shown(menu.app) and f"○ {second.title}" in shown(menu.app)
+        assert f"● {first.title}" in screen_text(menu.app) and f"○ {second.title}" in screen_text(menu.app)
         await press(pilot, "enter")
         screen = live(menu.app)
         assert (screen.session.tutorial, screen.sim.seed) == (second.name, second.seed)
@@ -449,10 +449,10 @@ async def test_t_starts_the_first_tutorial_that_is_not_completed() -> None:
 @pytest.mark.integration
 async def test_e_runs_an_experiment_with_its_script_and_the_typed_seed() -> None:
     experiment = next(one for one in Gossip.experiments if one.name == "partition")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "e")
         await select(pilot, "gossip partition")
-        assert experiment.watch[:20] in shown(menu.app)
+        assert experiment.watch[:20] in screen_text(menu.app)
         await enter(pilot, menu, "seed", "5")
         await press(pilot, "enter")
         screen = live(menu.app)
@@ -463,7 +463,7 @@ async def test_e_runs_an_experiment_with_its_script_and_the_typed_seed() -> None
 
 @pytest.mark.integration
 async def test_in_the_course_a_number_selects_a_chapter_and_space_runs_its_scenario() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "tab", "5")
         assert menu.app.screen is menu and menu.entries.selected.label == "Failures and scaling"
         await press(pilot, "space")
@@ -476,15 +476,15 @@ async def test_in_the_course_a_number_selects_a_chapter_and_space_runs_its_scena
 
 @pytest.mark.integration
 async def test_without_saved_runs_the_tab_says_how_to_open_a_file() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "shift+tab")
-        assert "No saved runs yet." in shown(menu.app) and "Press o to open a recording" in shown(menu.app)
+        assert "No saved runs yet." in screen_text(menu.app) and "Press o to open a recording" in screen_text(menu.app)
 
 
 @pytest.mark.integration
 async def test_a_saved_run_can_be_started_with_other_parameters() -> None:
     remember_run(Session("gossip", {"agents": "9", "trust": "False"}, 4711), "Gossip")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "shift+tab")
         await enter(pilot, menu, "topology", "ring")
         assert field(menu, "trust").value == "no"
@@ -496,7 +496,7 @@ async def test_a_saved_run_can_be_started_with_other_parameters() -> None:
 @pytest.mark.integration
 async def test_a_saved_run_with_an_unknown_choice_is_reported() -> None:
     remember_run(Session("gossip", {"mode": "shout"}, 1), "Gossip")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "shift+tab", "p", "down", "right", "left", "enter")
         assert menu.app.screen is menu and "mode=shout" in toasts(menu.app)[-1]
 
@@ -507,9 +507,9 @@ async def test_a_scenario_file_is_run_only_when_its_saved_run_is_started(relay: 
     with Path(relay).open("a", encoding="utf-8") as file:
         file.write(f"\nopen({str(marker)!r}, 'w').close()\n")
     remember_run(Session(relay, {"laps": 2}, 3), "[b]Relay")
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "shift+tab", "p", "y", "question_mark", "escape", "t", "tab")
-        assert "[b]Relay, seed 3" in shown(menu.app) and not marker.exists()
+        assert "[b]Relay, seed 3" in screen_text(menu.app) and not marker.exists()
         await press(pilot, "enter")
         assert live(menu.app).sim.params.laps == 2 and marker.exists()
 
@@ -519,7 +519,7 @@ async def test_a_scenario_file_is_run_only_when_its_saved_run_is_started(relay: 
 
 @pytest.mark.integration
 async def test_arrows_move_within_and_between_columns() -> None:
-    async with choosing(size=NARROW) as (menu, pilot):
+    async with open_menu(size=NARROW) as (menu, pilot):
         visited = []
         for key in ("up", "j", "right", "k", "left", "end", "home"):
             await press(pilot, key)
@@ -530,7 +530,7 @@ async def test_arrows_move_within_and_between_columns() -> None:
 @pytest.mark.integration
 async def test_the_mouse_selects_opens_and_runs(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("scenarios.catalog.CATALOG", CATALOG[:20])  # a longer list would move above the preview
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await click(pilot, "Proof of work   ")
         assert menu.entries.selected.key == "pow" and menu.app.screen is menu
         await click(pilot, "interval ")
@@ -546,14 +546,14 @@ async def test_the_mouse_selects_opens_and_runs(monkeypatch: pytest.MonkeyPatch)
 
 @pytest.mark.integration
 async def test_help_and_the_palette_list_every_action() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         palette = {command.title: command.help for command in menu.app.get_system_commands(menu)}
         for action in MENU:
             assert any(title.startswith(action.label) and text == action.help for title, text in palette.items())
         await press(pilot, "question_mark")
         assert isinstance(menu.app.screen, HelpScreen)
         await press(pilot, "5")
-        assert all(action.help in shown(menu.app) for action in MENU)
+        assert all(action.help in screen_text(menu.app) for action in MENU)
         await press(pilot, "escape", "q")
         assert menu.app._exit
 
@@ -565,12 +565,12 @@ async def test_keys_from_the_settings_replace_default_keys(tmp_path: Path) -> No
         '[keys]\n"menu.quit" = "j"\n"menu.experiments" = "t"\n"menu.go-on" = "1"\n"menu.run-pow" = "b"\n',
         encoding="utf-8",
     )
-    async with choosing(settings=read_settings(file), scenario="raft") as (menu, pilot):
-        assert all(text in shown(menu.app) for text in ("t Experiments", "j Quit", "1 Run", "b Proof of work"))
+    async with open_menu(settings=read_settings(file), scenario="raft") as (menu, pilot):
+        assert all(text in screen_text(menu.app) for text in ("t Experiments", "j Quit", "1 Run", "b Proof of work"))
         await press(pilot, "1")
         assert live(menu.app).session.scenario == "raft"
         await press(pilot, "m", "t")
-        assert "RAFT: EXPERIMENTS" in shown(menu.app)
+        assert "RAFT: EXPERIMENTS" in screen_text(menu.app)
         await press(pilot, "q")
         assert not menu.app._exit
         await press(pilot, "j")
@@ -591,7 +591,7 @@ async def test_keys_work_before_the_details_are_loaded(keys: str, focus: str, mo
 
 @pytest.mark.integration
 async def test_keys_typed_without_a_pause_are_all_applied() -> None:
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         for key in ("/", "g", "escape", "/", "escape", "p", "7", "escape", "p", "end", "1", "enter"):
             send(pilot, key)
         await settle(pilot)
@@ -601,9 +601,9 @@ async def test_keys_typed_without_a_pause_are_all_applied() -> None:
 @pytest.mark.integration
 async def test_a_run_started_from_the_shell_returns_to_a_complete_menu() -> None:
     app = SwarmscopeApp(Session("gossip", {"agents": 6}, 7), clock=Clock(), settings=Settings())
-    async with opened(app) as pilot:
+    async with open_application(app) as pilot:
         await press(pilot, "m")
-        assert "1 Gossip" in shown(app) and "preview · " in shown(app)
+        assert "1 Gossip" in screen_text(app) and "preview · " in screen_text(app)
 
 
 FIRST_PAINT = """

@@ -10,14 +10,14 @@ from textual.widgets import Input
 import swarmscope
 from app.screens.menu.open_dialog import OpenDialog
 from app.screens.menu.sweep import SweepScreen
-from tests.support.app import choosing, live, press, settle, shown, toasts
+from tests.support.app import live, open_menu, press, screen_text, settle, toasts
 
 pytestmark = pytest.mark.integration
 
 
 async def test_a_point_opens_its_median_run(tmp_path: Path) -> None:
     rows = swarmscope.sweep("gossip", {"agents": [4, 8], "topology": "ring"}, seeds=3, until=2.0, jobs=1, out=tmp_path)
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await press(pilot, "o")
         assert isinstance(menu.app.screen, OpenDialog)
         menu.app.screen.query_one("#open-file", Input).value = str(tmp_path)
@@ -25,7 +25,7 @@ async def test_a_point_opens_its_median_run(tmp_path: Path) -> None:
         await press(pilot, "ctrl+s")
         screen = menu.app.screen
         assert isinstance(screen, SweepScreen)
-        text = shown(menu.app)
+        text = screen_text(menu.app)
         assert "6 runs" in text and "agents=4" in text and "agents=8" in text
         await press(pilot, "down", "enter")
         sim = live(menu.app).sim
@@ -39,10 +39,10 @@ async def test_a_point_opens_its_median_run(tmp_path: Path) -> None:
 
 async def test_a_folder_shows_its_rows_but_does_not_run_the_file_that_it_names(tmp_path: Path, relay: str) -> None:
     swarmscope.sweep(relay, {"agents": [3, 4]}, seeds=1, until=0.5, jobs=1, out=tmp_path)
-    async with choosing() as (menu, pilot):
+    async with open_menu() as (menu, pilot):
         await menu.app.push_screen(SweepScreen(str(tmp_path)))
         await settle(pilot)
-        assert "agents=3" in shown(menu.app) and "agents=4" in shown(menu.app)
+        assert "agents=3" in screen_text(menu.app) and "agents=4" in screen_text(menu.app)
         await press(pilot, "enter")
         assert isinstance(menu.app.screen, SweepScreen)
         assert f"uses the Python file {relay}, which was not run" in toasts(menu.app)[-1]

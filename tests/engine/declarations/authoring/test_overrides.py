@@ -199,7 +199,7 @@ def test_a_note_keeps_its_sentence_and_tone(note, text, tone):
             self.ctx.note(note)
 
     sim = simulate(orders(roles=(Role("boss", Noting, 1), Role("f", Follower, 1))))
-    assert (text, tone) in [(line.text, line.tone) for line in Framer(sim).frame().narration]
+    assert (text, tone) in [(line.text, line.tone) for line in Framer(sim).frame().events]
 
 
 class Request(Message):

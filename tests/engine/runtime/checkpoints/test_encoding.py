@@ -22,14 +22,14 @@ from tests.support.cases import cases
 from tests.support.engine import (
     FAULTS,
     MS,
+    busy_run,
     copy_of,
-    heard,
     held,
-    hive,
     in_flight,
     log_of,
-    picture,
-    theatre,
+    observable_state,
+    puppet_run,
+    received_messages,
     try_command,
 )
 
@@ -47,7 +47,7 @@ def follow(sim: Simulation, course: list[str | int]) -> None:
 
 def without_refusals(sim: Simulation) -> dict[str, Any]:
     """A picture of a run; which commands were refused is not part of it."""
-    found = picture(sim)
+    found = observable_state(sim)
     found["trace"] = [entry for entry in found["trace"] if entry[2] != "refused"]
     return found
 
@@ -58,21 +58,21 @@ def without_refusals(sim: Simulation) -> dict[str, Any]:
 def test_a_restored_run_continues_identically(
     before: list[str | int], after: list[str | int], astray: list[str | int], record: bool, seed: int
 ) -> None:
-    sim = hive(seed=seed, record=record)
+    sim = busy_run(seed=seed, record=record)
     follow(sim, before)
     checkpoint = sim.checkpoint()
-    here = picture(sim)
+    here = observable_state(sim)
     assert (checkpoint.index, checkpoint.time) == (sim.events, sim.now)
     follow(sim, after)
     sim.run(events=200)
-    there = picture(sim)
+    there = observable_state(sim)
     sim.restore(checkpoint)
-    assert picture(sim) == here
+    assert observable_state(sim) == here
     follow(sim, astray)
     sim.restore(checkpoint)
     follow(sim, after)
     sim.run(events=200)
-    assert picture(sim) == there
+    assert observable_state(sim) == there
 
 
 @pytest.mark.integration
@@ -81,56 +81,56 @@ def test_a_restored_run_continues_identically(
 def test_a_new_run_with_the_same_scenario_and_seed_can_restore_it(
     before: list[str | int], after: list[str | int]
 ) -> None:
-    sim = hive(record=True)
+    sim = busy_run(record=True)
     follow(sim, before)
     checkpoint = copy_of(sim.checkpoint())
-    fresh = hive(record=True)
+    fresh = busy_run(record=True)
     fresh.restore(checkpoint)
-    assert picture(fresh) == picture(sim)
+    assert observable_state(fresh) == observable_state(sim)
     for one in (sim, fresh):
         follow(one, after)
         one.run(events=200)
-    assert picture(fresh) == picture(sim)
+    assert observable_state(fresh) == observable_state(sim)
 
 
 @pytest.mark.integration
 def test_long_runs_can_be_restored() -> None:
-    sim, fresh = hive(), hive()
+    sim, fresh = busy_run(), busy_run()
     sim.run(events=7_777)  # the trace has gone round, and the digest is in its eighth block
     checkpoint = sim.checkpoint()
     sim.run(events=3_000)
-    there = picture(sim)
+    there = observable_state(sim)
     for one in (sim, fresh):
         one.restore(checkpoint)
         one.run(events=3_000)
-        assert picture(one) == there
+        assert observable_state(one) == there
 
 
 @pytest.mark.integration
 def test_taking_a_checkpoint_does_not_change_the_run() -> None:
-    plain, watched = hive(), hive()
+    plain, watched = busy_run(), busy_run()
     plain.run(events=600)
     for _ in range(60):
         watched.run(events=10)
         watched.checkpoint()
-    assert picture(watched) == picture(plain)
+    assert observable_state(watched) == observable_state(plain)
 
 
 def test_later_events_do_not_change_a_checkpoint() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "a")
     sim.run(until=0.01)
     checkpoint = sim.checkpoint()
     for _ in range(3):
         sim.agent(0).ctx.send(1, "b")
         sim.run(until=sim.seconds + 0.01)
-        assert heard(sim, 1) == ["a", "b"]
+        assert received_messages(sim, 1) == ["a", "b"]
         sim.restore(checkpoint)
-        assert heard(sim, 1) == ["a"]
+        assert received_messages(sim, 1) == ["a"]
 
 
 def test_restoring_keeps_the_agent_objects() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     agents = list(sim.agents)
     sim.agent(1).extra = [1]  # type: ignore[attr-defined]
     checkpoint = sim.checkpoint()
@@ -143,7 +143,7 @@ def test_restoring_keeps_the_agent_objects() -> None:
 
 
 def test_restoring_works_before_and_after_a_join() -> None:
-    sim = theatre(3, topology="ring")
+    sim = puppet_run(3, topology="ring")
     start = sim.checkpoint()
     sim.apply("join")
     sim.apply("leave p-1")
@@ -164,11 +164,11 @@ def test_restoring_works_before_and_after_a_join() -> None:
 
 
 def test_a_joined_agent_with_a_pending_start_starts_after_a_restore() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("join")
     checkpoint = sim.checkpoint()
     sim.run(until=1)
-    fresh = theatre(2)
+    fresh = puppet_run(2)
     for one in (sim, fresh):
         one.restore(checkpoint)
         one.run(until=1)
@@ -176,7 +176,7 @@ def test_a_joined_agent_with_a_pending_start_starts_after_a_restore() -> None:
 
 
 def test_messages_in_flight_held_events_scheduled_commands_and_subscriptions_are_restored() -> None:
-    sim = theatre(4, latency=0.005)
+    sim = puppet_run(4, latency=0.005)
     sim.agent(1).ctx.subscribe("news", {"label": "urgent"})
     sim.agent(0).ctx.request(2, "ignore", timeout=20 * MS, retries=2)
     sim.agent(0).ctx.send_acknowledged(3, "letter", timeout=20 * MS)
@@ -190,7 +190,7 @@ def test_messages_in_flight_held_events_scheduled_commands_and_subscriptions_are
     checkpoint = sim.checkpoint()
     sim.run(until=1)
     course, digest = [log_of(sim, agent) for agent in range(4)], sim.digest
-    assert heard(sim, 3) == ["letter", "held"]
+    assert received_messages(sim, 3) == ["letter", "held"]
     sim.apply("restart p-2")
     sim.agent(0).ctx.publish("news", {"label": "urgent"})
     sim.restore(checkpoint)
@@ -200,7 +200,7 @@ def test_messages_in_flight_held_events_scheduled_commands_and_subscriptions_are
 
 
 def test_link_clock_and_agent_settings_are_restored() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     for command in (
         "latency 5ms p-1 > p-2",
         "bandwidth 1kB/s p-1 > p-3",
@@ -229,7 +229,7 @@ def test_link_clock_and_agent_settings_are_restored() -> None:
 
 
 def test_duplication_and_reordering_repeat_after_a_restore() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.apply("duplicate 40%")
     sim.apply("reorder 40%")
 
@@ -250,7 +250,7 @@ def test_duplication_and_reordering_repeat_after_a_restore() -> None:
 
 
 def test_restoring_discards_later_commands() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.schedule("at 10ms crash p-1")
     checkpoint = sim.checkpoint()
     sim.schedule("at 20ms crash p-2")
@@ -264,7 +264,7 @@ def test_restoring_discards_later_commands() -> None:
 
 @pytest.mark.integration
 def test_a_recorded_run_keeps_recording_after_a_restore() -> None:
-    sim = hive(record=True)
+    sim = busy_run(record=True)
     sim.run(until=0.2)
     checkpoint = sim.checkpoint()
     series = sim.series
@@ -279,17 +279,22 @@ def test_a_recorded_run_keeps_recording_after_a_restore() -> None:
 
 
 def test_a_checkpoint_of_another_run_is_refused() -> None:
-    checkpoint = theatre(3, seed=4).checkpoint()
-    for other in (theatre(3, seed=5), theatre(4, seed=4), theatre(3, seed=4, latency=0.002), hive(3, seed=4)):
-        before = picture(other)
+    checkpoint = puppet_run(3, seed=4).checkpoint()
+    for other in (
+        puppet_run(3, seed=5),
+        puppet_run(4, seed=4),
+        puppet_run(3, seed=4, latency=0.002),
+        busy_run(3, seed=4),
+    ):
+        before = observable_state(other)
         with pytest.raises(StateError, match="this is a checkpoint of theatre with the seed 4, not of this run"):
             other.restore(checkpoint)
-        assert picture(other) == before
-    theatre(3, seed=4).restore(checkpoint)
+        assert observable_state(other) == before
+    puppet_run(3, seed=4).restore(checkpoint)
 
 
 def test_a_checkpoint_is_plain_data() -> None:
-    sim = hive()
+    sim = busy_run()
     sim.run(events=300)
     checkpoint = sim.checkpoint()
     state = pickle.loads(checkpoint.data)
@@ -301,7 +306,7 @@ def test_a_checkpoint_is_plain_data() -> None:
 
 @pytest.mark.integration
 def test_checkpoint_size_does_not_grow_with_time() -> None:
-    sim = hive()
+    sim = busy_run()
     sim.run(events=10_000)
     early = len(sim.checkpoint().data)
     sim.run(events=10_000)
@@ -354,7 +359,7 @@ def test_checkpoints_can_be_restored_in_any_order_by_any_equivalent_run(
 
 
 def test_shared_objects_stay_shared_after_a_restore() -> None:
-    sim, fresh = theatre(3), theatre(3)
+    sim, fresh = puppet_run(3), puppet_run(3)
     common: list[int] = []
     for puppet in sim.agents:
         puppet.mine, puppet.common, puppet.same = [], common, puppet.log  # type: ignore[attr-defined]
@@ -371,7 +376,7 @@ def test_shared_objects_stay_shared_after_a_restore() -> None:
 
 
 def test_attribute_order_and_per_agent_attributes_are_restored() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.agent(1).extra = []  # type: ignore[attr-defined]
     del sim.agent(2).fame  # type: ignore[attr-defined]
     sim.agent(2).fame = 3  # type: ignore[attr-defined]
@@ -381,13 +386,13 @@ def test_attribute_order_and_per_agent_attributes_are_restored() -> None:
     for agent in sim.agents:
         vars(agent).pop("extra", None)
         vars(agent)["later"] = True
-    for run in (sim, theatre(4)):
+    for run in (sim, puppet_run(4)):
         run.restore(checkpoint)
         assert [list(agent.state().items()) for agent in run.agents] == before
 
 
 def test_restoring_keeps_the_engine_attributes() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     agent = sim.agent(0)
     own = (agent.ctx, agent.rng, agent.id, agent.name, agent.role)
     sim.restore(sim.checkpoint())
@@ -397,8 +402,8 @@ def test_restoring_keeps_the_engine_attributes() -> None:
 
 @pytest.mark.parametrize("enabled", [True, False])
 def test_the_garbage_collector_state_is_preserved(enabled: bool) -> None:
-    sim, before = theatre(2), gc.isenabled()
-    stranger = theatre(2, seed=9).checkpoint()
+    sim, before = puppet_run(2), gc.isenabled()
+    stranger = puppet_run(2, seed=9).checkpoint()
     try:
         (gc.enable if enabled else gc.disable)()
         sim.restore(sim.checkpoint())
@@ -411,7 +416,7 @@ def test_the_garbage_collector_state_is_preserved(enabled: bool) -> None:
 
 
 def test_an_argument_of_the_wrong_type_is_named() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     with pytest.raises(TypeError, match=r"restore takes the result of sim\.checkpoint\(\), not NoneType"):
         sim.restore(None)
     with pytest.raises(TypeError, match=r"health takes an agent's id.* not 's1'"):
@@ -419,13 +424,13 @@ def test_an_argument_of_the_wrong_type_is_named() -> None:
 
 
 def test_a_run_counts_its_restores() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     checkpoint = sim.checkpoint()
     sim.restore(checkpoint)
     sim.restore(checkpoint)
     with pytest.raises(StateError):
-        sim.restore(theatre(2, seed=9).checkpoint())
-    assert (sim.restores, theatre(2).restores) == (2, 0)
+        sim.restore(puppet_run(2, seed=9).checkpoint())
+    assert (sim.restores, puppet_run(2).restores) == (2, 0)
 
 
 @pytest.mark.integration
@@ -446,7 +451,7 @@ def _goes_on(checkpoint: bytes) -> tuple[str, dict[str, Any]]:
 
 
 def test_size_is_the_length_of_the_data() -> None:
-    checkpoint = theatre(2).checkpoint()
+    checkpoint = puppet_run(2).checkpoint()
     assert checkpoint.size == len(checkpoint.data)
 
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from tests.support.engine import theatre
+from tests.support.engine import puppet_run
 
 
 def test_a_breakpoint_is_hit_only_when_its_condition_becomes_true() -> None:
-    sim, hits = theatre(), []
+    sim, hits = puppet_run(), []
     sim.apply("crash p-1")
     sim.stops.wait_for("p-1 crashed", lambda hit: True)
     for command in ("heal", "restart p-1", "crash p-1", "heal"):
@@ -16,7 +16,7 @@ def test_a_breakpoint_is_hit_only_when_its_condition_becomes_true() -> None:
 
 
 def test_notes_count_from_the_last_hit() -> None:
-    sim, hits = theatre(4), []
+    sim, hits = puppet_run(4), []
     sim.stops.wait_for("crash 2 times", lambda hit: True)
     for name in sim.names:
         sim.apply(f"crash {name}")
@@ -25,7 +25,7 @@ def test_notes_count_from_the_last_hit() -> None:
 
 
 def test_a_rewind_keeps_a_later_breakpoint_and_does_not_hit_it() -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply("crash p-1")
     checkpoint = sim.checkpoint()
     sim.apply("restart p-1")

@@ -18,7 +18,19 @@ from engine.simulation import Simulation
 from engine.views.events import engine_event_line
 from engine.views.key_events import engine_key_event
 from scenarios.launch import launch
-from tests.support.engine import MS, Do, Parcel, heard, hive, in_flight, log_of, picture, theatre, try_command, why
+from tests.support.engine import (
+    MS,
+    Do,
+    Parcel,
+    busy_run,
+    causes_of_event,
+    in_flight,
+    log_of,
+    observable_state,
+    puppet_run,
+    received_messages,
+    try_command,
+)
 
 
 class Held(Message):
@@ -32,10 +44,10 @@ class Bounded(Message):
 
 def refusal(sim: Simulation, command: str) -> str:
     """Why a command is refused; it must not change anything."""
-    before = picture(sim)
+    before = observable_state(sim)
     with pytest.raises(CommandError) as caught:
         sim.apply(command)
-    after = picture(sim)
+    after = observable_state(sim)
     del before["trace"], after["trace"]  # where the refusal is noted
     assert after == before
     return str(caught.value)
@@ -90,7 +102,7 @@ def refusal(sim: Simulation, command: str) -> str:
     ],
 )
 def test_an_invalid_command_gives_the_reason_and_changes_nothing(command: str, why: str) -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.agent(0).ctx.send(1, "hello")
     sim.agent(2).ctx.set_timer("tea", 99 * MS)
     sim.run(until=0.01)
@@ -101,7 +113,7 @@ def test_an_invalid_command_gives_the_reason_and_changes_nothing(command: str, w
 
 
 def test_a_refusal_is_recorded_as_a_note() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     refusal(sim, "thaw p-1")
     [note] = sim.trace.events()[-1:]
     assert (note.kind, note.note) == ("refused", True)
@@ -109,17 +121,17 @@ def test_a_refusal_is_recorded_as_a_note() -> None:
 
 
 def test_a_refused_command_does_not_shift_the_draws_of_later_ones() -> None:
-    sim, other = hive(20), hive(20)
+    sim, other = busy_run(20), busy_run(20)
     refusal(sim, "crash 99")
     refusal(sim, "crash 3 of nobody")
     sim.apply("crash 30%")
     other.apply("crash 30%")
-    assert picture(sim)["health"] == picture(other)["health"]
+    assert observable_state(sim)["health"] == observable_state(other)["health"]
     assert sim.digest == other.digest
 
 
 def test_a_refused_scheduled_command_stops_the_run_once() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.schedule("at 5ms crash p-9")
     sim.schedule("at 7ms crash p-2")
     sim.agent(0).ctx.set_timer("tea", 6 * MS)
@@ -129,7 +141,7 @@ def test_a_refused_scheduled_command_stops_the_run_once() -> None:
     sim.run(until=1)
     assert log_of(sim, 0) == [(6 * MS, "timer", "tea")]
     assert sim.commands == ["at 7ms crash p-2"]
-    other = theatre(2)
+    other = puppet_run(2)
     other.agent(0).ctx.set_timer("tea", 6 * MS)
     other.schedule("at 7ms crash p-2")
     other.run(until=1)
@@ -137,7 +149,7 @@ def test_a_refused_scheduled_command_stops_the_run_once() -> None:
 
 
 def test_a_share_that_rounds_to_zero_still_selects_an_agent() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     for command in ("crash 0%", "leave 0%", "slow 0% 2x", "skew 0% +1s", "byzantine 0% liar", "crash 0% of p-*"):
         sim.apply(command)
     assert sim.alive() == sim.agents
@@ -147,7 +159,7 @@ def test_a_share_that_rounds_to_zero_still_selects_an_agent() -> None:
 
 
 def test_a_command_affects_only_the_agents_it_applies_to() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.apply("crash p-1")
     sim.apply("crash *")
     sim.apply("restart p-1,p-2")
@@ -159,7 +171,7 @@ def test_a_command_affects_only_the_agents_it_applies_to() -> None:
 
 def test_each_command_draws_its_own_random_agents_from_the_seed() -> None:
     def fallen(seed: int, *commands: str) -> list[int]:
-        sim = theatre(40, seed=seed)
+        sim = puppet_run(40, seed=seed)
         for command in commands:
             sim.apply(command)
         return [agent for agent in range(40) if not sim.lifecycle.is_alive(agent)]
@@ -172,7 +184,7 @@ def test_each_command_draws_its_own_random_agents_from_the_seed() -> None:
 
 
 def test_the_sides_of_a_partition_are_drawn_without_overlap() -> None:
-    sim = theatre(40)
+    sim = puppet_run(40)
     sim.apply("loss 100% 3 > 3")
     sources, targets = ({pair[end] for pair in sim.network.links} for end in (0, 1))
     assert len(sources) == len(targets) == 3
@@ -183,7 +195,7 @@ def test_the_sides_of_a_partition_are_drawn_without_overlap() -> None:
 
 
 def test_a_message_is_delivered_after_a_delay() -> None:
-    sim = theatre(3, latency=0.02)
+    sim = puppet_run(3, latency=0.02)
     number = sim.agent(0).ctx.send(1, "late")
     sim.run(until=0.005)
     sim.apply(f"deliver m{number} in 300ms")
@@ -192,7 +204,7 @@ def test_a_message_is_delivered_after_a_delay() -> None:
 
 
 def test_a_message_is_dropped_delivered_or_duplicated_by_its_number() -> None:
-    sim = theatre(3, latency=0.02)
+    sim = puppet_run(3, latency=0.02)
     numbers = [sim.agent(0).ctx.send(1, f"message {number}") for number in range(4)]
     sim.run(until=0.005)
     sim.apply(f"drop m{numbers[0]}")
@@ -209,7 +221,7 @@ def test_a_message_is_dropped_delivered_or_duplicated_by_its_number() -> None:
 
 
 def test_deliver_overrides_loss_and_partitions() -> None:
-    sim = theatre(2, loss=1.0)
+    sim = puppet_run(2, loss=1.0)
     lost = sim.agent(0).ctx.send(1, "lost")
     sim.apply("loss 0%")
     cut = sim.agent(0).ctx.send_expiring(1, "cut", 50 * MS)
@@ -218,11 +230,11 @@ def test_deliver_overrides_loss_and_partitions() -> None:
     sim.apply(f"deliver m{lost}")
     sim.apply(f"deliver m{cut}")
     sim.run(until=1)
-    assert heard(sim, 1) == ["lost", "cut"]
+    assert received_messages(sim, 1) == ["lost", "cut"]
 
 
 def test_partition_periods_are_restored_by_a_rewind() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     for moment, command in ((1, "partition p-1 | p-2"), (2, "partition p-1 | p-3"), (3, "heal"), (4, "heal")):
         sim.run(until=moment)
         sim.apply(command)
@@ -236,7 +248,7 @@ def test_partition_periods_are_restored_by_a_rewind() -> None:
 
 
 def test_delivered_messages_and_timers_are_not_in_flight() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     number = sim.agent(0).ctx.send(1, "hello")
     sim.agent(0).ctx.set_timer("tea", 99 * MS)
     sim.run(until=0.01)
@@ -271,17 +283,17 @@ class Point(NamedTuple):
 )
 @pytest.mark.parametrize("wrapped", [False, True], ids=["direct", "in an envelope"])
 def test_a_message_is_edited(message: Any, change: str, edited: Any, wrapped: bool) -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     ctx = sim.agent(0).ctx
     number = ctx.send_expiring(1, message, 9 * MS) if wrapped else ctx.send(1, message)
     sim.apply(f"edit m{number} {change}")
     sim.run(until=1)
-    assert heard(sim, 1) == [edited]
-    assert type(heard(sim, 1)[0]) is type(edited)
+    assert received_messages(sim, 1) == [edited]
+    assert type(received_messages(sim, 1)[0]) is type(edited)
 
 
 def test_an_edited_message_may_be_out_of_bounds_at_any_depth() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     number = sim.agents[0].ctx.send(1, Bounded(3, (Held(1),)))
     sim.apply(EditMessage(number, {"size": -1, "held": [{"size": 99}, {"size": -7}]}))
     event = sim.calendar.find(number)
@@ -310,42 +322,42 @@ def test_an_edited_message_may_be_out_of_bounds_at_any_depth() -> None:
     ],
 )
 def test_an_edit_of_the_wrong_shape_is_refused(message: Any, change: str, why: str) -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     number = sim.agent(0).ctx.send(1, message)
     assert why in refusal(sim, f"edit m{number} {change}")
     sim.run(until=1)
-    assert heard(sim, 1) == [message]
+    assert received_messages(sim, 1) == [message]
 
 
 # --- a scenario's own -----------------------------------------------------------------------------
 
 
 def test_scenario_commands_receive_ids_microseconds_and_numbers() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("tell p-2 what you   like # but not this")
     sim.apply("drill p-1,p-3 5ms 2")
     sim.apply("drill p-2 1s")
     sim.run(until=2)
-    assert heard(sim, 1) == ["what you   like"]
+    assert received_messages(sim, 1) == ["what you   like"]
     drilled = [(5 * MS, "timer", "drill 0"), (10 * MS, "timer", "drill 1")]
     assert log_of(sim, 0) == log_of(sim, 2) == drilled
     assert log_of(sim, 1, "timer") == [(1_000 * MS, "timer", "drill 0")]
 
 
 def test_a_command_is_the_cause_of_the_messages_it_sends() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("drill p-1 5ms")
     command = sim.events
     sim.run(until=1)
-    assert [event.summary for event in why(sim, sim.events)] == ["drill p-1 5ms", "drill 0"]
-    assert why(sim, sim.events)[0].index == command
+    assert [event.summary for event in causes_of_event(sim, sim.events)] == ["drill p-1 5ms", "drill 0"]
+    assert causes_of_event(sim, sim.events)[0].index == command
 
 
 # --- when -----------------------------------------------------------------------------------------
 
 
 def test_a_command_may_be_text_data_or_data_with_a_time() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     crash = Crash(Selector((SelectorTerm("p-1"),)))
     sim.apply(crash)
     sim.schedule(crash.__class__(Selector((SelectorTerm("p-2"),))), at=5 * MS)
@@ -357,15 +369,15 @@ def test_a_command_may_be_text_data_or_data_with_a_time() -> None:
 
 
 def test_a_command_runs_before_other_events_at_the_same_time() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "just too late")
     sim.schedule("at 1ms crash p-2")
     sim.run(until=1)
-    assert heard(sim, 1) == []
+    assert received_messages(sim, 1) == []
 
 
 def test_commands_at_the_same_time_keep_their_order() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for command in ("at 5ms crash p-1", "at 5ms restart p-1", "at 2ms freeze p-2", "at 5ms thaw p-2"):
         sim.schedule(command)
     sim.run(until=1)
@@ -373,12 +385,12 @@ def test_commands_at_the_same_time_keep_their_order() -> None:
 
 
 def test_a_command_at_an_event_runs_right_after_it() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "a")
     sim.agent(0).ctx.send(1, "b")
     sim.schedule("at event 3 crash p-2")
     sim.run(until=1)
-    assert heard(sim, 1) == ["a"]
+    assert received_messages(sim, 1) == ["a"]
     assert [event.kind for event in sim.trace.events() if not event.note] == [
         "start",
         "start",
@@ -389,7 +401,7 @@ def test_a_command_at_an_event_runs_right_after_it() -> None:
 
 
 def test_a_command_for_an_event_that_never_happens_stays_pending() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "a")
     sim.schedule("at event 99 crash p-2")
     assert sim.over == ""
@@ -399,7 +411,7 @@ def test_a_command_for_an_event_that_never_happens_stays_pending() -> None:
 
 
 def test_a_step_is_one_event_or_one_command() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "a")
     sim.schedule("at 1ms freeze p-1")
     sim.schedule("at 4s thaw p-1")
@@ -412,7 +424,7 @@ def test_a_step_is_one_event_or_one_command() -> None:
 
 
 def test_a_command_event_carries_only_the_command() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, Do((("set_timer", "tea", 5 * MS),)))
     before, digest = sim.messages, sim.digest
     sim.apply("loss 0%")
@@ -438,14 +450,14 @@ def test_a_command_event_carries_only_the_command() -> None:
     ],
 )
 def test_network_changes_are_recorded_as_notes(command: str, text: str) -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply(command)
     note = sim.trace.events()[-1]
     assert (note.note, note.summary) == (True, text)
 
 
 def test_healing_a_connected_network_records_nothing() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("partition p-1 | p-2")
     sim.apply("heal")
     assert sim.trace.events()[-1].kind == "heal"
@@ -455,14 +467,14 @@ def test_healing_a_connected_network_records_nothing() -> None:
 
 
 def test_a_partition_among_crashed_agents_is_still_recorded() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.apply("crash p-1,p-2")
     sim.apply("partition p-1 | p-2")
     assert sim.trace.events()[-1].summary == "{p-1} | {p-2}"
 
 
 def test_try_command_reports_whether_a_command_was_accepted() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     assert try_command(sim, "crash p-1")
     assert not try_command(sim, "crash p-1")
 
@@ -528,7 +540,7 @@ def test_a_misbehaviour_without_named_agents_applies_to_its_role(who: str, count
     ],
 )
 def test_a_new_agent_joins_the_wildcard_side(sides: str, blocked: set[tuple[int, int]]) -> None:
-    sim = theatre()
+    sim = puppet_run()
     sim.apply(f"partition {sides}")
     before, cuts = sim.checkpoint(), list(sim.network.cuts)
     for _ in range(2):

@@ -11,18 +11,18 @@ from engine.views.faults import active_faults
 from engine.views.messages.sequence import sequence_of
 from engine.views.messages.traffic import latest_messages
 from scenarios.launch import launch
-from tests.support.engine import Do, Parcel, S, heard, log_of, puppet, theatre
+from tests.support.engine import Do, Parcel, S, log_of, puppet, puppet_run, received_messages
 
 
 def given(*commands, agents=3):
-    sim = theatre(agents)
+    sim = puppet_run(agents)
     for command in commands:
         sim.apply(command)
     return sim
 
 
 def labels(sim, agent):
-    return [message.label[-1] for message in heard(sim, agent) if isinstance(message, Parcel)]
+    return [message.label[-1] for message in received_messages(sim, agent) if isinstance(message, Parcel)]
 
 
 def test_a_hold_applies_to_messages_in_flight_and_to_later_ones():
@@ -30,7 +30,7 @@ def test_a_hold_applies_to_messages_in_flight_and_to_later_ones():
         "parcel p-1 p-2 1 1", "hold parcel * > p-2", "parcel p-3 p-2 1 2", "parcel p-1 p-3 1 1", "send p-1 p-2 hi"
     )
     sim.run()
-    assert (heard(sim, 1), labels(sim, 2)) == (["hi"], ["1"])
+    assert (received_messages(sim, 1), labels(sim, 2)) == (["hi"], ["1"])
     assert sim.holds.describe() == "3 messages" and sim.messages["delivered"] == 2
     sim.apply("unhold")
     sim.run()
@@ -80,10 +80,10 @@ def test_a_message_in_an_envelope_is_named_by_its_content():
     puppet(sim, 0).ctx.send_acknowledged(1, Parcel(), timeout=SECOND)
     sim.apply("drop ack p-2 > p-1")
     sim.run(until=0.5)
-    assert heard(sim, 1) == []
+    assert received_messages(sim, 1) == []
     sim.apply("deliver parcel")
     sim.run(until=0.6)
-    assert heard(sim, 1) == [Parcel()] and sim.commands[-1].endswith("drop ack p-2 > p-1")
+    assert received_messages(sim, 1) == [Parcel()] and sim.commands[-1].endswith("drop ack p-2 > p-1")
 
 
 @pytest.mark.parametrize("ending", ["crash p-1", "leave p-1", "drill p-1 1s"])
@@ -195,14 +195,14 @@ def test_a_rule_covers_only_narrower_rules_of_its_type(wide: dict, narrow: dict)
 
 
 def test_everything_is_held_only_with_rules_for_messages_and_timers() -> None:
-    sim = theatre()
+    sim = puppet_run()
     for command, is_everything in (("hold *", False), ("hold timers", True)):
         sim.apply(command)
         assert sim.holds.holds_everything == is_everything
 
 
 def test_firing_work_does_not_advance_the_clock() -> None:
-    sim = theatre()
+    sim = puppet_run()
     ctx = sim.agents[0].ctx
     ctx.work("a", S)
     sim.holds.fire(ctx.timers["a"])

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from engine.runtime.events import TARGET
 from engine.runtime.execution.matching import pending_messages, pending_timers
-from tests.support.engine import S, theatre
+from tests.support.engine import S, puppet_run
 
 
 def test_pending_messages_are_in_sending_order_without_those_that_will_not_arrive() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     sim.apply("latency 1s p-1 > p-2")
     sim.apply("loss 100% p-1 > p-4")
     for to in (1, 2, 3):
@@ -17,7 +17,7 @@ def test_pending_messages_are_in_sending_order_without_those_that_will_not_arriv
 
 
 def test_pending_timers_are_earliest_first_without_those_of_frozen_agents() -> None:
-    sim = theatre()
+    sim = puppet_run()
     for agent in sim.agents:
         agent.ctx.set_timer("a", S - agent.id)
     sim.apply("freeze p-2")

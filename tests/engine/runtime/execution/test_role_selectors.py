@@ -12,11 +12,11 @@ from engine.declarations.decorators import Title
 from engine.runtime.execution.role_selectors import complete_selector, selectable_attributes
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from tests.support.engine import Puppet, Theatre, TheatreParams
+from tests.support.engine import Puppet, PuppetParams, PuppetScenario
 from tests.support.paths import ROOT
 
 
-class Court(Theatre):
+class Court(PuppetScenario):
     """Puppets of whom the most famous is the star."""
 
     titles = (Title("star", "the most famous", lambda sim, one: 0 < one.fame == max(a.fame for a in sim.alive())),)
@@ -28,7 +28,7 @@ class Court(Theatre):
 
 
 def court(agents: int = 5) -> Simulation:
-    sim = Simulation(Court(TheatreParams(agents=agents, extras=2)), 1)
+    sim = Simulation(Court(PuppetParams(agents=agents, extras=2)), 1)
     sim.run(until=0.1)
     for agent, fame in ((1, 3), (2, 7)):
         vars(sim.agent(agent))["fame"] = fame

@@ -15,14 +15,14 @@ from engine.runtime.execution.pending_words import pending_words
 from scenarios.launch import launch, launch_side
 from scenarios.presets import with_preset
 from scenarios.registry import find, names
-from tests.support.engine import Theatre, heard, log_of
+from tests.support.engine import PuppetScenario, log_of, received_messages
 
 SEEDS = range(5)
 ONE_REQUEST = {"clients": 1, "requests": 1}
 
 
 def scripted(script):
-    return launch(Theatre, {"latency": 0.001, "latency_model": "constant"}, 1, script)
+    return launch(PuppetScenario, {"latency": 0.001, "latency_model": "constant"}, 1, script)
 
 
 def executed(sim):
@@ -44,14 +44,14 @@ def test_a_step_delays_the_untimed_lines_below_it_and_they_see_its_effect():
 def test_a_step_with_a_time_starts_to_wait_then():
     sim = scripted("at 1s drop text\ncrash p-3\nsend p-1 p-2 never\nat 0 send p-1 p-2 first\nat 2s send p-1 p-2 second")
     sim.finish()
-    assert heard(sim, 1) == ["first", "never"] and log_of(sim, 2) == [(2 * SECOND, "crash")]
+    assert received_messages(sim, 1) == ["first", "never"] and log_of(sim, 2) == [(2 * SECOND, "crash")]
 
 
 def test_a_step_waits_for_every_named_agent_and_takes_the_oldest_message_of_each_link():
     sim = scripted("hold parcel\nparcel p-1 p-2 1 2\nat 1s parcel p-1 p-3 1 2\ndrop parcel p-1 > p-2,p-3\nunhold")
     sim.finish()
     assert executed(sim)[2:] == ["drop parcel p-1 > p-2", "parcel p-1 p-3 1 2", "drop parcel p-1 > p-3", "unhold"]
-    assert [[one.label for one in heard(sim, agent)] for agent in (1, 2)] == [["parcel 2"], ["parcel 2"]]
+    assert [[one.label for one in received_messages(sim, agent)] for agent in (1, 2)] == [["parcel 2"], ["parcel 2"]]
 
 
 def test_a_glob_includes_the_agents_that_have_not_started_yet():

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from engine.runtime.observers.active_faults import built_in_faults
-from tests.support.engine import theatre
+from tests.support.engine import puppet_run
 
 
 def faults_after(*commands: str) -> set:
-    sim = theatre(loss=0.1)
+    sim = puppet_run(loss=0.1)
     for command in commands:
         sim.apply(command)
     return set(built_in_faults(sim))

@@ -12,10 +12,20 @@ from engine.declarations.decorators import InvariantSpec, durability, safety
 from engine.runtime.events import Event
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from tests.support.engine import MS, Puppet, Theatre, TheatreParams, heard, hive, picture, puppet, theatre
+from tests.support.engine import (
+    MS,
+    Puppet,
+    PuppetParams,
+    PuppetScenario,
+    busy_run,
+    observable_state,
+    puppet,
+    puppet_run,
+    received_messages,
+)
 
 
-class Watched(Theatre):
+class Watched(PuppetScenario):
     """Nobody may be called names, which is checked after each event."""
 
     invariants = (
@@ -35,7 +45,7 @@ class Watched(Theatre):
 
 
 def watched() -> Simulation:
-    return Simulation(Watched(TheatreParams(agents=3, latency=0.001, latency_model="constant")), 1)
+    return Simulation(Watched(PuppetParams(agents=3, latency=0.001, latency_model="constant")), 1)
 
 
 def report(sim: Simulation, name: str) -> dict[str, Any]:
@@ -43,14 +53,14 @@ def report(sim: Simulation, name: str) -> dict[str, Any]:
 
 
 def test_a_report_has_all_fields_of_each_invariant() -> None:
-    assert theatre(2).invariants() == [
+    assert puppet_run(2).invariants() == [
         {"name": "no scandal", "kind": "safety", "holds": True, "detail": ""},
         {"name": "somebody famous", "kind": "liveness", "holds": False, "detail": "nobody is famous"},
     ]
 
 
 def test_liveness_is_evaluated_on_demand() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     puppet(sim, 1).fame = 1
     assert report(sim, "somebody famous")["holds"]
     puppet(sim, 1).fame = 0
@@ -58,7 +68,7 @@ def test_liveness_is_evaluated_on_demand() -> None:
 
 
 def test_safety_is_checked_at_each_matching_note() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.note("quarrel", by="p-1")
     assert sim.invariant_checker.memory["no scandal"] == {}
     for number in range(3):
@@ -112,7 +122,7 @@ def test_safety_is_checked_after_an_event_that_failed_an_agent() -> None:
 @pytest.mark.parametrize("way", ["note", "event"])
 def test_an_exception_in_a_check_is_reported_and_fails_no_agent(way: str) -> None:
     if way == "note":
-        sim = theatre(2)
+        sim = puppet_run(2)
         sim.agent(0).ctx.note("scandal", by="p-1", bug=True)
         name, error = "no scandal", "KeyError: 'bug'"
     else:
@@ -120,7 +130,7 @@ def test_an_exception_in_a_check_is_reported_and_fails_no_agent(way: str) -> Non
         sim.run(until=0)
         sim.agent(0).ctx.send(1, "bug")
         sim.run(until=1)
-        assert heard(sim, 1) == ["bug"]
+        assert received_messages(sim, 1) == ["bug"]
         name, error = "polite", "LookupError: no such word"
     assert f": the check raised {error} (" in report(sim, name)["detail"]
     assert all(sim.health(agent.id) == Health.UP for agent in sim.agents)
@@ -129,7 +139,7 @@ def test_an_exception_in_a_check_is_reported_and_fails_no_agent(way: str) -> Non
 
 
 def test_an_exception_in_a_liveness_check_is_reported() -> None:
-    class Buggy(Theatre):
+    class Buggy(PuppetScenario):
         def unknown(self, sim: Simulation) -> str:
             raise ZeroDivisionError("nobody to share with")
 
@@ -144,7 +154,7 @@ def test_an_exception_in_a_liveness_check_is_reported() -> None:
 
 
 def test_rewinding_clears_later_violations() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.note("scandal", by="p-1")
     checkpoint = sim.checkpoint()
     sim.agent(0).ctx.note("scandal", by="p-2")
@@ -157,12 +167,12 @@ def test_rewinding_clears_later_violations() -> None:
 
 @pytest.mark.integration
 def test_results_do_not_depend_on_how_a_run_is_sliced() -> None:
-    whole, stepped = hive(), hive()
+    whole, stepped = busy_run(), busy_run()
     whole.run(events=1_500)
     while stepped.events < 1_500:
         stepped.step()
     assert whole.invariant_checker.broken.keys() == {"not too sweet"}
-    assert picture(whole) == picture(stepped)
+    assert observable_state(whole) == observable_state(stepped)
 
 
 def test_a_restore_resumes_a_violated_invariant_with_the_restored_memory() -> None:
@@ -183,7 +193,7 @@ def is_loud(sim: Simulation, noted: Noted) -> bool:
     return bool(noted.data["volume"] > 5)
 
 
-class Filtered(Theatre):
+class Filtered(PuppetScenario):
     """Two invariants that share a filter, and one without a filter."""
 
     @safety("shout", only_if=is_loud)
@@ -204,7 +214,7 @@ class Filtered(Theatre):
 
 
 def test_only_if_skips_notes_with_one_call_for_consecutive_invariants() -> None:
-    sim = Simulation(Filtered(TheatreParams(agents=2)), 1)
+    sim = Simulation(Filtered(PuppetParams(agents=2)), 1)
     for volume, violated in ((1, []), (6, ["first"]), (10, ["first", "second"])):
         sim.agent(0).ctx.note("shout", volume=volume)
         assert list(sim.invariant_checker.broken) == violated
@@ -212,7 +222,7 @@ def test_only_if_skips_notes_with_one_call_for_consecutive_invariants() -> None:
 
 
 def test_an_exception_in_only_if_violates_its_invariants() -> None:
-    sim = Simulation(Filtered(TheatreParams(agents=2)), 1)
+    sim = Simulation(Filtered(PuppetParams(agents=2)), 1)
     sim.agent(0).ctx.note("shout")
     assert list(sim.invariant_checker.broken) == ["first", "second"]
     assert "the check raised KeyError" in report(sim, "second")["detail"]
@@ -224,7 +234,7 @@ def test_only_if_needs_notes() -> None:
         safety(only_if=is_loud)
 
 
-class Famous(Theatre):
+class Famous(PuppetScenario):
     @durability
     def fame_is_durable(self, sim, agent):
         """an agent keeps its fame"""
@@ -233,7 +243,7 @@ class Famous(Theatre):
 
 
 def crashed_and_restarted(scenario=Famous) -> dict[str, Any]:
-    sim = Simulation(scenario(TheatreParams(agents=2)), 1)
+    sim = Simulation(scenario(PuppetParams(agents=2)), 1)
     puppet(sim, 1).fame = 3
     for command in ("crash *", "restart *"):
         sim.apply(command)
@@ -257,7 +267,7 @@ def test_a_durability_invariant_notices_a_loss_in_either_handler(monkeypatch, ha
 
 @pytest.mark.parametrize("result", ["its fame", None, [3]])
 def test_a_durability_invariant_must_yield_strings(result) -> None:
-    class Mistaken(Theatre):
+    class Mistaken(PuppetScenario):
         @durability
         def fame_is_durable(self, sim, agent):
             """an agent keeps its fame"""

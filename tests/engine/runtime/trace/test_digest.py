@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from engine.runtime.events import Kind
 from engine.runtime.trace.digest import BLOCK, RECORD, Digest
-from tests.support.engine import hive
+from tests.support.engine import busy_run
 
 
 def record(number: int, *, time: int = 0, target: int = 1, source: int = 2, kind: int = 0) -> bytes:
@@ -101,19 +101,19 @@ def test_the_text_of_a_command_affects_the_digest() -> None:
 
 @pytest.mark.integration
 def test_stepping_gives_the_same_digest_as_one_run_call() -> None:
-    whole, stepped = hive(), hive()
+    whole, stepped = busy_run(), busy_run()
     whole.run(events=2_500)
     while stepped.events < 2_500:
         assert stepped.step()
     assert stepped.digest == whole.digest
-    assert hive(seed=2).digest == hive(seed=1).digest  # of no events
-    other = hive(seed=2)
+    assert busy_run(seed=2).digest == busy_run(seed=1).digest  # of no events
+    other = busy_run(seed=2)
     other.run(events=2_500)
     assert other.digest != whole.digest
 
 
 def test_reading_the_digest_does_not_change_a_run() -> None:
-    whole, asked = hive(), hive()
+    whole, asked = busy_run(), busy_run()
     whole.run(events=2_200)
     for _ in range(22):
         asked.run(events=100)

@@ -45,9 +45,9 @@ def test_views_of_a_restored_run_leave_most_pages_unread_if_their_notes_have_no_
     sim = launch("raft", {"clients": 5, "rate": 1000.0}, 7)
     sim.apply("at 3s crash s1")
     sim.run(events=3 * CAPACITY)
-    before = Framer(sim).narration(), sim.scenario.stage(sim)
+    before = Framer(sim).event_lines(), sim.scenario.stage(sim)
     sim.restore(sim.checkpoint())
-    assert (Framer(sim).narration(), sim.scenario.stage(sim)) == before
+    assert (Framer(sim).event_lines(), sim.scenario.stage(sim)) == before
     assert any("s1 crashed" in line.text for line in before[0])
     assert min(len(sim.trace.ring._unread), len(sim.trace.notes._unread)) > CAPACITY / PAGE / 2
 

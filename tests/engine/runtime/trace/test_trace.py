@@ -10,11 +10,11 @@ from engine.declarations.describe import kind_of, summary_of
 from engine.declarations.envelope import Envelope
 from engine.declarations.notes import AgentId, Note
 from engine.runtime.trace.ring import CAPACITY
-from tests.support.engine import MS, Do, Parcel, heard, hive, theatre, why
+from tests.support.engine import MS, Do, Parcel, busy_run, causes_of_event, puppet_run, received_messages
 
 
 def test_events_have_descriptions() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.send(1, Parcel(size=7))
     sim.agent(0).ctx.set_timer("tea", 2 * MS)
     sim.run(until=0.01)
@@ -36,7 +36,7 @@ def test_events_have_descriptions() -> None:
 
 
 def test_each_delivery_outcome_has_its_own_kind() -> None:
-    sim = theatre(6)
+    sim = puppet_run(6)
     sim.apply("loss 100% p-1 > p-3")
     sim.apply("partition p-1 | p-4")
     sim.apply("crash p-5")
@@ -57,14 +57,14 @@ def test_each_delivery_outcome_has_its_own_kind() -> None:
 
 
 def test_the_causal_chain_reaches_the_first_event() -> None:
-    sim = theatre(4)
+    sim = puppet_run(4)
     chain = Do((("set_timer", "last", 5 * MS),))
     for target in (3, 2, 1):
         chain = Do((("send", target, chain),))
     sim.apply("tell p-1 begin")
     sim.agent(0).ctx.send(0, chain)
     sim.run(until=1)
-    last = why(sim, sim.events)
+    last = causes_of_event(sim, sim.events)
     assert [event.kind for event in last] == ["command", "deliver", "deliver", "deliver", "deliver", "timer"]
     assert [event.agent for event in last] == ["", "p-1", "p-2", "p-3", "p-4", "p-4"]
     assert [event.index for event in last] == sorted(event.index for event in last)
@@ -72,16 +72,16 @@ def test_the_causal_chain_reaches_the_first_event() -> None:
 
 
 def test_the_causal_chain_of_a_future_or_evicted_event_is_empty() -> None:
-    sim = theatre(2)
-    assert [event.index for event in why(sim, 2)] == [2]
+    sim = puppet_run(2)
+    assert [event.index for event in causes_of_event(sim, 2)] == [2]
     for index in (0, -1, 3, 10**9):
-        assert why(sim, index) == []
+        assert causes_of_event(sim, index) == []
         assert sim.trace.event(index) is None
 
 
 @pytest.mark.integration
 def test_only_the_last_events_are_kept() -> None:
-    sim = hive()
+    sim = busy_run()
     sim.run(events=CAPACITY * 2 + 100)
     assert sim.trace.event(sim.events - CAPACITY) is None
     first = sim.trace.event(sim.events - CAPACITY + 1)
@@ -90,12 +90,12 @@ def test_only_the_last_events_are_kept() -> None:
     assert [event.index for event in events] == list(range(sim.events - CAPACITY + 1, sim.events + 1))
     assert len(sim.trace.ring) == CAPACITY
     assert len(sim.trace.notes) <= CAPACITY
-    chain = why(sim, sim.events)
+    chain = causes_of_event(sim, sim.events)
     assert chain and chain[0].index > sim.events - CAPACITY  # as far back as there is anything
 
 
 def test_the_latest_events_can_be_listed() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     for number in range(9):
         sim.agent(0).ctx.send(1, number)
     sim.run(until=1)
@@ -112,14 +112,14 @@ class Thanks(Note):
 
 
 def test_notes_show_agent_names() -> None:
-    sim = theatre(3)
+    sim = puppet_run(3)
     sim.agent(0).ctx.note(Thanks(2, parts=2))
     sim.agent(0).ctx.note(Thanks(-1, parts=1))
     assert [event.summary for event in sim.trace.events() if event.note] == ["whom=p-3 parts=2", "whom=-1 parts=1"]
 
 
 def test_notes_follow_their_event_in_creation_order() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, Do((("note", "first"), ("note", "second", {"x": 1, "y": "z"}), ("note", "third"))))
     sim.agent(0).ctx.send(1, "after")
     sim.run(until=1)
@@ -136,7 +136,7 @@ def test_notes_follow_their_event_in_creation_order() -> None:
 def test_notes_from_setup_are_kept_as_long_as_the_first_event() -> None:
     from engine.simulation import Simulation
 
-    fresh = Simulation(theatre(2).scenario, 1)
+    fresh = Simulation(puppet_run(2).scenario, 1)
     fresh.note(0, "prologue", {"text": "once upon a time"})
     first = fresh.trace.events()[0]
     assert (first.index, first.kind, first.summary, first.cause) == (0, "prologue", "once upon a time", None)
@@ -148,12 +148,12 @@ def test_notes_from_setup_are_kept_as_long_as_the_first_event() -> None:
 
 
 def test_an_agents_notes_are_visible_during_the_event() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.send(1, "stumble")
     sim.run(until=1)
     failed = sim.trace.events()[-1]
     assert (failed.kind, failed.summary, failed.cause) == ("failed", "ValueError: stumbled", 3)
-    assert heard(sim, 1) == ["stumble"]
+    assert received_messages(sim, 1) == ["stumble"]
 
 
 # --- in words -------------------------------------------------------------------------------------
@@ -202,7 +202,7 @@ def test_a_note_without_fields_is_recorded_once() -> None:
     class Settled(Note):
         pass
 
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.agent(0).ctx.note_once(Settled())
     sim.agent(1).ctx.note_once(Settled())
     assert [note.agent for note in sim.trace.notes if isinstance(note.data, Settled)] == [0]
@@ -213,7 +213,7 @@ class Found(Note):
 
 
 def test_a_note_that_was_matched_is_new_again_once_it_has_left_the_trace() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     sim.note(0, Found("x"))
     assert not sim.trace.is_new(Found("x"))
     for _ in range(CAPACITY - 1):
@@ -224,7 +224,7 @@ def test_a_note_that_was_matched_is_new_again_once_it_has_left_the_trace() -> No
 
 
 def test_a_note_that_was_matched_is_new_again_after_a_rewind() -> None:
-    sim = theatre(2)
+    sim = puppet_run(2)
     start = sim.checkpoint()
     sim.note(0, Found("x"))
     assert not sim.trace.is_new(Found("x"))

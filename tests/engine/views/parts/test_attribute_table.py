@@ -39,7 +39,7 @@ class Lamps(Scenario):
 
 def table_at(framer, time):
     framer.sim.run(until=time)
-    table = framer.stage().parts[1]
+    table = framer.main_view().parts[1]
     lines = ["  ".join([cell.key or "".join(text for text, _ in cell.pieces) for cell in row]) for row in table.rows]
     return [re.split(" {2,}", line.strip()) for line in lines]
 

@@ -117,7 +117,7 @@ def run(scenario, until, script="", seed=1):
 def drawn(sim, width=200, height=16):
     framer = Framer(sim)
     framer.main_view_size = width, height
-    return ["".join([text for text, _ in line]) for line in compose(framer.stage().parts, width, height).lines]
+    return ["".join([text for text, _ in line]) for line in compose(framer.main_view().parts, width, height).lines]
 
 
 def lane(lines, name):

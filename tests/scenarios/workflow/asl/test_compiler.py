@@ -7,7 +7,7 @@ import pytest
 from app.commandline.cli import main
 from scenarios.workflow.inputs import load_definition
 from tests.scenarios.workflow.support import machine, save, state
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 
 YAML = """\
 StartAt: A
@@ -30,7 +30,7 @@ States:
 def test_yaml_keeps_timestamps_and_words_as_text(tmp_path, capsys, encoding):
     path = tmp_path / "a.asl.yaml"
     path.write_bytes(YAML.replace("\n", "\r\n").encode(encoding))
-    assert "valid definition with 3 states" in told(capsys, "check", str(path))
+    assert "valid definition with 3 states" in command_output(capsys, "check", str(path))
     assert load_definition(str(path)).states["B"].resource == "${Function.Arn}"
 
 
@@ -56,7 +56,7 @@ def test_yaml_keeps_timestamps_and_words_as_text(tmp_path, capsys, encoding):
     ids=lambda value: value[:20],
 )
 def test_an_unreadable_file_is_refused(tmp_path, capsys, name, text, message):
-    assert message in refused(capsys, "check", save(tmp_path, name, text))
+    assert message in command_error(capsys, "check", save(tmp_path, name, text))
 
 
 @pytest.mark.parametrize(
@@ -83,18 +83,18 @@ def test_an_unreadable_file_is_refused(tmp_path, capsys, name, text, message):
     ],
 )
 def test_an_invalid_definition_is_refused_at_its_line(tmp_path, capsys, definition, message):
-    assert message in refused(capsys, "check", save(tmp_path, "a.asl.json", definition))
+    assert message in command_error(capsys, "check", save(tmp_path, "a.asl.json", definition))
 
 
 @pytest.mark.integration
 def test_too_many_states_are_refused(tmp_path, capsys):
     states = {f"S{number}": state("Succeed") for number in range(2001)}
-    assert "the limit is 2,000 states" in refused(capsys, "check", save(tmp_path, "a.json", machine(**states)))
+    assert "the limit is 2,000 states" in command_error(capsys, "check", save(tmp_path, "a.json", machine(**states)))
 
 
 def test_json_output_lists_every_error(tmp_path, capsys):
     path = save(tmp_path, "a.json", machine(A=state("Wait", Seconds="x", Next="B")))
-    report = json.loads(told(capsys, "check", path, "--json", status=2))
+    report = json.loads(command_output(capsys, "check", path, "--json", status=2))
     assert (report["valid"], [error["line"] for error in report["errors"]]) == (False, [6, 7])
 
 
@@ -129,7 +129,7 @@ def catching(**fields):
     ],
 )
 def test_a_member_of_states_is_refused_where_it_does_not_exist(tmp_path, capsys, first_state, message):
-    assert message in refused(capsys, "check", jsonata_file(tmp_path, first_state))
+    assert message in command_error(capsys, "check", jsonata_file(tmp_path, first_state))
 
 
 @pytest.mark.integration
@@ -144,4 +144,4 @@ def test_a_member_of_states_is_refused_where_it_does_not_exist(tmp_path, capsys,
     ],
 )
 def test_a_member_of_states_is_accepted_where_it_exists(tmp_path, capsys, first_state):
-    assert "valid definition" in told(capsys, "check", jsonata_file(tmp_path, first_state))
+    assert "valid definition" in command_output(capsys, "check", jsonata_file(tmp_path, first_state))

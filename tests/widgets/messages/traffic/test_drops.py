@@ -107,8 +107,8 @@ def check_exchanges(run, framer):
     assert {(matrix.ids[row], matrix.ids[column]) for row, column, _, dropped in matrix.calls if dropped} <= current
 
 
-def check_main_view(run, stage, seen):
-    for part in stage.parts:
+def check_main_view(run, main_view, seen):
+    for part in main_view.parts:
         if isinstance(part, SpaceTime):
             messages = part.passages
             crashes = sum(mark.glyph == "✕" for mark in part.marks) + sum(lane.down >= 0 for lane in part.lanes)
@@ -133,7 +133,7 @@ def check_run(name, seed):
         run.step()
         check_network(run, framer.network(), feeds, frame / FRAMES_PER_S, seen)
         check_exchanges(run, framer)
-        check_main_view(run, framer.stage(), seen)
+        check_main_view(run, framer.main_view(), seen)
     return seen
 
 

@@ -17,7 +17,7 @@ from engine.views.framing import Framer
 from engine.views.summaries import Summary
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
-from tests.support.app import live, playing, settle
+from tests.support.app import live, open_live_screen, settle
 from tests.support.demos import partition_command, watch
 from tests.support.traffic import PANE_SIZES, listed_rows
 from widgets.messages.traffic.flows import Flow
@@ -74,7 +74,7 @@ def test_rows_have_room_with_other_seeds(name):
 @pytest.mark.integration
 @pytest.mark.parametrize("terminal", PANE_SIZES)
 async def test_the_measured_widths_are_those_of_the_default_layout(terminal):
-    async with playing(scenario="raft", size=terminal) as (_, pilot):
+    async with open_live_screen(scenario="raft", size=terminal) as (_, pilot):
         await settle(pilot)
         assert live(pilot.app).panes.messages.network.size.width == PANE_SIZES[terminal][0]
 

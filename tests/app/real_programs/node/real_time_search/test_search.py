@@ -13,7 +13,7 @@ import pytest
 
 from app.commandline.cli import main
 from app.real_programs.node.real_time_search import cluster, search
-from tests.support.cli import refused, told
+from tests.support.cli import command_error, command_output
 from tests.support.paths import ROOT
 from tests.support.processes import EXAMPLE_NODES, PATIENCE_S, PYTHON, broken_copy, status_of, until
 from tests.support.recordings import recorded_violations
@@ -41,7 +41,7 @@ def test_a_failure_is_minimized_repeated_and_recorded(capsys, tmp_path, monkeypa
     monkeypatch.setattr(cluster.LiveCluster, "is_late", False)
     program = broken_copy(tmp_path, "unique_ids.py", "{count}", "{count % 3}")
     options = ("--time-limit", "0.5", "--clients", "8", "--faults", "freeze", "--budget", "10", "--jobs", "1")
-    text = told(capsys, *SEARCH, *options, "--record", "bug.swarm", "--", *PYTHON, program.name, status=1)
+    text = command_output(capsys, *SEARCH, *options, "--record", "bug.swarm", "--", *PYTHON, program.name, status=1)
     assert "(no faults needed)" in text and "reproduced the violation in 5 of 5 runs\n" in text
     duplicate = re.search(r"n1-\d+-\d", text)[0]  # It holds the start time of one process.
     assert duplicate in recorded_violations("bug.swarm")["ids-unique"].detail
@@ -141,4 +141,4 @@ def test_the_clusters_fit_the_machine(monkeypatch, nodes, jobs, open_files, clus
     ],
 )
 def test_an_option_for_virtual_time_is_refused(capsys, options, message):
-    assert message in refused(capsys, *SEARCH, *options, "--", *CORRECT)
+    assert message in command_error(capsys, *SEARCH, *options, "--", *CORRECT)

@@ -15,7 +15,7 @@ from app.real_programs.watch.otlp.source import OtlpSource
 from app.real_programs.watch.redaction import Redactor
 from engine.base.duration import SECOND
 from scenarios.real_programs.otlp.spans import receiver_of
-from tests.support.app import shown
+from tests.support.app import screen_text
 from tests.support.observing import messages_leading_to, served
 from tests.support.processes import until
 from tests.support.watching import calls_in
@@ -227,7 +227,7 @@ async def test_fault_keys_are_not_offered_and_say_that_they_need_a_proxy():
     async with app.run_test(size=(80, 24)) as pilot:
         await until(lambda: run.sim.commands)
         await post(run, export(span(1), span(2, 1, {"gen_ai.tool.name": "[bold]x\x1b"})))
-        footer = shown(app).splitlines()[-1]
+        footer = screen_text(app).splitlines()[-1]
         assert "Why" in footer and not any(
             label in footer for label in ("Crash", "Restart", "Partition", "Heal", "Stderr")
         )

@@ -26,7 +26,7 @@ from app.real_programs.watch.attach.publisher import MAX_REPLAYED_COMMANDS, Publ
 from app.system.platforms import IS_WINDOWS
 from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError
-from tests.support.app import shown
+from tests.support.app import screen_text
 from tests.support.processes import status_of, until
 from tests.support.watching import SWARMSCOPE, calls_in, tool_call
 
@@ -146,9 +146,11 @@ async def test_an_attached_screen_shows_the_past_and_injects_a_fault(start):
         assert app.screen.driver.sim.digest == run.sim.digest
         calls = calls_in(app.screen.driver.sim)
         assert "word end" in calls.open(calls.rows[-1].key).row.messages[0].body
-        await until(lambda: "relay ended" in shown(app).splitlines()[0] and app.screen.driver.paused)
+        await until(lambda: "relay ended" in screen_text(app).splitlines()[0] and app.screen.driver.paused)
         await pilot.press("space")
-        assert app.screen.driver.paused and "pause" in app.screen.unavailable_actions and "PAUSED" not in shown(app)
+        assert (
+            app.screen.driver.paused and "pause" in app.screen.unavailable_actions and "PAUSED" not in screen_text(app)
+        )
     assert relay.wait() == 0 and not app.errors and run.error is None
     assert run.sim.digest in Path("run.swarm").read_text() and run.sim.metrics()["unanswered_calls"] == 1
 

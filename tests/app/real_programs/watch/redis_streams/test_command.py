@@ -4,7 +4,7 @@ import pytest
 
 from app.real_programs.watch.redis_streams.reader import StreamReader
 from engine.base.errors import SwarmscopeError
-from tests.support.cli import refused
+from tests.support.cli import command_error
 
 
 @pytest.fixture
@@ -39,7 +39,7 @@ def test_an_invalid_url_is_refused_and_not_repeated(url):
     ],
 )
 def test_invalid_options_are_refused(capsys, url, arguments, expected):
-    assert expected in refused(capsys, "watch", "redis", url, *arguments)
+    assert expected in command_error(capsys, "watch", "redis", url, *arguments)
 
 
 @pytest.mark.parametrize(
@@ -58,5 +58,5 @@ def test_invalid_options_are_refused(capsys, url, arguments, expected):
 )
 def test_impossible_faults_in_a_script_are_refused(capsys, tmp_path, url, command, workers, expected):
     (tmp_path / "faults.txt").write_text(f"at 1s {command}", encoding="utf-8")
-    message = refused(capsys, "watch", "redis", url, "--script", str(tmp_path / "faults.txt"), *workers)
+    message = command_error(capsys, "watch", "redis", url, "--script", str(tmp_path / "faults.txt"), *workers)
     assert expected in message and "line 1" in message
