@@ -88,6 +88,16 @@ def test_recording_of_a_corrected_protocol_opens_whole_with_a_notice(name, run_c
     assert_reproduces(replayed)
 
 
+@pytest.mark.integration
+@pytest.mark.parametrize("release", sorted({name.partition("/")[0] for name in RECORDINGS}))
+def test_a_recording_with_faults_of_each_release_exports_a_picture(release, run_cli, tmp_path):
+    names = [name for name in RECORDINGS if name.startswith(f"{release}/recordings/") and name not in CORRECTED]
+    name = next((name for name in names if "faults" in name), names[0])
+    picture = tmp_path / "picture.svg"
+    run_cli(f"export {RELEASES / name} --to svg -o {picture}")
+    assert "Metrics" in picture.read_text(encoding="utf-8")
+
+
 @pytest.mark.parametrize("path", sorted(RELEASES.glob("*/recordings/*-file.swarm")), ids=lambda path: path.name)
 def test_a_recording_holds_the_input_files_of_its_run(path):
     recording, _ = open_recording(str(path), Trust(None))

@@ -23,6 +23,7 @@ from engine.simulation import Simulation
 from engine.tools.hunt.faults import example_arguments
 from engine.views.details import detail_of
 from engine.views.framing import Framer
+from scenarios.catalog import FEATURED
 from scenarios.launch import launch, launch_side, launch_sides, read_script
 from scenarios.registry import find
 from tests.support.cases import cases
@@ -130,7 +131,7 @@ def test_a_scenario_has_experiments(name: str) -> None:
 @pytest.mark.parametrize(("name", "one"), EXPERIMENTS, ids=lambda value: getattr(value, "name", value))
 def test_an_experiment_starts_as_declared(name: str, one: Experiment) -> None:
     kind = find(name)
-    assert one.title
+    assert one.title and (one.keys or name not in FEATURED)
     assert one.watch.endswith(".") and len(one.watch) > 80, "say in whole sentences what to `watch`"
     assert one.params.keys() <= {spec.name for spec in specs(kind.Params)}
     assert all(timed.at is not None for timed in read_script(one.script, kind)), "start each command with `at TIME`"

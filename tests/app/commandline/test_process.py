@@ -67,6 +67,34 @@ def test_a_command_imports_only_what_it_needs(args: list[str], unwanted: list[st
     assert out
 
 
+PLAY_HEADLESS = """
+import sys
+from functools import partialmethod
+from textual.app import App
+import app.commandline.screen
+from swarmscope import main
+
+async def quit_after_some_events(pilot):
+    while not hasattr(pilot.app.screen, "panes") or pilot.app.screen.run.sim.events < 50:
+        await pilot.pause(0.05)
+    pilot.app.exit()
+
+app.commandline.screen.has_terminal = lambda: True
+App.run = partialmethod(App.run, headless=True, auto_pilot=quit_after_some_events)
+main()
+print(*sys.modules)
+"""
+
+
+@pytest.mark.integration
+def test_playing_a_scenario_imports_no_optional_part(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("TERM", "xterm")
+    _, out, err = program("play", "gossip", cwd=tmp_path, start=("-c", PLAY_HEADLESS))
+    modules = set(out.split())
+    assert "widgets.main_view.pane" in modules, err
+    assert not modules & {"app.browser", "app.real_programs", "app.serve", "scenarios.real_programs"}
+
+
 # --- pipes, signals and no terminal ---------------------------------------------------------------
 
 

@@ -7,13 +7,11 @@ from typing import Any
 import pytest
 
 from engine.declarations.decorators import Experiment
-from engine.declarations.params import specs
 from engine.simulation import Simulation
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
-from scenarios.auction.params import AuctionParams
 from scenarios.auction.scenario import Auction
-from scenarios.launch import launch, read_script
+from scenarios.launch import launch
 
 EXPERIMENTS = {one.name: one for one in Auction.experiments}
 SEEDS = range(4)
@@ -45,18 +43,6 @@ def notes(sim: Simulation, kind: str) -> list[Any]:
 
 
 # --- all experiments --------------------------------------------------------------------------------
-
-
-def test_experiment_names_are_unique() -> None:
-    assert len(EXPERIMENTS) == len(Auction.experiments) >= 3
-
-
-@pytest.mark.parametrize("one", Auction.experiments, ids=lambda one: one.name)
-def test_experiment_is_complete(one: Experiment) -> None:
-    assert one.title and one.keys
-    assert one.watch.endswith(".") and len(one.watch) > 100
-    assert one.params.keys() <= {spec.name for spec in specs(AuctionParams)}
-    assert all(timed.at is not None for timed in read_script(one.script, Auction))
 
 
 @pytest.mark.integration

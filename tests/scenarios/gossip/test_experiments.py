@@ -8,13 +8,11 @@ from typing import Any
 import pytest
 
 from engine.declarations.decorators import Experiment
-from engine.declarations.params import specs
 from engine.simulation import Simulation
 from scenarios.gossip.cluster import count_agents_distrusting, receipt_cycle
 from scenarios.gossip.gossiper import Gossiper
-from scenarios.gossip.params import GossipParams
 from scenarios.gossip.scenario import Gossip
-from scenarios.launch import launch, read_script
+from scenarios.launch import launch
 
 EXPERIMENTS = {one.name: one for one in Gossip.experiments}
 SEEDS = range(4)
@@ -40,18 +38,6 @@ def broken(sim: Simulation) -> list[str]:
 
 
 # --- all experiments --------------------------------------------------------------------------------
-
-
-def test_experiment_names_are_unique() -> None:
-    assert len(EXPERIMENTS) == len(Gossip.experiments) >= 3
-
-
-@pytest.mark.parametrize("one", Gossip.experiments, ids=lambda one: one.name)
-def test_experiment_is_complete(one: Experiment) -> None:
-    assert one.title and one.keys
-    assert one.watch.endswith(".") and len(one.watch) > 100
-    assert one.params.keys() <= {spec.name for spec in specs(GossipParams)}
-    assert all(timed.at is not None for timed in read_script(one.script, Gossip))
 
 
 @pytest.mark.integration

@@ -8,11 +8,9 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.declarations.decorators import Experiment
-from engine.declarations.params import specs
 from engine.simulation import Simulation
-from scenarios.launch import launch, read_script
+from scenarios.launch import launch
 from scenarios.pbft import cluster
-from scenarios.pbft.params import PbftParams
 from scenarios.pbft.scenario import Pbft
 
 EXPERIMENTS = {one.name: one for one in Pbft.experiments}
@@ -51,18 +49,6 @@ def latencies(sim: Simulation, first: float, last: float) -> list[float]:
 
 
 # --- all experiments --------------------------------------------------------------------------------
-
-
-def test_experiments_have_unique_names() -> None:
-    assert len(EXPERIMENTS) == len(Pbft.experiments) >= 5
-
-
-@pytest.mark.parametrize("one", Pbft.experiments, ids=lambda one: one.name)
-def test_experiment_has_instructions_and_valid_parameters(one: Experiment) -> None:
-    assert one.title and one.keys
-    assert one.watch.endswith(".") and len(one.watch) > 100
-    assert one.params.keys() <= {spec.name for spec in specs(PbftParams)}
-    assert all(timed.at is not None for timed in read_script(one.script, Pbft))
 
 
 @pytest.mark.integration

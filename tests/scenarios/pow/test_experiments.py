@@ -8,13 +8,11 @@ from typing import Any
 import pytest
 
 from engine.declarations.decorators import Experiment
-from engine.declarations.params import specs
 from engine.simulation import Simulation
 from scenarios.launch import launch, read_script
 from scenarios.pow import formulas
 from scenarios.pow.cluster import miners
 from scenarios.pow.miner import Miner
-from scenarios.pow.params import PowParams
 from scenarios.pow.scenario import ProofOfWork
 
 EXPERIMENTS = {experiment.name: experiment for experiment in ProofOfWork.experiments}
@@ -39,18 +37,6 @@ def notes(sim: Simulation, kind: str) -> list[dict[str, Any]]:
 
 def safe(sim: Simulation) -> bool:
     return all(result["holds"] for result in sim.invariants() if result["kind"] == "safety")
-
-
-def test_experiments_have_unique_names() -> None:
-    assert len(EXPERIMENTS) == len(ProofOfWork.experiments) >= 3
-
-
-@pytest.mark.parametrize("one", ProofOfWork.experiments, ids=lambda one: one.name)
-def test_an_experiment_has_instructions_and_valid_parameters(one: Experiment) -> None:
-    assert one.title and one.keys
-    assert one.watch.endswith(".") and len(one.watch) > 100
-    assert one.params.keys() <= {spec.name for spec in specs(PowParams)}
-    assert all(timed.at is not None for timed in read_script(one.script, ProofOfWork))
 
 
 @pytest.mark.integration

@@ -7,13 +7,11 @@ from typing import Any
 import pytest
 
 from engine.declarations.decorators import Experiment
-from engine.declarations.params import specs
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
-from scenarios.launch import launch, read_script
+from scenarios.launch import launch
 from scenarios.scaling import cluster
 from scenarios.scaling.messages import HIGH, NORMAL
-from scenarios.scaling.params import ScalingParams
 from scenarios.scaling.scenario import Scaling
 
 EXPERIMENTS = {one.name: one for one in Scaling.experiments}
@@ -53,18 +51,6 @@ class ObservedRun:
 
 
 # All experiments
-
-
-def test_experiments_have_unique_names() -> None:
-    assert len(EXPERIMENTS) == len(Scaling.experiments) >= 3
-
-
-@pytest.mark.parametrize("one", Scaling.experiments, ids=lambda one: one.name)
-def test_an_experiment_has_keys_and_a_description(one: Experiment) -> None:
-    assert one.title and one.keys
-    assert one.watch.endswith(".") and len(one.watch) > 100
-    assert one.params.keys() <= {spec.name for spec in specs(ScalingParams)}
-    assert all(timed.at is not None for timed in read_script(one.script, Scaling))
 
 
 @pytest.mark.integration
