@@ -1,4 +1,8 @@
-"""The built-in scenarios, one package each. `registry.py` finds a scenario, and `launch.py` starts a run of it."""
+"""The built-in scenarios, one package each. `registry.py` finds a scenario, and `launch.py` starts a run of it.
+
+The featured five are `gossip`, `auction`, `pow`, `pbft` and `scaling`; read `gossip` first. `real_programs` is
+optional: only `swarmscope node` and `swarmscope watch` need it.
+"""
 
 from engine.runtime.topology.from_file import NetworkGraph, set_graph_reader
 

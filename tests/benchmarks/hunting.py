@@ -1,7 +1,7 @@
 """Measures the trials per second of `hunt`, and its time to find each bug in tests/scenarios/*/planted.py.
 
 `python -m tests.benchmarks.hunting [SCENARIO…]` prints the time for each bug, and the summary behind
-docs/fault-search.md. With `--reported`, it prints the times for the bugs in tests/scenarios/*/reported.py. With
+docs/search-benchmarks.md. With `--reported`, it prints the times for the bugs in tests/scenarios/*/reported.py. With
 `--recovery`, it prints them for the bugs in tests/support/recovery_bugs.py.
 With `--exhaustive`, it prints the runs and the time of two complete searches. `--without` leaves out a strategy.
 

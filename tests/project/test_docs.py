@@ -120,9 +120,9 @@ def test_the_index_links_to_every_page():
     assert [page.name for page in DOCS.glob("*.md") if f"({page.name})" not in index] == ["README.md"]
 
 
-def test_the_readme_lists_the_scenarios_in_the_order_of_the_menu():
-    readme = (ROOT / "README.md").read_text(encoding="utf-8")
-    rows = re.findall(r"^\|[^|]*\| \[\w+\]\(docs/scenarios/(\w+)\.md\)", readme, re.MULTILINE)
+@pytest.mark.parametrize("page", [ROOT / "README.md", DOCS / "README.md"], ids=page_id)
+def test_the_scenarios_are_listed_in_the_order_of_the_menu(page):
+    rows = re.findall(r"\[\w+\]\((?:docs/)?scenarios/(\w+)\.md\)", page.read_text(encoding="utf-8"))
     by_position = [item.name for item in sorted(CATALOG, key=lambda item: item.menu_position)]
     assert rows == [*FEATURED, *[name for name in by_position if name not in FEATURED]]
 
