@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Literal, Protocol
+from typing import Any, Literal, Protocol
 
 from msgspec import Struct
 
@@ -18,6 +18,9 @@ DROPPED = frozenset({"lost", "cut", "dropped"})
 
 class MessageSummary(Protocol):
     """A message as a label and a list of fields, which are formatted only when a pane draws them."""
+
+    @property
+    def message(self) -> Any: ...
 
     @property
     def label(self) -> str: ...

@@ -76,7 +76,7 @@ class Shrinker:
         self._run_stage(self._refine, self.max_refinement_trials, events)
         return self.best
 
-    def _run_stage(self, main_view: Callable[[], None], trials: int, events: int) -> None:
+    def _run_stage(self, stage: Callable[[], None], trials: int, events: int) -> None:
         """Call `stage` with a budget of `trials` and `events`, and confirm its result.
 
         A follow-up is expensive, so only the last step gets one. If that step has lost the violation, the stage starts
@@ -84,7 +84,7 @@ class Shrinker:
         """
         self._stage_start = self.best
         self._trial_limit, self._event_limit = self.trials + trials, self._events + events
-        main_view()
+        stage()
         if self.best.suspicion is None:
             return
         if confirmed := self._confirm(self.best):
@@ -92,7 +92,7 @@ class Shrinker:
         else:
             self.best, self._confirms_each_step, self._event_limit = self._stage_start, True, self._events + events
             self._tried.clear()
-            main_view()
+            stage()
 
     def _simplify(self) -> None:
         """Apply all simplifications until none helps or a limit is reached."""
