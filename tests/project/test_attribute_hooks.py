@@ -1,6 +1,7 @@
 """Every `__getattr__` raises AttributeError for an unknown name, so that `hasattr`, `copy` and `pickle` work."""
 
 import copy
+import io
 import pickle
 import re
 from importlib import import_module
@@ -9,6 +10,7 @@ import pytest
 
 import swarmscope
 from app.live.tutorials import placeholders
+from engine.base import muted_output
 from engine.declarations.authoring.overrides import declared_by
 from engine.protocols import ledger
 from engine.tools.explanation import reads
@@ -20,6 +22,7 @@ OBJECTS = {
         declared_by(type("Own", (swarmscope.Scenario,), {"phases": 3}))
     ],
     "engine/tools/explanation/reads.py": lambda: [reads._RecordedAgent()],
+    "engine/base/muted_output.py": lambda: [muted_output._FilteredStream(io.StringIO())],
     "engine/views/__init__.py": lambda: [import_module("engine.views")],
     "engine/protocols/ledger.py": lambda: [ledger.LazyLedger({"a": 1})],
     "engine/runtime/observers/meters.py": lambda: [swarmscope.simulate("gossip", events=50).series],
@@ -27,6 +30,7 @@ OBJECTS = {
 """An object for each `__getattr__` of a module."""
 
 ANSWERS_ANY_PUBLIC_NAME = "app/live/tutorials/placeholders.py"
+STOPS_A_HANDLER = "engine/runtime/crash_points.py"
 
 
 def test_every_hook_is_listed():
@@ -36,7 +40,10 @@ def test_every_hook_is_listed():
         for path in [*paths, ROOT / "swarmscope.py"]
         if (count := len(re.findall(rb"def __getattr(?:ibute)?__", path.read_bytes())))
     }
-    assert found == {module: len(create()) for module, create in OBJECTS.items()} | {ANSWERS_ANY_PUBLIC_NAME: 1}
+    assert found == {module: len(create()) for module, create in OBJECTS.items()} | {
+        ANSWERS_ANY_PUBLIC_NAME: 1,
+        STOPS_A_HANDLER: 1,
+    }
 
 
 @pytest.mark.parametrize("module", OBJECTS)

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from engine.runtime.checkpoints import encoding as checkpoints
+from engine.base.garbage_collection import gc_paused
 from swarmscope import hunt, simulate
 from tests.engine.tools.explanation.support import Locking
 
@@ -50,7 +50,7 @@ def test_a_thread_waits_for_a_file_that_another_one_is_loading(tmp_path):
 
 def test_garbage_collection_stays_on_if_another_thread_resumes_it_just_before_a_pause(monkeypatch):
     monkeypatch.setattr(gc, "isenabled", lambda: False)  # what this thread saw, before the other one resumed it
-    with checkpoints.gc_paused():
+    with gc_paused():
         pass
     monkeypatch.undo()
     is_enabled = gc.isenabled()

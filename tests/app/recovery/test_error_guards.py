@@ -156,9 +156,9 @@ async def test_a_pane_recovers_when_its_view_stops_raising(broken: Callable[[str
 
 
 def test_system_exit_in_a_view_is_reported_like_any_exception(broken: Callable[[str, str], str]) -> None:
-    for method, part in (("stage", "stage"), ("agent_row", "agents"), ("finished", "status")):
+    for method, part in (("stage", "main_view"), ("agent_row", "agents"), ("finished", "status")):
         sim = launch(broken(method, "raise SystemExit"), {"agents": 4}, 1)
-        frame, failed = build_frame(Framer(sim), ("stage", "agents"), "", None)
+        frame, failed = build_frame(Framer(sim), ("main_view", "agents"), "", None)
         assert list(failed) == [part]
         assert describe_error(failed[part]).message == "SystemExit"
         assert frame.main_view or frame.agents
