@@ -62,8 +62,9 @@ format: $(VENV)/.dev ## apply ruff's fixes and formatting
 types: $(VENV)/.dev ## check types with mypy
 	$(PY) -m mypy
 
-contracts: $(VENV)/.dev ## check the import layers
+contracts: $(VENV)/.dev ## check the import layers and the other rules for the source
 	$(VENV)/bin/lint-imports
+	$(PY) -m pytest -q --benchmark-disable tests/project/test_codebase.py
 
 check: lint types contracts test test-integration ## run the linters and the quick and integration tests
 

@@ -56,7 +56,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    if not any(map(item.get_closest_marker, ("integration", "slow", "fidelity", "terminal"))):
+    if not any(map(item.get_closest_marker, ("codebase", "integration", "slow", "fidelity", "terminal"))):
         item.add_marker("quick")
 
 

@@ -20,6 +20,8 @@ import swarmscope
 from engine.base.viewdata.main_view import MainViewPart
 from tests.support.paths import ROOT
 
+pytestmark = pytest.mark.codebase
+
 PACKAGES = ("app", "engine", "scenarios", "styles", "widgets")
 PROJECT: dict[str, Any] = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
 

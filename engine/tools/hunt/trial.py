@@ -363,6 +363,8 @@ def _run_recovery(sim: Simulation, repair_at: int, options: TrialOptions) -> Vio
     when = "at the end of the run"
     if sim.now > repair_at:
         when = f"{format_duration(sim.now - repair_at)} after all faults were repaired"
+        if not sim.user_commands:
+            when = f"after {format_duration(sim.now)} without a fault"
     return Violation(name, sim.events, sim.now, f"{detail}, {when}")
 
 
