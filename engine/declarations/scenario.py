@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 from engine.base import deprecation
 from engine.base.commands.specs import CommandSpec
-from engine.base.errors import CommandError
+from engine.base.errors import CommandError, ScenarioError
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MessageKind, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Column, Headline, KeyEvent, MetricView, NarrationLine, News
@@ -179,7 +179,12 @@ class Scenario(compat.DeprecatedScenario):
         return declared_by(self)._role_named(role).kind(self.params)
 
     def _role_named(self, name: str) -> Role:
-        return next(role for role in declared_by(self).roles if role.name == name)
+        roles = declared_by(self).roles
+        for role in roles:
+            if role.name == name:
+                return role
+        known = ", ".join([role.name for role in roles])
+        raise ScenarioError(f"{self.name} has no role {name!r:.60}; its roles are {known}")
 
     def newcomer(self, role: str) -> str:
         """Return the role for an agent that asks to join as `role`.

@@ -41,6 +41,8 @@ class ReportDraft:
         """The values in the notes of the violation."""
         self.handled: set[int] = set()
         """The events for which the summary says what their agent did."""
+        self.repeated: set[int] = set()
+        """The events that stand for a series of equal ones."""
         self.endings: dict[int, str] = {}
         """A last sentence for some events."""
 
@@ -121,7 +123,8 @@ class ReportDraft:
         log, sentences = self.log, list(self.summary[index])
         is_handled = index in self.handled and log[index][KIND] in _HANDLED_KINDS
         if is_handled and log.states.changes(log[index][TARGET], index) is not None:
-            sentences += describe_handling(log, index, self.summary, subjects_at(log, index, self.subjects))
+            subjects = subjects_at(log, index, self.subjects)
+            sentences += describe_handling(log, index, self.summary, subjects, is_repeated=index in self.repeated)
             sentences += describe_actions(log, index, self.summary, self.subjects)
         return [*sentences, self.endings[index]] if index in self.endings else sentences
 

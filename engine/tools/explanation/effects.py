@@ -33,10 +33,13 @@ def describe_notes(log: RunLog, index: int) -> list[str]:
     return [describe_note(log.sim, note) for note in notes if note in checked or note in narrated[:1]]
 
 
-def describe_handling(log: RunLog, index: int, shown: Iterable[int], subjects: Sequence[TracedSubject]) -> list[str]:
+def describe_handling(
+    log: RunLog, index: int, shown: Iterable[int], subjects: Sequence[TracedSubject], *, is_repeated: bool = False
+) -> list[str]:
     """Describe how the event `index` changed its agent, and the state that the agent kept.
 
     `shown` are the other events of the explanation. Of a collection, the entries about `subjects` are described.
+    With `is_repeated`, the event stands for earlier ones too, during which the state may have been different.
     """
     agent = log[index][TARGET]
     changes = log.states.changes(agent, index)
@@ -49,6 +52,8 @@ def describe_handling(log: RunLog, index: int, shown: Iterable[int], subjects: S
         text = describe_state(log, agent, index, list(dict.fromkeys(names))[:MAX_ATTRIBUTES], subjects)
         return [f"State: {text}"] if text else []
     kept = describe_state(log, agent, index, _kept_attributes(log, index, MAX_ATTRIBUTES - len(changes)), subjects)
+    if not changes and is_repeated:
+        return ["None of them changes the state", *([f"At the last: {kept}"] if kept else [])]
     if not changes:
         is_expected = index in log.faults.interruptions or (log.is_message(index) and not log.sent_during(index))
         return [f"State unchanged: {kept}"] if kept else ["State unchanged"] if is_expected else []

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from engine.base.commands import vocabulary as c
-from engine.base.duration import brief_duration, seconds
+from engine.base.duration import NEVER, brief_duration, seconds
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, TIME, Event, Kind
@@ -148,6 +148,9 @@ def _reason(log: RunLog, index: int) -> str:
     fault, commands = log.faults.disturbances[index].fault, log.faults.commands
     receiver = log.sim.name_of(log[index][TARGET])
     if not fault:
+        left_at = log.sim.lifecycle.departures.get(log[index][TARGET], NEVER)
+        if log[index][KIND] == Kind.DROPPED and left_at <= log[index][TIME]:
+            return f"because {receiver} has left"
         reasons = {Kind.CUT: "by a partition", Kind.LOST: "by message loss", Kind.HELD: f"while {receiver} is frozen"}
         return reasons.get(Kind(log[index][KIND]), "on arrival")
     if log.faults.crashes_by(fault):

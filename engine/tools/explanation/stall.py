@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, zip_longest
+from typing import Any
 
 from engine.runtime.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, Kind
 from engine.tools.explanation.actions import describe_timers
@@ -27,10 +28,11 @@ from engine.tools.explanation.requests import repeats_of
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import describe_retries, time_of
 from engine.tools.explanation.subject_events import rank_events_about, repetitions_up_to
-from engine.tools.explanation.subjects import COLLECTIONS, TracedSubject, is_about
+from engine.tools.explanation.subjects import COLLECTIONS, TracedSubject, is_about, subjects_at
 from engine.tools.explanation.values import relevant_items
 
 MAX_EVENTS = 10  # after which only the first repeated message and timer and the faults are added
+MAX_EVENTS_WITH_FINAL_CHANGES = 13
 MAX_SUBJECT_EVENTS = 8
 MAX_LIKELY_SUBJECT_EVENTS = 6  # if the invariant does not identify the entry
 MIN_SUBJECT_EVENTS = 2  # fewer are probably about the wrong entry
@@ -77,6 +79,7 @@ def add_stall(draft: ReportDraft) -> None:
     others = [agent for agent in others if agent not in log.sim.lifecycle.left and log.states.variables(agent)]
     for agent in list(dict.fromkeys([*agents, *others]))[: max(min(len(agents), MAX_AGENTS), 2)]:
         draft.agents.add(agent)
+        _add_final_change(draft, agent)
         if sum(map(len, draft.remarks)) < MAX_FINAL_LENGTH:
             draft.remarks += filter(None, [_describe_end(draft, agent, checked.get(agent, []), entries)])
 
@@ -145,6 +148,7 @@ def _add_event(draft: ReportDraft, index: int) -> None:
     draft.add_step(index)
     if len(series) > 1 and index not in log.faults.disturbances:
         draft.summary[index][0] += f", {len(series):,} times since {time_of(log, series[0])}"
+        draft.repeated.add(index)
 
 
 def _has_successor(draft: ReportDraft, index: int) -> bool:
@@ -191,14 +195,23 @@ def _add_last_steps(draft: ReportDraft, agent: int, checked: list[str], limit: i
         _add_event(draft, lost)
 
 
+def _last_change(log: RunLog, agent: int) -> int:
+    states, end = log.states, log.symptom.index + 1
+    return max((states.last_change(agent, name, end) for name in states.variables(agent)), default=0)
+
+
+def _add_final_change(draft: ReportDraft, agent: int) -> None:
+    """Add the event that left `agent` in its final state, unless it is about another item than the subject."""
+    log, last = draft.log, _last_change(draft.log, agent)
+    has_room = len(draft.summary) < MAX_EVENTS_WITH_FINAL_CHANGES
+    if has_room and _is_handled(log, last) and subjects_at(log, last, draft.subjects) == draft.subjects:
+        draft.add_step(last)
+
+
 def _add_last_changes(draft: ReportDraft) -> None:
     """Fill a short summary with the last event that changed each agent, because one of them dropped the work."""
     log = draft.log
-    states, end = log.states, log.symptom.index + 1
-    changes = [
-        max((states.last_change(agent, name, end) for name in states.variables(agent)), default=0)
-        for agent in log.sim.present()[:MAX_SEARCHED_AGENTS]
-    ]
+    changes = [_last_change(log, agent) for agent in log.sim.present()[:MAX_SEARCHED_AGENTS]]
     for index in sorted(changes, reverse=True):
         if len(draft.summary) < MIN_EVENTS and not draft.subjects and _is_handled(log, index):
             draft.add_step(index)
@@ -252,8 +265,14 @@ def _repeated_messages(draft: ReportDraft, agent: int) -> Iterator[int]:
 
 
 def _idle_timer(log: RunLog, agent: int) -> int:
-    """Return the last expiry of a timer that `agent` keeps setting, if it changed and sent nothing, or else 0."""
+    """Return the last expiry of a timer of `agent` that changed and sent nothing, or else 0.
+
+    It is of a timer that the agent keeps setting. An agent without any timer has given up at its last one.
+    """
     expiries = [timer[CAUSE] for timer in log.sim.agents[agent].ctx.timers.values()]
+    if not expiries:
+        ended = [index for index, timers in log.timers.ended.items() if any(one[TARGET] == agent for one in timers)]
+        expiries = [index for index in ended[-1:] if log[index][TARGET] == agent]
     expiries = [index for index in expiries if log.is_idle(index) and log[index][KIND] == Kind.TIMER]
     return max((index for index in expiries if not log.sent_during(index)), default=0)
 
@@ -288,7 +307,7 @@ def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entries: S
     state = log.states.after(agent, log.symptom.index) or {}
     own = [entry for entry in entries if entry.agent == agent]
     subjects: list[TracedSubject] = [entry.subject for entry in entries]
-    missing = [entry for entry in own if not relevant_items(state.get(entry.attribute), [entry.subject])]
+    missing = [entry for entry in own if _lacks(state.get(entry.attribute), entry.subject)]
     names = [*checked, *_ranked_attributes(log, agent, checked)]
     if subjects:  # a long collection says nothing about them unless it has one of their entries
         items = {name: relevant_items(state.get(name), subjects) for name in names}
@@ -306,3 +325,9 @@ def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entries: S
     elif sim.lifecycle.is_frozen(agent):
         status = "frozen"
     return f"Final state of {sim.names[agent]} ({status}): {text}." if text else ""
+
+
+def _lacks(collection: Any, subject: TracedSubject) -> bool:
+    """Return whether `collection` has no entry for `subject`. A list of records may have it in any field."""
+    has_records = isinstance(collection, Sequence) and not all(isinstance(item, int | str) for item in collection)
+    return not has_records and not relevant_items(collection, [subject])

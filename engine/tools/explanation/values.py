@@ -17,6 +17,8 @@ class _Formatter(ValueFormatter, frozen=True):
     times: frozenset[int] = frozenset()
 
     def text(self, value: Any, format: Format = "") -> str:
+        if value is None and not format:
+            return "None"  # because an empty collection is "none"
         is_time = not format and type(value) is int and value in self.times
         return super().text(value, "time" if is_time else format)
 

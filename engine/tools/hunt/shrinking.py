@@ -32,6 +32,7 @@ from engine.tools.hunt.verdicts import Verdicts
 
 MAX_TOTAL_EVENTS = 1_000_000  # of the first stage
 MIN_REFINEMENT_EVENTS = 50_000  # the second stage may take this many, or as many as the first took
+_TIME_PREFIX = re.compile(r"^at (?:event )?\S+ ")
 _NAME_LIST = re.compile(r"[^\s,]+(?:,[^\s,]+)+")
 
 
@@ -95,10 +96,10 @@ class Shrinker:
             stage()
 
     def _simplify(self) -> None:
-        """Apply all simplifications until none helps or a limit is reached."""
+        """Apply all simplifications until they change only the times of the script, or a limit is reached."""
         previous = None
-        while previous != self.best.schedule and self._has_budget():
-            previous = self.best.schedule
+        while (previous is None or _without_times(previous) != _without_times(self.best)) and self._has_budget():
+            is_rounded, previous = previous is not None, self.best
             self._drop_late_faults()
             self._drop_faults()
             self._drop_consecutive_faults()
@@ -106,7 +107,9 @@ class Shrinker:
             self._simplify_each_fault(_rounded_faults)
             self._simplify_repair_time()
             self._simplify_settings()
-            if previous == self.best.schedule:
+            if _without_times(previous) == _without_times(self.best):
+                if is_rounded and _time_of(self.best) > _time_of(previous):
+                    self.best = previous  # postponing the repairs and rounding them up has gained nothing
                 self._drop_fault_with_other_seeds()
 
     def _refine(self) -> None:
@@ -329,6 +332,11 @@ class Shrinker:
 def _time_of(counterexample: TrialResult) -> int:
     assert counterexample.violation is not None
     return counterexample.violation.time
+
+
+def _without_times(counterexample: TrialResult) -> tuple[object, ...]:
+    schedule = counterexample.schedule
+    return schedule.seed, schedule.params, [_TIME_PREFIX.sub("", line) for line in counterexample.script]
 
 
 def _waiting_steps(counterexample: TrialResult) -> int:

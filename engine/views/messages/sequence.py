@@ -8,6 +8,7 @@ from heapq import nsmallest
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from engine.base.duration import NEVER
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import SequenceArrow, SequenceItem, SequenceLane, SequenceMark, SequenceView
 from engine.base.viewdata.passages import Fate
@@ -239,6 +240,7 @@ def _message_arrow(sim: Simulation, index: int, event: Event, since: dict[int, i
     receiver = names[target] if target < len(names) else str(target)
     fate: Fate = "moving" if not index else _FATES.get(kind, "arrived")
     down_since = since.get(target)
+    has_left = fate == "dropped" and sim.lifecycle.departures.get(target, NEVER) <= time
     return SequenceArrow(
         index=index,
         time=time,
@@ -253,6 +255,7 @@ def _message_arrow(sim: Simulation, index: int, event: Event, since: dict[int, i
         cause=cause or None,
         fate=fate,
         reason=hold_reason(sim, fate, number)
+        or (f"{receiver} has left" if has_left else "")
         or describe_fate(fate, receiver, down_since if down_since is not None and down_since <= time else None),
     )
 

@@ -6,6 +6,7 @@ import pytest
 
 from engine.base.errors import CommunicationError
 from engine.declarations.notes import Note
+from swarmscope import Agent, Role, Scenario, simulate
 from tests.support.engine import MS, S, puppet_run, received_messages
 from tests.support.handlers import timer_delay
 
@@ -108,3 +109,16 @@ def test_a_restore_removes_a_later_skew_and_slowness() -> None:
     sim.restore(checkpoint)
     ctx = sim.agents[0].ctx
     assert (ctx.now, ctx.steady, ctx.drift, ctx.slowness) == (0, 0, 0, 1000)
+
+
+def test_spawning_an_unknown_role_names_the_roles():
+    class Boss(Agent):
+        def on_start(self):
+            self.ctx.spawn("wroker")
+
+    class Team(Scenario):
+        name = "team"
+        roles = (Role("boss", Boss, 1), Role("worker{}", Agent, 0))
+
+    [failure] = simulate(Team).failures
+    assert "team has no role 'wroker'; its roles are boss, " in failure.error

@@ -68,8 +68,8 @@ class ReloadDialog(Dialog):
         else:
             app.notify(report.describe()[0], title=f"Reloaded {self._edited.name}", timeout=10, markup=False)
 
-    def action_accept(self) -> None:
-        self.action_cancel()
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
+        return action != "accept" and super().check_action(action, parameters)
 
     def action_cancel(self) -> None:
         if self._was_playing:

@@ -3,7 +3,7 @@
 import pytest
 
 from engine.tools.explanation import run_log
-from swarmscope import SECOND, Agent, Message, Role, Scenario, liveness
+from swarmscope import SECOND, Agent, Message, Role, Scenario, hunt, liveness
 from tests.engine.tools.explanation.queues import explained
 from tests.support.explanations import assert_tells, checked_report, played
 
@@ -11,7 +11,7 @@ LOST_RESULT = "at 4s drop finish"
 
 
 @pytest.mark.parametrize("wording", ["names", "count", "constant", "counter"])
-def test_the_story_is_about_the_unfinished_entry_whatever_the_invariant_says(wording):
+def test_the_events_are_about_the_unfinished_entry_whatever_the_invariant_says(wording):
     sentences = explained(LOST_RESULT, wording=wording)
     assert_tells(
         sentences,
@@ -37,7 +37,7 @@ def test_a_crash_shows_the_state_that_it_erased():
         explained("at 2.5s crash queue; at 2.6s restart queue"),
         r"timer “store 2” of queue expires. State: .*waiting none → \[2\]",
         r"Fault: crash queue.* State of queue: waiting \[2\] → none",
-        "queue receives Poll .* times since .* State unchanged: waiting none. queue sends nothing",
+        "queue receives Poll .* times since .* None of them changes .* At the last: waiting none. queue sends nothing",
     )
 
 
@@ -45,7 +45,7 @@ def test_the_message_that_changed_the_state_is_not_counted_among_its_ignored_cop
     assert_tells(
         explained("", bug="withdraw-hangs", seconds=10),
         r"queue receives Withdraw job=2 from producer. State: waiting \[2\] → none",
-        "queue receives Withdraw job=2 from producer, 4 times since 4.510s. State unchanged",
+        "queue receives Withdraw job=2 from producer, 4 times since 4.510s. None of them changes the state",
     )
 
 
@@ -119,3 +119,37 @@ def test_a_run_that_is_stuck_after_the_same_failures_is_not_a_cycle():
 def test_an_explanation_says_when_the_last_change_may_be_too_old_to_see(monkeypatch):
     monkeypatch.setattr(run_log, "MAX_OVERDUE_STATE_EVENTS", 4)
     assert "Changes of state before 16.510s were not examined." in explained(LOST_RESULT)[-1]
+
+
+class Job(Message):
+    pass
+
+
+class Asker(Agent):
+    def __init__(self, params):
+        self.is_answered = False
+
+    def on_start(self):
+        self.ctx.request(self.ctx.spawn("helper"), Job(), timeout=SECOND, retries=1)
+
+
+class Helper(Agent):
+    def on_request(self, sender, message, request):
+        self.ctx.retire()
+
+
+class GivingUp(Scenario):
+    name = "giving-up"
+    roles = (Role("asker", Asker, 1), Role("helper{}", Helper, 0))
+
+    @liveness
+    def answered(self, sim):
+        return "" if sim.agents[0].is_answered else "no answer"
+
+
+def test_an_agent_without_timers_shows_the_timeout_at_which_it_gave_up():
+    [find] = hunt(GivingUp, budget=1, jobs=1, faults=["loss"])
+    assert_tells(
+        [step["text"] for step in find["explanation"]["steps"]],
+        "timer .*timeout.* of asker expires.* asker sends nothing",
+    )

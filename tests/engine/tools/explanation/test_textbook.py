@@ -22,7 +22,7 @@ def explained(label, invariant, seed, script, seconds):
 def test_a_deadlock_shows_the_repeated_messages_and_the_state_that_ignores_them():
     assert_tells(
         explained("ricart-agrawala:no-tie-break", "all-done", 341, "at 2s freeze n1; at 36s thaw *", 50),
-        r"n1 receives Request number=7 from n2, \d+ times since .* State unchanged: .*number 7.* n1 sends nothing$",
+        r"n1 receives Request number=7 from n2, \d+ times since .* At the last: .*number 7.* n1 sends nothing$",
         r"Final state of n2 \(timer “retry”\): left 5; .*number 7",
     )
 
@@ -53,7 +53,7 @@ def test_a_local_read_shows_the_messages_that_stored_its_result():
     assert_tells(
         explained("cache-leases:caches-late-reply", "linearizable", 23, "", 5),
         "c3 receives Recall number=2 .* recalled 0 → 2",
-        "c3 receives Data .*value=1,001 recalls=1 .* cached none →",
+        "c3 receives Data .*value=1,001 recalls=1 .* cached None →",
         "c3 completes read x → 1001",
     )
 

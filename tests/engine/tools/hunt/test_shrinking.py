@@ -12,8 +12,9 @@ from engine.tools.hunt.shortening import Move, bisect_interval
 from engine.tools.hunt.shrinking import Shrinker
 from engine.tools.hunt.trial import TrialResult
 from engine.tools.hunt.verdicts import Verdicts
-from scenarios.launch import launch
-from swarmscope import Agent, Message, Note, Role, Scenario, liveness, safety
+from scenarios.launch import launch, read_script
+from swarmscope import Agent, Message, Note, Role, Scenario, hunt, liveness, safety
+from tests.support.textbook import PROTOCOLS
 
 ATTEMPTS = 3
 ORDER_TIME = 5 * SECOND
@@ -145,3 +146,10 @@ def test_only_the_needed_message_faults_remain():
     faults = [(Fault(time, f"drop kind-{time % 3} a > b"),) for time in range(100)]
     needed = [faults[7], faults[8], faults[61]]
     assert fewest_faults(faults, lambda kept: all(fault in kept for fault in needed)) == needed
+
+
+@pytest.mark.integration
+def test_a_needed_restart_is_not_postponed_again_and_again():
+    [find] = hunt(PROTOCOLS["presumed-abort"], {"bug": "prepares-in-memory"}, budget=500, jobs=1)
+    crash, restart = read_script("\n".join(find["script"]), type(find.sim.scenario))
+    assert restart.at - crash.at < 5 * SECOND
