@@ -26,7 +26,7 @@ MAX_LATENESS = 100 * MILLISECOND  # of a message of the changed program, after t
 
 
 class ChangedCode(NamedTuple):
-    """What the warnings call the changed code, and a test whether its message is the same as a recorded one."""
+    """The name of the changed code in warnings, and a test whether its message is the same as a recorded one."""
 
     name: str
     is_same_message: Callable[[Any, Any], bool]

@@ -1,4 +1,4 @@
-"""What the author of a scenario declares: agents, messages, notes, parameters, metrics and invariants.
+"""The declarations of a scenario's author: agents, messages, notes, parameters, metrics and invariants.
 
 Start with `agent.py`, `scenario.py` and `decorators.py`. `authoring/` checks the author's classes, and `compat.py`
 keeps the names of earlier releases working.

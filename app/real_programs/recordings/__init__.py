@@ -1,1 +1,1 @@
-"""What a recording of real programs adds: their output, and the part of a long session that it covers."""
+"""The parts of a recording that only real programs have: their output, and its place in a long session."""
