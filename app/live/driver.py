@@ -318,7 +318,7 @@ class Driver:
     def _stop_when_over(self, done: int) -> None:
         """Pause once at the event that ends the run, which max speed would otherwise fly past.
 
-        Keep going if a tutorial waits for a later event.
+        Keep going if a tutorial waits for a later event, or a breakpoint for a later time, as with `--until`.
         """
         over = self._is_over
         has_just_ended = over and not self._was_over  # `done` is then 0 if the previous chunk had the last event

@@ -10,6 +10,9 @@ from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import MILLISECOND, SECOND, format_duration
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import KIND, MESSAGE, NUMBER, TIME, Kind
+from engine.runtime.liveness.follow_up import CHEAP_EVENTS, WATCHED_EVENTS, Conclusion
+from engine.runtime.liveness.outlook import look_ahead
+from engine.simulation import Simulation
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import time_of
 from engine.tools.explanation.symptom import is_present
@@ -33,6 +36,7 @@ class FaultReplays:
         self._log = log
         self._symptom = log.symptom
         self._ends: list[int] = []  # the times (µs) up to which the replays without a violation ran
+        self._unsettled: list[int] = []  # the faults without which the invariant holds, but does not keep holding
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
@@ -56,7 +60,10 @@ class FaultReplays:
         remarks = []
         if any(self.needed.values()):
             remarks.append(f"“Needed” means that a replay without that fault {self._describe_success()}.")
-        if len(self.needed) < len(faults):
+        if self._unsettled:
+            times = " or ".join([time_of(self._log, fault) for fault in self._unsettled])
+            remarks.append(f"Without the fault at {times}, the invariant holds at times, but does not keep holding.")
+        if len(self.needed) + len(self._unsettled) < len(faults):
             remarks.append("Whether the unmarked faults were needed is unknown.")
         self.remark = " ".join(remarks)
 
@@ -88,7 +95,10 @@ class FaultReplays:
                     if not symptom.is_overdue and is_present(sim, symptom):
                         return True
                     if symptom.is_overdue and sim.now >= symptom.time and not is_present(sim, symptom):
-                        return False
+                        if not self._fails_again(sim):
+                            return False
+                        self._unsettled.append(omitted)
+                        return None
                     yield
         except SCENARIO_ERRORS:
             return None
@@ -96,6 +106,12 @@ class FaultReplays:
             return None
         self._ends.append(sim.now)
         return symptom.is_overdue
+
+    def _fails_again(self, sim: Simulation) -> bool:
+        """Return whether the invariant, which holds in the replay `sim`, later fails again and does not settle."""
+        outcome, _, pending, _ = look_ahead(sim, CHEAP_EVENTS, WATCHED_EVENTS)
+        is_unsettled = outcome in (Conclusion.RELAPSING, Conclusion.STUCK)
+        return is_unsettled and pending is not None and pending.invariant == self._symptom.invariant
 
     def _is_pending_after(self, replay: History, start: int, last: int) -> Generator[None, None, bool | None]:
         """Return whether the invariant is pending between `start` (µs) and the symptom, or None after event `last`."""

@@ -3,11 +3,17 @@
 from __future__ import annotations
 
 MAX_QUOTED_CHARS = 40
+MAX_DETAIL_CHARS = 120
 
 
 def abbreviate(text: str, limit: int = MAX_QUOTED_CHARS) -> str:
     """Shorten `text` to `limit` characters with an ellipsis. The default suits a quotation in an error message."""
     return text if len(text) <= limit else text[: max(0, limit - 1)] + "…"
+
+
+def abbreviate_detail(detail: str) -> str:
+    """Shorten the `detail` of a pending invariant, which may list all unfinished work, for use in a sentence."""
+    return abbreviate(detail, MAX_DETAIL_CHARS)
 
 
 class SwarmscopeError(Exception):

@@ -41,6 +41,7 @@ class Context(compat.DeprecatedContext):
         "_sim",
         "ahead",
         "calendar",
+        "clock_read_at",
         "delays",
         "drift",
         "id",
@@ -73,6 +74,7 @@ class Context(compat.DeprecatedContext):
         self.ahead = 0  # the agent's clock minus the true one, when its drift was last set
         self.set_by = 0  # the total adjustment of the agent's clock, in µs
         self.drift = 0  # clock drift, in parts per million
+        self.clock_read_at = -1  # the virtual time of the latest reading; only a follow-up uses it, so it is not saved
         self.slowness = 1000  # the time that the agent takes for everything, in thousandths of normal
         self.protocol_version = FIRST_VERSION  # the `upgrade` command changes it
         # The network keeps these three up to date.
@@ -83,7 +85,7 @@ class Context(compat.DeprecatedContext):
     @property
     def now(self) -> int:
         """The agent's clock in µs. It equals virtual time unless the `skew` command has changed it."""
-        now = self.calendar.now
+        now = self.clock_read_at = self.calendar.now
         return now + self.ahead + now * self.drift // _MILLION
 
     @property
@@ -93,7 +95,8 @@ class Context(compat.DeprecatedContext):
         It drifts with `now`, but `skew` never makes it jump, so use it for leases and timeouts. The `fire` command
         advances it to the timer's deadline.
         """
-        now = self.calendar.now  # `self.now` is inlined, because protocols read this clock for most messages
+        # `self.now` is inlined, because protocols read this clock for most messages.
+        now = self.clock_read_at = self.calendar.now
         if not self.drift and self.ahead == self.set_by:
             return now
         return now + self.ahead + now * self.drift // _MILLION - self.set_by

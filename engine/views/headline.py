@@ -16,7 +16,7 @@ from engine.declarations.labels import label_of
 from engine.declarations.work import work_of
 from engine.runtime.event_loop import IDLE
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.runtime.liveness.stalls import pending_invariants, stall_of, stuck_invariant
+from engine.runtime.liveness.stalls import pending_invariants, stall_of, stuck_invariant, unsettled_invariant
 from engine.views.events import engine_event_line, scenario_event_line
 from engine.views.key_events import author_name, engine_key_event
 from engine.views.memoize import memoize, state_cache_key
@@ -96,6 +96,9 @@ def _general_headlines(sim: Simulation, since: int) -> Iterator[Headline]:
     if over := end_reason(sim):
         if sim.network.cuts:
             yield Headline(("Idle while partitioned", "Idle"), "warn", ENDED, "heal")
+        elif invariant := unsettled_invariant(sim):
+            brief = f"Not settled: {invariant}"
+            yield Headline((f"{brief} holds now, but will fail again", f"{brief} will fail again"), "warn", ENDED)
         else:
             yield Headline((f"Done: {over}", f"Done: {over.partition('; ')[0]}", "Done"), "good", ENDED, "over")
 

@@ -102,6 +102,62 @@ class FlaggedCopy(Copy):
         return "" if sim.agents[0].is_complete else "pages are missing"
 
 
+class LazyOrigin(Origin):
+    """Refuses requests for `size` seconds after it starts. It reads its clock on each request, and sets no timer."""
+
+    def on_start(self):
+        self.started_at = self.ctx.steady
+        self.deadline = self.started_at + self.params.size * SECOND if self.params.stores == "deadline" else 0
+
+    def on_fetch(self, sender, fetch):
+        if self.ctx.steady - self.started_at > self.params.size * SECOND and self.params.bug == "none":
+            self.ctx.send(0, Page(fetch.page))
+
+
+class Poller(Agent):
+    def __init__(self, params):
+        self.params, self.attempts, self.is_complete = params, 0, False
+
+    def on_start(self):
+        self.ctx.set_timer("poll", round(self.params.unit * SECOND))
+
+    def on_timer(self, name):
+        self.attempts += self.params.counts
+        self.ctx.send(1, Fetch(0))
+        self.on_start()
+
+    def on_page(self, sender, page):
+        self.is_complete = True
+
+
+class PollParams(Params, frozen=True, kw_only=True):
+    stores: Annotated[Literal["deadline", "start"], param("what the origin stores")] = "deadline"
+    counts: Annotated[bool, param("whether the mirror counts its polls")] = False
+
+
+class LazyCopy(FlaggedCopy):
+    """A mirror polls an origin that waits for a deadline."""
+
+    Params = PollParams
+    roles = (Role("mirror", Poller, 1), Role("origin", LazyOrigin, 1))
+
+
+class Searching(Agent):
+    """Looks for the page in a short job, and never finds it."""
+
+    def on_fetch(self, sender, fetch):
+        self.ctx.work("lookup", SECOND // 10)
+
+    def on_timer(self, name):
+        pass
+
+
+class FruitlessCopy(LazyCopy):
+    """Each poll takes some work, and none succeeds."""
+
+    roles = (Role("mirror", Poller, 1), Role("origin", Searching, 1))
+
+
 class Setting(Message):
     value: int
 

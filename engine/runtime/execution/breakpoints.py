@@ -77,8 +77,10 @@ class Breakpoints:
 
     @property
     def is_awaited(self) -> bool:
-        """Whether any condition or callback is registered."""
-        return bool(self._awaited or self._callbacks)
+        """Whether any condition or callback is registered, or a `stop when` condition names a later time."""
+        parts = [part for stop in self._stops.values() for part in stop.condition.leaf_conditions()]
+        times = [time for part in parts for time in part.change_times()]
+        return bool(self._awaited or self._callbacks) or max(times, default=0) > self._sim.now
 
     @property
     def in_force(self) -> bool:

@@ -6,6 +6,7 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, brief_duration, ceil_div
+from engine.base.errors import abbreviate_detail
 from engine.base.plural import plural
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, TARGET, TIME, Event, Kind
 from engine.runtime.liveness.follow_up import CHEAP_EVENTS, LONG_WATCH_EVENTS, Conclusion, horizon_of, is_watched
@@ -60,7 +61,7 @@ def _pending_problem(sim: Simulation, pending: dict[str, str], outlook: Outlook 
     """Describe a run that ends with `pending` liveness invariants."""
     name, detail = next(iter(pending.items()))
     ended = "the run ended before it reached its goal," if sim.has_missed_goal else "the run ended"
-    return f"{ended} with {name} pending ({detail}); {_pending_cause(sim, outlook)}"
+    return f"{ended} with {name} pending ({abbreviate_detail(detail)}); {_pending_cause(sim, outlook)}"
 
 
 def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
@@ -70,7 +71,8 @@ def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
     if outlook is None or outlook.outcome in (Conclusion.UNKNOWN, Conclusion.CHANGING):
         return f"the run reached {horizon}; it is stuck, or needs a longer --until, or a fault is still active"
     if outlook.outcome is Conclusion.STUCK:
-        return f"continuing past {horizon} does not help, so the run is stuck, or a fault is still active"
+        continued = f"continuing past {horizon}, up to {brief_duration(outlook.time)},"
+        return f"{continued} does not help, so the run is stuck, or a fault is still active"
     if outlook.outcome is Conclusion.RELAPSING:
         return f"the invariant keeps failing again after {horizon}; {ENDLESS_LOAD_ADVICE}"
     if outlook.outcome is Conclusion.FAILED:

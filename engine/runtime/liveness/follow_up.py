@@ -12,12 +12,12 @@ from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import MILLISECOND, NEVER, SECOND
-from engine.base.errors import CommandError
+from engine.base.errors import CommandError, abbreviate_detail
 from engine.declarations import compat
 from engine.declarations.authoring.members import base_members
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.work import declares_work, work_of
-from engine.runtime.liveness.progress import event_marks, longest_delay, names_used_by, state_marks
+from engine.runtime.liveness.progress import event_marks, longest_delay, names_used_by, numbers_in, state_marks
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -258,9 +258,12 @@ class _Wait:
         self._suspicion = suspicion
         self._first_seen: dict[Hashable, Pending] = dict.fromkeys(self._pending.items(), suspicion)
         self._state: list[Hashable] = []  # the marks of the agents at the latest sample
+        self._previous_state: list[Hashable] = []
         self._last_progress = self._last_activity = self._next_sample = self._start
         self._quiet_at = self._start  # the time at which the run is at rest, unless it changes again
-        self._last_work = -1  # the latest time at which an agent was seen in `ctx.work`
+        self._last_new_job = -1  # the latest time at which an agent was seen in a `ctx.work` with a new name
+        self._is_busy = False  # whether any agent was in `ctx.work` at the latest check
+        self._busy_time = 0  # an estimate, from the checks
 
     @property
     def last_change(self) -> Pending:
@@ -296,9 +299,15 @@ class _Wait:
         self._pending = {name: detail for name, detail in self._checks.pending().items() if name in self._pending}
         if not self._pending:
             return Conclusion.SETTLED
+        self._busy_time += sim.now - before[0] if self._is_busy else 0
         self._look_for_changes()
         has_stopped = (sim.now, sim.events) == before  # the engine ends a run whose time no longer advances
-        return Conclusion.STUCK if has_stopped or not (sim.calendar or sim.pending) else self._judge()
+        if has_stopped or not (sim.calendar or sim.pending):
+            return Conclusion.STUCK
+        outcome = self._judge()
+        if outcome in (Conclusion.STUCK, Conclusion.CHANGING) and self._reads_the_clock():
+            return self._judge_deadlines(outcome)
+        return outcome
 
     def _look_for_changes(self) -> None:
         sim, now = self._sim, _first(self._sim, self._pending)
@@ -310,7 +319,7 @@ class _Wait:
         if self._compares_state and (sim.now >= self._next_sample or not sim.calendar):
             moment = now if self._state else self._suspicion  # the first sample only serves for comparison
             self._next_sample = sim.now + max(timer, (sim.now - self._start) // SAMPLES)
-            self._state = list(state_marks(sim))
+            self._previous_state, self._state = self._state, list(state_marks(sim))
             checked = [("checked", mark) for mark in state_marks(sim, self._names)]
             has_progressed |= self._remember(checked, moment) and moment is now
             is_active |= self._remember([*self._state, *event_marks(sim)], moment) and moment is now
@@ -321,9 +330,12 @@ class _Wait:
         if is_active:
             self._last_activity = sim.now
             self._quiet_at = sim.now + max(sim.now - self._start, MIN_TIMER_PERIODS * timer)
-        if work := max([length for agent in sim.agents for length in agent.ctx.works.values()], default=0):
-            self._last_work = sim.now
-            self._quiet_at = max(self._quiet_at, self._last_activity + TIMER_PERIODS * work)
+        jobs = {("job", agent.id, name): length for agent in sim.agents for name, length in agent.ctx.works.items()}
+        self._is_busy = bool(jobs)
+        if self._remember(jobs, now):
+            self._last_new_job = sim.now
+        if jobs:
+            self._quiet_at = max(self._quiet_at, self._last_activity + TIMER_PERIODS * max(jobs.values()))
 
     def _remember(self, marks: Iterable[Hashable], moment: Pending) -> bool:
         """Return whether some of `marks` are new, and remember that they first occurred at `moment`."""
@@ -347,6 +359,30 @@ class _Wait:
         if is_out_of_events or (is_overdue and self._has_outlasted_its_allowance(makes_progress)):
             return self._judge_changing_run(makes_progress, is_overdue)
         return None
+
+    def _reads_the_clock(self) -> bool:
+        """Return whether an agent still reads its clock, as it must to wait for a deadline without a timer."""
+        sim = self._sim
+        return not sim.declared.hunt_window and any(self._is_recent(agent.ctx.clock_read_at) for agent in sim.agents)
+
+    def _judge_deadlines(self, outcome: Conclusion) -> Conclusion | None:
+        """Return the `outcome` of a run that seems stuck, or None while an agent may be waiting for a deadline.
+
+        Any number that the agents keep storing may be a deadline or a duration in µs, so the wait outlasts it. A
+        duration may also be a constant in the code, so the wait is long in any case.
+        """
+        sim, horizon = self._sim, horizon_of(self._sim)
+        elapsed, is_out_of_events = sim.now - self._start, sim.events >= self._last_event
+        is_cheap = sim.events - self._first_event < CHEAP_EVENTS
+        is_short = is_cheap or (self._compares_state and elapsed < MAX_EXTENSION * horizon)
+        limit = MAX_HORIZONS * horizon
+        if is_short and elapsed < limit and not is_out_of_events:
+            return None
+        kept = set(numbers_in(self._state)).intersection(numbers_in(self._previous_state))  # not a renewed lease
+        latest = max([number for number in kept if number < limit], default=0)
+        if is_out_of_events:
+            return Conclusion.UNKNOWN if latest > sim.now else outcome
+        return None if elapsed < latest else outcome
 
     def _is_overdue(self, makes_progress: bool) -> bool:
         """Return whether the run is past its horizon. A cheap run gets more time than that.
@@ -382,7 +418,8 @@ class _Wait:
             if is_overdue and elapsed >= BASELINE_FACTOR * self._baseline.time:
                 return Conclusion.STUCK
             return Conclusion.WORKING if makes_progress else Conclusion.CHANGING
-        if makes_progress or self._is_recent(self._last_work):
+        # A job that repeats under one name, between longer pauses, is a poll.
+        if makes_progress or self._is_recent(self._last_new_job) or self._busy_time > elapsed // 2:
             return Conclusion.WORKING
         return Conclusion.STUCK if elapsed >= MAX_EXTENSION * horizon_of(self._sim) else Conclusion.CHANGING
 
@@ -394,4 +431,4 @@ def horizon_of(sim: Simulation) -> int:
 
 def _first(sim: Simulation, pending: dict[str, str]) -> Pending:
     name, detail = next(iter(pending.items()))
-    return Pending(name, sim.events, sim.now, detail)
+    return Pending(name, sim.events, sim.now, abbreviate_detail(detail))

@@ -48,6 +48,15 @@ def event_marks(sim: Simulation) -> Iterator[Hashable]:
         yield event[TARGET], event[KIND], freezer.freeze(event[MESSAGE])
 
 
+def numbers_in(marks: Iterable[Hashable]) -> Iterator[float]:
+    """Yield the numbers in `marks`, at any depth."""
+    for value in marks:
+        if isinstance(value, tuple | frozenset):
+            yield from numbers_in(value)
+        elif isinstance(value, int | float):
+            yield value
+
+
 def names_used_by(sim: Simulation, invariants: Collection[str]) -> frozenset[str]:
     """Return the names in the code of `invariants`, and in the functions, methods and properties that it names.
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import NEVER, SECOND
+from engine.base.errors import abbreviate_detail
 from engine.declarations.work import Work, declares_work, work_of
-from engine.runtime.liveness.follow_up import Conclusion, Pending
+from engine.runtime.liveness.follow_up import LONG_WATCH_EVENTS, Conclusion, Pending, has_own_end, is_watched
 from engine.runtime.liveness.outlook import can_look_ahead, look_ahead
 
 if TYPE_CHECKING:
@@ -66,8 +67,8 @@ class _Forecast(NamedTuple):
     commands: list[str]
     start: int
     end: int
-    stuck: Pending | None
-    """The moment from which the run makes no progress."""
+    problem: Pending | None
+    """The moment from which the run makes no progress, or one at which an invariant fails again."""
 
 
 def next_reading_time(sim: Simulation) -> int:
@@ -136,23 +137,36 @@ def stuck_invariant(sim: Simulation) -> Pending | None:
         return None
     name, event = next(iter(pending)), sim.events
     if not is_idle:
-        stuck = _forecast(sim).stuck
+        stuck = _forecast(sim).problem
         if stuck is None or sim.now < stuck.time or stuck.invariant not in pending:
             return None
         name, event = stuck.invariant, stuck.event
-    return Pending(name, event, since, pending[name])
+    return Pending(name, event, since, abbreviate_detail(pending[name]))
 
 
-def _forecast(sim: Simulation) -> _Forecast:
+def unsettled_invariant(sim: Simulation) -> str:
+    """Return a liveness invariant that holds at the goal of `sim`, but fails again and does not settle, or ""."""
+    if not sim.calendar or has_own_end(sim) or not (is_watched(sim) and can_look_ahead(sim)):
+        return ""
+    if sim.invariant_checker.pending_liveness():  # a livelock has ended the run
+        return ""
+    relapse = _forecast(sim, LONG_WATCH_EVENTS).problem
+    return relapse.invariant if relapse else ""
+
+
+def _forecast(sim: Simulation, watched_events: int = 0) -> _Forecast:
     """Look ahead, unless an earlier result still applies. Without a further command, the run goes as its copy did."""
-    forecast: _Forecast | None = sim.view_cache.get(_Forecast, (None, None))[1]
+    key = _Forecast, watched_events
+    forecast: _Forecast | None = sim.view_cache.get(key, (None, None))[1]
     if forecast is None or forecast.commands != sim.commands or not forecast.start <= sim.now <= forecast.end:
-        outcome, end, pending, _ = look_ahead(sim, LOOK_AHEAD_EVENTS)
+        outcome, end, pending, _ = look_ahead(sim, LOOK_AHEAD_EVENTS, watched_events)
         if outcome is not Conclusion.SETTLED:
             end *= 2  # looking ahead takes a falling share of a long run
-        stuck = pending if outcome in (Conclusion.STUCK, Conclusion.CHANGING) else None
-        forecast = _Forecast(list(sim.commands), sim.now, end, stuck)
-        sim.view_cache[_Forecast] = None, forecast
+        elif watched_events:
+            end = NEVER
+        has_problem = outcome in (Conclusion.STUCK, Conclusion.CHANGING, Conclusion.RELAPSING)
+        forecast = _Forecast(list(sim.commands), sim.now, end, pending if has_problem else None)
+        sim.view_cache[key] = None, forecast
     return forecast
 
 

@@ -13,7 +13,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.base.duration import NEVER, brief_duration, seconds
-from engine.base.errors import StrictError
+from engine.base.errors import StrictError, abbreviate_detail
 from engine.base.plural import plural
 from engine.declarations.authoring.invariant_defects import defect_of
 from engine.declarations.authoring.mistakes import verdict_obstacle
@@ -222,7 +222,8 @@ class Evidence(Struct, frozen=True):
             return "there is no safety or liveness invariant to check; declare one with @safety or @liveness"
         for name, one in deciding.items():
             if one.use == Use.UNDECIDED:
-                return f"{name} has no verdict ({one.reason}); {one.advice}"
+                reason = abbreviate_detail(one.reason) if kind == "liveness" else one.reason
+                return f"{name} has no verdict ({reason}); {one.advice}"
         if any(one.use == Use.EXERCISED for one in deciding.values()):
             return ""
         name, one = next(iter(deciding.items()))
@@ -294,7 +295,9 @@ def evidence_of_run(sim: Simulation, reports: Sequence[Mapping[str, Any]]) -> Ev
         return replace(evidence, obstacle=f"the run ended with {sim.holds.describe()} held, and {missing}; {advice}")
     if evidence.has_violation or evidence.obstacle or sim.failures or not (problem := ending_problem(sim)):
         return evidence
-    if evidence.inconclusive:
+    # The problem explains a pending invariant, and has better advice for it.
+    explained = {one["name"]: evidence.invariants[one["name"]]._replace(use=Use.EXERCISED) for one in pending}
+    if replace(evidence, invariants={**evidence.invariants, **explained}).inconclusive:
         return replace(evidence, remark=problem[0].upper() + problem[1:])
     return replace(evidence, obstacle=problem)
 
@@ -305,7 +308,7 @@ def _missing_progress(sim: Simulation, pending: Sequence[Mapping[str, Any]]) -> 
     An invariant may count work as pending only once it is overdue, and a run that holds its timers ends before that.
     """
     if pending:
-        return f"{pending[0]['name']} pending ({pending[0]['detail']})"
+        return f"{pending[0]['name']} pending ({abbreviate_detail(pending[0]['detail'])})"
     work = work_of(sim)
     return f"{plural(work.waiting, work.noun)} not {work.verb}" if work is not None and work.waiting else ""
 

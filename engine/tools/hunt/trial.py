@@ -11,7 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.base.duration import NEVER, SECOND, format_duration
-from engine.base.errors import CommandError
+from engine.base.errors import CommandError, abbreviate_detail
 from engine.declarations.down_limits import max_down_by_role
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import IN_FLIGHT, KIND, NOBODY, TIME
@@ -178,7 +178,7 @@ def suspicion_of(sim: Simulation, options: TrialOptions, violation: Violation | 
         return violation if is_liveness and not sim.declared.hunt_window else None
     if sim.events > options.max_events and (pending := pending_liveness(sim, options)):
         name, detail = next(iter(pending.items()))
-        return Violation(name, sim.events, sim.now, detail)
+        return Violation(name, sim.events, sim.now, abbreviate_detail(detail))
     return None
 
 
@@ -365,7 +365,7 @@ def _run_recovery(sim: Simulation, repair_at: int, options: TrialOptions) -> Vio
         when = f"{format_duration(sim.now - repair_at)} after all faults were repaired"
         if not sim.user_commands:
             when = f"after {format_duration(sim.now)} without a fault"
-    return Violation(name, sim.events, sim.now, f"{detail}, {when}")
+    return Violation(name, sim.events, sim.now, f"{abbreviate_detail(detail)}, {when}")
 
 
 def _covered_note_pairs(sim: Simulation) -> dict[NotePair, int]:

@@ -13,7 +13,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from engine.base.duration import NEVER, brief_duration
-from engine.base.errors import ParameterError
+from engine.base.errors import ParameterError, abbreviate_detail
 from engine.declarations.params import parameter_text
 from engine.runtime.liveness.endings import ENDLESS_LOAD_ADVICE
 from engine.runtime.liveness.follow_up import (
@@ -170,7 +170,9 @@ class Verdicts:
         options = self._options()
         checks, suspicion = checks_of(sim, options), None
         for name, detail in pending_liveness(sim, options).items():
-            suspicion = suspicion or Pending(name, sim.events, sim.now, f"{detail}, at the end of the run")
+            suspicion = suspicion or Pending(
+                name, sim.events, sim.now, f"{abbreviate_detail(detail)}, at the end of the run"
+            )
         if suspicion and sim.declared.hunt_window:
             violation = Violation(*suspicion)
             return replace(result, violation=violation, evidence=replace(result.evidence, has_violation=True))

@@ -17,6 +17,7 @@ from engine.base.duration import SECOND
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.support.app import Clock
+from tests.support.slow_and_stuck import LateReply
 
 
 class TimeIsUp(Exception):  # noqa: N818
@@ -343,6 +344,12 @@ async def test_resuming_and_pausing_at_once_does_not_advance_time(world: Callabl
             await in_a_hurry()
     assert raised.group_contains(TimeIsUp)
     assert (here.sim.events, here.sim.now) == (0, 0)
+
+
+async def test_max_speed_passes_the_goal_for_a_later_breakpoint(world: Callable[..., World]) -> None:
+    here = world(launch(LateReply, {}, 0, "stop when time >= 3s", record=True), speed=None)
+    await here.advance(1.0)
+    assert here.driver.paused and "one-outcome" in here.sim.invariant_checker.broken
 
 
 @pytest.mark.integration

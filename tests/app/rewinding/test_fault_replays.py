@@ -8,6 +8,7 @@ from engine.tools.explanation.symptom import symptom_of
 from scenarios.registry import find
 from tests.engine.tools.explanation.support import Majority
 from tests.support.explanations import played
+from tests.support.slow_and_stuck import Reconcile
 
 pytestmark = pytest.mark.integration
 
@@ -44,6 +45,13 @@ def test_faults_beyond_the_limit_get_no_verdict(monkeypatch):
     faults, remark = explained(played(Majority, {}, 0, SCRIPT, 3))
     assert ["needed" in text for text in faults] == [False, False, True]
     assert remark == "Whether the unmarked faults were needed is unknown."
+
+
+def test_a_fault_is_not_marked_as_needed_if_the_invariant_keeps_failing_without_it(monkeypatch):
+    monkeypatch.setattr(fault_replays, "CHEAP_EVENTS", 1_000)
+    faults, remark = explained(played(Reconcile, {"size": 10**8}, 0, "at 1s crash device", 30), "converges")
+    assert faults and not any("needed" in text for text in faults)
+    assert remark.endswith("Without the fault at 1.000s, the invariant holds at times, but does not keep holding.")
 
 
 def test_an_invariant_that_is_only_late_blames_no_fault():

@@ -3,8 +3,8 @@
 import pytest
 
 from engine.runtime.liveness.endings import work_in_flight
-from swarmscope import simulate
-from tests.support.slow_and_stuck import Copy, LateReply, Reconcile
+from swarmscope import Role, Scenario, liveness, simulate
+from tests.support.slow_and_stuck import Copy, LateReply, Poller, PollParams, Reconcile, Searching
 
 
 def problem(kind, script="", until=None, **params):
@@ -18,6 +18,24 @@ def test_a_run_that_the_horizon_cuts_names_the_time_that_it_needs():
 
 def test_a_run_that_only_polls_is_stuck():
     assert "so the run is stuck" in problem(Copy, size=5, bug="last-page", backoff=2)
+
+
+def test_a_stuck_run_without_a_safety_invariant_gets_one_short_piece_of_advice():
+    class Unfinished(Scenario):
+        """Nothing is ever copied."""
+
+        name = title = "unfinished"
+        Params = PollParams
+        roles = (Role("mirror", Poller, 1), Role("origin", Searching, 1))
+
+        @liveness
+        def complete(self, sim):
+            """Every page is eventually copied."""
+            return ", ".join(f"page {page}" for page in range(500))
+
+    text = problem(Unfinished)
+    assert "(page 0, page 1," in text and "page 99" not in text
+    assert text.endswith("does not help, so the run is stuck, or a fault is still active")
 
 
 def test_a_violation_after_the_goal_prevents_a_pass_and_leaves_the_run_as_it_is():

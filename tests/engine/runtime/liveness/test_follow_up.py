@@ -7,7 +7,7 @@ from engine.runtime.liveness import follow_up
 from engine.runtime.liveness.follow_up import Baseline, Checks, Conclusion, FollowUp
 from scenarios.launch import launch
 from swarmscope import counter
-from tests.support.slow_and_stuck import Applied, Copy, FlaggedCopy, LateReply, Reconcile
+from tests.support.slow_and_stuck import Applied, Copy, FlaggedCopy, FruitlessCopy, LateReply, LazyCopy, Reconcile
 
 RESTART = "at 3s crash origin\nat 4s restart origin"
 
@@ -45,6 +45,30 @@ def test_a_run_that_outlasts_the_event_limit_is_still_working(kind):
 @pytest.mark.parametrize(("needed", "outcome"), [(100 * SECOND, Conclusion.STUCK), (NEVER, Conclusion.CHANGING)])
 def test_a_changing_run_with_faults_is_stuck_only_if_the_run_without_faults_ends(needed, outcome):
     assert followed(FlaggedCopy, RESTART, bug="restart", baseline=Baseline(needed, 0)).outcome is outcome
+
+
+@pytest.mark.parametrize("counts", [False, True])
+@pytest.mark.parametrize("stores", ["deadline", "start"])
+@pytest.mark.parametrize("seconds", [70, 900])
+def test_a_wait_for_a_deadline_without_a_timer_is_continued_to_its_end(seconds, stores, counts):
+    result = followed(LazyCopy, until=1, baseline=Baseline(SECOND, 10), size=seconds, stores=stores, counts=counts)
+    assert result.outcome is Conclusion.SETTLED
+    assert result.settled_at[0] == pytest.approx(seconds * SECOND, rel=0.05)
+
+
+def test_a_stored_deadline_extends_the_wait(monkeypatch):
+    monkeypatch.setattr(follow_up, "CHEAP_EVENTS", 100)
+    assert followed(LazyCopy, size=1_200).outcome is Conclusion.SETTLED
+
+
+@pytest.mark.parametrize(("seconds", "outcome"), [(100, Conclusion.STUCK), (50_000, Conclusion.UNKNOWN)])
+def test_a_run_is_stuck_only_after_its_stored_deadline(seconds, outcome):
+    assert followed(LazyCopy, size=seconds, bug="last-page").outcome is outcome
+
+
+@pytest.mark.parametrize("unit", [1, 1.3, 2])
+def test_a_job_that_only_repeats_is_a_poll(unit):
+    assert followed(FruitlessCopy, counts=True, unit=unit).outcome is Conclusion.STUCK
 
 
 def test_an_invariant_may_fail_again_until_the_load_ends():

@@ -5,7 +5,7 @@ import pytest
 from engine.views.headline import headline
 from scenarios.launch import launch
 from swarmscope import Role
-from tests.support.slow_and_stuck import Copy, FlaggedCopy, Mirror, Origin
+from tests.support.slow_and_stuck import Copy, FlaggedCopy, LazyCopy, Mirror, Origin, Reconcile
 
 
 def at(sim, seconds):
@@ -30,6 +30,20 @@ def test_a_run_that_only_polls_is_stalled_after_its_last_progress():
     line = at(sim, 61)
     assert line.texts[0] == "Stalled: complete pending for 60 s (pages are missing)"
     assert (line.invariant, line.answer) == ("complete", "cause")
+
+
+def test_a_wait_for_a_deadline_without_a_timer_is_no_stall():
+    sim = start(LazyCopy, size=300)
+    assert not any(at(sim, seconds).invariant for seconds in range(0, 300, 20))
+
+
+@pytest.mark.parametrize(("bug", "text"), [("none", "Done: "), ("restart", "Not settled: converges holds now")])
+def test_a_run_is_done_only_if_its_invariants_keep_holding(bug, text):
+    class WithGoal(Reconcile):
+        goal = "the device has its setting"
+
+    sim = start(WithGoal, "at 3s crash device\nat 4s restart device", bug=bug)
+    assert at(sim, 60).texts[0].startswith(text)
 
 
 def test_a_repair_ends_the_stall_and_looking_ahead_does_not_change_the_run():

@@ -93,7 +93,7 @@ def test_a_follow_up_goes_to_the_horizon_of_the_run():
 
     class Idling(Client):
         def on_timer(self, name):
-            if not self.ctx.now:
+            if not self.ctx.true_time:  # an agent that reads its own clock gets longer
                 self.ctx.send(SERVER, Deposit())
             self.ctx.set_timer("retry", SECOND)
 
