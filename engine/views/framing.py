@@ -34,6 +34,7 @@ from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TARGET, TIME, Event, Kind
+from engine.runtime.liveness.stalls import unsettled_invariant
 from engine.runtime.topology.connectivity import reachability
 from engine.runtime.trace.timer_labels import format_timer
 from engine.runtime.trace.trace import TraceEvent
@@ -168,13 +169,14 @@ class Framer:
 
     def _run_checks(self) -> dict[str, Any]:
         report = self.sim.invariants()
+        over = "" if self.has_tutorial and not self.sim.failure_count else end_reason(self.sim)
         return {
             "holding": sum(one["holds"] is True for one in report),
             "broken": tuple(one["name"] for one in report if one["holds"] is False and one["kind"] == "safety"),
             "waiting": tuple(
                 one["name"] for one in report if not one["holds"] and (one["kind"] != "safety" or one["holds"] is None)
             ),
-            "over": "" if self.has_tutorial and not self.sim.failure_count else end_reason(self.sim),
+            "over": "" if over and unsettled_invariant(self.sim) else over,
             "faults": active_faults(self.sim),
         }
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.views.framing import Framer
 from engine.views.headline import headline
 from scenarios.launch import launch
 from swarmscope import Role
@@ -44,6 +45,7 @@ def test_a_run_is_done_only_if_its_invariants_keep_holding(bug, text):
 
     sim = start(WithGoal, "at 3s crash device\nat 4s restart device", bug=bug)
     assert at(sim, 60).texts[0].startswith(text)
+    assert bool(Framer(sim).status().over) == (bug == "none")
 
 
 def test_a_repair_ends_the_stall_and_looking_ahead_does_not_change_the_run():
