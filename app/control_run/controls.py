@@ -5,6 +5,7 @@ from __future__ import annotations
 from app.control_run.run import ControlRun
 from app.control_run.verdicts import Pair, Verdict, judge
 from app.rewinding.history import History
+from engine.runtime.event_loop import FinishedCheckError
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod, SharedMoment
 from engine.runtime.observers.totals import RunTotals, totals_of
@@ -117,11 +118,17 @@ class ControlRuns:
 
     def _assessments(self, period: FaultPeriod) -> tuple[Assessment, ...]:
         """Return the assessments of `period`. If the run is over before the period, the last is at that point."""
-        if period.end is None and (self._ends_here or end_reason(self._history.sim)):
+        if period.end is None and (self._ends_here or self._is_run_over()):
             moment = self._log.present()
             if moment.time > period.start.time and moment not in [one.moment for one in period.assessments]:
                 return (*period.assessments, self._log.assess(moment))
         return period.assessments
+
+    def _is_run_over(self) -> bool:
+        try:
+            return bool(end_reason(self._history.sim))
+        except FinishedCheckError:  # the header reports it
+            return False
 
     def _next_to_compare(self) -> tuple[FaultPeriod, Assessment] | None:
         """Return the earliest assessment without a control's totals, in the latest period that has one."""

@@ -54,9 +54,9 @@ class BranchesFramer(RunsFramer):
             super().status(), about=" and ".join(self.headings), now=self._branches.history.sim.now, events=shown.events
         )
 
-    def stages(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
+    def main_views(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
         """Return the main views of both branches, with the same axes."""
-        left, right = super().stages(chosen, whole=whole)
+        left, right = super().main_views(chosen, whole=whole)
         return _with_axes_of(left, right), _with_axes_of(right, left)
 
     def agents(self) -> AgentsView:

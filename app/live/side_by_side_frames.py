@@ -63,7 +63,7 @@ class RunsFramer(Framer):
         ]
 
     def frame(self, parts: Collection[str] = PARTS, *, about: str = "", chosen: str = "") -> Frame:
-        """Return the requested parts. The main view is the selected run's; `stages` returns all of them."""
+        """Return the requested parts. The main view is the selected run's; `main_views` returns all of them."""
         for framer in self.framers:
             framer.watched = self.watched
             framer.only = self.only
@@ -157,7 +157,7 @@ class RunsFramer(Framer):
         index_of_run, other, counterpart = namesakes[which]
         return replace(other.inspect(counterpart), run=self.labels[index_of_run])
 
-    def stages(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
+    def main_views(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
         """Return the main view of each run, reduced to its comparable parts and the selection's details unless `whole`
         is set.
         """

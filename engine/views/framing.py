@@ -352,7 +352,7 @@ class Framer:
         metrics = with_whole_run(self.sim, self.sim.declared.metric_views(self.sim), self.quoted_metrics)
         return metrics_without_theory(metrics) if self.hides_theory else metrics
 
-    def stages(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
+    def main_views(self, chosen: Sequence[str], *, whole: bool = False) -> tuple[StageView, ...]:
         """Return the main view of each displayed run, given the selected key of each.
 
         `whole` says whether several runs have room for their full views.

@@ -44,7 +44,7 @@ def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> Sta
     waiting = sum([record.is_ready and record.task.status == "pending" for record in scheduler.tasks.values()])
     rows = [_progress_row(scheduler.workload.generated, done, total), _top_row(sim, SCHEDULER, waiting)]
     rows += _team_rows(TableCell(), cells, round(sim.params.workers**0.5))
-    return _stage(rows, len(workers), chart)
+    return _table_view(rows, len(workers), chart)
 
 
 def hierarchy_main_view(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
@@ -65,10 +65,10 @@ def hierarchy_main_view(sim: Simulation, batch_size: int, chart: StageView) -> S
     rows = [_progress_row(root.jobs.started, len(root.values), total), _top_row(sim, ROOT, waiting)]
     for lead, cells in teams.items():
         rows += _team_rows(_agent_cell(sim, lead), cells, sim.params.span)
-    return _stage(rows, len(workers), chart)
+    return _table_view(rows, len(workers), chart)
 
 
-def _stage(rows: Sequence[Row], workers: int, chart: StageView) -> StageView:
+def _table_view(rows: Sequence[Row], workers: int, chart: StageView) -> StageView:
     widths = (NAME_WIDTH, *[WORKER_WIDTH] * (MAX_WORKERS_PER_ROW - 1))
     others = max(0, workers - MAX_WORKERS + MAX_WORKERS_PER_ROW - 1) // MAX_WORKERS_PER_ROW
     table = TextTable("", tuple(rows), min_widths=widths, others=others, fills_pane=True)

@@ -181,7 +181,10 @@ def test_zooming_gives_each_side_its_own_chart():
     framer = SidesFramer(*demo_sides("delegation", 1))
     framer.is_zoomed = True
     framer.frame([])
-    assert [view.title for view in framer.stages(["", ""])] == ["Central: Gantt chart", "Hierarchy: Delegation tree"]
+    assert [view.title for view in framer.main_views(["", ""])] == [
+        "Central: Gantt chart",
+        "Hierarchy: Delegation tree",
+    ]
 
 
 @pytest.mark.integration

@@ -50,7 +50,7 @@ class LivePanes:
             enumerate((self.agents, self.messages, self.main_view, self.metrics, self.events), start=1)
         )
         """The five panes, by the number of their key."""
-        self.main_view_container = MainViewContainer(*self.main_views, id="stages")
+        self.main_view_container = MainViewContainer(*self.main_views, id="main_views")
         self.container = PaneContainer({**self.by_number, MAIN_VIEW: self.main_view_container})
         self.selection_line = SelectionLine(actions, next_branch)
         self.timeline = Timeline(id="timeline")

@@ -212,7 +212,7 @@ class FrameRenderer:
         panes = self._panes.main_views
         views: tuple[StageView, ...] = (view,)
         if len(panes) > 1:
-            views = self._run.framer.stages([pane.selected for pane in panes], whole=self._layout.shows_all_parts)
+            views = self._run.framer.main_views([pane.selected for pane in panes], whole=self._layout.shows_all_parts)
         is_first, self._has_shown_main_view = not self._has_shown_main_view, True
         for pane, side_view in zip(panes, views, strict=True):
             if is_first:

@@ -80,7 +80,7 @@ class PreviewRun:
         """Return the current main view. For side-by-side runs, it has the parts of all sides."""
         if len(self._sims) == 1:
             return self._views.main_view()  # type: ignore[no-any-return]
-        views = self._views.stages([""] * len(self._sims))
+        views = self._views.main_views([""] * len(self._sims))
         return StageView(self._scenario.title, tuple([part for view in views for part in view.parts]))
 
 

@@ -248,9 +248,9 @@ def test_the_pair_offers_the_commands_of_both() -> None:
 def test_large_main_views_show_more_than_their_comparable_parts() -> None:
     pair, left, right, third = launch_sides(find("finality"), {}, 7, "")
     framer = SidesFramer(pair, left, right, third)
-    kinds = [[type(part).__name__ for part in view.parts] for view in framer.stages(("", "", ""))]
+    kinds = [[type(part).__name__ for part in view.parts] for view in framer.main_views(("", "", ""))]
     assert kinds == [["Ledgers", "Chain"]] * 3
-    whole = framer.stages(("", "", ""), whole=True)
+    whole = framer.main_views(("", "", ""), whole=True)
     assert [view.title.partition(":")[0] for view in whole] == ["PoW", "PBFT", "Hybrid"]
     assert [type(part).__name__ for part in whole[1].parts] == ["Ledgers", "Chain", "PhaseGrid", "Bars"]
 
