@@ -173,10 +173,10 @@ def check_counters(sim: Simulation) -> None:
     for target in range(len(sim.agents)):
         judges = sum(one.reputation.get(target, 0) <= -2 for one in present)
         assert cluster.count_agents_distrusting(sim, target) == judges
-    everybody = bool(cluster.published_updates(sim)) and all(
+    has_reached_all = bool(cluster.published_updates(sim)) and all(
         key in one.learned for one in alive for key in cluster.published_updates(sim)
     )
-    assert cluster.all_informed(sim) == (everybody and bool(alive))
+    assert cluster.all_informed(sim) == (has_reached_all and bool(alive))
     assert bool(sim.scenario.everybody_hears(sim)) == any(  # type: ignore[attr-defined]
         key not in one.learned for one in alive for key in cluster.published_updates(sim)
     )
