@@ -78,7 +78,7 @@ class Context(compat.DeprecatedContext):
         self.slowness = 1000  # the time that the agent takes for everything, in thousandths of normal
         self.protocol_version = FIRST_VERSION  # the `upgrade` command changes it
         # The network keeps these three up to date.
-        self.delays: tuple[int, ...] = ()
+        self.delays: Sequence[int] = ()
         self.threshold = 0  # a message whose random word is at least this is certain to be delivered
         self.slow_path_below = 0  # a message whose random word lies below it takes the slow path, `Network.send`
 

@@ -6,6 +6,8 @@ at its 1 − 1/8192 quantile.
 
 from __future__ import annotations
 
+from array import array
+from collections.abc import Sequence
 from functools import lru_cache
 from typing import TypeAlias
 
@@ -46,18 +48,25 @@ LinkLatency: TypeAlias = Latency | FileLatency | Exponential
 
 
 @lru_cache(maxsize=256)
-def quantiles(distribution: LinkLatency) -> tuple[int, ...]:
-    """Return the delay table of `distribution`, in microseconds, ascending."""
+def quantiles(distribution: LinkLatency) -> Sequence[int]:
+    """Return the delay table of `distribution`, in microseconds, ascending.
+
+    It is an array, because every send reads a random entry, and a tuple's integers take five times the processor cache.
+    """
+    return array("q", _compute_quantiles(distribution))
+
+
+def _compute_quantiles(distribution: LinkLatency) -> Sequence[int]:
     match distribution:
         case Constant(delay):
-            return (delay,) * SLICES
+            return [delay] * SLICES
         case Uniform(low, high):
             span = high - low
-            return tuple([low + span * (2 * i + 1) // (2 * SLICES) for i in range(SLICES)])
+            return [low + span * (2 * i + 1) // (2 * SLICES) for i in range(SLICES)]
         case LogNormal(median, sigma):
-            return tuple([min(MAX_DELAY_US, round(median * factor)) for factor in _lognormal_factors(sigma)])
+            return [min(MAX_DELAY_US, round(median * factor)) for factor in _lognormal_factors(sigma)]
         case Exponential(mean):
-            return tuple([round(-mean * ln(1 - (2 * i + 1) / (2 * SLICES))) for i in range(SLICES)])
+            return [round(-mean * ln(1 - (2 * i + 1) / (2 * SLICES))) for i in range(SLICES)]
         case FileLatency(model, default):
             return quantiles(from_model(model, default))
     raise TypeError(f"{distribution!r} is not a distribution of delays")

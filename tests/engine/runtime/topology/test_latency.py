@@ -22,7 +22,7 @@ from engine.runtime.topology.latency import MAX_DELAY_US, SLICES, Exponential, f
     ],
 )
 def test_the_tables_are_the_same_on_every_machine(distribution: Latency, mark: str) -> None:
-    assert blake2b(repr(quantiles(distribution)).encode(), digest_size=8).hexdigest() == mark
+    assert blake2b(repr(tuple(quantiles(distribution))).encode(), digest_size=8).hexdigest() == mark
 
 
 def test_constant() -> None:
