@@ -46,7 +46,7 @@ test-slow: $(VENV)/.dev ## run the slow and fidelity tests
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "slow or fidelity" $(ARGS)
 
 fidelity: $(VENV)/.dev ## compare with published results and write docs/fidelity.md
-	$(PY) -m pytest -q -n auto --benchmark-disable -m fidelity --fidelity-page=docs/fidelity.md $(ARGS)
+	$(PY) -m pytest -q -n auto --dist worksteal --benchmark-disable -m fidelity --fidelity-page=docs/fidelity.md $(ARGS)
 
 test-terminal: $(VENV)/.dev ## test the program in a pseudo-terminal
 	$(PY) -m pytest -m terminal $(ARGS)
