@@ -72,7 +72,7 @@ class Simulation(compat.DeprecatedSimulation):
     """A run of a scenario. `now` is the virtual time in microseconds, and `events` the number of events so far.
 
     With `record`, the scenario's metrics are sampled into `series`; this costs time but does not change the run.
-    `digest=False` makes a run about a sixth faster, for bulk runs whose digest is not needed.
+    `digest=False` makes a run faster, for bulk runs whose digest is not needed.
     `twins` are the scenarios of other runs that get the same commands; random selectors pick the same agents in all.
     `network_graph` is that of an earlier run, so that a copy of the run does not read the topology file again.
     """

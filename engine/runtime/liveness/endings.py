@@ -66,13 +66,14 @@ def _pending_problem(sim: Simulation, pending: dict[str, str], outlook: Outlook 
 
 def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
     horizon = _describe_horizon(sim)
+    fault = ", and a fault is still active" if sim.fault_log.active_faults() else ""
     if not sim.calendar:
-        return "no event is left, so the run is stuck, or a fault is still active"
+        return f"no event is left, so the run is stuck{fault}"
     if outlook is None or outlook.outcome in (Conclusion.UNKNOWN, Conclusion.CHANGING):
-        return f"the run reached {horizon}; it is stuck, or needs a longer --until, or a fault is still active"
+        return f"the run reached {horizon}; it is stuck or needs a longer --until{fault}"
     if outlook.outcome is Conclusion.STUCK:
         continued = f"continuing past {horizon}, up to {brief_duration(outlook.time)},"
-        return f"{continued} does not help, so the run is stuck, or a fault is still active"
+        return f"{continued} does not help, so the run is stuck{fault}"
     if outlook.outcome is Conclusion.RELAPSING:
         return f"the invariant keeps failing again after {horizon}; {ENDLESS_LOAD_ADVICE}"
     if outlook.outcome is Conclusion.FAILED:

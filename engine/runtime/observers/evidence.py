@@ -295,6 +295,8 @@ def evidence_of_run(sim: Simulation, reports: Sequence[Mapping[str, Any]]) -> Ev
         return replace(evidence, obstacle=f"the run ended with {sim.holds.describe()} held, and {missing}; {advice}")
     if evidence.has_violation or evidence.obstacle or sim.failures or not (problem := ending_problem(sim)):
         return evidence
+    if pending and not sim.calendar:  # the advice for an invariant that was not exercised is to run for longer
+        return replace(evidence, obstacle=problem)
     # The problem explains a pending invariant, and has better advice for it.
     explained = {one["name"]: evidence.invariants[one["name"]]._replace(use=Use.EXERCISED) for one in pending}
     if replace(evidence, invariants={**evidence.invariants, **explained}).inconclusive:

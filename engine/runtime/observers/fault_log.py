@@ -140,11 +140,11 @@ class FaultPeriodLog:
         """Log `command`, which the block executes as the latest event. If the block raises, log nothing."""
         sim = self._sim
         moment = SharedMoment(sim.now, rank_at(sim, sim.now), len(self.commands))
-        before, period = self._active_faults(), self.open_period
+        before, period = self.active_faults(), self.open_period
         totals = totals_of(sim, period.start.time if period else sim.now)
         self._has_started_fault = False
         yield
-        after = self._active_faults()
+        after = self.active_faults()
         repaired = before - after
         if self._is_fault(command, has_added_fault=not after <= before):
             if period is None or period.repair is not None or before <= self._part_of_setup:
@@ -175,7 +175,8 @@ class FaultPeriodLog:
         if self.periods:
             self.commands.append(SharedCommand(moment, command))
 
-    def _active_faults(self) -> frozenset[Hashable]:
+    def active_faults(self) -> frozenset[Hashable]:
+        """Return a value for each fault that is active now."""
         return frozenset((*built_in_faults(self._sim), *self._named))
 
     # Time
@@ -207,7 +208,7 @@ class FaultPeriodLog:
         sim, period = self._sim, self.open_period
         if period is None or period.repair is not None:
             return
-        is_repaired = self._active_faults() <= self._part_of_setup
+        is_repaired = self.active_faults() <= self._part_of_setup
         if is_repaired and sim.now == period.start.time:
             self.start_fault(_BRIEF, 0)
         elif is_repaired or is_partly_repaired:

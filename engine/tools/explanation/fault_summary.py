@@ -111,14 +111,17 @@ class FaultSummary:
         draft, log = self._draft, self._log
         sentences = [describe_fault(log, fault) + self._verdict(fault)]
         losses = {}
+        with_changed_state = set()
         for agent, crash, restart in self._faults.crashes_by(fault):
             first = crash if crash == fault else crash + 1  # the handler's own changes are not losses
             changes = describe_changes(log, agent, first, restart, draft.summary, draft.subjects) if restart else ""
             state = [f"State of {log.sim.names[agent]}: {changes}"] if changes else []
+            if changes:
+                with_changed_state.add(agent)
             losses[agent] = [*state, *describe_recovery(log, agent, crash, restart)]
         agents = sorted(filter(losses.__getitem__, losses), key=lambda agent: (agent not in draft.agents, agent))
         for position, agent in enumerate(agents[:MAX_CRASHED_AGENTS]):
-            if position == 0 or (agent in draft.agents and log.symptom.is_overdue):
+            if position == 0 or (agent in draft.agents and (log.symptom.is_overdue or agent in with_changed_state)):
                 sentences += losses[agent]
         return ". ".join(sentences)
 

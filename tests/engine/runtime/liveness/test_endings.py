@@ -4,6 +4,7 @@ import pytest
 
 from engine.runtime.liveness.endings import work_in_flight
 from swarmscope import Role, Scenario, liveness, simulate
+from tests.support.deposits import Deposits
 from tests.support.slow_and_stuck import Copy, LateReply, Poller, PollParams, Reconcile, Searching
 
 
@@ -35,7 +36,7 @@ def test_a_stuck_run_without_a_safety_invariant_gets_one_short_piece_of_advice()
 
     text = problem(Unfinished)
     assert "(page 0, page 1," in text and "page 99" not in text
-    assert text.endswith("does not help, so the run is stuck, or a fault is still active")
+    assert text.endswith("does not help, so the run is stuck")
 
 
 def test_a_violation_after_the_goal_prevents_a_pass_and_leaves_the_run_as_it_is():
@@ -56,3 +57,9 @@ def test_a_run_that_never_settles_does_not_pass(until):
     script = "at 3s crash device\nat 4s restart device"
     assert "keeps failing again" in problem(Reconcile, script, until, bug="restart")
     assert problem(Reconcile, script, until) is None
+
+
+def test_a_run_without_events_is_stuck_and_mentions_a_fault_only_if_one_is_active():
+    partition = "at 0s partition bank | *"
+    assert problem(Deposits, partition).endswith("no event is left, so the run is stuck, and a fault is still active")
+    assert problem(Deposits, f"{partition}\nat 1s heal").endswith("no event is left, so the run is stuck")
