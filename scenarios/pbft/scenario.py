@@ -167,7 +167,8 @@ class Pbft(PbftMetrics, PbftInvariants):
         unsent = self.params.requests + sum([len(client.backlog) - client.generated for client in clients])
         if failures := list_outcomes({"unanswered": sent - completed, "never sent": unsent}):
             return f"{completed:,} of {sent + unsent:,} requests completed, {failures}"
-        return f"all {completed:,} requests completed{if_all}"
+        requests = "the request" if completed == 1 else f"all {completed:,} requests"
+        return f"{requests} completed{if_all}"
 
 
 def _has_messages_in_flight(sim: Simulation) -> bool:

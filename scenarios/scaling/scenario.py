@@ -479,8 +479,10 @@ class Scaling(ScalingInvariants):
         failures["never accepted"] = cluster.count_unaccepted(sim)
         if has_left:
             sentence = "the coordinator has left, so no more tasks can be accepted"
+        elif failures["never accepted"]:
+            sentence = "the clients have left"
         else:
-            sentence = "the clients have left" if failures["never accepted"] else f"all {arrived:,} tasks have ended"
+            sentence = "the task has ended" if arrived == 1 else f"all {arrived:,} tasks have ended"
         return with_failures(sentence, failures, {"done": done})
 
     # Views

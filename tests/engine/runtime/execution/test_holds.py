@@ -152,7 +152,7 @@ def test_a_run_that_holds_something_is_neither_stalled_nor_finished_and_is_incon
     assert all(message.source != message.target for message in latest_messages(sim, 100))
     sim.apply("unhold")
     sim.finish()
-    assert sim.over.startswith("all 1 requests completed") and sim.evidence()["inconclusive"] is None
+    assert sim.over.startswith("the request completed") and sim.evidence()["inconclusive"] is None
 
 
 @pytest.mark.parametrize(("held", "problem"), [("commit", "and 1 request not committed; "), ("commit * > r3", None)])
