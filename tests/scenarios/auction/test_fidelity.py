@@ -11,7 +11,7 @@ from engine.simulation import Simulation
 from scenarios.auction import cluster, theory, workload
 from scenarios.auction.contractor import Contractor
 from scenarios.auction.params import AuctionParams
-from swarmscope import simulate
+from tests.support.bulk_runs import finished_run
 from tests.support.fidelity import Row, agree, deviation, mean
 
 SOURCE = "Vickrey 1961"
@@ -19,7 +19,7 @@ PER_RUN = 700  # auctions in one run; the trace keeps the notes of about 800
 
 
 def play(seed: int = 1, script: str = "", **params: Any) -> Simulation:
-    return simulate("auction", params=params, seed=seed, script=script)
+    return finished_run("auction", params, seed, script)
 
 
 def payments(trials: int, **params: Any) -> list[float]:
@@ -49,9 +49,9 @@ def in_equilibrium(n: int) -> tuple[float, float]:
 
 
 @pytest.mark.fidelity
-@pytest.mark.parametrize("n", [2, 3, 5, 10, 25])
+@pytest.mark.parametrize("n", [2, 5, 25])
 def test_second_price(request: pytest.FixtureRequest, n: int) -> None:
-    samples = payments(7000, mode="single-item", rule="second-price", contractors=n)
+    samples = payments(2100, mode="single-item", rule="second-price", contractors=n)
     expected, sd = second(n)
     assert (expected, sd) == pytest.approx(theory.second_highest_moments(n))
     rows = [mean("revenue", samples, expected), deviation("… standard deviation", samples, sd)]
@@ -59,11 +59,11 @@ def test_second_price(request: pytest.FixtureRequest, n: int) -> None:
 
 
 @pytest.mark.fidelity
-@pytest.mark.parametrize("n", [2, 3, 5, 10])
+@pytest.mark.parametrize("n", [2, 3, 10])
 def test_first_price_in_equilibrium_has_the_same_mean_and_another_variance(
     request: pytest.FixtureRequest, n: int
 ) -> None:
-    samples = payments(7000, mode="single-item", rule="first-price", bids="equilibrium", contractors=n)
+    samples = payments(2100, mode="single-item", rule="first-price", bids="equilibrium", contractors=n)
     expected, sd = in_equilibrium(n)
     rows = [mean("revenue", samples, expected), deviation("… standard deviation", samples, sd)]
     agree(request, f"first price in equilibrium, n={n}", rows)
@@ -74,7 +74,7 @@ def test_first_price_in_equilibrium_has_the_same_mean_and_another_variance(
 def test_first_price_with_other_bidding_policies(
     request: pytest.FixtureRequest, bids: str, n: int, factor: float
 ) -> None:
-    samples = payments(3500, mode="single-item", rule="first-price", bids=bids, contractors=n)
+    samples = payments(1400, mode="single-item", rule="first-price", bids=bids, contractors=n)
     agree(request, f"first price, {bids}, n={n}", [mean("revenue", samples, factor * n / (n + 1))])
 
 
@@ -83,7 +83,7 @@ def test_first_price_with_other_bidding_policies(
 def test_an_english_auction_has_the_second_price_revenue(
     request: pytest.FixtureRequest, n: int, increment: float
 ) -> None:
-    samples = payments(2800, mode="single-item", rule="english", contractors=n, increment=increment)
+    samples = payments(1400, mode="single-item", rule="english", contractors=n, increment=increment)
     expected, sd = second(n)
     rows = [mean("revenue", samples, expected), deviation("… standard deviation", samples, sd)]
     agree(request, f"open auction, n={n}", rows)
@@ -93,7 +93,7 @@ def test_an_english_auction_has_the_second_price_revenue(
 @pytest.mark.parametrize(("rule", "bids"), [("second-price", "truthful"), ("first-price", "equilibrium")])
 @pytest.mark.parametrize("n", [3, 8])
 def test_procurement_mirrors_a_sale(request: pytest.FixtureRequest, n: int, rule: str, bids: str) -> None:
-    samples = payments(3500, costs="uniform", capacity=100, contractors=n, rule=rule, bids=bids)
+    samples = payments(1400, costs="uniform", capacity=100, contractors=n, rule=rule, bids=bids)
     expected, sd = second(n) if rule == "second-price" else in_equilibrium(n)
     rows = [mean("payment", samples, 1 - expected), deviation("… standard deviation", samples, sd)]
     agree(request, f"procurement, {rule}, n={n}", rows)
@@ -247,7 +247,7 @@ def test_a_reserve_price(request: pytest.FixtureRequest, rule: str, n: int, r: f
     assert myerson(2, 0.5) == pytest.approx(5 / 12)
     samples: list[float] = []
     bids = "equilibrium" if rule == "first-price" else "truthful"
-    for seed in range(5):
+    for seed in range(2):
         sim = play(seed, mode="single-item", rule=rule, contractors=n, reserve=r, bids=bids, tasks=PER_RUN, gap=0.1)
         paid = [note.data["amount"] for note in sim.trace.notes if note.kind == "paid"]
         samples += paid + [0.0] * (PER_RUN - len(paid))

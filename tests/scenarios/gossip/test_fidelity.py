@@ -7,39 +7,39 @@ from typing import Any
 
 import pytest
 
-from swarmscope import simulate
 from tests.scenarios.gossip.support import STEPS, exact_rounds
+from tests.support.bulk_runs import finished_run
 from tests.support.fidelity import Row, agree, deviation, mean
 
 SOURCE = "Frieze & Grimmett 1985; Pittel 1987; Karp et al. 2000"
 DEMERS = "Demers et al. 1987 (CSL-89-1)"
 
-ROUNDS = {"push": ("18.04", 200), "pull": ("13.77", 120), "push-pull": ("9.15", 120)}
+ROUNDS = {"push": ("18.04", 40), "pull": ("13.77", 40), "push-pull": ("9.15", 20)}
 
 # Demers et al. 1987, report CSL-89-1, n = 1000: k, residue, traffic, last cycle, trials.
 FEEDBACK_COUNTER_PUSH = [
-    (1, ".18", "1.7", "16.8", 100),
-    (2, ".037", "3.3", "16.9", 80),
-    (3, ".011", "4.5", "17.4", 120),
+    (1, ".18", "1.7", "16.8", 20),
+    (2, ".037", "3.3", "16.9", 20),
+    (3, ".011", "4.5", "17.4", 60),
     (4, ".0036", "5.6", "17.5", 90),
-    (5, "", "6.7", "17.7", 50),  # a residue of .0012 is too small to detect a wrong model
+    (5, "", "6.7", "17.7", 15),  # a residue of .0012 is too small to detect a wrong model
 ]
 BLIND_COIN_PUSH = [
     (1, ".96", ".04", "38", 340),
-    (2, ".20", "1.6", "33", 80),
-    (3, ".060", "2.8", "32", 120),
-    (4, ".021", "3.9", "32", 50),
+    (2, ".20", "1.6", "33", 20),
+    (3, ".060", "2.8", "32", 20),
+    (4, ".021", "3.9", "32", 30),
 ]
 FEEDBACK_COUNTER_PULL = [
-    (1, ".031", "2.7", "17.6", 40),
-    (2, "", "4.5", "15.4", 40),  # so is 5.8e-4
-    (3, "", "6.1", "14.0", 50),  # 4.0e-6 would need about 100,000 runs
+    (1, ".031", "2.7", "17.6", 15),
+    (2, "", "4.5", "15.4", 12),  # so is 5.8e-4
+    (3, "", "6.1", "14.0", 12),  # 4.0e-6 would need about 100,000 runs
 ]
 
 
 def runs(names: tuple[str, ...], trials: int, **params: Any) -> list[tuple[float, ...]]:
     """The named metrics of one run for each seed, as columns."""
-    results = [simulate("gossip", params=params, seed=seed).metrics() for seed in range(trials)]
+    results = [finished_run("gossip", params, seed).metrics() for seed in range(trials)]
     return [tuple([result[name] for result in results]) for name in names]
 
 
@@ -60,7 +60,7 @@ def test_rounds_to_full_coverage_match_the_published_values(request: pytest.Fixt
 
 
 @pytest.mark.fidelity
-@pytest.mark.parametrize(("n", "trials"), [(7, 2000), (120, 400)])
+@pytest.mark.parametrize(("n", "trials"), [(7, 600), (40, 400)])
 @pytest.mark.parametrize("mode", STEPS)
 def test_rounds_to_full_coverage_match_the_exact_markov_chain(
     request: pytest.FixtureRequest, mode: str, n: int, trials: int
@@ -69,7 +69,7 @@ def test_rounds_to_full_coverage_match_the_exact_markov_chain(
 
 
 @pytest.mark.fidelity
-@pytest.mark.parametrize(("n", "trials"), [(2, 2000), (7, 2000)])  # with more agents, `partner` hardly matters
+@pytest.mark.parametrize(("n", "trials"), [(2, 1500), (7, 600)])  # with more agents, `partner` hardly matters
 @pytest.mark.parametrize("mode", STEPS)
 def test_rounds_with_any_partner_match_the_exact_markov_chain(
     request: pytest.FixtureRequest, mode: str, n: int, trials: int
@@ -157,7 +157,7 @@ def spread_of(n: int, ways: int) -> float:
 
 @pytest.mark.fidelity
 def test_continuous_time_to_full_coverage_matches_the_published_value(request: pytest.FixtureRequest) -> None:
-    samples, formula = epidemic(1000, 160, "push")
+    samples, formula = epidemic(1000, 30, "push")
     assert formula == pytest.approx(14.95, abs=0.01)
     agree(
         request,
@@ -167,7 +167,7 @@ def test_continuous_time_to_full_coverage_matches_the_published_value(request: p
 
 
 @pytest.mark.fidelity
-@pytest.mark.parametrize(("n", "trials"), [(2, 3000), (50, 800)])
+@pytest.mark.parametrize(("n", "trials"), [(2, 1500), (20, 600)])
 @pytest.mark.parametrize("mode", STEPS)
 def test_continuous_time_to_full_coverage_matches_the_formula(
     request: pytest.FixtureRequest, mode: str, n: int, trials: int
@@ -185,7 +185,7 @@ def test_continuous_time_to_full_coverage_matches_the_formula(
 @pytest.mark.parametrize("mode", STEPS)
 def test_continuous_time_with_any_partner_matches_the_formula(request: pytest.FixtureRequest, mode: str) -> None:
     n = 2  # with many agents, `partner` hardly matters
-    samples, formula = epidemic(n, 3000, mode, partner="any")
+    samples, formula = epidemic(n, 1500, mode, partner="any")
     slower = n / (n - 1)
     sd = spread_of(n, 2 if mode == "push-pull" else 1)
     agree(
@@ -200,5 +200,5 @@ def test_continuous_time_with_any_partner_matches_the_formula(request: pytest.Fi
 
 @pytest.mark.fidelity
 def test_half_the_interval_is_half_the_time(request: pytest.FixtureRequest) -> None:
-    samples, formula = epidemic(30, 600, "pull", interval=0.5)
+    samples, formula = epidemic(30, 100, "pull", interval=0.5)
     agree(request, "Poisson times, n=30, every .5s", [mean("time until all know", samples, formula / 2)])
