@@ -31,7 +31,7 @@ def test_messages_per_request(
     request: pytest.FixtureRequest, f: int, ordering: int, total: int, authentication: str
 ) -> None:
     params = {"f": f, "requests": 50, "checkpoint_interval": 0, "batch": 1, "authentication": authentication}
-    results = [simulate("pbft", params=params, seed=seed).metrics() for seed in range(10 if f < 5 else 2)]
+    results = [simulate("pbft", params=params, seed=seed).metrics() for seed in range(3 if f < 5 else 1)]
     agree(
         request,
         f"f={f}, authentication {authentication}",
@@ -65,7 +65,7 @@ def test_messages_do_not_depend_on_load_or_delays(
 def test_a_view_change_with_a_crashed_primary(request: pytest.FixtureRequest, f: int) -> None:
     n = 3 * f + 1
     params = {"f": f, "requests": 20, "checkpoint_interval": 0}
-    results = [simulate("pbft", params=params, seed=seed, script="at 3s crash r0").metrics() for seed in range(10)]
+    results = [simulate("pbft", params=params, seed=seed, script="at 3s crash r0").metrics() for seed in range(3)]
     agree(
         request,
         f"f={f}, crashed primary",

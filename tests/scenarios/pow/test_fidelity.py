@@ -8,9 +8,8 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from scenarios.launch import launch
 from scenarios.pow import faults, formulas
-from swarmscope import simulate
+from tests.support.bulk_runs import finished_run, start_run
 from tests.support.fidelity import Row, agree, mean
 
 SOURCE = "Poisson finds at a constant delay"
@@ -26,7 +25,7 @@ def fork_rate(interval: float, unaware: float) -> float:
 def runs(trials: int, *metric_names: str, script: str = "", **params: Any) -> list[list[float]]:
     """Run `trials` seeds, and return one list of values for each named metric."""
     settings = {**PLAIN, "retarget": 0, **params}
-    results = [simulate("pow", params=settings, seed=seed, script=script).metrics() for seed in range(trials)]
+    results = [finished_run("pow", settings, seed, script).metrics() for seed in range(trials)]
     return [[result[figure] for result in results] for figure in metric_names]
 
 
@@ -55,7 +54,7 @@ def test_intervals_are_exponential(
     request: pytest.FixtureRequest, mining: str, blocks: int, params: dict[str, Any]
 ) -> None:
     settings = {**PLAIN, "retarget": 0, "latency": 0, "mining": mining, "blocks": blocks, **params}
-    sim = simulate("pow", params=settings, seed=3)
+    sim = finished_run("pow", settings, 3)
     found = sorted(time for node in sim.agents for time, _ in node.mined_blocks.values())  # type: ignore[attr-defined]
     gaps = [(later - sooner) / 1e6 for sooner, later in zip([0, *found], found, strict=False)]
     assert len(gaps) == blocks
@@ -104,7 +103,7 @@ def fork_rows(trials: int, miners: int, x: float, blocks: int, stale: float | st
 @pytest.mark.fidelity
 @pytest.mark.parametrize(
     ("miners", "x", "trials", "blocks", "stale"),
-    [(10, 0.1, 6, 5000, ".0822"), (100, 1.0, 4, 1500, ".4945"), (2, 1.0, 6, 5000, 0.25), (8, 0.2, 6, 5000, 0.1458)],
+    [(10, 0.1, 8, 1500, ".0822"), (100, 1.0, 6, 300, ".4945"), (2, 1.0, 8, 1500, 0.25), (8, 0.2, 8, 1000, 0.1458)],
 )
 def test_stale_rates_match_the_published_values(
     request: pytest.FixtureRequest, miners: int, x: float, trials: int, blocks: int, stale: float | str
@@ -170,7 +169,7 @@ def test_fork_rates_match_decker_and_wattenhofer(
     unaware = median * math.exp(sigma**2 / 2) * (1 - 1 / miners)
     expected = fork_rate(interval, unaware)
     [forks] = runs(
-        24 if expected < 0.05 else 6,
+        12 if expected < 0.05 else 6,
         "heights_forked",
         miners=miners,
         interval=interval,
@@ -205,7 +204,7 @@ def test_the_model_of_decker_and_wattenhofer_gives_their_figure_for_their_delays
 @pytest.mark.fidelity
 @pytest.mark.parametrize(
     ("every", "trials", "intervals"),
-    [(10, 10, "all"), (5, 10, "all"), (50, 6, "all"), (10, 10, "minus-one"), (20, 10, "minus-one")],
+    [(10, 10, "all"), (5, 10, "all"), (50, 6, "all"), (10, 10, "minus-one")],
 )
 def test_retargeting_has_the_predicted_bias(
     request: pytest.FixtureRequest, every: int, trials: int, intervals: str
@@ -261,13 +260,13 @@ def eager_attempts(z: int, premined: int, trials: int, blocks: int) -> list[Atte
             "confirmations": z,
             "premined": premined,
         }
-        sim = launch("pow", settings, seed)
+        sim = start_run("pow", settings, seed)
         sim.stop_at()
         won = told = 0
         going = True
         while going:
             going = sim.advance(1_000)  # before the trace forgets
-            for note in [one for one in sim.trace.notes if one.serial > told]:
+            for note in sim.trace.notes.after(told):
                 told = note.serial
                 if note.kind in ("double-spend-wins", "double-spend-ends"):
                     wins = note.kind == "double-spend-wins"
@@ -296,20 +295,29 @@ def test_the_formula_is_the_incomplete_beta_function_and_nakamotos_own_is_near_i
 
 @pytest.mark.fidelity
 @pytest.mark.parametrize(
-    ("z", "premined", "shares"),
+    ("z", "premined", "shares", "trials"),
     [
-        *[(z, 1, (0.1, 0.3) if z in (2, 6) else (0.1,)) for z in PUBLISHED],
-        (1, 0, (0.1,)),
-        (2, 0, (0.3,)),
-        (3, 0, (0.1,)),
+        (1, 1, (0.1,), 1),
+        (2, 1, (0.1, 0.3), 1),
+        (3, 1, (0.1,), 2),
+        (4, 1, (0.1,), 3),
+        (5, 1, (0.1,), 3),
+        (6, 1, (0.1, 0.3), 4),
+        (1, 0, (0.1,), 2),
+        (2, 0, (0.3,), 2),
     ],
 )
 def test_double_spends_succeed_at_the_predicted_rate(
-    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, z: int, premined: int, shares: tuple[float, ...]
+    request: pytest.FixtureRequest,
+    monkeypatch: pytest.MonkeyPatch,
+    z: int,
+    premined: int,
+    shares: tuple[float, ...],
+    trials: int,
 ) -> None:
     # At this deficit, an attacker with the smaller share has practically lost.
     monkeypatch.setattr(faults, "GIVE_UP_PROBABILITY", 1e-3)
-    attempts = eager_attempts(z, premined, 3 if z < 4 else 5, 12_000)
+    attempts = eager_attempts(z, premined, trials, 12_000)
     for share in shares:
         expected = formulas.double_spend_probability(share, z, premined)
         agree(

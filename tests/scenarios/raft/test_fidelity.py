@@ -17,6 +17,7 @@ from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.raft.cluster import current_leader
 from scenarios.raft.notes import Follows
+from tests.support.bulk_runs import start_run
 from tests.support.fidelity import Row, agree, mean
 
 pytestmark = pytest.mark.fidelity
@@ -46,7 +47,7 @@ def elections(timeout: str, crashes: int, servers: int = 5, model: str = "consta
         "election_timeout": timeout,
         "heartbeat": heartbeat,
     }
-    sim = launch("raft", params, 16)
+    sim = start_run("raft", params, 16)
     rng = Stream(16, "crashes")
     results = Elections([], [])
     while len(results.times) < crashes:
@@ -58,13 +59,13 @@ def elections(timeout: str, crashes: int, servers: int = 5, model: str = "consta
         sim.run_to(sim.now + rng.below(round(heartbeat * SECOND)))
         crashed = sim.now
         term = leader.term
+        notes_before = sim.trace.notes.total
         sim.apply(f"crash {leader.name}")
         while (after := current_leader(sim)) is None:
             sim.run(until=sim.seconds + 0.02)
         sim.run(until=sim.seconds + 2 * DELAY)
-        known = [
-            note.time for note in sim.trace.notes if isinstance(note.data, Follows) and note.data.term == after.term
-        ]
+        notes = sim.trace.notes.after(notes_before)
+        known = [note.time for note in notes if isinstance(note.data, Follows) and note.data.term == after.term]
         results.times.append((max(known) - crashed) / SECOND)
         results.splits.append(after.term > term + 1)
         sim.apply(f"restart {leader.name}")

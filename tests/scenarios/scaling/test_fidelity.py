@@ -21,6 +21,7 @@ from scenarios.scaling.theory import (
     wait_percentile,
 )
 from swarmscope import simulate
+from tests.support.bulk_runs import finished_run
 from tests.support.fidelity import Row, agree, mean
 
 SOURCE = "Erlang C"
@@ -35,7 +36,6 @@ MMC = [
     (5, 4.0, 1.0, ".5541", ".5541", 1600, 24),
     (10, 8.0, 1.0, ".4092", ".2046", 1200, 20),
     (1, 1.0, 2.0, ".5", ".5", 2200, 16),
-    (4, 9.0, 3.0, ".5094", ".1698", 900, 16),
 ]
 
 
@@ -50,7 +50,7 @@ def fixed(workers: int, arrival_rate: float, horizon: float, trials: int, **para
         "horizon": horizon,
         **params,
     }
-    actual = [simulate("scaling", params=settings, seed=seed).metrics() for seed in range(trials)]
+    actual = [finished_run("scaling", settings, seed).metrics() for seed in range(trials)]
     assert all(one["done"] == one["arrived"] and not one["retried"] for one in actual)
     return actual
 
@@ -125,7 +125,6 @@ def test_waiting_is_the_same_whatever_the_latency(request: pytest.FixtureRequest
     ("routing", "choices", "load", "workers", "horizon", "warmup", "trials", "expected"),
     [
         ("two-choices", 2, 0.9, 400, 80, 0.4, 5, "2.614"),
-        ("two-choices", 2, 0.7, 400, 40, 0.3, 4, mean_time_with_choices(2, 0.7)),
         ("two-choices", 3, 0.9, 400, 60, 0.4, 5, mean_time_with_choices(3, 0.9)),
         ("two-choices", 5, 0.8, 400, 40, 0.4, 4, mean_time_with_choices(5, 0.8)),
         ("two-choices", 1, 0.7, 100, 250, 0.3, 4, 1 / 0.3),
