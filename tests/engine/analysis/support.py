@@ -40,7 +40,8 @@ def analyzed(name, seed, *, script=(), until=None, events=EVENTS, **params):
 @cache
 def plan(name, seed):
     """Choose the victims from a healthy run: the active agents of the role with peers that sends the most."""
-    sim = analyzed(name, seed)
+    sim = demo(name, seed)
+    sim.run(events=EVENTS)
     links = Counter([(event[SOURCE], event[TARGET]) for event in sim.trace.ring if event[KIND] < Kind.TIMER])
     sent = Counter([source for source, _ in links.elements()])
     roles = sim.lifecycle.roles

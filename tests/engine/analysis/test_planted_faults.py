@@ -21,18 +21,24 @@ def skip_without_peers(name):
         pytest.skip("no role has several agents")
 
 
+def holds_for_nine_of_ten_seeds(finds, name):
+    """Return whether `finds` succeeds with nine of ten seeds. The last seed runs only if it decides the result."""
+    successes = sum(finds(name, seed) for seed in range(9))
+    return successes == 9 or (successes == 8 and finds(name, 9))
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SINGLE_RUNS)
-@pytest.mark.parametrize("finds", [finds_slow_agent, finds_overloaded_links])
-def test_a_planted_fault_is_named_in_nine_of_ten_seeds(name, finds):
+def test_a_planted_fault_is_named_in_nine_of_ten_seeds(name):
     skip_without_peers(name)
-    assert sum(finds(name, seed) for seed in range(10)) >= 9
+    assert holds_for_nine_of_ten_seeds(finds_slow_agent, name)
+    assert holds_for_nine_of_ten_seeds(finds_overloaded_links, name)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", EXCESS_WORK)
 def test_a_role_with_too_much_work_is_named_in_nine_of_ten_seeds(name):
-    assert sum(finds_overloaded_role(name, seed) for seed in range(10)) >= 9
+    assert holds_for_nine_of_ten_seeds(finds_overloaded_role, name)
 
 
 @pytest.mark.integration

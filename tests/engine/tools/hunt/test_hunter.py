@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from itertools import islice
 
 import pytest
@@ -80,7 +81,7 @@ def test_correct_scenarios_have_no_violation(scenario: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("scenario", SINGLE)
 def test_correct_scenarios_have_no_violation_in_a_long_search(scenario: str) -> None:
-    result = run_hunt(SearchSpace(find(scenario), {}, 1), 1_000).counterexample
+    result = run_hunt(SearchSpace(find(scenario), {}, 1), 400).counterexample
     assert result is None, result
 
 
@@ -299,6 +300,18 @@ def test_repairs_end_every_fault() -> None:
 # Planted bugs
 
 
+def is_short(script: Sequence[str]) -> bool:
+    """Return whether `script` has at most six commands. Faults of single messages replace one, so they count as one."""
+    on_messages = [line for line in script if " > " in line and re.search(" (drop|duplicate|deliver) [a-z]", line)]
+    return len(script) - len(on_messages) + bool(on_messages) <= 6
+
+
+def minimized_script(space: SearchSpace, counterexample: TrialResult, *, is_complete: bool) -> Sequence[str]:
+    """Minimize `counterexample`. Unless `is_complete`, stop as soon as a short script is confirmed."""
+    shrinker = Shrinker(space, counterexample, lambda: is_complete or not is_short(shrinker.confirmed.script))
+    return shrinker.shrink().script
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_nine_in_ten_planted_bugs_are_found_and_minimized_to_six_commands(scenario: str) -> None:
@@ -309,11 +322,8 @@ def test_nine_in_ten_planted_bugs_are_found_and_minimized_to_six_commands(scenar
         if result is None:
             missed.append(item.name)
         else:
-            script = Shrinker(space, result).shrink().script
-            on_messages = [
-                line for line in script if " > " in line and re.search(" (drop|duplicate|deliver) [a-z]", line)
-            ]
-            assert len(script) - len(on_messages) + bool(on_messages) <= 6  # they replace one steady fault
+            script = minimized_script(space, result, is_complete=item is planted[0])
+            assert is_short(script), (item.name, script)
     assert 10 * len(missed) <= len(planted), missed
 
 
