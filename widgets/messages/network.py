@@ -19,6 +19,7 @@ from widgets.messages.traffic.composition import Composition, Playback
 from widgets.messages.traffic.feed import Feed
 from widgets.messages.traffic.placement import nearest_towards
 from widgets.messages.traffic.regions import division_key
+from widgets.messages.traffic.rows import DOWN
 
 _EMPTY = NetworkView(Layout(version=-1, positions={}, edges=(), edges_total=0), nodes=(), names=(), now=0)
 
@@ -120,9 +121,14 @@ class NetworkPane(CachedDrawing, can_focus=True):
         return self._composition.regions.placement.positions
 
     @property
-    def has_recent_drops(self) -> bool:
-        """Whether a message was dropped in the last few seconds, or is about to be."""
+    def can_show_drops(self) -> bool:
+        """Whether a fault that drops messages is active, or a message was dropped in the last few seconds.
+
+        A fault counts from its start to its repair, however rarely it drops a message.
+        """
         view = self._view
+        if view.cuts or any(view.loss_rates) or any(node.health in DOWN for node in view.nodes):
+            return True
         return any(one.fate in DROPPED and one.due >= view.recent_since for one in (*view.moving, *view.ended))
 
     def is_showing(self, agent: int) -> bool:

@@ -35,7 +35,7 @@ SIDE_BY_SIDE_MIN_WIDTH = 180
 STACKED_MIN_HEIGHT = 50
 EXCHANGES_HEIGHT = 23  # below the network view; enough for 40 agents
 DROP_LEGEND = f"{LOST} dropped"
-"""The legend of the network view while it shows a dropped message."""
+"""The legend of the network view while messages can be dropped."""
 
 
 class MessagesPane(Pane):
@@ -174,7 +174,7 @@ class MessagesPane(Pane):
 
     def _update_corner(self) -> None:
         if self.view_name == "network":
-            self.corner = DROP_LEGEND if self.network.has_recent_drops else ""
+            self.corner = DROP_LEGEND if self.network.can_show_drops else ""
             return
         if self.view_name == "sequence":
             self.corner = self.sequence.corner

@@ -18,7 +18,7 @@ def network_at(agents: int = 12, **options: Any) -> NetworkView:
 
 
 @pytest.mark.integration
-async def test_the_title_explains_the_mark_of_a_drop_only_while_there_is_one() -> None:
+async def test_the_title_explains_the_mark_of_a_single_drop_only_while_there_is_one() -> None:
     pane = MessagesPane()
     async with bench(pane) as (_, pilot):
         has_legend = []
@@ -27,6 +27,17 @@ async def test_the_title_explains_the_mark_of_a_drop_only_while_there_is_one() -
             await pilot.pause()
             has_legend.append("✕ dropped" in screen(pane)[0])
         assert has_legend == [False, True, False]
+
+
+@pytest.mark.integration
+async def test_the_title_explains_the_mark_of_a_drop_for_as_long_as_a_fault_can_drop_messages() -> None:
+    pane = MessagesPane()
+    async with bench(pane):
+        for fault in ({"down": (3,)}, {"cuts": ("miner-1 | miner-2",)}, {"loss_rates": (0, 1_000)}):
+            pane.show_network(network(message(1, 0, 1), now=20, **fault))
+            assert pane.corner == "✕ dropped"
+            pane.show_network(network(message(1, 0, 1), now=20, loss_rates=(0, None)))
+            assert not pane.corner
 
 
 @pytest.mark.integration
