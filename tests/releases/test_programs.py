@@ -15,6 +15,7 @@ import swarmscope
 from app.commandline.cli import main
 from app.recordings.loader import open_recording
 from app.recordings.trust import Trust
+from engine.base.duration import SECOND, parse_duration
 
 HERE = Path(__file__).parent
 LOCK_SERVICE = HERE / "lock_service.py"
@@ -66,7 +67,9 @@ def test_a_users_script_runs_to_its_last_command(path, capsys):
     name, _, rest = path.stem.partition("-")
     scenario = path.parents[1] / "scenarios" / f"{rest}.py" if name == "own" else name
     lines = path.read_text("utf-8").splitlines()
-    result = run(capsys, scenario, "--script", path)
+    last_time = lines[-1].split()[1]
+    limit = [] if last_time == "event" else ["--until", f"{parse_duration(last_time) + SECOND}us"]
+    result = run(capsys, scenario, "--script", path, *limit)
     sides = [result] if "commands" in result else result.values()
     assert max(len(side["commands"]) for side in sides) == len(lines)  # A side skips the commands that it lacks.
 

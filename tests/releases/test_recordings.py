@@ -140,7 +140,9 @@ def test_recordings_verify_after_a_comment_a_message_and_a_class_name_change(tmp
     replace_in(copy / "scenarios/raft/scenario.py", r"^class Raft\(", "class RenamedScenario(")
     replace_in(copy / "scenarios/catalog.py", 'class_name="Raft"', 'class_name="RenamedScenario"')
 
-    files = [[str(new)], *(arguments(name) for name in RECORDINGS if name not in CORRECTED)]
+    # Most releases have a recording of the same name, and one of those is enough.
+    by_file_name = {Path(name).name: name for name in RECORDINGS if name not in CORRECTED}
+    files = [[str(new)], *map(arguments, by_file_name.values())]
     command = [sys.executable, "-c", VERIFY_ALL, json.dumps(files)]
     result = subprocess.run(command, cwd=copy, env=os.environ, capture_output=True, text=True, check=False)
     assert result.returncode == 0, result.stderr

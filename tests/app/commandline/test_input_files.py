@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 import swarmscope
+from app.commandline import check
 from app.rewinding.history import run_safely
 from engine.base.duration import SECOND
 from scenarios.launch import launch, read_script
@@ -239,7 +240,10 @@ def test_a_parameter_that_is_set_twice_gives_a_warning(run_cli):
         "export a.swarm --to csv -o -",
     ],
 )
-def test_every_command_prints_the_warnings_once(run_cli, command):
+def test_every_command_prints_the_warnings_once(run_cli, command, monkeypatch):
+    # These checks read the parameters again: unchanged, in other processes, and with other values.
+    kept = ("undisturbed", "repeatable", "topologies")
+    monkeypatch.setattr(check, "CHECKS", [one for one in check.CHECKS if one.name in kept])
     Path("wide.csv").write_text("time,tokens\n0,17\n")
     run_cli(f"run {SCALING}wide.csv --until 1 --record a.swarm")
     assert run_cli(command.format(f"{SCALING}wide.csv")).err.count("ignored column 'tokens'") == 1

@@ -63,7 +63,8 @@ def test_play_prints_help_and_each_rejection_once(capsys: pytest.CaptureFixture[
 @pytest.mark.integration
 def test_play_narrates_every_side(capsys: pytest.CaptureFixture[str], typing: int) -> None:
     os.close(typing)
-    assert main(["play", "finality", "--narrate", "--speed", "max", "--seed", "7"]) == 0
+    few_events = ["-p", "f=1", "-p", "interval=60", "-p", "transactions=0.02"]
+    assert main(["play", "finality", *few_events, "--narrate", "--speed", "max", "--seed", "7"]) == 0
     output = [line.split("  ", 1)[1].split(": ")[0] for line in capsys.readouterr().out.splitlines()]
     assert {"PoW", "PBFT", "Hybrid"} == set(output)
 

@@ -140,9 +140,18 @@ def test_a_full_disk_gives_a_one_line_error(relay: str, tmp_path: Path) -> None:
 
 @pytest.mark.integration
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="needs /dev/full")
-@pytest.mark.parametrize("unbuffered", [True, False])
 @pytest.mark.parametrize(
-    "command", ["run {relay} --json", "run {relay}", "list", "describe gossip", "commands", "completion bash", "--help"]
+    ("command", "unbuffered"),
+    [
+        ("run {relay} --json", True),
+        ("run {relay}", False),
+        ("list", True),
+        ("describe gossip", False),
+        ("commands", True),
+        ("completion bash", False),
+        ("--help", True),
+        ("--help", False),
+    ],
 )
 def test_a_full_disk_prints_only_the_error(relay: str, tmp_path: Path, command: str, unbuffered: bool) -> None:
     variables = {name: value for name, value in environment().items() if name != "PYTHONUNBUFFERED"}

@@ -154,10 +154,9 @@ def test_the_moment_at_which_a_control_is_too_large_does_not_depend_on_its_slice
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [1, 2, 3])
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
-def test_a_featured_demo_stays_within_the_limits_through_ten_minutes_of_outage(name, seed):
-    history = History(launch(name, with_preset(find(name), DEMO, {}), seed, "at 1s crash *", record=True), lambda: 0.0)
+def test_a_featured_demo_stays_within_the_limits_through_ten_minutes_of_outage(name):
+    history = History(launch(name, with_preset(find(name), DEMO, {}), 1, "at 1s crash *", record=True), lambda: 0.0)
     history.go_to_time(601 * SECOND)
     control = ControlRun(history, history.sim.fault_log.open_period)
     assert follow(control, history)

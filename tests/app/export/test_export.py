@@ -200,6 +200,14 @@ def test_a_recording_without_a_digest_is_refused(capsys: pytest.CaptureFixture[s
     assert "truncated before its first digest" in refusal(capsys, recorded, "--to", "csv")
 
 
+@pytest.fixture(scope="module")
+def long_recording(tmp_path_factory: pytest.TempPathFactory) -> str:
+    """A recording whose export lasts long enough for a signal to interrupt it."""
+    path = str(tmp_path_factory.mktemp("long") / "long.swarm")
+    assert main(["run", "gossip", "-p", "agents=300", "--seed", "3", "--until", "400", "--record", path]) == 0
+    return path
+
+
 @pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(
@@ -214,11 +222,11 @@ def test_a_recording_without_a_digest_is_refused(capsys: pytest.CaptureFixture[s
     ],
 )
 def test_a_signal_ends_an_export_without_a_file(
-    tmp_path: Path, format_name: str, number: str, ending: tuple[int, str]
+    long_recording: str, format_name: str, number: str, ending: tuple[int, str]
 ) -> None:
-    assert main(["run", "gossip", "-p", "agents=300", "--seed", "3", "--until", "400", "--record", "long.swarm"]) == 0
+    arguments = ["export", long_recording, "--to", format_name, "-o", "half", "--report-progress"]
     process = subprocess.Popen(
-        [sys.executable, "-m", "app", "export", "long.swarm", "--to", format_name, "-o", "half", "--report-progress"],
+        [sys.executable, "-m", "app", *arguments],
         env={**os.environ, "PYTHONPATH": str(ROOT)},
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,

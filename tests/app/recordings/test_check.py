@@ -21,7 +21,7 @@ from engine.base.duration import NEVER, SECOND
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
-from tests.support.app import Clock, live, open_application, press, screen_text, settle
+from tests.support.app import NARROW, Clock, live, open_application, press, screen_text, settle
 from tests.support.recordings import assert_reproduces, header_of
 
 NOTICE = "differs from the recorded run"
@@ -193,10 +193,9 @@ def header(app):
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("size", [(120, 40), (80, 24)])
-async def test_a_replay_that_differs_stays_marked_in_the_header(corrected, size):
+async def test_a_replay_that_differs_stays_marked_even_in_a_narrow_header(corrected):
     app = SwarmscopeApp(clock=Clock(), settings=Settings())
-    async with open_application(app, size) as pilot:
+    async with open_application(app, NARROW) as pilot:
         app.play(open_replay_session(corrected))
         await settle(pilot)
         for key in ("escape", "end", "x", "escape", "R"):

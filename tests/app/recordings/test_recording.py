@@ -102,9 +102,10 @@ def test_it_replays_to_the_same_digests(recorded: str) -> None:
 
 
 @pytest.mark.integration
-def test_a_long_run_has_digests_along_the_way(tmp_path: Path) -> None:
+def test_a_long_run_has_digests_along_the_way(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("app.rewinding.branches.MAX_MARK_INTERVAL", 2_000)
     path = str(tmp_path / "long.swarm")
-    assert cli.main(["run", "gossip", "-p", "agents=400", "--until", "80", "--record", path]) == 0
+    assert cli.main(["run", "gossip", "-p", "agents=40", "--until", "80", "--record", path]) == 0
     recording = read(path)
     assert len(recording.branches[0].marks) > 3
     assert_reproduces(recording)

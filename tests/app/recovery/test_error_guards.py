@@ -302,14 +302,14 @@ TINY = [(60, 4), (60, 18), (1, 1)]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", TINY)
 @pytest.mark.parametrize("key", list("pbigd"))
-async def test_page_keys_in_a_list_without_height_do_not_raise(key: str, size: tuple[int, int]) -> None:
+async def test_page_keys_in_a_list_without_height_do_not_raise(key: str) -> None:
     async with open_live_screen({"agents": 30}, clock=Clock()) as (screen, pilot):
         forward(screen, 10)
         await press(pilot, key)
-        await pilot.resize_terminal(*size)
-        await press(pilot, "pagedown", "pageup", "end", "home", "down", "pagedown", "tab", "pagedown")
+        for size in TINY:
+            await pilot.resize_terminal(*size)
+            await press(pilot, "pagedown", "pageup", "end", "home", "down", "pagedown", "tab", "pagedown", "shift+tab")
         await pilot.resize_terminal(120, 40)
         await press(pilot, "pagedown", "escape")
         assert live(screen.app) is screen

@@ -144,7 +144,10 @@ def test_markup_is_built_only_from_literals() -> None:
     """Only listed functions may parse markup, because they pass no text from users or scenarios."""
     allowed = {("app/screens/live/layout.py", "_tab_row")}
     for file in [*(ROOT / "app").rglob("*.py"), *(ROOT / "widgets").rglob("*.py")]:
-        tree = ast.parse(file.read_text(encoding="utf-8"))
+        source = file.read_text(encoding="utf-8")
+        if "markup" not in source:
+            continue
+        tree = ast.parse(source)
         for function in [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)]:
             for call in [node for node in ast.walk(function) if isinstance(node, ast.Call)]:
                 name = ast.unparse(call.func)

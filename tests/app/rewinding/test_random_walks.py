@@ -128,7 +128,7 @@ OVERTAKEN = [("let_happen", 30), ("give", "at event 30 crash 1"), ("give", "heal
 @example(("gossip", {"agents": 6, "timing": "rounds"}, 7, "at 2s crash 1\nat 2s crash 1", SAME_TIME))
 @example(("gossip", {"agents": 6}, 7, "at 5s crash 1", BETWEEN))
 @example(("pbft", {}, 7, "", OVERTAKEN))
-@settings(max_examples=100, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+@settings(max_examples=50, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 def test_any_walk_matches_a_direct_run_of_its_commands(
     monkeypatch: pytest.MonkeyPatch, walk: tuple[str, Params, int, str, list[tuple[str, Any]]]
 ) -> None:

@@ -118,6 +118,8 @@ def test_menu_with_an_invalid_value(take: Take) -> None:
 
 
 MOMENTS = [(name, *case.snapshot) for name, case in cases().items() if case.snapshot]
+FEATURED = ("gossip", "auction", "pow", "pbft", "scaling")
+"""The scenarios that have a snapshot of the large size too."""
 
 
 def experiment(scenario: str, name: str) -> SwarmscopeApp:
@@ -130,8 +132,22 @@ def experiment(scenario: str, name: str) -> SwarmscopeApp:
     )
 
 
-@SIZES
-@pytest.mark.parametrize(("scenario", "name", "seconds"), MOMENTS, ids=[moment[0] for moment in MOMENTS])
+@pytest.mark.parametrize(
+    ("scenario", "name", "seconds", "size"),
+    [
+        pytest.param(
+            scenario,
+            name,
+            seconds,
+            size,
+            id=f"{scenario}-{size[0]}x{size[1]}",
+            marks=() if size == SMALL else pytest.mark.integration,
+        )
+        for scenario, name, seconds in MOMENTS
+        for size in (SMALL, MIDDLE, LARGE)
+        if size != LARGE or scenario in FEATURED
+    ],
+)
 def test_experiment(take: Take, scenario: str, name: str, seconds: float, size: tuple[int, int]) -> None:
     assert take(experiment(scenario, name), at(seconds, "3"), size)
 

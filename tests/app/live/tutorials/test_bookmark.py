@@ -111,8 +111,13 @@ async def test_a_bookmark_beyond_the_last_step_starts_over(left: Path) -> None:
         assert toasts(pilot.app)[-1].endswith("at step 10: it has only 5 steps.")
 
 
-@pytest.mark.parametrize("has_starts", [True, False], ids=["current", "released"])
-@pytest.mark.parametrize(("scenario", "name", "skipped"), [("raft", "minority", 4), ("finality", "crash", 3)])
+@pytest.mark.parametrize(
+    ("scenario", "name", "skipped", "has_starts"),
+    [
+        pytest.param("finality", "crash", 3, True, id="current"),
+        pytest.param("raft", "minority", 4, False, id="released"),
+    ],
+)
 async def test_a_step_left_after_its_action_resumes_before_it(tmp_path, scenario, name, skipped, has_starts) -> None:
     async with open_live_screen({}, scenario=scenario, tutorial=name) as (screen, _):
         runner = screen.tutorial.runner

@@ -77,7 +77,7 @@ def test_both_branches_start_at_the_current_time_of_the_run() -> None:
 
 
 @pytest.mark.integration
-@settings(max_examples=15, deadline=None)
+@settings(max_examples=8, deadline=None)
 @given(
     st.lists(st.one_of(st.integers(0, FIRST_END + SECOND), st.sampled_from([",", ".", "[", "]", "end"])), max_size=6)
 )

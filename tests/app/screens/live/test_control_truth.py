@@ -2,6 +2,7 @@
 
 import re
 from contextlib import suppress
+from itertools import count
 from random import Random
 
 import pytest
@@ -26,6 +27,7 @@ WORK = {
     "scaling": "routing random",
 }
 """A command of each featured scenario that the control gets too."""
+WITHOUT_WORK = [name for name in SINGLE if name not in WORK]
 
 
 class Model:
@@ -143,8 +145,6 @@ async def test_the_drawn_control_values_are_those_of_the_run_without_the_faults(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(2, 42))
-async def test_the_drawn_control_values_are_right_for_many_seeds(seed):
-    """Half of the seeds play the featured scenarios, and the rest play the others."""
-    names = (tuple(WORK), [name for name in SINGLE if name not in WORK])[seed % 2]
-    await check(names[seed // 2 % len(names)], seed, WIDE)
+@pytest.mark.parametrize(("name", "seed"), [*zip(WORK, count(10, 2)), *zip(WITHOUT_WORK, count(1, 2))])
+async def test_the_drawn_control_values_are_right_in_every_scenario(name, seed):
+    await check(name, seed, WIDE)

@@ -96,26 +96,27 @@ async def test_a_failed_export_shows_its_error() -> None:
         assert "no/such/folder.csv cannot be written: No such file or directory" in messages
 
 
+INVALID_VALUES = [
+    ({"from": "9s", "until": "5s"}, '"from" cannot be later than "until"'),
+    ({"until": "20s"}, '"until" cannot be later than the current time, 14s'),
+    ({"from": "soon"}, "soon"),
+    ({"file": ""}, "an export needs a file name"),
+    ({"file": "mine.gif"}, "mine.gif already exists"),
+]
+
+
 @pytest.mark.integration
-@pytest.mark.parametrize(
-    ("values", "error"),
-    [
-        ({"from": "9s", "until": "5s"}, '"from" cannot be later than "until"'),
-        ({"until": "20s"}, '"until" cannot be later than the current time, 14s'),
-        ({"from": "soon"}, "soon"),
-        ({"file": ""}, "an export needs a file name"),
-        ({"file": "mine.gif"}, "mine.gif already exists"),
-    ],
-)
-async def test_invalid_values_are_refused_in_the_dialog(values: dict[str, str], error: str) -> None:
+async def test_invalid_values_are_refused_in_the_dialog() -> None:
     Path("mine.gif").write_bytes(b"mine")
     async with open_live_screen() as (screen, pilot):
         await open_export_dialog(screen, pilot)
-        for name, value in values.items():
-            field(pilot, name).value = value
-        await press(pilot, "enter")
-        assert isinstance(pilot.app.screen, ExportDialog)
-        assert error in " ".join(screen_text(pilot.app).split())
+        defaults = {name: field(pilot, name).value for name in ("from", "until", "file")}
+        for values, error in INVALID_VALUES:
+            for name, value in (defaults | values).items():
+                field(pilot, name).value = value
+            await press(pilot, "enter")
+            assert isinstance(pilot.app.screen, ExportDialog)
+            assert error in " ".join(screen_text(pilot.app).split())
     assert Path("mine.gif").read_bytes() == b"mine"
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import cycle, groupby, pairwise, repeat
+from itertools import groupby, pairwise, repeat
 
 import pytest
 
@@ -21,8 +21,15 @@ FRAMES = 20 * FRAMES_PER_SECOND
 FLICKER_FRAMES = 4  # frames
 TASK = r"[·▸✓✗!] (t-\d+) +[a-z]+  "  # on the board
 TICK = r"(^|[ └])[─\w.%]*┴"  # on an axis, and not where two edges of a graph meet
-RUNS = [*zip(SCENARIOS, repeat((120, 40))), *zip(SCENARIOS, cycle([(80, 24), (60, 18), (80, 24), (200, 60)]))]
-"""Each scenario at the usual size, and at one of the others."""
+RUNS = [
+    *zip(SCENARIOS, repeat((120, 40))),
+    ("gossip", (80, 24)),
+    ("auction", (60, 18)),
+    ("pow", (80, 24)),
+    ("pbft", (200, 60)),
+    ("scaling", (80, 24)),
+]
+"""Each scenario at the usual size, and each featured one at another size too."""
 
 
 def flickers(values: Sequence[object]) -> list[tuple[object, object]]:

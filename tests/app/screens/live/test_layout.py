@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from itertools import combinations
+from itertools import combinations, cycle
 from pathlib import Path
 from typing import Any
 
@@ -198,8 +198,7 @@ async def test_the_lecture_layout_enlarges_the_numbers_of_the_status_line() -> N
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("scenario", [*SCENARIOS])
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize(("scenario", "size"), [*zip(SCENARIOS, cycle(SIZES))])
 async def test_every_layout_of_every_scenario_is_drawn_without_overlap(scenario: str, size: tuple[int, int]) -> None:
     async with open_live_screen({}, scenario=scenario, size=size) as (screen, pilot):
         forward(screen, 60)

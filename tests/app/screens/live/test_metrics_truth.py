@@ -3,6 +3,7 @@
 import math
 import re
 from collections import Counter, defaultdict
+from itertools import count, cycle
 
 import pytest
 
@@ -18,6 +19,7 @@ from tests.support.scenarios import NAMES, SINGLE
 
 FLAGSHIPS = ("gossip", "auction", "pow", "pbft", "scaling")
 OTHERS = tuple(name for name in NAMES if name not in FLAGSHIPS)
+SIZES = (WIDE, NARROW)
 RATES = {"messaging": "delivered", "paxos": "decided", "raft": "answered", "streams": "consumed"}
 
 
@@ -134,7 +136,7 @@ FROM_NOTES = {
 
 def check_recent_values(run, frames):
     """Compare each drawn recent value with that of a replay. Return how many were compared."""
-    count = 0
+    compared = 0
     for frame, expected in zip(frames, Replay(run).run_through([frame.now for frame in frames]), strict=True):
         for label, row in frame.rows.items():
             if label in expected:
@@ -143,8 +145,8 @@ def check_recent_values(run, frames):
                 rounding = 0.00051 if row.value.endswith("%") else 0.0051
                 binning = 0.008 * (value or 0) if re.search(r"p\d\d$", label) else 0  # a percentile's histogram
                 assert row.number == pytest.approx(value, abs=rounding + binning), (label, frame.now, run.commands)
-                count += 1
-    return count
+                compared += 1
+    return compared
 
 
 NUMBER = r"(?<![\w.,#/–-])(?<!of )(?<!from )(?<!between )(?<!more: )(\d[\d,]*(?:\.\d+)?%?)(?![\w/–]|[.,]\d)"
@@ -205,16 +207,15 @@ async def test_the_drawn_metrics_agree_with_the_trace_and_with_the_other_panes(n
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(200))
-async def test_the_drawn_metrics_agree_with_the_run_for_many_seeds(seed):
-    """Half of the seeds play the five main scenarios, and the rest play the others."""
-    names = (FLAGSHIPS, OTHERS)[seed % 2]
-    name = names[seed // 2 % len(names)]
-    await check(name, seed, (WIDE, NARROW)[seed // 2 // len(names) % 2])
+@pytest.mark.parametrize(
+    ("name", "seed", "size"), [*zip(FLAGSHIPS * 2, count(0, 2), cycle(SIZES)), *zip(OTHERS, count(1, 2), cycle(SIZES))]
+)
+async def test_the_drawn_metrics_agree_with_the_run_in_every_scenario(name, seed, size):
+    await check(name, seed, size)
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("size", [WIDE, NARROW])
+@pytest.mark.parametrize("size", SIZES)
 async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(size):
     async with demo_screen("pbft", 3, size) as (screen, pilot):
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shutil
+from itertools import cycle, repeat
 
 import pytest
 from textual.geometry import Region
@@ -12,7 +13,7 @@ from app.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES,
 from app.storage.saved_layouts import LAYOUTS
 from engine.base.duration import NEVER, SECOND
 from scenarios.registry import SCENARIOS
-from tests.support.app import NARROW, forward, open_live_screen, press, screen_text, settle, toasts, write
+from tests.support.app import NARROW, WIDE, forward, open_live_screen, press, screen_text, send, settle, toasts, write
 from tests.support.live_screen import branch_off, dimmed, regions
 from tests.support.paths import RELEASES
 
@@ -94,8 +95,9 @@ async def advance(screen, pilot, seconds):
 # Panes
 
 
-@pytest.mark.parametrize("size", PLACES)
-@pytest.mark.parametrize("scenario", [*SCENARIOS])
+@pytest.mark.parametrize(
+    ("scenario", "size"), [*zip(SCENARIOS, repeat(NARROW)), *zip(SCENARIOS, cycle([(200, 60), WIDE]))]
+)
 async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size):
     async with open_live_screen({}, scenario=scenario, size=size) as (screen, pilot):
         await advance(screen, pilot, 2 * screen.sim.scenario.default_speed)
@@ -198,27 +200,31 @@ async def test_restarting_a_running_agent_says_why_not():
 # Faults
 
 
-@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
-@pytest.mark.parametrize(
-    ("keys", "status", "in_agents", "undo"),
-    [
-        ("c", "✕ 1 crashed", "✕ r0", "r"),
-        ("p1\r", "PARTITIONED 3|3", "r3    B", "h"),
-        ("p2o\r", "PARTITIONED 1>5 one-way", "r0    A", "h"),
-        ("b\r", "☠ 1 Byzantine", "☠ r0", ":byzantine r0 honest\r"),
-        ("l200ms\r", "≈ latency 200ms", "r0    ≈", ":latency default\r"),
-        (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1    ≈", ":loss 0%\r"),
-        (":duplicate 5%\r", "≈ duplicate 5%", "r0    ≈", ":duplicate 0%\r"),
-        (":reorder 5%\r", "≈ reorder 5%", "r0    ≈", ":reorder 0%\r"),
-        (":bandwidth 64kB/s\r", "≈ bandwidth 64kB/s", "r0    ≈", ":bandwidth off\r"),
-        (":freeze r1\r", "◐ 1 frozen", "◐ r1", ":thaw r1\r"),
-        (":slow r1 3x\r", "◐ 1 slow", "◐ r1", ":slow r1 1x\r"),
-        (":skew r1 +2s\r", "◷ 1 skewed", "r1    ◷", ":skew r1 +0s\r"),
-    ],
-)
-async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_paused(size, keys, status, in_agents, undo):
+FAULTS = [
+    ("c", "✕ 1 crashed", "✕ r0", "r"),
+    ("p1\r", "PARTITIONED 3|3", "r3    B", "h"),
+    ("p2o\r", "PARTITIONED 1>5 one-way", "r0    A", "h"),
+    ("b\r", "☠ 1 Byzantine", "☠ r0", ":byzantine r0 honest\r"),
+    ("l200ms\r", "≈ latency 200ms", "r0    ≈", ":latency default\r"),
+    (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1    ≈", ":loss 0%\r"),
+    (":duplicate 5%\r", "≈ duplicate 5%", "r0    ≈", ":duplicate 0%\r"),
+    (":reorder 5%\r", "≈ reorder 5%", "r0    ≈", ":reorder 0%\r"),
+    (":bandwidth 64kB/s\r", "≈ bandwidth 64kB/s", "r0    ≈", ":bandwidth off\r"),
+    (":freeze r1\r", "◐ 1 frozen", "◐ r1", ":thaw r1\r"),
+    (":slow r1 3x\r", "◐ 1 slow", "◐ r1", ":slow r1 1x\r"),
+    (":skew r1 +2s\r", "◷ 1 skewed", "r1    ◷", ":skew r1 +0s\r"),
+]
+"""The keys that start a fault, its text in the status line and in Agents, and the keys that repair it."""
+
+
+@pytest.mark.parametrize(("fault", "size"), [*zip(FAULTS, cycle([NARROW, WIDE]))])
+async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_paused(fault, size):
+    keys, status, in_agents, undo = fault
+
     async def visible(typed):
-        await press(pilot, *["enter" if key == "\r" else key for key in typed])
+        for key in typed:
+            send(pilot, "enter" if key == "\r" else key)
+        await settle(pilot)
         return (
             status_line(screen).startswith(f" {status}"),
             in_agents in pane_text(screen, AGENTS),

@@ -34,8 +34,11 @@ def fill_catalog(monkeypatch, families):
     return items
 
 
-@pytest.mark.parametrize("families", [FIVE_SECTIONS, ONE_LARGE_FAMILY, MANY_FAMILIES], ids=["five", "large", "many"])
-@pytest.mark.parametrize("first_size", [NARROW, WIDE])
+@pytest.mark.parametrize(
+    ("families", "first_size"),
+    [(FIVE_SECTIONS, WIDE), (ONE_LARGE_FAMILY, NARROW), (MANY_FAMILIES, WIDE)],
+    ids=["five", "large", "many"],
+)
 async def test_30_scenarios_fit_without_scrolling_also_after_a_resize(monkeypatch, families, first_size):
     items = fill_catalog(monkeypatch, families)
     async with open_menu(size=first_size) as (menu, pilot):

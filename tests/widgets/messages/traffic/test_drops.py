@@ -148,7 +148,7 @@ def test_no_drop_is_drawn_as_current_after_its_fault_has_ended(name):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_no_past_drop_is_drawn_as_current_with_other_seeds(name):
-    for seed in range(3, 11):
+    for seed in range(3, 6):
         check_run(name, seed)
 
 

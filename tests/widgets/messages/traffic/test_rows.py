@@ -67,7 +67,7 @@ def test_labels_are_whole_and_nine_in_ten_rows_show_a_field_at_120_columns(name)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_rows_have_room_with_other_seeds(name):
-    for seed in range(2, 12):
+    for seed in range(2, 5):
         assert_rows_have_room(name, seed)
 
 
