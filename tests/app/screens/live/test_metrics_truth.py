@@ -3,7 +3,7 @@
 import math
 import re
 from collections import Counter, defaultdict
-from itertools import count, cycle
+from itertools import count, repeat
 
 import pytest
 
@@ -19,7 +19,6 @@ from tests.support.scenarios import NAMES, SINGLE
 
 FLAGSHIPS = ("gossip", "auction", "pow", "pbft", "scaling")
 OTHERS = tuple(name for name in NAMES if name not in FLAGSHIPS)
-SIZES = (WIDE, NARROW)
 RATES = {"messaging": "delivered", "paxos": "decided", "raft": "answered", "streams": "consumed"}
 
 
@@ -208,14 +207,20 @@ async def test_the_drawn_metrics_agree_with_the_trace_and_with_the_other_panes(n
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("name", "seed", "size"), [*zip(FLAGSHIPS * 2, count(0, 2), cycle(SIZES)), *zip(OTHERS, count(1, 2), cycle(SIZES))]
+    ("name", "seed", "size"),
+    [
+        *zip(FLAGSHIPS, count(0, 2), repeat(WIDE)),
+        *zip(FLAGSHIPS, count(10, 2), repeat(NARROW)),
+        *zip(OTHERS[::2], count(1, 4), repeat(WIDE)),
+        *zip(OTHERS[1::2], count(45, 4), repeat(NARROW)),
+    ],
 )
 async def test_the_drawn_metrics_agree_with_the_run_in_every_scenario(name, seed, size):
     await check(name, seed, size)
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("size", [WIDE, NARROW])
 async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(size):
     async with demo_screen("pbft", 3, size) as (screen, pilot):
 
