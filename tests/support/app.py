@@ -11,13 +11,11 @@ from textual.app import App
 from textual.events import Key, MouseEvent
 from textual.keys import key_to_character
 from textual.pilot import Pilot
-from textual.screen import Screen
 from textual.widget import Widget
 
 from app.application import SwarmscopeApp
 from app.config.settings import Settings
 from app.live import comparison
-from app.live.loop_activity import has_ready_callbacks
 from app.live.session import Session
 from app.screens.live.screen import LiveScreen
 from app.screens.menu.preview import Preview
@@ -134,27 +132,18 @@ async def typed(pilot: Pilot[Any]) -> None:
 
 async def settle(pilot: Pilot[Any], rounds: int = 4) -> None:
     """Wait until all pending messages are handled and drawn. Unlike `Pilot.pause`, this sleeps only while the menu
-    is loading, which a timer drives. It omits the remaining `rounds` once the application is idle."""
+    is loading, which a timer drives."""
     is_complete = False
     while not is_complete:
         for _ in range(rounds):
             await typed(pilot)
             await pilot._wait_for_screen()
             await asyncio.sleep(0)
-            is_drawn = not needs_update(pilot.app.screen)
             pilot.app.screen._on_timer_update()
-            if is_drawn and not has_ready_callbacks():
-                break
         is_complete = True
         while isinstance(pilot.app.screen, MenuScreen) and not pilot.app.screen.complete:
             await asyncio.sleep(0.005)
             is_complete = False
-
-
-def needs_update(screen: Screen[Any]) -> bool:
-    """Return whether `screen` has a layout, a repaint or a callback pending."""
-    needs_layout = screen._layout_required or screen._scroll_required or screen._recompose_required
-    return bool(needs_layout or screen._repaint_required or screen._dirty_widgets or screen._callbacks)
 
 
 async def until(pilot: Pilot[Any], condition: Callable[[], object]) -> None:
