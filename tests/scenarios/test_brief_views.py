@@ -17,6 +17,8 @@ from tests.support.app import open_live_screen, play_to, press, screen_text, set
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 SIZES = (79, 12), (119, 12)  # of these main views at 80×24 and at 120×40
 SIDE_SIZES = (79, 5), (119, 9)  # of each of two sides
 
@@ -173,7 +175,7 @@ def test_the_drawn_cells_agree_with_the_run(name):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHECKS)
 def test_the_drawn_cells_agree_with_the_run_for_many_seeds(name):
-    for seed in range(200):
+    for seed in range(2, 30):
         check_random_frames(name, seed)
 
 

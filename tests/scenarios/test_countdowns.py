@@ -12,7 +12,7 @@ from tests.support.countdowns import MAIN_VIEW_SIZES, drawn_lines, random_states
 from tests.support.demos import demo, finality_demo
 from widgets.main_view.pane import MainViewBody
 
-pytestmark = pytest.mark.integration
+pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
 NARROW, WIDE = (78, 12), (118, 19)  # the main views of auction and scaling
 each_seed = pytest.mark.parametrize("seed", [1, 2, 3])
@@ -129,6 +129,7 @@ def test_the_pool_shrinks_when_the_stabilization_window_ends(seed):
 
 @pytest.mark.parametrize("height", [9, 12, 15, 17, 19])
 @pytest.mark.parametrize("until", [15, 40])
+@pytest.mark.usefixtures("all_samples")
 def test_scalings_chart_shows_the_step_from_three_workers_to_four(height, until):
     sim = demo("scaling")
     sim.record = True

@@ -10,6 +10,8 @@ from tests.support.demos import assert_safe, demo, finality_demo, partition_comm
 from tests.support.examples import COMMIT
 from tests.support.scenarios import SINGLE
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 each_seed = pytest.mark.parametrize("seed", [1, 2, 3])
 
 

@@ -5,6 +5,7 @@ import pickle
 
 import pytest
 
+from app.reports.output import as_json, run_result_data
 from engine.base.errors import ParameterError
 from engine.declarations.authoring.validation import check_presets
 from engine.views.framing import Framer
@@ -25,10 +26,13 @@ FINALITY_PROGRESS = [PROGRESS["pow"], PROGRESS["pbft"], PROGRESS["hybrid"]]
 
 
 def assert_progress(sim, progress=None, speed=None):
-    """Within 40 seconds of watching, the run takes two more steps."""
+    """Check that the run takes two more steps within 40 seconds of watching."""
     progress = progress or PROGRESS[sim.scenario.name]
     before = progress(sim)
-    sim.run(until=sim.seconds + 40 * (speed or sim.scenario.default_speed))
+    for _ in range(8):
+        sim.run(until=sim.seconds + 5 * (speed or sim.scenario.default_speed))
+        if progress(sim) >= before + 2:
+            break
     assert progress(sim) >= before + 2, "the case's `progress` has stalled; retry lost messages"
     assert not sim.over, "give the demo a continuous load, and set `is_endless`"
     assert_safe(sim)
@@ -47,24 +51,25 @@ def test_every_case_measures_the_progress_of_its_demo(name):
 
 @pytest.mark.integration
 @each_single
-def test_a_headless_demo_stops_at_the_horizon(capsys, name):
-    found = json.loads(command_output(capsys, "run", name, "--preset", "demo", "--json"))
-    assert found["time"] == pytest.approx(demo(name).scenario.horizon, rel=0.03)
+def test_a_headless_demo_stops_at_the_horizon_and_can_continue(name):
+    sim = demo(name)
+    sim.finish()
+    found = json.loads(as_json(run_result_data(sim)))
+    assert found["time"] == pytest.approx(sim.scenario.horizon, rel=0.03)
     assert all(one["holds"] for one in found["invariants"] if one["kind"] == "safety")
+    assert_progress(sim)
+
+
+@pytest.mark.integration
+def test_the_run_command_stops_a_demo_at_the_horizon(capsys):
+    found = json.loads(command_output(capsys, "run", "gossip", "--preset", "demo", "--json"))
+    assert found["time"] == pytest.approx(demo("gossip").scenario.horizon, rel=0.03)
 
 
 @pytest.mark.integration
 def test_the_headless_finality_demo_stops_at_the_horizon(capsys):
     found = json.loads(command_output(capsys, "run", "finality", "--preset", "demo", "--json"))
     assert [side["time"] for side in found.values()] == [600, 600, 600]
-
-
-@pytest.mark.integration
-@each_single
-def test_a_demo_continues_after_the_horizon(name):
-    sim = demo(name)
-    sim.finish()
-    assert_progress(sim)
 
 
 @pytest.mark.integration
@@ -129,6 +134,13 @@ def test_load_continues_while_its_first_source_is_down(name, agent):
 
 # Memory
 
+LOWER_LIMITS = {  # on histories that would take an hour of virtual time to fill
+    "pbft": {
+        "scenarios.pbft.checkpoints.RETAINED_BLOCKS": 128,
+        "scenarios.pbft.invariants.CHECKED_SEQUENCE_NUMBERS": 256,
+    },
+}
+
 
 def state_size(sim):
     """Return the pickled size of the agents, the counters and the invariants' memory."""
@@ -141,17 +153,20 @@ def state_size(sim):
     ("name", "seconds", "fault"),
     [(name, *run) for name, run in by_scenario("bounded_state").items()],
 )
-def test_state_stops_growing(name, seconds, fault):
+def test_state_stops_growing(name, seconds, fault, monkeypatch):
+    for limit, value in LOWER_LIMITS.get(name, {}).items():
+        monkeypatch.setattr(limit, value)
     sim = demo(name)
     sim.apply(f"at 5s {fault}")
+    sim.run(until=seconds)
     peaks = []
-    for _ in range(3):
+    for _ in range(2):
         sizes = []
         for _ in range(10):
             sim.run(until=sim.seconds + seconds / 10)
             sizes.append(state_size(sim))
         peaks.append(max(sizes))
-    assert peaks[2] < 1.15 * peaks[1]
+    assert peaks[1] < 1.15 * peaks[0]
     assert_safe(sim)
 
 

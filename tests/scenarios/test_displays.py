@@ -63,15 +63,25 @@ def assert_agent_is_explained(sim, agent):
             assert_readable(f"{agent.name} {row.name} {row.text}")
 
 
+def distinct_events(sim, first_event):
+    """Return the events since `first_event` with their indexes, without those that repeat a message or a timer."""
+    events = sim.trace.ring.newest(sim.events - first_event + 1)
+    return {
+        (event[KIND], type(sim.agents[event[TARGET]]), repr(event[MESSAGE])): (index, event)
+        for index, event in events
+        if is_message(sim, event) or event[KIND] == Kind.TIMER
+    }.values()
+
+
 def assert_run_is_explained(sim, first_event):
     assert list(run_problems(sim, first_event)) == []
     for agent in {type(agent): agent for agent in map(sim.agent, sim.present())}.values():
         assert list(agent_class_problems(type(agent))) == []
         assert_agent_is_explained(sim, agent)
-    for index, event in sim.trace.ring.newest(sim.events - first_event + 1):
+    for index, event in distinct_events(sim, first_event):
         if is_message(sim, event):
             assert_message_is_explained(sim, event, index)
-        elif event[KIND] == Kind.TIMER:
+        else:
             label = format_timer(ValueFormatter.for_agent(sim, event[TARGET], is_strict=True), event[MESSAGE])
             assert_readable(label)
             assert not re.search("[_=]", label), label

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from functools import cache
+from itertools import product
 from typing import Any
 
 import pytest
@@ -31,11 +32,14 @@ from tests.support.scenarios import NAMES, SINGLE
 from widgets.kit.text import cells, line_cells
 from widgets.main_view.layout import compose
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 each = pytest.mark.parametrize("name", NAMES)
 each_single = pytest.mark.parametrize("name", SINGLE)
 EXPERIMENTS = [(name, one) for name in SINGLE for one in find(name).experiments]
 
 COMMON = {"topology", "latency", "latency_model", "loss"}
+PANE_SIZES = (28, 6), (78, 18), (118, 9), (198, 24)
 CASES = cases()
 PARAMETERS = {name: case.parameters for name, case in CASES.items() if case.parameters}
 METRICS = {name: case.metrics for name, case in CASES.items() if case.metrics}
@@ -188,7 +192,7 @@ def key_events(sim: Simulation, until: float) -> list[KeyEvent]:
 @pytest.mark.integration
 @each_single
 def test_a_run_has_some_key_events_but_not_too_many(name: str) -> None:
-    sim = launch(name, {}, 1, "at 3s crash 1\nat 9s restart *", record=True)
+    sim = launch(name, {}, 1, "at 3s crash 1\nat 9s restart *")
     found = key_events(sim, min(sim.scenario.horizon, 1000.0))
     assert {"crash", "restart"} <= kinds_of_notes(sim)
     assert 1 <= len(found) <= 60, "give `key_event` to a few important notes"
@@ -211,18 +215,17 @@ def test_scenarios_do_not_use_engine_note_kinds(name: str) -> None:
 
 @pytest.mark.integration
 @each
-@pytest.mark.parametrize("size", [(28, 6), (78, 18), (118, 9), (198, 24)])
-def test_the_main_view_fits_any_pane(name: str, size: tuple[int, int]) -> None:
+def test_the_main_view_fits_any_pane(name: str) -> None:
     kind = find(name)
     for sim in launch_sides(kind, {}, 2, record=True)[1:]:
         framer = Framer(sim)
         for moment in (0.0, 0.2, 1.0):
             sim.run(until=kind.preview_at * (1 + moment) if moment else 0.0)
             view = framer.main_view()
-            for parts in filter(None, (view.parts, view.zoomed_parts)):
-                picture = compose(parts, *size)
-                assert len(picture.lines) == size[1]
-                assert all(line_cells(one) <= size[0] for one in picture.lines)
+            for parts, (width, height) in product(filter(None, (view.parts, view.zoomed_parts)), PANE_SIZES):
+                picture = compose(parts, width, height)
+                assert len(picture.lines) == height
+                assert all(line_cells(one) <= width for one in picture.lines)
 
 
 @pytest.mark.integration

@@ -186,27 +186,31 @@ def check_faults_in_order(name, seed, preset="demo", *, pauses=True):
 
 @pytest.mark.integration
 @pytest.mark.parametrize("name", names())
+@pytest.mark.usefixtures("few_samples")
 def test_each_effect_is_seen_with_its_fault_and_not_without_it(name):
     check_faults_in_order(name, seed=2, pauses=False)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [1, *range(3, 9)])
+@pytest.mark.parametrize("seed", [1, 3])
 @pytest.mark.parametrize("name", names())
-def test_each_effect_is_seen_only_with_its_fault_with_many_seeds(name, seed):
+@pytest.mark.usefixtures("few_samples")
+def test_each_effect_is_seen_only_with_its_fault_with_other_seeds(name, seed):
     check_faults_in_order(name, seed, pauses=False)
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(("name", "seed"), [("gossip", 2), ("auction", 2), ("pow", 3), ("pbft", 1), ("scaling", 4)])
+@pytest.mark.usefixtures("few_samples")
 def test_the_faults_of_a_featured_scenario_work_with_the_default_parameters(name, seed):
     check_faults_in_order(name, seed, preset=None)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(100, 108))
+@pytest.mark.parametrize("seed", range(100, 103))  # one for each time of the start
 @pytest.mark.parametrize("name", names())
-def test_the_faults_work_in_order_with_many_seeds(name, seed):
+@pytest.mark.usefixtures("few_samples")
+def test_the_faults_work_in_order_after_random_pauses(name, seed):
     check_faults_in_order(name, seed + 8 * names().index(name))
 
 

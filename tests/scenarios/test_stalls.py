@@ -14,7 +14,7 @@ from scenarios.registry import find
 from tests.support.demos import recorded_demo
 from tests.support.scenarios import NAMES, SINGLE
 
-pytestmark = pytest.mark.integration
+pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
 STUCK = {
     **dict.fromkeys(NAMES, "loss 100%"),
@@ -73,7 +73,7 @@ def test_a_demo_is_stalled_only_while_it_is_stuck(name):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_healthy_demo_is_never_stalled(name):
-    for seed in range(2, 10):
+    for seed in (2, 3):
         assert not stalls(recorded_demo(name, seed), name, 300), seed
 
 

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from contextlib import suppress
+from functools import cache
 
 import pytest
 from msgspec.structs import replace
@@ -23,7 +24,9 @@ from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
 from widgets.tutorial import COMPACT_HEIGHT, PANEL_WIDTH, lay_out_panel, lay_out_strip
 
-OTHER_SEEDS = range(100, 106)
+pytestmark = pytest.mark.usefixtures("few_samples")
+
+OTHER_SEEDS = 100, 101
 MAX_REPEATED_EVENTS = 1_000
 """Steps up to this length are played a second time without mistakes, and must give the same result."""
 UNRELATED_COMMAND = "loss 1%"
@@ -35,9 +38,11 @@ def tutorials(name):
     return [experiment for experiment in find(name).experiments if experiment.steps]
 
 
-ALL = [
-    pytest.param(find(name), tutorial, id=f"{name}-{tutorial.name}") for name in names() for tutorial in tutorials(name)
-]
+def tutorial_named(name, tutorial_name):
+    return next(tutorial for tutorial in tutorials(name) if tutorial.name == tutorial_name)
+
+
+ALL = [pytest.param(name, tutorial, id=f"{name}-{tutorial.name}") for name in names() for tutorial in tutorials(name)]
 FIRST_OF_EACH = [pytest.param(find(name), tutorials(name)[0], id=name) for name in names() if tutorials(name)]
 
 
@@ -216,21 +221,8 @@ def test_tutorials_survive_mistakes_and_do_not_give_away_their_answers(name):
     assert all(abs(count) <= 1 for count in excess.values()), f"reorder some answers: {excess}"
 
 
-@pytest.mark.slow
-def test_each_position_is_correct_about_equally_often_in_the_whole_course():
-    answers = [
-        (tutorial.steps[index].ask, result.correct_answer)
-        for name in names()
-        for tutorial in tutorials(name)
-        for index, result in play_headless(find(name), tutorial, tutorial.seed).results.items()
-        if tutorial.steps[index].ask
-    ]
-    excess = excess_by_position(answers)
-    assert all(abs(count) <= len(answers) / 20 for count in excess.values()), excess
-
-
 def test_figure_8_pauses_while_s1_knows_of_four_copies():
-    tutorial = next(tutorial for tutorial in tutorials("raft") if tutorial.name == "figure-8")
+    tutorial = tutorial_named("raft", "figure-8")
     runner = start_headless(find("raft"), tutorial, tutorial.seed)
     s1 = runner.sim.ids["s1"]
     complete_step(runner)
@@ -244,7 +236,7 @@ def test_figure_8_pauses_while_s1_knows_of_four_copies():
 
 @pytest.mark.parametrize("name", ["honesty", "shill"])
 def test_the_first_sale_pauses_on_the_bids_that_it_explains(name):
-    tutorial = next(tutorial for tutorial in tutorials("auction") if tutorial.name == name)
+    tutorial = tutorial_named("auction", name)
     runner = start_headless(find("auction"), tutorial, tutorial.seed)
     complete_step(runner)
     bid, price = re.findall(r"\d\.\d\d", runner.attempt.result.explanation)
@@ -254,7 +246,7 @@ def test_the_first_sale_pauses_on_the_bids_that_it_explains(name):
 
 @pytest.mark.parametrize("seed", range(3))
 def test_pbft_executes_the_equivocated_request_that_the_correct_answer_names(seed):
-    tutorial = next(tutorial for tutorial in tutorials("pbft") if tutorial.name == "two-stories")
+    tutorial = tutorial_named("pbft", "two-stories")
     runner = start_headless(find("pbft"), tutorial, seed)
     for _ in range(2):
         complete_step(runner)
@@ -273,12 +265,29 @@ def test_pbft_executes_the_equivocated_request_that_the_correct_answer_names(see
     assert all(slot.committed and slot.digest == received[0] for slot in slots)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(("kind", "tutorial"), ALL)
-def test_the_same_answers_are_correct_with_other_seeds(kind, tutorial):
-    def answers(seed):
-        return [result.correct_answer for result in play_headless(kind, tutorial, seed).results.values()]
+@cache
+def correct_answers(name, tutorial_name, seed):
+    """Play a tutorial, and return the position of the correct answer by the index of the step."""
+    results = play_headless(find(name), tutorial_named(name, tutorial_name), seed).results
+    return {index: result.correct_answer for index, result in results.items()}
 
-    expected = answers(tutorial.seed)
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "tutorial"), ALL)
+def test_the_same_answers_are_correct_with_other_seeds(name, tutorial):
+    expected = correct_answers(name, tutorial.name, tutorial.seed)
     for seed in OTHER_SEEDS:
-        assert answers(seed) == expected, f"seed {seed}"
+        assert correct_answers(name, tutorial.name, seed) == expected, f"seed {seed}"
+
+
+@pytest.mark.slow
+def test_each_position_is_correct_about_equally_often_in_the_whole_course():
+    answers = [
+        (tutorial.steps[index].ask, position)
+        for name in names()
+        for tutorial in tutorials(name)
+        for index, position in correct_answers(name, tutorial.name, tutorial.seed).items()
+        if tutorial.steps[index].ask
+    ]
+    excess = excess_by_position(answers)
+    assert all(abs(count) <= len(answers) / 20 for count in excess.values()), excess

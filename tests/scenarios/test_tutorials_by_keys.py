@@ -17,6 +17,7 @@ from app.screens.live.screen import LiveScreen
 from engine.base.duration import SECOND
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Step
+from scenarios.catalog import FEATURED
 from scenarios.registry import find, names
 from tests.support.app import open_live_screen, press, screen_text, write
 from tests.support.tutorials import named_symbols
@@ -25,14 +26,15 @@ from widgets.metrics.table import MIN_LABEL_WIDTH
 pytestmark = pytest.mark.slow
 
 SIZES = (80, 24), (120, 40)  # the tutorial is a strip in the first, and a column in all larger ones
+AT_BOTH_SIZES = *FEATURED, "finality", "delegation"  # the last two have several main views
 PANES = "agents", "messages", "stage", "metrics", "story"
 
 
 def cases() -> Iterator[Any]:
-    """Yield every tutorial at the smallest size, and the first of each scenario at both sizes."""
+    """Yield every tutorial at the smallest size, and the first of each scenario in `AT_BOTH_SIZES` at both."""
     for name in names():
         for number, tutorial in enumerate(one for one in find(name).experiments if one.steps):
-            for size in SIZES[:1] if number else SIZES:
+            for size in SIZES if number == 0 and name in AT_BOTH_SIZES else SIZES[:1]:
                 yield pytest.param(name, tutorial, size, id=f"{name}-{tutorial.name}-{size[0]}")
 
 

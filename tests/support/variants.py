@@ -35,12 +35,13 @@ def variants(name: str) -> list[Variant]:
         if spec.name not in network and value != demo.get(spec.name, spec.default)
     ]
     commands = (*[spec.example for spec in kind.commands], *FAULTS)
-    return [
+    found = [
         Variant(demo, commands),
         *[Variant(demo, ("", f"byzantine {{agent}} {mode.name}", "", "")) for mode in kind.misbehaviours],
         *[Variant(experiment.params, commands) for experiment in kind.experiments],
         *[Variant({**demo, **choice}, commands) for choice in choices],
     ]
+    return [variant for index, variant in enumerate(found) if variant not in found[:index]]
 
 
 def stages(name: str, variant: Variant, seed: int = 1, events: int = 400) -> Iterator[tuple[Simulation, int]]:

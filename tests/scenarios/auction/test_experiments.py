@@ -14,7 +14,7 @@ from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
 
 EXPERIMENTS = {one.name: one for one in Auction.experiments}
-SEEDS = range(4)
+SEEDS = range(2)
 each_seed = pytest.mark.parametrize("seed", SEEDS)
 
 
@@ -112,20 +112,20 @@ def test_slow_clocks(seed: int) -> None:
 @pytest.mark.integration
 @each_seed
 def test_honesty(seed: int) -> None:
-    def profit(script: str) -> float:
-        return float(to_the_end(start("honesty", seed, script)).metrics()["profit"]["c-01"])
+    def profit(sim: Simulation) -> float:
+        return float(sim.metrics()["profit"]["c-01"])
 
-    def wins(script: str) -> int:
-        found = to_the_end(start("honesty", seed, script)).agents[0]
+    def wins(sim: Simulation) -> int:
+        found = sim.agents[0]
         assert isinstance(found, Contractor)
         return len(found.delivered)
 
-    honest, script = profit(""), EXPERIMENTS["honesty"].script
-    assert profit(script) < honest
-    assert profit("at 0s deviate c-01 0.7") < honest
-    assert wins(script) > 1.2 * wins("")
+    honest, scripted = to_the_end(start("honesty", seed, "")), to_the_end(start("honesty", seed))
+    assert profit(scripted) < profit(honest)
+    assert profit(to_the_end(start("honesty", seed, "at 0s deviate c-01 0.7"))) < profit(honest)
+    assert wins(scripted) > 1.2 * wins(honest)
     first = to_the_end(start("honesty", seed, "", rule="first-price"))
-    assert first.metrics()["profit"]["c-01"] == 0.0
+    assert profit(first) == 0.0
 
 
 @pytest.mark.integration

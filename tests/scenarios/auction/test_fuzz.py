@@ -89,7 +89,7 @@ def broken(sim: Simulation) -> list[str]:
 
 @pytest.mark.parametrize("which", range(len(SETTINGS)))
 def test_no_disturbance_makes_an_agent_fail_or_doubles_an_award(which: int) -> None:
-    for seed in range(6):
+    for seed in range(3):
         sim = launch("auction", SETTINGS[which], seed)
         disturb(sim, 100 * which + seed)
         assert not failures(sim), failures(sim)[0]

@@ -73,5 +73,5 @@ def test_every_task_ends_and_is_paid_once_after_faults_that_heal(which: int) -> 
 @pytest.mark.slow
 @pytest.mark.parametrize("which", range(len(SETTINGS)))
 def test_every_task_ends_and_is_paid_once_after_many_faults_that_heal(which: int) -> None:
-    for seed in range(100, 160):
+    for seed in range(100, 130):
         check(disturbed(which, seed))

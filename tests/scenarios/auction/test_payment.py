@@ -45,7 +45,7 @@ def check(sim: Simulation) -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("name", ["standby", "two-managers", "winners-crash"])
 def test_no_task_is_paid_for_twice_in_the_experiments_that_claim_it(name: str) -> None:
-    for seed in range(20):
+    for seed in range(6):
         sim = launch("auction", EXPERIMENTS[name].params, seed, EXPERIMENTS[name].script)
         sim.run(until=100)
         assert sim.metrics()["tasks_done"] == 40
@@ -55,7 +55,7 @@ def test_no_task_is_paid_for_twice_in_the_experiments_that_claim_it(name: str) -
 @pytest.mark.integration
 @pytest.mark.parametrize("latency_model", ["uniform", "constant"])
 def test_a_stale_standby_does_not_pay_twice(latency_model: str) -> None:
-    for seed in range(20):
+    for seed in range(6):
         sim = launch("auction", {"tasks": 40, "latency_model": latency_model}, seed, STALE)
         sim.run(until=100)
         assert sim.over

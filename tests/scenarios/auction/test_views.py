@@ -16,6 +16,8 @@ from scenarios.launch import launch
 from swarmscope import simulate
 from widgets.main_view.layout import compose
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 DEMO = Auction.presets["demo"]
 SETTINGS: list[dict[str, Any]] = [
     {},

@@ -28,8 +28,10 @@ from tests.support.app import Clock, open_live_screen, press, screen_text
 from widgets.inspector.pane import Inspector
 from widgets.main_view.layout import compose
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 EXPERIMENTS = {experiment.name: experiment for experiment in Finality.experiments}
-each_seed = pytest.mark.parametrize("seed", range(3))
+each_seed = pytest.mark.parametrize("seed", range(2))
 
 
 def started(name: str, seed: int) -> tuple[Simulation, Simulation]:

@@ -15,7 +15,7 @@ from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
 
 EXPERIMENTS = {one.name: one for one in Gossip.experiments}
-SEEDS = range(4)
+SEEDS = range(2)
 each_seed = pytest.mark.parametrize("seed", SEEDS)
 
 

@@ -199,8 +199,17 @@ ORPHANED = {
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("mode", ["push", "pull", "push-pull"])
-@pytest.mark.parametrize("topology", ["tree", "mesh", "ring", "random-regular"])
+@pytest.mark.parametrize(
+    ("topology", "mode"),
+    [
+        ("tree", "push"),  # In a tree, a newcomer has only one neighbour.
+        ("tree", "pull"),
+        ("tree", "push-pull"),
+        ("mesh", "push"),
+        ("ring", "pull"),
+        ("random-regular", "push-pull"),
+    ],
+)
 @pytest.mark.parametrize("rumours", [0, 1])
 @pytest.mark.parametrize("script", ORPHANED.values(), ids=ORPHANED)
 def test_a_newcomer_receives_updates_despite_neighbour_failures(

@@ -17,6 +17,8 @@ from scenarios.launch import launch
 from widgets.main_view.layout import compose
 from widgets.messages.traffic.placement import place
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 
 def watch(until: float, script: str = "", seed: int = 1, **params: Any) -> tuple[Simulation, Framer]:
     """Run gossip with recording on, and return the run and a framer for it."""

@@ -224,8 +224,12 @@ def test_half_of_the_seats_can_stop_the_payments_or_sign_two_logs() -> None:
     assert [sim.names[offender] for offender in proven_offences(sim)] == ["miner-1", "miner-3"]
 
 
+CHECKS_WITH_PARAMETERS = [one for one in CHECKS if one.name not in ("explained", "tours", "guide")]
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("check", CHECKS, ids=lambda one: one.name)
+@pytest.mark.usefixtures("few_samples")
+@pytest.mark.parametrize("check", CHECKS_WITH_PARAMETERS, ids=lambda one: one.name)
 def test_committee_mode_passes_the_scenario_checks(check: Check) -> None:
     assert check.find(Subject("hybrid", Hybrid, {"mode": "committee"})) is None
 

@@ -17,6 +17,8 @@ from scenarios.messaging.scenario import Messaging
 from tests.scenarios.messaging.support import event_text, notes_of, play, violations
 from tests.support.fidelity import agree, mean
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 SOURCE = "Geometric retransmission"
 PATTERNS = ("direct", "request", "pubsub", "broadcast", "queue")
 DELIVERIES = ("at-most-once", "at-least-once", "exactly-once")

@@ -99,7 +99,7 @@ CASE = Case(
     faults=three_faults("r0", "r0,r1,c-1", "byzantine r2 liar", at=(6, 13, 14, 17, 17)),
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["committed"],
-    bounded_state=(3600, "crash r3"),
+    bounded_state=(400, "crash r3"),  # with the lower limits in test_demos.py
     slow_network=({}, "committed"),
     conditional="authentication timeout",
     digest_runs=("-p authentication=signature -p requests=40",),

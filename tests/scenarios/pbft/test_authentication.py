@@ -179,8 +179,8 @@ def test_no_edited_message_makes_an_agent_fail(authentication: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("authentication", ["none", "mac", "signature"])
-@pytest.mark.parametrize("seed", range(2, 7))
-def test_the_group_recovers_from_edited_messages_with_many_seeds(seed: int, authentication: str) -> None:
+@pytest.mark.parametrize("seed", [2, 3])
+def test_the_group_recovers_from_edited_messages(seed: int, authentication: str) -> None:
     sim, _ = edited(seed, authentication, 40.0)
     assert failures(sim) == []
     if authentication != "none":

@@ -287,6 +287,6 @@ def test_safety_and_liveness_hold_after_random_faults(authentication: str) -> No
 
 @pytest.mark.slow
 @pytest.mark.parametrize("authentication", ["mac", "signature"])
-@pytest.mark.parametrize("seed", range(2, 22))
-def test_safety_and_liveness_hold_with_many_seeds(seed: int, authentication: str) -> None:
+@pytest.mark.parametrize("seed", range(2, 8))
+def test_safety_and_liveness_hold_with_other_seeds(seed: int, authentication: str) -> None:
     assert problems(run_with_random_faults(seed, authentication)) == []

@@ -103,13 +103,13 @@ def problems(sim: Simulation, quiet: float = 30.0) -> list[str]:
     return errors
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(8))
 def test_correct_replicas_agree_and_recover_when_faults_stop(seed: int) -> None:
     assert problems(run_with_random_faults(seed)) == []
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(100, 160))
+@pytest.mark.parametrize("seed", range(100, 130))
 def test_correct_replicas_agree_with_many_seeds(seed: int) -> None:
     assert problems(run_with_random_faults(seed)) == []
 

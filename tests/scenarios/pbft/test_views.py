@@ -20,6 +20,8 @@ from scenarios.pbft import views as pbft_views
 from scenarios.pbft.messages import Reply
 from widgets.main_view.layout import compose
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 
 def play(until: float, seed: int = 1, script: str = "", **params: Any) -> Simulation:
     sim = launch("pbft", params, seed, script, record=True)

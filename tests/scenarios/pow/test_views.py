@@ -16,6 +16,8 @@ from scenarios.pow.cluster import miners
 from scenarios.pow.miner import Miner
 from scenarios.pow.views import MAX_SHOWN_BLOCKS
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 QUICK: dict[str, Any] = {"bits": 6.0, "retarget": 0}
 
 

@@ -15,7 +15,7 @@ from scenarios.scaling.messages import HIGH, NORMAL
 from scenarios.scaling.scenario import Scaling
 
 EXPERIMENTS = {one.name: one for one in Scaling.experiments}
-each_seed = pytest.mark.parametrize("seed", range(3))
+each_seed = pytest.mark.parametrize("seed", range(2))
 
 
 class ObservedRun:

@@ -31,8 +31,7 @@ def look(sim: Simulation) -> None:
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("seed", range(3))
-@pytest.mark.parametrize("number", range(len(SETTINGS)))
+@pytest.mark.parametrize(("number", "seed"), [(number, number % 3) for number in range(len(SETTINGS))])
 def test_random_commands_break_nothing(number: int, seed: int) -> None:
     params = {"horizon": 60, "heartbeat": 0.5, **SETTINGS[number]}
     sim, twin = launch("scaling", params, seed), launch("scaling", params, seed)

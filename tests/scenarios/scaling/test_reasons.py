@@ -14,6 +14,8 @@ from scenarios.launch import launch
 from scenarios.scaling.policies import desired_size
 from scenarios.scaling.reasons import utilization_reason
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 SIZE_BY_PATTERN = {
     r"utilization ([\d.]+)% on (\d+) workers?, target (\d+)%": lambda busy, count, target: ceil(busy * count / target),
     r"(\d+) tasks? in the system, target ([\d.]+) per": lambda tasks, target: ceil(tasks / target),

@@ -226,7 +226,8 @@ def test_no_field_of_a_message_stops_the_pool(kind: str, settings: dict[str, Any
         for agent in [one for one in sim.agents if sim.lifecycle.is_up(one.id)]:
             agent.on_message(draws.below(len(sim.agents)), edited(minimal_message(what), draws))
     before = sim.metrics()["done"]
-    sim.run(until=140)
+    while sim.seconds < 140 and sim.metrics()["done"] <= before + 60:
+        sim.run(until=sim.seconds + 10)
     assert not [note for note in sim.trace.notes if note.kind == "failed"]
     assert sim.metrics()["done"] > before + 60
 

@@ -21,6 +21,8 @@ from scenarios.scaling import views
 from scenarios.scaling.messages import Submit
 from scenarios.scaling.scenario import Scaling
 
+pytestmark = pytest.mark.usefixtures("few_samples")
+
 METRICS = [
     *("arrived", "done", "lost", "retried", "shed", "workers", "workers_wanted", "utilisation", "queue", "wait_mean"),
     *("wait_probability", "time_in_system_mean", "latency_p50", "latency_p95", "latency_p99", "cost", "scalings"),
@@ -218,6 +220,7 @@ def test_weighted_routing_favours_fast_workers() -> None:
 
 
 @pytest.mark.integration
+@pytest.mark.usefixtures("all_samples")
 def test_new_workers_become_ready_after_the_spike() -> None:
     """The main view shows that they start during the burst and are ready only after it."""
     steady = {"arrivals": "poisson", "arrival_rate": 3.0, "horizon": 120.0, "workers": 5, "startup": 10.0}
@@ -306,6 +309,7 @@ def test_the_main_view_reports_load_shedding() -> None:
 
 
 @pytest.mark.integration
+@pytest.mark.usefixtures("all_samples")
 def test_the_plot_has_the_forecast() -> None:
     _, plot = main_view_of(run(90, policy="predictive", arrivals="diurnal"))
     forecast = next(curve for curve in plot.curves if curve.label == "forecast")
