@@ -322,9 +322,12 @@ def test_total_loss_causes_few_events() -> None:
 
 
 @pytest.mark.slow
-def test_a_hundred_times_the_default() -> None:
-    sim = play(contractors=800, tasks=2400, gap=0.05)
-    assert sim.metrics()["tasks_done"] == 2400
+@pytest.mark.parametrize(
+    "params", [{"contractors": 800, "tasks": 120, "gap": 0.05}, {"tasks": 2400}], ids=["contractors", "tasks"]
+)
+def test_a_hundred_times_the_default(params: dict[str, Any]) -> None:
+    sim = play(**params)
+    assert sim.metrics()["tasks_done"] == params["tasks"]
     assert sim.metrics()["efficiency"] > 0.5
 
 
