@@ -44,3 +44,11 @@ def test_no_other_assignment_costs_less(tasks: int, places: list[int], data: st.
     assert all(workers.count(worker) <= room for worker, room in enumerate(places))
     total = sum(costs[task][worker] for task, worker in enumerate(workers))
     assert total == pytest.approx(cheapest(costs, tuple(places)), abs=1e-4)
+
+
+def test_a_new_task_moves_earlier_ones_if_that_lowers_the_total() -> None:
+    assert least_cost_workers([[9, 1, 2], [1, 2, 9], [1, 9, 9]], [1, 1, 1]) == [2, 1, 0]
+
+
+def test_a_full_worker_gives_up_the_task_that_is_cheapest_to_move() -> None:
+    assert least_cost_workers([[1, 5], [1, 2], [1, 4]], [2, 2]) == [0, 1, 0]

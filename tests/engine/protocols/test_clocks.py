@@ -32,3 +32,23 @@ def test_clocks_agree_with_the_happened_before_relation(events: list[tuple[str, 
     for index, causes in enumerate(before):
         assert all(numbers[cause] < numbers[index] for cause in causes)
         assert {one for one, stamp in enumerate(stamps) if stamp.is_before(stamps[index])} == causes
+
+
+def test_a_lamport_timestamp_exceeds_both_the_last_one_and_the_received_one() -> None:
+    clock = LamportClock()
+    assert [clock.tick(heard) for heard in (0, 5, 2, 7)] == [1, 6, 7, 8]
+
+
+def test_a_merge_takes_the_maximum_for_each_host() -> None:
+    clock = VectorClock({"a": 3, "b": 1})
+    clock.merge({"a": 2, "b": 4, "c": 1})
+    clock.tick("a")
+    assert clock == {"a": 4, "b": 4, "c": 1}
+
+
+@pytest.mark.parametrize(
+    ("other", "is_before"),
+    [({"a": 1, "b": 2}, True), ({"a": 1, "b": 1}, False), ({"a": 5}, False), ({"a": 1, "b": 1, "c": 1}, True)],
+)
+def test_a_vector_clock_is_not_before_an_equal_or_a_concurrent_one(other: dict[str, int], is_before: bool) -> None:
+    assert VectorClock({"a": 1, "b": 1}).is_before(other) == is_before

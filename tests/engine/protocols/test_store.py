@@ -17,3 +17,10 @@ def test_an_earlier_command_is_not_executed_and_a_copy_has_its_own_sessions() ->
     store.copy().apply(Command(1, 1, "write", "x", 3), 2)
     store.apply(Command(0, 1, "write", "x", 1), 2)
     assert store.read("x") == Outcome(2, 1) and list(store.sessions) == [0]
+
+
+def test_a_retried_command_returns_its_first_outcome_and_has_no_effect() -> None:
+    store, cas = Store(), Command(0, 1, "cas", "x", (None, 1))
+    store.apply(cas, 1)
+    store.apply(Command(1, 1, "write", "x", None), 2)
+    assert (store.apply(cas, 3), store.read("x")) == (Outcome(True, 1), Outcome(None, 2))

@@ -1,0 +1,54 @@
+"""Values as one line of text."""
+
+import math
+
+import pytest
+
+from engine.base.duration import NEVER
+from engine.protocols.ledger import address_of
+from engine.protocols.signing import public_key, secret_key
+from engine.runtime.trace.value_text import ValueFormatter
+
+NAMES = ("a", "b")
+FORMATTER = ValueFormatter(NAMES, seed=7)
+
+
+def test_an_id_without_an_agent_is_none():
+    assert [FORMATTER.text(id, "agent") for id in (-1, 0, 1, 2, math.nan)] == ["none", "a", "b", "none", "none"]
+
+
+def test_a_negative_or_endless_time_is_never():
+    assert [FORMATTER.text(time, "time") for time in (-1, 0, 1_500_000, NEVER)] == ["never", "0 s", "1.5 s", "never"]
+
+
+def test_a_hash_shows_both_ends_unless_it_is_already_truncated():
+    assert FORMATTER.text("0000" + "1" * 56 + "beef") == "0000…beef"
+    assert FORMATTER.text("abcd" + "1" * 12) == "abcd…"
+
+
+def test_a_key_and_an_account_show_their_owner():
+    key = public_key(secret_key(7, "b"))
+    assert [FORMATTER.text(key), FORMATTER.text(address_of(key))] == ["b", "b"]
+
+
+def test_a_long_list_shows_its_first_items_and_counts_the_rest():
+    assert FORMATTER.text(list(range(7))) == "0, 1, 2, 3, 4, +2 more"
+    assert ValueFormatter(NAMES, is_compact=True).text(list(range(7))) == "[0, 1, 2, +4 more]"
+
+
+def test_a_set_of_numbers_is_in_numeric_order():
+    assert FORMATTER.text({16, 9, 100}) == "9, 16, 100"
+
+
+@pytest.mark.parametrize(
+    ("value", "format", "text"),
+    [({0: 1}, "agent", "0: b"), ({0: 1}, "agent: percent", "a: 100%"), ({1: None, 0: None}, "agent", "b, a")],
+)
+def test_a_single_format_applies_to_the_values_of_a_mapping_but_to_the_keys_of_an_ordered_set(value, format, text):
+    assert FORMATTER.text(value, format) == text
+
+
+def test_a_value_that_contains_itself_is_cut_off():
+    value = []
+    value.append(value)
+    assert FORMATTER.text(value) == "…"
