@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from itertools import cycle
 from typing import NamedTuple, Self
 
 from msgspec import Struct
@@ -168,13 +169,8 @@ class Branch(Struct):
         self.key_events += tuple(key_events)
         if len(self.key_events) > MAX_KEY_EVENTS:
             commonest = Counter(one.kind for one in self.key_events).most_common(1)[0][0]
-            remaining: list[KeyEvent] = []
-            is_dropped = False
-            for one in self.key_events:
-                is_dropped = one.kind == commonest and not is_dropped
-                if not is_dropped:
-                    remaining.append(one)
-            self.key_events = tuple(remaining)
+            keeps = cycle((False, True))
+            self.key_events = tuple([one for one in self.key_events if one.kind != commonest or next(keeps)])
 
 
 class SavedCheckpoint(NamedTuple):

@@ -100,3 +100,9 @@ def test_the_end_of_a_branch_follows_the_last_command_of_a_truncated_recording(r
     root.events, root.now = 10, 100
     root.given.append(Input(events, now, HEAL))
     assert root.end_seek_target == target
+
+
+def test_every_second_key_event_of_that_kind_stays_if_other_kinds_lie_between_them(monkeypatch, root):
+    monkeypatch.setattr(branches, "MAX_KEY_EVENTS", 5)
+    root.add_key_events(key_events("abacaba"))
+    assert indexes(root.key_events) == [2, 3, 4, 6, 7]
