@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
@@ -360,6 +361,7 @@ def export(
     )
     check_outputs((request.out,), (split_branch_suffix(file)[0],))
     check_parameter_files((request.out,), recording.kind, recording.params)
+    stdout = sys.stdout  # While Textual draws a picture, it replaces this with a stream that never flushes.
     with (
         exiting_on_termination(lambda: remove_unfinished(request.out)),
         defer_signals() as received_signal,
@@ -371,7 +373,7 @@ def export(
                 raise SignalError(received_signal())
             progress.update(share, text)
             if report_progress:
-                print(f"{PROGRESS_PREFIX}{share:.3f}", flush=True)
+                print(f"{PROGRESS_PREFIX}{share:.3f}", file=stdout, flush=True)
 
         try:
             if request.branches is None:
