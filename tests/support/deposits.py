@@ -1,4 +1,4 @@
-"""A client makes two deposits. It resends them only after a restart, and a crash makes the bank forget their numbers."""
+"""A client makes two deposits, and resends them only after a restart. A crash makes the bank forget their numbers."""
 
 from swarmscope import Agent, Message, Note, Role, Scenario, liveness, safety
 
