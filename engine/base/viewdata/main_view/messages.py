@@ -150,6 +150,10 @@ class Spread(MainViewPart, frozen=True):
     fade_time: int = SECOND  # how long the ring shows the line of an infection, in µs
     other: Spread | None = None  # not drawn, but covered by the time axis; set when two runs are compared
 
+    @property
+    def draws_network(self) -> bool:
+        return bool(self.members)
+
     def with_axes_of(self, other: Self) -> Self:
         return replace(self, other=other)
 
