@@ -36,6 +36,8 @@ class RunsInStep(Runs):
             for number in self.history.tree.branches
         }
         """For each branch, the command count of every run after each command."""
+        self._is_revisiting = False
+        """Whether the paced run has only revisited its branch since a seek."""
 
     @property
     def can_be_recorded(self) -> bool:
@@ -54,12 +56,25 @@ class RunsInStep(Runs):
         for other, given in self._followers():
             began = self.clock()
             with other.sim.stops.enforced() as stopped:
-                other.advance(now, NEVER, given=given)
+                self._catch_up(other, now, given)
             if stopped():  # catch up anyway, so that all runs are at the same time
-                other.advance(now, NEVER, given=given)
+                self._catch_up(other, now, given)
                 has_stopped = True
             other.add_running_time(self.clock() - began)
+        self._is_revisiting &= self.history.is_behind
         return has_stopped
+
+    def _catch_up(self, other: History, now: int, given: int) -> None:
+        """Advance `other` to the time `now` (µs), with at most `given` inputs.
+
+        A command can leave events due at its time. A rewind must not run them, since the next command may precede them.
+        """
+        if self._is_revisiting and now <= other.branch.now:
+            other.advance(now, other.branch.events - other.sim.events, given=given)
+            if other.sim.events == other.branch.events:
+                other.advance_clock(now, given)
+        else:
+            other.advance(now, NEVER, given=given)
 
     def _followers(self) -> Iterator[tuple[History, int]]:
         """Yield each follower with the number of commands that it should have had at the paced run's position."""
@@ -69,13 +84,14 @@ class RunsInStep(Runs):
         for other, given in self._followers():
             counterpart = None if branch is None else other.tree.branches[branch.number]
             other.seek_start(counterpart, now=self.history.sim.now, given=given)
+        self._is_revisiting = True
         self.follow()
 
     # Commands
 
     def branch_off(self, kept: Sequence[ScheduledCommand]) -> None:
         self.check_branching()
-        earlier = self._input_counts_so_far()
+        earlier = self._input_counts_to_inherit()
         for history in self.histories:
             history.branch_off([timed for timed in kept if history in self._target_histories(timed)])
         self._record_input_counts(earlier)
@@ -93,7 +109,7 @@ class RunsInStep(Runs):
         """
         require_time_trigger(timed)
         behind = any(history.is_behind for history in self.histories)
-        earlier = self._input_counts_so_far() if behind else self._input_counts[self.history.branch.number]
+        earlier = self._input_counts_to_inherit() if behind else self._input_counts[self.history.branch.number]
         refused: list[CommandError] = []
         done: list[History] = []
         for history in self._target_histories(timed):
@@ -115,11 +131,17 @@ class RunsInStep(Runs):
         return [history for history in self.histories if history.sim in runs]
 
     def _input_counts_so_far(self) -> list[tuple[int, ...]]:
-        """Return the entries of `_input_counts` up to the current position."""
+        """Return the entries of `_input_counts` up to the position of the paced run."""
         given = self.history.applied_input_count
         return [each for each in self._input_counts[self.history.branch.number] if each[0] <= given]
 
+    def _input_counts_to_inherit(self) -> list[tuple[int, ...]]:
+        """Return the entries of `_input_counts` for a branch that starts here, which omits later commands."""
+        applied = [history.applied_input_count for history in self.histories]
+        return [tuple(map(min, each, applied)) for each in self._input_counts_so_far()]
+
     def _record_input_counts(self, earlier: list[tuple[int, ...]]) -> None:
+        self._is_revisiting = False
         self._input_counts[self.history.branch.number] = [
             *earlier,
             tuple([history.applied_input_count for history in self.histories]),

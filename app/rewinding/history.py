@@ -131,21 +131,28 @@ class History:
     def advance(self, until: int, events: int, *, given: int = NEVER, to_the_end: bool = False) -> int:
         """Advance along the branch to the time `until` (µs), by at most `events` events, and return their number.
 
-        The branch's inputs are replayed, up to a count of `given`. With `to_the_end`, stop at the event that finishes
-        the scenario.
+        The branch's inputs are replayed. With `given`, stop just before the input that would exceed that count, since
+        any further event would change the run. With `to_the_end`, stop at the event that finishes the scenario.
         """
         sim = self._sim
         first = sim.events
-        while self._given < min(given, len(self.branch.given)):
-            if not self._replay_input(self.branch.given[self._given], until, first + events) or sim.stops.has_stopped:
+        while self._given < len(self.branch.given):
+            entry = self.branch.given[self._given]
+            if not self._advance_to_input(entry, until, first + events):
+                break
+            if self._given >= given:
+                self._advance_clock_to_input(entry)
+                break
+            self._apply_input(entry)
+            if sim.stops.has_stopped:
                 break
         else:
             run_safely(sim, until, first + events - sim.events, to_the_end=to_the_end)
         self.record_progress()
         return sim.events - first
 
-    def _replay_input(self, entry: Input, until: int, last: int) -> bool:
-        """Advance to the input `entry` and apply it.
+    def _advance_to_input(self, entry: Input, until: int, last: int) -> bool:
+        """Run the events before the input `entry`.
 
         Return False if the time `until`, the event `last` or a breakpoint comes first.
         """
@@ -166,10 +173,14 @@ class History:
                 run_safely(sim, min(until, entry.now), 1)  # only time passes, since no event happened then either
                 if until < entry.now:
                     return False
-        if sim.stops.has_stopped or (sim.events >= last and not entry.is_for_later):
-            return False
-        self._apply_input(entry)
-        return True
+        return not sim.stops.has_stopped and (sim.events < last or entry.is_for_later)
+
+    def _advance_clock_to_input(self, entry: Input) -> None:
+        """Advance the clock to the time of the next input, `entry`, without running the events that follow it."""
+        sim = self._sim
+        if sim.now < entry.now:
+            run_safely(sim, entry.now - 1, 1)
+            sim.calendar.now = entry.now
 
     def _apply_input(self, entry: Input) -> None:
         """Apply the input `entry` at its original point."""
@@ -371,10 +382,13 @@ class History:
             self.advance_clock(now)
         return True
 
-    def advance_clock(self, now: int) -> None:
-        """Advance the clock to `now` (µs) without any event, replaying the inputs that scheduled commands."""
+    def advance_clock(self, now: int, given: int = NEVER) -> None:
+        """Advance the clock to `now` (µs) without any event, replaying the inputs that scheduled commands.
+
+        At most `given` inputs are applied in all.
+        """
         sim, inputs = self._sim, self.branch.given
-        while self._given < len(inputs):
+        while self._given < min(given, len(inputs)):
             entry = inputs[self._given]
             if not entry.is_for_later or entry.events != sim.events or entry.now > now:
                 break

@@ -152,6 +152,25 @@ def test_a_rewind_undoes_the_same_commands_in_both_runs() -> None:
     assert driver.runs.histories[1].sim.digest == straight.digest
 
 
+@pytest.mark.parametrize("events_before", [0, 40])
+def test_a_rewind_does_not_move_the_commands_of_the_right_run(events_before: int) -> None:
+    ends = []
+    for rewinds in (False, True):
+        driver, _ = driven()
+        for _ in range(events_before):
+            driver.step()
+        for text in ("hold *", "hold timers", "restart 0%", "unhold"):
+            driver.apply(timed(text))
+            if rewinds:
+                driver.go_to(0)
+                driver.go_to_end()
+                driver.back()
+                driver.step()
+        driver.step()
+        ends.append([(history.sim.commands, history.sim.digest) for history in driver.runs.histories])
+    assert ends[0] == ends[1]
+
+
 def test_a_step_also_advances_the_right_run() -> None:
     driver, _ = driven()
     for _ in range(30):
