@@ -26,9 +26,9 @@ from tests.support.cases import cases
 
 HERE = Path(__file__).parent / "pictures"
 SIZE = (120, 40)
-COMPARE_BRANCHES = (*"g250s", "enter", "n", "enter", *"g320s", "enter", "d", "enter", "3")
+COMPARE_BRANCHES = (*"g250s", "enter", "n", "enter", *"g320s", "enter", "d", "enter", "1")
 """Keys that rewind to before the heal, branch without it, and compare the two branches."""
-REWIND_TO_PARTITION = (*"g0.1s", "enter", "3")
+REWIND_TO_PARTITION = (*"g0.1s", "enter", "1")
 
 
 class Picture(NamedTuple):
@@ -38,13 +38,13 @@ class Picture(NamedTuple):
     scenario: str
     experiment: str
     time_s: float
-    keys: tuple[str, ...] = ("3",)
+    keys: tuple[str, ...] = ("1",)
 
 
 PICTURES = (
     *[Picture(name, name, *(case.picture or case.snapshot or ("", case.warm_up))) for name, case in cases().items()],
     Picture("branches", "pow", "partition", 320.0, COMPARE_BRANCHES),
-    Picture("causal-trace", "pbft", "crash", 5.22, ("3", "left", "w")),
+    Picture("causal-trace", "pbft", "crash", 5.22, ("1", "left", "w")),
 )
 SEED = 7
 

@@ -20,6 +20,7 @@ from app.export.time_span import Progress, TimeSpan
 from app.live.driver import Driver
 from app.live.runs import Runs
 from app.live.session import Session
+from app.screens.live.layout_presets import MESSAGES
 from app.screens.live.screen import LiveScreen
 from app.textual_internals import render_screen
 from engine.base.duration import SECOND, seconds
@@ -92,7 +93,7 @@ def run_headless(
                 headless.screen.action_pane(PANES.index(pane) + 1)
                 headless.screen.action_zoom()
             elif request.view is not None:
-                headless.screen.action_pane(2)
+                headless.screen.action_pane(MESSAGES)
             await capture(headless)
 
     asyncio.run(run())

@@ -37,7 +37,7 @@ SINGLE_RUN_FORMATS = {
 """The formats that hold only one side of a side-by-side run, with their names in messages."""
 
 ALL_BRANCHES = "all"
-PANES = ("agents", "messages", "main", "metrics", "events")
+PANES = ("main", "agents", "messages", "metrics", "events")
 ALL_PANES = "all"
 MIN_SIZE = (60, 18)  # columns and rows
 MAX_SIZE = (400, 200)

@@ -51,7 +51,7 @@ INFERENCE = Experiment(
             seen="{change.inferred} inferences are back ★, with new proofs. Those about c5 are not.",
         ),
     ),
-    then="Press 3, select an inference with the arrow keys, and press w to see its proof.",
+    then="Press 1, select an inference with the arrow keys, and press w to see its proof.",
 )
 
 TRUST = Experiment(

@@ -114,7 +114,7 @@ async def test_the_hints_of_the_timeline_and_a_caption():
 async def test_the_hints_in_the_title_of_a_pane():
     async with open_live_screen(scenario="pow", size=(200, 40)) as (screen, pilot):
         forward(screen, 2000)
-        await press(pilot, "3", "left")
+        await press(pilot, "1", "left")
         assert screen.panes.main_view.selected
         await click(pilot, "esc deselects")
         assert not screen.panes.main_view.selected

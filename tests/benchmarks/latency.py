@@ -21,7 +21,7 @@ from tests.support.paths import ROOT
 FLOOD = str(ROOT / "tests" / "benchmarks" / "flood.py")
 LETTERS = "àáâãäåæçèéêëìíîïðñòóôõöøùúûüýþāăąćĉċčďđēĕėęěĝğġģĥħĩīĭįıĵķĺļľłńņňŋōŏőœŕŗřśŝşšţťŧũūŭůűųŵŷźżž"
 # A pane's title is redrawn when it gains or loses the focus.
-PANES = (("2", "2 Messages"), ("1", "1 Agents"))  # Agents has the focus at the start
+PANES = (("3", "3 Messages"), ("2", "2 Agents"))  # Agents has the focus at the start
 HEADLESS_DIVISOR = 4  # all events of the workload cost the same, so the headless run can be shorter
 ESCAPE, BACKSPACE = "\x1b", "\x7f"
 

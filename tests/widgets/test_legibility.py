@@ -50,7 +50,7 @@ async def test_the_lanes_of_pbft_are_evenly_spaced() -> None:
 async def test_a_tree_expands_to_fill_the_view_and_keys_collapse_it() -> None:
     async with open_live_screen(scenario="generals", size=(200, 60)) as (_, pilot):
         assert (await shown_at(pilot, 0.33)).count("says g0 said") == 20
-        await press(pilot, "3", "down", "left", "down", "left")
+        await press(pilot, "1", "down", "left", "down", "left")
         assert screen_text(pilot.app).count("says g0 said") == 10
 
 

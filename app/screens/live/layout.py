@@ -35,7 +35,7 @@ from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Column
 from widgets.kit.pane import Pane
 
-TAB_TITLES = ("Agents", "Messages", "Main", "Metrics", "Events")
+TAB_TITLES = ("Main", "Agents", "Messages", "Metrics", "Events")
 FIXED_ROWS = 4  # header, status line, timeline and footer
 NOTICE_DURATION_S = 4.0
 MIN_COLUMNS_PER_SIDE = 90

@@ -8,8 +8,8 @@ from typing import Literal, NamedTuple
 
 from textual.geometry import Size
 
-AGENTS, MESSAGES, MAIN_VIEW, METRICS, EVENTS = range(1, 6)
-"""The panes, by the numbers of their keys."""
+MAIN_VIEW, AGENTS, MESSAGES, METRICS, EVENTS = range(1, 6)
+"""The panes, by the numbers of their keys, in reading order."""
 BROAD_COLUMNS = 160
 LARGE_ROWS = 45
 OVERVIEW_SIZE = Size(72, 14)

@@ -43,8 +43,7 @@ class MultiRunScreen(LiveScreen):
 
     def action_pane(self, number: int) -> None:
         """Focus a pane. If the main view has the focus already, its key selects the next side."""
-        is_answer = self.tutorial is not None and self.tutorial.runner.is_asking
-        if number == self.pane_layout.current == MAIN_VIEW and not is_answer:
+        if number == self.pane_layout.current == MAIN_VIEW:
             self.show_side((self._runs_framer.shown + 1) % len(self.panes.main_views))
         super().action_pane(number)
 

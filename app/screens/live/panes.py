@@ -11,7 +11,7 @@ from textual.widgets import Static
 from app.bindings.actions import BY_ID, Action
 from app.screens.key_hints import displayed_key
 from app.screens.live.footer import LiveFooter
-from app.screens.live.layout_presets import MAIN_VIEW
+from app.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS
 from app.screens.live.offer import FaultOffer
 from app.screens.live.pane_container import MainViewContainer, PaneContainer
 from app.screens.live.selection_line import SelectionLine
@@ -36,18 +36,18 @@ class LivePanes:
         self.header = HeaderBar(id="status")
         self.status_line = StatusLine(id="headline")
         self.tabs = Static(id="tabs")
-        self.agents = AgentsPane(number=1, id="agents")
-        self.messages = MessagesPane(number=2, id="messages")
-        self.main_view = MainViewPane(number=3, id="main_view")
+        self.agents = AgentsPane(number=AGENTS, id="agents")
+        self.messages = MessagesPane(number=MESSAGES, id="messages")
+        self.main_view = MainViewPane(number=MAIN_VIEW, id="main_view")
         """The main view of the first side."""
         self.main_views = (
             self.main_view,
             *[MainViewPane(number=None, id=f"main_view-{side}") for side in range(1, sides)],
         )
-        self.metrics = MetricsPane(number=4, id="metrics")
-        self.events = EventsPane(number=5, id="events")
+        self.metrics = MetricsPane(number=METRICS, id="metrics")
+        self.events = EventsPane(number=EVENTS, id="events")
         self.by_number: dict[int, Pane] = dict(
-            enumerate((self.agents, self.messages, self.main_view, self.metrics, self.events), start=1)
+            enumerate((self.main_view, self.agents, self.messages, self.metrics, self.events), start=1)
         )
         """The five panes, by the number of their key."""
         self.main_view_container = MainViewContainer(*self.main_views, id="main_views")

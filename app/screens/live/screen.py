@@ -63,7 +63,7 @@ from widgets.metrics.pane import MetricsPane
 from widgets.status.header import HeaderBar
 from widgets.timeline.timeline import Timeline
 
-TUTORIAL_PANE_NAMES = ("agents", "messages", "stage", "metrics", "story")
+TUTORIAL_PANE_NAMES = ("stage", "agents", "messages", "metrics", "story")
 """The names that tutorial steps use for the panes 1 to 5."""
 
 
@@ -491,11 +491,7 @@ class LiveScreen(SizedScreen):
     # Layout
 
     def action_pane(self, number: int) -> None:
-        """Focus the pane with this number, unless the number answers a tutorial's question."""
-        if self.tutorial and self.tutorial.answer(number):
-            self.draw(everything=True)
-        else:
-            self.pane_layout.go_to_pane(number)
+        self.pane_layout.go_to_pane(number)
 
     def action_next_pane(self) -> None:
         self.action_pane(self.pane_layout.adjacent_pane(1))
@@ -648,6 +644,12 @@ class LiveScreen(SizedScreen):
         self.clipboard.paste(event.text)
 
     # Tutorial
+
+    def on_key(self, event: events.Key) -> None:
+        """Answer a tutorial's question with a digit, whatever that digit is bound to."""
+        if self.tutorial and event.key.isdecimal() and self.tutorial.answer(int(event.key)):
+            event.stop()
+            self.draw(everything=True)
 
     def action_tutorial(self, command: str) -> None:
         """Go `on` to the next step, go `back` to the previous one, or `leave` the tutorial."""

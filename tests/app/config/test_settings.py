@@ -205,7 +205,7 @@ async def test_a_displaced_action_leaves_the_footer_and_stays_in_the_palette(wri
 @pytest.mark.integration
 async def test_the_users_key_works_in_a_pane_that_had_it(write: Write) -> None:
     async with open_live_screen(settings=read(write, "[keys]\ncrash = 'j'\nheal = 'ctrl+end'")) as (screen, pilot):
-        await press(pilot, "1")
+        await press(pilot, "2")
         [last] = [one for one in screen.app.get_system_commands(screen) if one.title == "Last"]
         last.callback()
         await settle(pilot)
@@ -219,7 +219,7 @@ async def test_the_palette_lists_every_displaced_action_of_a_pane(write: Write) 
         screen,
         pilot,
     ):
-        await press(pilot, "1")
+        await press(pilot, "2")
         assert {"First", "Last"} <= {one.title for one in screen.app.get_system_commands(screen)}
 
 

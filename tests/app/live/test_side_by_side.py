@@ -238,15 +238,15 @@ async def test_every_key_acts_on_both_runs(race: str) -> None:
         screen.draw(everything=True)
         await press(pilot, "c")
         assert driver.sim.commands == driver.runs.histories[1].sim.commands == ["at 2s crash a-01"]
-        assert "3 push: blocks" in screen_text(app)
+        assert "1 push: blocks" in screen_text(app)
         assert "pull: blocks" in screen_text(app)
-        await press(pilot, "3", "left")
+        await press(pilot, "1", "left")
         assert "found by nobody" in screen_text(app)
         await press(pilot, "escape")
         assert "found by nobody" not in screen_text(app)
-        await press(pilot, "3", "left")
+        await press(pilot, "1", "left")
         assert "block m" in screen_text(app).partition("pull: blocks")[2]
-        await press(pilot, "escape", "3")
+        await press(pilot, "escape", "1")
         await press(pilot, "i")
         await press(pilot, "escape", "h")
         assert "Nothing to heal" in toasts(app)[-1]

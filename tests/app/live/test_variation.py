@@ -124,7 +124,7 @@ async def test_an_agent_of_only_one_side_can_be_selected() -> None:
         screen.selection.mark_agent(5)
         await press(pilot, "V", "down", "ctrl+u", "3", "enter")
         assert "agents=3 (2)" in screen_text(pilot.app)
-        for key in ("1", "down", "up", "end", "w", "x", "space", "space", "escape"):
+        for key in ("2", "down", "up", "end", "w", "x", "space", "space", "escape"):
             await press(pilot, key)
 
 

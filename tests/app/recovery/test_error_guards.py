@@ -69,7 +69,7 @@ def broken(tmp_path: Path) -> Callable[[str, str], str]:
 async def visit_all_panes(screen: LiveScreen, pilot: Any) -> None:
     """Visit every pane and view, inject faults, and open the inspector and a trace."""
     forward(screen, 60)
-    keys = "2", "z", *"vvvvv", "z", "3", "right", "4", "5", "c", "[", "p", "enter", "w", "escape", "1", "space", "space"
+    keys = "3", "z", *"vvvvv", "z", "1", "right", "4", "5", "c", "[", "p", "enter", "w", "escape", "2", "space", "space"
     for key in keys:
         send(pilot, key)
     await settle(pilot)
@@ -90,7 +90,7 @@ async def test_a_view_that_raises_shows_an_error_only_in_its_pane(
         screen.app.fails_tests_on_error = False
         place = PANE_OF_METHOD.get(method)
         if place == "#messages":  # the network view draws the agents
-            await press(pilot, "2")
+            await press(pilot, "3")
         if place is not None:
             text = " ".join(screen_text(screen.app).split())
             assert f"✗ {method} cannot be shown" in text

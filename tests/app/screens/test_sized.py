@@ -19,7 +19,7 @@ async def shrink_and_grow(pilot: Pilot[Any]) -> None:
         await settle(pilot)
 
 
-@pytest.mark.parametrize("key", ["1", "3", "4", "t"])
+@pytest.mark.parametrize("key", ["2", "1", "4", "t"])
 async def test_the_focus_is_restored(key: str) -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, key)

@@ -149,26 +149,26 @@ def experiment(scenario: str, name: str) -> SwarmscopeApp:
     ],
 )
 def test_experiment(take: Take, scenario: str, name: str, seconds: float, size: tuple[int, int]) -> None:
-    assert take(experiment(scenario, name), at(seconds, "3"), size)
+    assert take(experiment(scenario, name), at(seconds, "1"), size)
 
 
 def test_retransmitted_messages(take: Take) -> None:
-    assert take(experiment("messaging", "at-least-once"), at(6.0, "3"))
+    assert take(experiment("messaging", "at-least-once"), at(6.0, "1"))
 
 
 @pytest.mark.slow
 def test_sixteen_colours(take: Take) -> None:
-    assert take(gossip(FAULTS, theme="swarmscope-16"), at(3.4, "1"))
+    assert take(gossip(FAULTS, theme="swarmscope-16"), at(3.4, "2"))
 
 
 @pytest.mark.integration
 def test_a_hidden_branch(take: Take) -> None:
-    assert take(experiment("pow", "selfish"), at(241.0, "3"))
+    assert take(experiment("pow", "selfish"), at(241.0, "1"))
 
 
 @pytest.mark.integration
 def test_a_selected_block(take: Take) -> None:
-    assert take(experiment("pow", "partition"), at(285.0, "3", "left", "left", "down"))
+    assert take(experiment("pow", "partition"), at(285.0, "1", "left", "left", "down"))
 
 
 # --- the live screen --------------------------------------------------------------------------------
@@ -206,7 +206,7 @@ def test_each_pane_of_a_small_terminal(take: Take, key: str) -> None:
 @pytest.mark.integration
 @pytest.mark.parametrize("topology", ["mesh", "ring", "grid", "tree", "hybrid", "star"])
 def test_the_drawing_of_each_topology(take: Take, topology: str) -> None:
-    assert take(gossip(FAULTS, topology=topology), at(2.4, "2"), SMALL)
+    assert take(gossip(FAULTS, topology=topology), at(2.4, "3"), SMALL)
 
 
 @pytest.mark.integration
@@ -216,17 +216,17 @@ def test_a_thousand_agents(take: Take) -> None:
 
 @pytest.mark.integration
 def test_the_log_beside_the_agents(take: Take) -> None:
-    assert take(gossip(FAULTS), at(3.4, "2", "v", "v", "v"))
+    assert take(gossip(FAULTS), at(3.4, "3", "v", "v", "v"))
 
 
 @pytest.mark.integration
 def test_the_log_zoomed(take: Take) -> None:
-    assert take(gossip(FAULTS), at(3.4, "2", "v", "v", "v", "z"))
+    assert take(gossip(FAULTS), at(3.4, "3", "v", "v", "v", "z"))
 
 
 @pytest.mark.integration
 def test_the_main_view_zoomed(take: Take) -> None:
-    assert take(gossip(FAULTS), at(3.4, "3", "z"))
+    assert take(gossip(FAULTS), at(3.4, "1", "z"))
 
 
 @pytest.mark.integration
@@ -316,13 +316,13 @@ def test_the_go_to_dialog(take: Take) -> None:
 @pytest.mark.integration
 @SIZES
 def test_the_sequence_diagram(take: Take, size: tuple[int, int]) -> None:
-    assert take(experiment("pbft", "crash"), at(5.07, "2", "v", "v"), size)
+    assert take(experiment("pbft", "crash"), at(5.07, "3", "v", "v"), size)
 
 
 @pytest.mark.integration
 @SIZES
 def test_why(take: Take, size: tuple[int, int]) -> None:
-    assert take(experiment("pbft", "crash"), at(5.07, "2", "v", "v", "w"), size)
+    assert take(experiment("pbft", "crash"), at(5.07, "3", "v", "v", "w"), size)
 
 
 @pytest.mark.integration
@@ -346,7 +346,7 @@ def test_the_partition_dialog(take: Take) -> None:
 
 @pytest.mark.integration
 def test_the_inspector(take: Take) -> None:
-    assert take(gossip(FAULTS), at(3.4, "1", "enter"))
+    assert take(gossip(FAULTS), at(3.4, "2", "enter"))
 
 
 @pytest.mark.integration

@@ -35,24 +35,24 @@ def test_help_footer_palette_numbers_filter_and_zoom(terminal: Open) -> None:
     here.press("?")
     here.wait_for("Reading the main view", "esc Close")
     here.press("escape")
-    here.wait_for("2 Messages", gone="Reading the main view")
+    here.wait_for("3 Messages", gone="Reading the main view")
     here.press("\x10")
     here.wait_for("Search for commands")
     here.press(*"Crash")
     here.wait_for("Crash  (c)")
     here.press("down", "enter")
     here.wait_for("a-01 crashed", gone="Search for commands")
-    for focused in ("━ 1 Agents", "┍ 2 Messages", "━ 3 Propagation", "┍ 4 Metrics", "━ 5 Events"):
+    for focused in ("━ 2 Agents", "┍ 3 Messages", "┍ 4 Metrics", "━ 5 Events", "━ 1 Propagation"):
         here.press(focused.split()[1])
         here.wait_for(focused)
-    here.press("1", "/", *"a-03", "enter")
+    here.press("2", "/", *"a-03", "enter")
     here.wait_for("a-03", "/a-03")
     here.press("escape")
     here.wait_for("a-04", gone="/a-03")
     here.press("z")
-    here.wait_for("━ 1 Agents", gone="3 Propagation")
+    here.wait_for("━ 2 Agents", gone="1 Propagation")
     here.press("escape")
-    here.wait_for("━ 1 Agents", "3 Propagation")
+    here.wait_for("━ 2 Agents", "1 Propagation")
 
 
 def test_mouse_clicks_and_resizing_during_a_run(terminal: Open) -> None:
@@ -62,12 +62,12 @@ def test_mouse_clicks_and_resizing_during_a_run(terminal: Open) -> None:
     here.wait_for("Reading the main view")
     here.press("escape")
     here.wait_for("PAUSED", gone="Reading the main view")
-    here.press("1")
-    here.wait_for("━ 1 Agents")
+    here.press("2")
+    here.wait_for("━ 2 Agents")
     here.resize(59, 17)
     here.wait_for("needs 60×18 characters; this terminal has 59×17.")
     here.resize(200, 60)
-    here.wait_for("━ 1 Agents", "2 Messages", "3 Propagation", "4 Metrics", "5 Events")
+    here.wait_for("━ 2 Agents", "3 Messages", "1 Propagation", "4 Metrics", "5 Events")
 
 
 def test_a_theme_rebound_keys_and_hjkl(terminal: Open, settings: Callable[[str], dict[str, str]]) -> None:
@@ -75,12 +75,12 @@ def test_a_theme_rebound_keys_and_hjkl(terminal: Open, settings: Callable[[str],
     here = terminal(*GOSSIP, **mine)
     here.wait_for("PAUSED", "Y Crash")
     assert int(here.screen.buffer[0][0].bg[:2], 16) > 200  # light background
-    here.press("1", "j", "j", "k")
+    here.press("2", "j", "j", "k")
     here.wait_for("▌ a-02")
     here.press("G", "Y")
     here.wait_for("✕ a-08", "a-08 crashed")
-    here.press("2", "l", "h")  # arrows, and neither links nor heal
-    here.wait_for("2 Messages ━")
+    here.press("3", "l", "h")  # arrows, and neither links nor heal
+    here.wait_for("3 Messages ━")
     assert "Latency" not in here.settle() and "Partition healed" not in here.text
     here.press("\x1bl")
     here.wait_for("Link faults", "bandwidth")
@@ -113,17 +113,17 @@ DIALOGS = {
 
 def test_every_dialog_fits_a_small_terminal(terminal: Open) -> None:
     here = terminal(*GOSSIP, size=(60, 18))
-    here.wait_for("PAUSED", "1 Agents    2 Messages    3 Main    4 Metrics    5 Events", "? Help")
+    here.wait_for("PAUSED", "1 Main    2 Agents    3 Messages    4 Metrics    5 Events", "? Help")
     for key, words in DIALOGS.items():
         here.press(key)
         here.wait_for(*words, "Cancel", "esc Cancel", "╭", "╯")
         here.press("escape")
-        here.wait_for("1 Agents", "? Help", gone=words[0])
+        here.wait_for("2 Agents", "? Help", gone=words[0])
 
 
 def test_a_large_terminal_is_filled(terminal: Open) -> None:
     here = terminal(*GOSSIP, size=(200, 60))
-    here.wait_for("1 Agents", "2 Messages", "3 Propagation", "4 Metrics", "5 Events")
+    here.wait_for("2 Agents", "3 Messages", "1 Propagation", "4 Metrics", "5 Events")
     lines = here.settle().splitlines()
     assert len(lines) == 60 and min(map(len, (lines[2], lines[-1]))) > 185
 
@@ -144,7 +144,7 @@ def test_few_colours_or_none(terminal: Open, settings: Callable[[str], dict[str,
 @pytest.mark.parametrize("told", [{"LC_ALL": "C"}, {"TERM": "linux"}, {}])
 def test_ascii_glyphs(terminal: Open, settings: Callable[[str], dict[str, str]], told: dict[str, str]) -> None:
     here = terminal(*GOSSIP, **(told or settings('[look]\nsigns = "plain"\n')))
-    here.wait_for("PAUSED", "= 1 Agents", "- 3 Propagation")
+    here.wait_for("PAUSED", "= 2 Agents", "- 1 Propagation")
     here.press("c")
     here.wait_for("X a-01 crashed", "x 1 crashed")
     assert here.settle().isascii()

@@ -23,11 +23,11 @@ def test_a_session_from_the_menu_through_faults_and_back(terminal: Open) -> None
     here.wait_for("[Scenarios]", "1 Gossip", "Demers", "enter Run")
     assert here.modes()["alternate screen"] and here.modes()["cursor hidden"]
     here.press("1")
-    here.wait_for("gossip", "16 agents", "2 Messages", "3 Propagation", "5 Events")
+    here.wait_for("gossip", "16 agents", "3 Messages", "1 Propagation", "5 Events")
     here.press("space")
     here.wait_for("PAUSED")
-    here.press("1")
-    here.wait_for("━ 1 Agents")
+    here.press("2")
+    here.wait_for("━ 2 Agents")
     here.press("down", "c")
     here.wait_for("✕ a-02", "a-02 crashed")
     here.press("p")
@@ -96,11 +96,11 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     here.press("enter")
     here.wait_for("branch 1: Block tree", "branch 2: Block tree", "Diverged at 60s", "command heal")
     here.press("escape")
-    here.wait_for("3 Block tree", gone="branch 1: Block tree")
+    here.wait_for("1 Block tree", gone="branch 1: Block tree")
     here.press("w", "w")
     here.wait_for("Why: ")
     here.press("escape")
-    here.wait_for("3 Block tree", gone="Why: ")
+    here.wait_for("1 Block tree", gone="Why: ")
     file = tmp_path / "two.swarm"
     here.press("s")
     here.wait_for("Save the run as a recording")
@@ -132,13 +132,13 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
 def test_the_mouse_reaches_agents_panes_and_keys(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused")
     here.wait_for("PAUSED", "a-05")
-    here.press("1")
+    here.press("2")
     here.wait_for("● a-05")
     here.click("● a-05")
     here.wait_for("▸● a-05")
     here.click("c Crash")
     here.wait_for("✕ a-05", "a-05 crashed")
-    here.press("2")
+    here.press("3")
     here.wait_for("network · …")
     for view in ("exchanges", "sequence", "log"):
         here.click("…")
@@ -151,13 +151,13 @@ def test_the_mouse_reaches_agents_panes_and_keys(terminal: Open) -> None:
 
 def test_the_screen_adapts_to_resizing(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused")
-    here.wait_for("2 Messages", "3 Propagation", "? Help")
+    here.wait_for("3 Messages", "1 Propagation", "? Help")
     here.resize(80, 24)
-    here.wait_for("1 Agents", "2 Messages", "3 Propagation", "4 Metrics", "? Help", gone="5 Events")
+    here.wait_for("2 Agents", "3 Messages", "1 Propagation", "4 Metrics", "? Help", gone="5 Events")
     here.resize(20, 5)
     here.wait_for("needs", "60×18", "20×5")
     here.resize(120, 40)
-    here.wait_for("2 Messages", "3 Propagation", "? Help")
+    here.wait_for("3 Messages", "1 Propagation", "? Help")
     here.press("q")
     assert here.status() == 0
     here.assert_restored()
@@ -176,7 +176,7 @@ def test_a_tiny_terminal_gets_one_sentence(terminal: Open, arguments: tuple[str,
 @pytest.mark.parametrize(("number", "status"), [(15, 143), (2, 130), (1, 129)], ids=["SIGTERM", "SIGINT", "SIGHUP"])
 def test_the_terminal_is_restored_after_a_signal(terminal: Open, number: int, status: int) -> None:
     here = terminal(*GOSSIP, "--speed", "max")
-    here.wait_for("2 Messages", "done")
+    here.wait_for("3 Messages", "done")
     here.process.send_signal(number)
     assert here.status() == status
     here.assert_restored()
@@ -184,7 +184,7 @@ def test_the_terminal_is_restored_after_a_signal(terminal: Open, number: int, st
 
 def test_the_screen_works_with_standard_error_redirected(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--speed", "max", errors=subprocess.DEVNULL)
-    here.wait_for("2 Messages", "done")
+    here.wait_for("3 Messages", "done")
     here.press("q")
     assert here.status() == 0
     here.assert_restored()
@@ -194,7 +194,7 @@ def test_the_screen_works_with_standard_error_redirected(terminal: Open) -> None
 def test_a_hangup_ends_the_program_and_completes_the_recording(terminal: Open, tmp_path: Path, unbuffered: str) -> None:
     file = tmp_path / "run.swarm"
     here = terminal(*GOSSIP, "--speed", "max", PYTHONUNBUFFERED=unbuffered)
-    here.wait_for("2 Messages", "done")
+    here.wait_for("3 Messages", "done")
     here.press("s")
     here.wait_for("gossip-7.swarm")
     here.press(*"\x15", *str(file), "enter")
@@ -207,7 +207,7 @@ def test_a_hangup_ends_the_program_and_completes_the_recording(terminal: Open, t
 @pytest.mark.parametrize("numbers", [("SIGCONT",), ("SIGSTOP", "SIGCONT"), ("SIGTSTP", "SIGCONT"), ("SIGTSTP",) * 2])
 def test_the_screen_is_redrawn_after_sigcont(terminal: Open, numbers: tuple[str, ...]) -> None:
     here = terminal(*GOSSIP, "--speed", "max")
-    here.wait_for("2 Messages", "done")
+    here.wait_for("3 Messages", "done")
     shown = here.settle()
     for number in numbers:
         here.process.send_signal(getattr(signal, number))
@@ -288,7 +288,7 @@ def test_an_agent_that_raises_does_not_end_the_run(terminal: Open, relay: str) -
 
 def test_a_custom_scenario_is_played(terminal: Open, relay: str) -> None:
     here = terminal("play", relay, "--paused")
-    here.wait_for("relay", "4 agents", "r-1", "3 Relay race")
+    here.wait_for("relay", "4 agents", "r-1", "1 Relay race")
     here.press("q")
     assert here.status() == 0
     here.assert_restored()

@@ -40,7 +40,7 @@ async def test_w_marks_the_support_of_the_selected_entry(size):
     async with open_live_screen({"sources": "naked"}, scenario="blackboard", size=size) as (screen, pilot):
         screen.driver.history.advance(20 * SECOND, NEVER)
         screen.draw(everything=True)
-        await press(pilot, "3", "right", "right", "right")
+        await press(pilot, "1", "right", "right", "right")
         assert "r1c3 = 4" in screen_text(pilot.app) and "posted by naked" in screen_text(pilot.app)
         await press(pilot, "w")
         assert sorted(re.findall(r"\[(\d)\]", screen_text(pilot.app))) == list("12356789")

@@ -378,9 +378,9 @@ def test_the_hybrid_side_gets_the_same_faults_and_rewinds_with_the_others() -> N
 @pytest.mark.integration
 async def test_each_side_can_be_focused_and_inspected() -> None:
     async with open_live_screen(scenario="finality", params={}) as (screen, pilot):
-        await press(pilot, "1", "3", "3", "3")
+        await press(pilot, "2", "1", "1", "1")
         assert screen.panes.main_views[2].has_focus_within
-        await press(pilot, "1", "enter")
+        await press(pilot, "2", "enter")
         beside_pow = screen.app.screen.query_one(Inspector).full_text
         assert "hybrid" in beside_pow.lower() and "PBFT" not in beside_pow
         await press(pilot, BY_ID["inspect.beside"].key)

@@ -225,7 +225,7 @@ async def test_rules_are_typed_in_the_dialog_and_keys_collapse_the_tree() -> Non
         await press(pilot, "k", "enter")
         assert screen.sim.agents[0].mode == "says attack"
         assert screen_text(screen.app).count("g2 says g0 said") == 2  # below g1 and g3
-        await press(pilot, "3", "down", "left")
+        await press(pilot, "1", "down", "left")
         assert screen_text(screen.app).count("g2 says g0 said") == 1
 
 

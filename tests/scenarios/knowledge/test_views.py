@@ -92,7 +92,7 @@ def test_long_wide_and_cyclic_facts_fit(size):
 @pytest.mark.integration
 async def test_w_shows_a_proof_although_one_agent_stated_every_premise():
     async with open_live_screen({"dataset": "chain", "rate": 0, "agents": 2}, scenario="knowledge") as (screen, pilot):
-        await press(pilot, "3", "down", "w")
+        await press(pilot, "1", "down", "w")
         assert "Proof of c1 subclass c10" in screen_text(screen.app)
 
 

@@ -54,7 +54,7 @@ FORMAT_LABELS = {
     "plantuml": "PlantUML: sequence diagram",
     "perfetto": "Perfetto: trace",
 }
-PANE_NAMES = dict(zip(PANES, ("Agents", "Messages", "the main view", "Metrics", "Events"), strict=True))
+PANE_NAMES = dict(zip(PANES, ("the main view", "Agents", "Messages", "Metrics", "Events"), strict=True))
 ANIMATION_FORMATS = ("gif", "cast")
 SCREEN_FORMATS = ("gif", "cast", "svg")
 FORMATS_WITH_START_TIME = tuple(name for name in FORMATS if name not in ("svg", "exercise"))

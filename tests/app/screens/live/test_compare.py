@@ -397,9 +397,9 @@ async def test_closing_the_comparison_returns_to_the_unchanged_run() -> None:
         assert isinstance(live(pilot.app), CompareScreen)
         text = screen_text(pilot.app)
         assert "command crash a-03" in text.splitlines()[1]
-        assert "2 Messages: branch 2" in text
+        assert "3 Messages: branch 2" in text
         assert "⠒⠒ branch 2 · ⠂⠂ branch 1" in text
-        assert "3 branch 2:" in text
+        assert "1 branch 2:" in text
         assert "─ branch 1: " in text
         for key in ("escape", "d", "m"):
             if live(pilot.app) is screen:
@@ -480,7 +480,7 @@ async def test_escape_clears_the_selection_before_it_closes_the_comparison() -> 
         assert isinstance(live(pilot.app), CompareScreen)
         await press(pilot, "/", "a", "escape")
         assert isinstance(live(pilot.app), CompareScreen)
-        await press(pilot, "3", "escape")
+        await press(pilot, "1", "escape")
         assert live(pilot.app) is screen
 
 
@@ -507,11 +507,11 @@ async def test_an_event_is_traced_in_its_own_branch() -> None:
 async def test_the_comparison_fits_small_and_large_terminals(size: tuple[int, int]) -> None:
     async with open_live_screen(size=size) as (screen, pilot):
         branch_off(screen)
-        await press(pilot, "d", "enter", "3")
+        await press(pilot, "d", "enter", "1")
         assert "command crash a-03" in screen_text(pilot.app).splitlines()[1]
         assert "branch 1: Propagation" in screen_text(pilot.app)
         assert "branch 2: Propagation" in screen_text(pilot.app)
-        send(pilot, "2")
+        send(pilot, "3")
         await settle(pilot)
         assert all(main_view.heading in screen_text(pilot.app) for main_view in pilot.app.screen.panes.main_views)
 

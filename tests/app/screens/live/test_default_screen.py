@@ -21,7 +21,7 @@ async def test_the_managers_are_listed_first_and_a_contractor_is_selected():
 async def test_secondary_columns_appear_when_the_pane_is_zoomed():
     async with demo_screen("pow", 1, WIDE) as (screen, pilot):
         assert "share" not in (await read(screen, pilot)).agents[1]
-        await press(pilot, "1", "z")
+        await press(pilot, "2", "z")
         assert "share" in (await read(screen, pilot)).agents[1]
 
 
@@ -30,6 +30,6 @@ async def test_messages_are_drawn_once_until_their_pane_is_zoomed(name, has_draw
     async with demo_screen(name, 1, WIDE) as (screen, pilot):
         await read(screen, pilot)
         assert bool(screen.panes.messages.network.positions) == has_drawing
-        await press(pilot, "2", "z")
+        await press(pilot, "3", "z")
         await read(screen, pilot)
         assert screen.panes.messages.network.positions

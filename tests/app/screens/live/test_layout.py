@@ -64,7 +64,7 @@ async def test_focusing_a_hidden_pane_shows_it_in_place_of_another() -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "f2", "4")
         assert set(regions(screen)) == {METRICS, EVENTS}
-        await press(pilot, "3")
+        await press(pilot, "1")
         assert set(regions(screen)) == {MAIN_VIEW, EVENTS}
 
 
@@ -83,12 +83,12 @@ def sizes_around_keys() -> Moved:
 
 
 async def test_key_border_right(sizes_around_keys: Moved) -> None:
-    before, after = await sizes_around_keys("2", "L")
+    before, after = await sizes_around_keys("3", "L")
     assert (after.x, after.width) == (before.x, before.width + 4)
 
 
 async def test_key_border_left(sizes_around_keys: Moved) -> None:
-    before, after = await sizes_around_keys("2", "H")
+    before, after = await sizes_around_keys("3", "H")
     assert (after.x, after.width) == (before.x, before.width - 4)
 
 
@@ -98,7 +98,7 @@ async def test_key_border_left_widens_the_last_pane_of_a_row(sizes_around_keys: 
 
 
 async def test_key_border_down(sizes_around_keys: Moved) -> None:
-    before, after = await sizes_around_keys("3", "J")
+    before, after = await sizes_around_keys("1", "J")
     assert after.height == before.height + 2
 
 

@@ -55,7 +55,7 @@ async def test_the_layout_does_not_change_during_a_run(scenario):
         for second in range(1, 6):
             await play_to(screen, pilot, second, everything=True)
             assert regions(screen) == at_start
-        await press(pilot, "3", "down")
+        await press(pilot, "1", "down")
         assert regions(screen) == at_start
 
 
@@ -95,5 +95,5 @@ async def test_a_rule_with_a_blank_on_each_side_separates_messages_from_metrics(
         messages, metrics = (within(pane, lines)[1:] for pane in (screen.panes.messages, screen.panes.metrics))
         assert all(line.startswith("│ ") and line.endswith(" ") for line in messages)
         assert all(line[:2].rstrip() == "│" for line in metrics)
-        await press(pilot, "2", "z")
+        await press(pilot, "3", "z")
         assert not any(line.startswith("│") for line in screen_text(pilot.app).splitlines())

@@ -48,7 +48,7 @@ async def test_a_delivered_message_shows_its_fields_the_rule_and_the_changes_and
 async def test_enter_opens_the_selected_message_in_the_sequence_and_in_the_filtered_log():
     async with open_live_screen({"prevote": False}, scenario="raft") as (screen, pilot):
         forward(screen, 40)
-        await press(pilot, "2", "v", "v")
+        await press(pilot, "3", "v", "v")
         screen.draw(everything=True)
         await press(pilot, "up", "enter")
         assert isinstance(pilot.app.screen, MessageScreen)
@@ -64,7 +64,7 @@ async def test_enter_opens_the_selected_message_in_the_sequence_and_in_the_filte
 async def test_enter_on_a_block_shows_its_nonce_and_its_whole_hash_above_the_target(size):
     async with open_live_screen({"bits": 8.0, "transactions": 2.0}, scenario="pow", size=size) as (screen, pilot):
         sim = forward(screen, 1500)
-        await press(pilot, "3", "left", "enter")
+        await press(pilot, "1", "left", "enter")
         tip = canonical_chain(sim).tip
         lines = screen_text(pilot.app).splitlines()
         row = next(index for index, line in enumerate(lines) if f"hash   {tip.id.hex()}" in line)

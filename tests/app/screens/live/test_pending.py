@@ -91,7 +91,7 @@ async def test_selecting_pauses_the_run_and_a_held_message_waits_until_it_is_rel
     async with open_live_screen(TWO_REQUESTS, scenario="pbft") as (screen, pilot):
         while not pending_messages(screen.sim):
             screen.driver.step()
-        await press(pilot, "2", *"vvvv", "space", "down")
+        await press(pilot, "3", *"vvvv", "space", "down")
         assert screen.driver.paused
         item = screen.panes.messages.selected_pending
         await press(pilot, "H")

@@ -193,7 +193,7 @@ async def test_another_command_in_the_past_begins_a_branch() -> None:
     async with open_live_screen() as (screen, pilot):
         partition_and_heal(screen)
         screen.driver.go_to_time(1_500_000)
-        await press(pilot, "1", "c")
+        await press(pilot, "2", "c")
         assert screen.driver.history.branch.number == 2
         assert "branch 2 of 2" in screen_text(screen.app)
         assert "crash a-01" in screen_text(screen.app).splitlines()[-2]
@@ -464,7 +464,7 @@ async def test_any_key_cancels_a_search_ahead_and_does_nothing_else() -> None:
 async def test_the_screen_names_the_branch_that_a_command_would_start() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 50)
-        await press(pilot, "1")
+        await press(pilot, "2")
         assert "→ branch" not in screen_text(screen.app)
         await press(pilot, "comma")
         assert "c → branch 2" in screen_text(screen.app)

@@ -178,7 +178,7 @@ async def test_key_flat_out() -> None:
 
 async def test_key_crash() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "1", "down", "c")
+        await press(pilot, "2", "down", "c")
         assert health(screen, "a-02") == Health.CRASHED
         assert commands(screen) == ["crash a-02"]
         assert "✕ a-02" in screen_text(screen.app)
@@ -247,7 +247,7 @@ async def test_key_misbehave() -> None:
 @pytest.mark.integration
 async def test_key_misbehave_offers_the_faults_of_the_agents_role() -> None:
     async with open_live_screen({"clients": 1}, scenario="pbft") as (screen, pilot):
-        await press(pilot, "1", *["down"] * 4, "b", "enter")
+        await press(pilot, "2", *["down"] * 4, "b", "enter")
         assert commands(screen) == ["byzantine c-1 two-faced"]
 
 
@@ -281,17 +281,17 @@ async def press_a_number(number: int) -> None:
 
 @pytest.mark.integration
 async def test_key_agents() -> None:
-    await press_a_number(1)
-
-
-@pytest.mark.integration
-async def test_key_messages() -> None:
     await press_a_number(2)
 
 
 @pytest.mark.integration
-async def test_key_stage() -> None:
+async def test_key_messages() -> None:
     await press_a_number(3)
+
+
+@pytest.mark.integration
+async def test_key_stage() -> None:
+    await press_a_number(1)
 
 
 @pytest.mark.integration
@@ -306,7 +306,7 @@ async def test_key_story() -> None:
 
 async def test_key_zoom() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "3", "z")
+        await press(pilot, "1", "z")
         [alone] = [pane for pane in screen.query(Pane) if pane.display]
         assert alone.number == 3
         assert alone.size.width > 100 and alone.size.height > 30
@@ -351,7 +351,7 @@ async def test_key_manual() -> None:
 async def test_key_face_shows_a_hidden_messages_pane_first() -> None:
     async with open_live_screen(size=(60, 18)) as (screen, pilot):
         messages = screen.query_one(MessagesPane)
-        await press(pilot, "1", "v")
+        await press(pilot, "2", "v")
         assert messages.display and messages.view_name == "network"
 
 
@@ -376,7 +376,7 @@ async def test_key_previous() -> None:
 async def test_key_inspect() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 10)
-        await press(pilot, "1", "down")
+        await press(pilot, "2", "down")
         for pane in "12345":
             await press(pilot, pane, "enter")
             assert isinstance(screen.app.screen, InspectScreen), pane
@@ -458,7 +458,7 @@ async def test_key_peel() -> None:
     async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.sim.run(until=1)
         screen.draw(everything=True)
-        await press(pilot, "3", "z", "right", "w")
+        await press(pilot, "1", "z", "right", "w")
         await write(pilot, "/r")
         await press(pilot, "enter")
         main_view = screen.panes.main_view
@@ -476,7 +476,7 @@ async def test_key_peel() -> None:
 async def test_key_match_next() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
-        await press(pilot, "2")
+        await press(pilot, "3")
         await write(pilot, "/a-0")
         await press(pilot, "enter")
         assert screen.selection.agent == 0
@@ -488,7 +488,7 @@ async def test_key_match_next() -> None:
 async def test_key_match_before() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
-        await press(pilot, "1", "{")
+        await press(pilot, "2", "{")
         assert screen.selection.agent == 0
         await press(pilot, "}", "}", "{")
         assert screen.selection.agent == 1
@@ -499,7 +499,7 @@ async def test_one_item_is_selected_at_a_time() -> None:
     async with open_live_screen({}, scenario="pow") as (screen, pilot):
         screen.sim.run(until=60)
         screen.draw(everything=True)
-        await press(pilot, "3", "left")
+        await press(pilot, "1", "left")
         assert "block " in selection_line(screen.app)
         await press(pilot, "5", "up")
         assert not screen.panes.main_view.selected
@@ -508,7 +508,7 @@ async def test_one_item_is_selected_at_a_time() -> None:
         assert not screen.panes.events.selected_event
         metric = screen.panes.metrics.selected_metric
         assert metric is not None and metric.label in selection_line(screen.app)
-        await press(pilot, "1", "down")
+        await press(pilot, "2", "down")
         assert screen.panes.metrics.selected_metric is None
         assert screen.run.agent_name(screen.selection.agent) in selection_line(screen.app)
 
@@ -517,14 +517,14 @@ async def test_one_item_is_selected_at_a_time() -> None:
 async def test_key_filter() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
-        await press(pilot, "1")
+        await press(pilot, "2")
         await write(pilot, "/a-03")
         await press(pilot, "enter")
         assert "5 of 6 hidden" in screen_text(screen.app)
         assert screen.selection.agent == 2
         await press(pilot, "escape")
         assert "hidden" not in screen_text(screen.app)
-        await press(pilot, "2")
+        await press(pilot, "3")
         await write(pilot, "/a-03")
         await press(pilot, "enter")
         assert "5 of 6 hidden" in screen_text(screen.app)  # in the network
@@ -543,7 +543,7 @@ async def test_key_filter() -> None:
 async def test_fault_keys_never_target_an_agent_that_the_filter_hides() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
-        await press(pilot, "1")
+        await press(pilot, "2")
         await write(pilot, "/a-03")
         await press(pilot, "enter", "c")
         assert screen.sim.commands[-1].endswith("crash a-03")
@@ -553,7 +553,7 @@ async def test_fault_keys_never_target_an_agent_that_the_filter_hides() -> None:
 async def test_fault_keys_are_refused_if_the_filter_hides_all_agents() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 20)
-        await press(pilot, "1")
+        await press(pilot, "2")
         await write(pilot, "/nobody")
         await press(pilot, "enter", "c")
         assert not screen.sim.commands
@@ -565,7 +565,7 @@ async def test_fault_keys_target_the_agent_selected_in_the_main_view() -> None:
     async with open_live_screen({}, scenario="scaling") as (screen, pilot):
         screen.sim.run(until=5)
         screen.draw(everything=True)
-        await press(pilot, "3", "right", "right")
+        await press(pilot, "1", "right", "right")
         chosen = screen.panes.main_view.selected
         assert chosen in screen.sim.ids
         await press(pilot, "c")
@@ -602,12 +602,12 @@ async def test_the_main_view_shows_its_keys() -> None:
     async with open_live_screen({}, scenario="pow") as (screen, pilot):
         screen.sim.run(until=60)
         screen.draw(everything=True)
-        await press(pilot, "3")
+        await press(pilot, "1")
         assert "arrows select a block" in screen_text(screen.app)
         await press(pilot, "left")
         assert "esc deselects" in screen_text(screen.app)
         assert re.search(r"block \w+ at height \d+", screen_text(screen.app))
-        await press(pilot, "escape", "1")
+        await press(pilot, "escape", "2")
         assert "arrows select" not in screen_text(screen.app)
         await press(pilot, "?", "5")  # the section of the keys
         pages = [screen_text(screen.app)]
@@ -658,7 +658,7 @@ async def test_key_export() -> None:
 async def test_key_over() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
-        await press(pilot, "3", "z", "R")
+        await press(pilot, "1", "z", "R")
         again = live(screen.app)
         assert again is not screen
         assert (again.sim.seed, again.sim.events) == (7, 0)
@@ -797,7 +797,7 @@ async def test_keys_typed_right_after_the_colon_belong_to_the_command() -> None:
 @pytest.mark.integration
 async def test_a_key_typed_right_after_an_arrow_acts_on_the_new_selection() -> None:
     async with open_live_screen() as (screen, pilot):
-        for pane, arrow in (("1", "down"), ("2", "down")):
+        for pane, arrow in (("2", "down"), ("3", "down")):
             await press(pilot, pane)
             send(pilot, arrow)
             send(pilot, "c")
@@ -846,7 +846,7 @@ CUTS = {
 @pytest.mark.integration
 async def test_the_selected_partition_is_applied() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "1", "down")
+        await press(pilot, "2", "down")
         for keys, command in CUTS.items():
             await partition(pilot, *keys)
             assert commands(screen)[-1] == command, keys
@@ -1006,7 +1006,7 @@ async def test_a_double_click_on_an_agent_inspects_it() -> None:
 @pytest.mark.integration
 async def test_a_click_on_a_link_opens_its_dialog() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "2", "z")
+        await press(pilot, "3", "z")
         forward(screen, 12)
         await settle(pilot)
         network = screen.query_one(NetworkPane)
@@ -1021,7 +1021,7 @@ async def test_a_click_on_a_link_opens_its_dialog() -> None:
 @pytest.mark.integration
 async def test_a_click_on_a_message_selects_it_for_the_keys_of_the_pending_view() -> None:
     async with open_live_screen({"agents": 6, "topology": "star", "latency": 1}) as (screen, pilot):
-        await press(pilot, "2", "z")
+        await press(pilot, "3", "z")
         sim = forward(screen, 1)
         while not (moving := screen.run.framer.network().moving):
             sim.step()
@@ -1053,7 +1053,7 @@ async def test_a_click_on_a_pane_focuses_it() -> None:
 @pytest.mark.integration
 async def test_a_click_on_a_row_selects_its_agent() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "1")
+        await press(pilot, "2")
         await pilot.click(AgentsPane, offset=(5, 4))
         await settle(pilot)
         assert screen.selection.agent == 2
@@ -1063,7 +1063,7 @@ async def test_a_click_on_a_row_selects_its_agent() -> None:
 @pytest.mark.integration
 async def test_a_click_on_a_view_name_switches_to_it() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "2", "z")
+        await press(pilot, "3", "z")
         messages = screen.query_one(MessagesPane)
         start, _, face = messages._view_spans[-1]
         await pilot.click(MessagesPane, offset=(start, 0))
@@ -1106,7 +1106,7 @@ async def test_a_click_in_the_footer_runs_the_action() -> None:
 async def test_an_event_of_the_log_can_be_traced() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 30)
-        await press(pilot, "2", "v", "v", "v")
+        await press(pilot, "3", "v", "v", "v")
         await press(pilot, "up", "up", "up")
         assert live(screen.app) is screen  # moving the cursor opens no dialog
         await press(pilot, "enter")
@@ -1126,11 +1126,11 @@ async def resize(pilot: Pilot[Any], width: int, height: int) -> None:
 async def test_shrinking_and_enlarging_the_terminal_restores_the_screen() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 25)
-        await press(pilot, "1", "down", "down")
+        await press(pilot, "2", "down", "down")
         before = screen_text(screen.app)
         await resize(pilot, 60, 18)
         assert [pane.number for pane in screen.query(Pane) if pane.display] == [1]
-        assert "2 Messages" in screen_text(screen.app)
+        assert "3 Messages" in screen_text(screen.app)
         await resize(pilot, 20, 5)
         sentence = " ".join(screen_text(screen.app).split())
         assert sentence == "Swarmscope needs 60×18 characters; this terminal has 20×5."
@@ -1162,7 +1162,7 @@ async def test_a_small_terminal_shows_the_status_line_the_main_view_and_the_sele
         assert "gossip" in lines[0]
         assert "have f1" in lines[1]
         assert screen.query_one(MainViewPane).heading in lines[2]
-        assert re.search("1 Agents.*2 Messages.*4 Metrics", lines[15])
+        assert re.search("2 Agents.*3 Messages.*4 Metrics", lines[15])
         assert "a-01" in lines[-2] and "c Crash" in lines[-1] and "? Help" in lines[-1]
 
 
@@ -1170,7 +1170,7 @@ async def test_a_small_terminal_shows_the_status_line_the_main_view_and_the_sele
 async def test_zoom_keeps_the_status_line_in_a_small_terminal() -> None:
     async with open_live_screen(size=NARROW) as (screen, pilot):
         status = screen_text(screen.app).splitlines()[1]
-        await press(pilot, "3", "z")
+        await press(pilot, "1", "z")
         assert screen_text(screen.app).splitlines()[1] == status
         assert screen.query_one(MainViewPane).outer_size == (80, 20)
 
@@ -1258,7 +1258,7 @@ async def test_the_command_history_is_kept_across_runs() -> None:
 @pytest.mark.integration
 async def test_keys_act_on_the_agent_that_is_shown_when_the_selected_one_has_left() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "1", "down", "down")
+        await press(pilot, "2", "down", "down")
         screen.run_command("leave a-03")
         screen.draw(everything=True)
         await settle(pilot)
@@ -1270,7 +1270,7 @@ async def test_keys_act_on_the_agent_that_is_shown_when_the_selected_one_has_lef
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("pane", ["1", "2"])
+@pytest.mark.parametrize("pane", ["2", "3"])
 async def test_another_worker_is_selected_when_the_selected_one_has_left(pane: str) -> None:
     async with open_live_screen(scenario="scaling") as (screen, pilot):
         sim = screen.sim
@@ -1289,7 +1289,7 @@ async def test_another_worker_is_selected_when_the_selected_one_has_left(pane: s
 @pytest.mark.integration
 async def test_an_agent_that_joins_is_shown() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "1")
+        await press(pilot, "2")
         await write(pilot, ":join")
         await press(pilot, "enter")
         assert screen.query_one(AgentsPane).match_count == 7
@@ -1314,7 +1314,7 @@ async def test_a_run_with_a_thousand_agents_is_shown() -> None:
     async with open_live_screen({"agents": 1000}) as (screen, pilot):
         screen.sim.run(until=5.0)
         screen.draw(everything=True)
-        await press(pilot, "1", "end", "c", "3", "v", "v", "2", "v")
+        await press(pilot, "2", "end", "c", "1", "v", "v", "3", "v")
         await partition(pilot, "enter")
         assert commands(screen)[0].startswith("crash a-")
         assert len(screen.sim.reachability().groups) >= 2
@@ -1369,7 +1369,7 @@ async def test_a_scenario_without_views_gets_default_views(
         await press(pilot, "i")
         [told] = toasts(screen.app)
         assert told.startswith("Nothing but agents has no commands of its own")
-        await press(pilot, "1", "enter")
+        await press(pilot, "2", "enter")
         assert "count" in screen_text(screen.app)
 
 
@@ -1382,7 +1382,7 @@ async def test_an_agent_that_raises_is_shown_as_failed(relay: str) -> None:
         assert health(screen, "r-2") == Health.FAILED
         assert "failed" in screen_text(screen.app)
         assert "stumbled" in screen.run.framer.event_lines()[-1].text
-        await press(pilot, "1", "down", "enter")
+        await press(pilot, "2", "down", "enter")
         assert "stumbled" in screen_text(screen.app)
 
 

@@ -46,7 +46,7 @@ PLACES = {
 NARROW_AGENTS_WIDTHS = {(120, 40): (31, 44, 45), (200, 60): (52, 74, 74)}
 """The widths of Agents, Messages and Metrics when Agents leaves out its secondary columns."""
 COLUMNS_FOR_LONG_NAMES = {("scaling", NARROW): 1, ("streams", NARROW): 2}
-TITLES = {AGENTS: "1 Agents", MESSAGES: "2 Messages", METRICS: "4 Metrics", EVENTS: "5 Events"}
+TITLES = {AGENTS: "2 Agents", MESSAGES: "3 Messages", METRICS: "4 Metrics", EVENTS: "5 Events"}
 
 
 def places_with_spare_rows(size, rows):
@@ -112,7 +112,7 @@ async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size
         assert not [line for line in pane_lines(screen, AGENTS) if "…" in line[:15]]
         for number in PLACES[size]:
             title, *body = pane_lines(screen, number)
-            assert TITLES.get(number, f"3 {screen.panes.main_view.heading[:20]}") in title
+            assert TITLES.get(number, f"1 {screen.panes.main_view.heading[:20]}") in title
             assert any(body), f"pane {number} is empty"
         assert "▸" in pane_text(screen, AGENTS) and screen.sim.names[0] in pane_text(screen, AGENTS)
         assert [key for key in footer(screen).strip().split("  ") if key in FOOTER_KEYS] == FOOTER_KEYS
@@ -182,7 +182,7 @@ async def test_a_crash_outside_the_visible_part_of_a_huge_group_is_named():
         assert "✕ a-290" in pane_text(screen, AGENTS)
 
 
-@pytest.mark.parametrize("pane", "2345")
+@pytest.mark.parametrize("pane", "1345")
 async def test_the_target_is_named_while_agents_is_hidden(pane):
     async with open_live_screen(size=NARROW) as (screen, pilot):
         await press(pilot, "down", pane, "z")
@@ -327,16 +327,16 @@ async def test_the_small_panes_show_the_selected_side():
     async with open_live_screen({}, scenario="finality", size=NARROW) as (screen, pilot):
         await advance(screen, pilot, 10)
         assert "mining" in pane_text(screen, AGENTS) and "stale rate" in pane_text(screen, METRICS)
-        await press(pilot, "down", "3", "3")
+        await press(pilot, "down", "1", "1")
         for number in (AGENTS, MESSAGES, METRICS):
             assert f"{TITLES[number]}: PBFT" in pane_lines(screen, number)[0]
         assert "node-1 primary" in pane_text(screen, AGENTS) and "▸● node-2" in pane_text(screen, AGENTS)
         assert "view changes" in pane_text(screen, METRICS) and "stale rate" not in pane_text(screen, METRICS)
         assert [node.name for node in screen.run.framer.frame(["network"]).network.nodes] == screen.run.sims[1].names
-        await press(pilot, "1", "c", "p", "enter")
+        await press(pilot, "2", "c", "p", "enter")
         assert all(run.lifecycle.is_down(run.ids["node-2"]) and run.network.cuts for run in screen.run.sims)
         assert "Agents: PBFT" in pane_lines(screen, AGENTS)[0]
-        await press(pilot, "3", "3", "3")
+        await press(pilot, "1", "1", "1")
         assert "Agents: PoW" in pane_lines(screen, AGENTS)[0]
 
 

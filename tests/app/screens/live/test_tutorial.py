@@ -109,9 +109,21 @@ async def test_a_question_is_answered_by_its_number_before_anything_happens() ->
         skip_to(screen, 4)
         assert screen.tutorial.runner.step.ask.text in screen_text(pilot.app)
         assert screen.driver.paused
-        await press(pilot, "2")
-        assert not screen.tutorial.runner.is_asking
-        assert screen.pane_layout.current != 2, "the digit answered the question and did not focus a pane"
+        focused = screen.pane_layout.current
+        await press(pilot, "3")
+        assert screen.tutorial.runner.chosen_answers == {4: 2}
+        assert screen.pane_layout.current == focused != 3, "the digit answered the question and did not focus a pane"
+
+
+@pytest.mark.integration
+async def test_only_digits_answer_a_question_whatever_the_keys_of_the_panes_are() -> None:
+    async with in_tutorial() as (screen, pilot):
+        pilot.app.set_keymap({"stage": "f5", "agents": "f6", "messages": "1"})
+        skip_to(screen, 4)
+        await press(pilot, *["tab"] * 5, "shift+tab", "f5", "f6")
+        assert screen.tutorial.runner.is_asking
+        await press(pilot, "1")
+        assert screen.tutorial.runner.chosen_answers == {4: 0}
 
 
 @pytest.mark.integration

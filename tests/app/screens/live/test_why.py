@@ -183,7 +183,7 @@ def why_screen(pilot: Pilot[Any]) -> WhyScreen:
 async def test_the_cursor_moves_in_both_the_diagram_and_the_list() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "1", "w", "w")
+        await press(pilot, "2", "w", "w")
         why = why_screen(pilot)
         assert why.events[-1].index == last_change_of_agent(screen.sim.trace, screen.selection.agent)
         assert len(why.events) > 1
@@ -205,7 +205,7 @@ async def test_w_traces_the_item_selected_in_the_main_view(scenario: str, second
     async with open_live_screen({}, scenario=scenario, seed=6) as (screen, pilot):
         screen.sim.run(until=seconds)
         screen.draw(everything=True)
-        await press(pilot, "3")
+        await press(pilot, "1")
         main_view = screen.query_one(MainViewBody)
         if key:  # select an item that a note refers to
             main_view._select(next(item.key for item in main_view._items if item.key.startswith(key)))
@@ -221,7 +221,7 @@ async def test_w_traces_the_item_selected_in_the_main_view(scenario: str, second
 async def test_w_goes_further_back_from_the_timer() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "1", "w", "w")
+        await press(pilot, "2", "w", "w")
         why = why_screen(pilot)
         first = why.events[0]
         assert first.kind == "timer"
@@ -240,7 +240,7 @@ async def test_enter_goes_to_the_selected_event(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(PlaybackController, "go_to_event", lambda _, index: went.append(index))
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "1", "w")
+        await press(pilot, "2", "w")
         for key in ("enter", "g"):
             await press(pilot, "w")
             why = why_screen(pilot)
@@ -255,7 +255,7 @@ async def test_enter_goes_to_the_selected_event(monkeypatch: pytest.MonkeyPatch)
 async def test_the_chain_stays_highlighted_in_the_sequence_view_until_escape() -> None:
     async with open_live_screen() as (screen, pilot):
         forward(screen, 60)
-        await press(pilot, "2", "v", "v", "up", "w", "w")
+        await press(pilot, "3", "v", "v", "up", "w", "w")
         why = why_screen(pilot)
         face = screen.query_one(MessagesPane).sequence
         assert why.events[-1].index == face.selected_event
@@ -271,7 +271,7 @@ async def test_a_message_in_flight_is_traced_from_the_event_that_sent_it() -> No
         sim = forward(screen, 60)
         while not any(event[4] in IN_FLIGHT for event in sim.calendar):
             forward(screen, 1)
-        await press(pilot, "2", "v", "v", "up", "down")
+        await press(pilot, "3", "v", "v", "up", "down")
         moving = screen.query_one(MessagesPane).sequence.selected_in_flight
         assert moving is not None and moving.cause
         await press(pilot, "w", "w")
@@ -293,7 +293,7 @@ async def test_a_line_of_events_is_traced() -> None:
 @pytest.mark.integration
 async def test_a_selection_without_a_cause_is_reported() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "1", "w", "w")
+        await press(pilot, "2", "w", "w")
         assert live(pilot.app) is screen
         assert toasts(pilot.app)[0].startswith("Cannot trace what last changed a-01: it has not happened yet")
 
@@ -309,7 +309,7 @@ async def test_an_event_dropped_from_the_trace_is_read_from_the_history() -> Non
             return sim.trace.event(index)
 
         screen.driver.history.event = event  # type: ignore[attr-defined, method-assign, unused-ignore]
-        await press(pilot, "1", "w", "w")
+        await press(pilot, "2", "w", "w")
         assert asked[: len(why_screen(pilot).events)] == [one.index for one in reversed(why_screen(pilot).events)]
 
 
@@ -331,7 +331,7 @@ async def test_each_kind_of_item_in_the_main_view_has_a_cause(scenario: str) -> 
         for history in screen.driver.runs.histories:
             history.advance(round(14 * screen.run.scenario.default_speed * SECOND), NEVER)
         screen.draw(everything=True)
-        await press(pilot, "3")
+        await press(pilot, "1")
         main_view = screen.panes.main_view._body
         kinds = {re.sub(r"[0-9a-f]{8,}|\d+", "", item.key): item.key for item in reversed(main_view._items)}
         moving = [item.key for item in main_view._items if item.key.startswith("message ")][-1:]  # if there is one
