@@ -26,6 +26,8 @@ SEED = ParamSpec(
     low=0,
     high=MAX_SEED,
 )
+RANDOM_SEED = "random"
+"""Stands for an empty seed."""
 DIM = "$quiet"
 YES_OR_NO = ("yes", "no")
 
@@ -164,7 +166,11 @@ class ParameterField(Vertical):
                 )
             else:
                 yield Input(
-                    value=self._initial_value, compact=True, classes="field-input", id=f"input-{self.spec.name}"
+                    value=self._initial_value,
+                    placeholder=RANDOM_SEED if self.spec.name == SEED.name else "",
+                    compact=True,
+                    classes="field-input",
+                    id=f"input-{self.spec.name}",
                 )
                 yield Label(describe_range(self.spec), classes="field-range", markup=False)
         yield Label(self.spec.help, classes="field-help", markup=False)
@@ -201,6 +207,10 @@ class ParameterField(Vertical):
         """Validate the new value and report the change."""
         self._validate()
         self.post_message(self.Changed())
+
+    def show_note(self, note: str) -> None:
+        """Show `note` after the range of a typed value."""
+        self.query_one(".field-range", Label).update(" · ".join(filter(None, [describe_range(self.spec), note])))
 
     def check_value(self) -> None:
         """Raise SwarmscopeError if the value is invalid."""

@@ -79,7 +79,6 @@ def ignored_warnings(
     commands as text, with or without a trigger such as `at 1s`. A rule does not apply to a run that switches one of the
     parameters on which it depends.
     """
-    rules = (*declared_by(params).ignored_params, declared_by(params).unused_degree_rule)
     changed = changed_by_user(params, presets)
     if declared_by(params).has_topology_file:  # it sets the agents and the latencies in every scenario
         changed.discard("topology")
@@ -87,16 +86,25 @@ def ignored_warnings(
     verbs = {verb for verb, *_ in words}
     switched = {rest[0].lower() for verb, *rest in words if verb == "switch" and rest}
     warnings: dict[str, str] = {}
-    for rule in rules:
-        if (
-            rule.applies_to(params)
-            and verbs.isdisjoint(rule.commands)
-            and switched.isdisjoint([*rule.when, *rule.unless])
-        ):
+    for rule in _applicable_rules(params):
+        if verbs.isdisjoint(rule.commands) and switched.isdisjoint([*rule.when, *rule.unless]):
             for name in rule.names:
                 if name in changed:
                     warnings.setdefault(name, rule.warning(name, params))
     return list(warnings.values())
+
+
+def ignored_names(params: NetworkParams) -> set[str]:
+    """Return the parameters that have no effect on a run without commands, given the values of the other parameters."""
+    names = {
+        name for rule in _applicable_rules(params) for name in rule.names if name not in (*rule.when, *rule.unless)
+    }
+    return names - {"topology"} if declared_by(params).has_topology_file else names
+
+
+def _applicable_rules(params: NetworkParams) -> list[Ignored]:
+    rules = (*declared_by(params).ignored_params, declared_by(params).unused_degree_rule)
+    return [rule for rule in rules if rule.applies_to(params)]
 
 
 @lru_cache(maxsize=64)

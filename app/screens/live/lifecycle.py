@@ -22,7 +22,7 @@ from app.storage.files import shell_quote
 from app.system.platforms import IS_BROWSER
 from engine.base.errors import SwarmscopeError
 from scenarios.inputs.access import is_visitor
-from scenarios.registry import is_file_name
+from scenarios.registry import SCENARIOS, canonical_name, is_file_name
 
 
 class LifecycleController:
@@ -104,6 +104,29 @@ class LifecycleController:
             app_services(self._host.app).play(session)
         elif self._switch_to(edited, session):
             self._host.inform(f"Loaded the edited {edited.name}, and reset the run to its start.")
+
+    @property
+    def _is_simulated(self) -> bool:
+        """Whether the agents are simulated, and are neither real programs nor a recording of them."""
+        scenario = self._run.session.scenario
+        return canonical_name(scenario) in SCENARIOS or is_file_name(scenario)
+
+    @property
+    def can_change_parameters(self) -> bool:
+        """Whether `open_parameters_dialog` can start a new run."""
+        runs = self._run.driver.runs
+        return self._is_simulated and runs.can_advance and not runs.refusal
+
+    def open_parameters_dialog(self) -> None:
+        """Ask for other parameters or another seed, and start a new run with them at the current speed."""
+        from app.screens.live.dialogs.parameters import ParametersDialog  # imported late, so that a run opens sooner
+
+        if not self.can_change_parameters:
+            self._host.refuse(self._run.driver.runs.refusal or "Only a simulated run can start with other parameters.")
+            return
+        current = self._session_at_speed()
+        session = Session(current.scenario, current.params, self._run.sim.seed, speed=current.speed)
+        self._host.open_dialog(ParametersDialog(type(self._run.scenario), session, app_services(self._host.app).play))
 
     def _session_at_speed(self) -> Session:
         speed = self._run.driver.speed

@@ -12,16 +12,18 @@ from textual.widgets import Static
 
 from app.bindings.actions import BY_ID
 from app.live.tutorials.progress import completed_tutorials
-from app.screens.fields import DIM, ParameterField, format_value
+from app.screens.fields import DIM, RANDOM_SEED, SEED, ParameterField, format_value
 from app.screens.key_hints import clickable_content, displayed_key
 from app.screens.menu.course import is_completed, progress_mark
 from app.screens.menu.item_grid import GridItem, ItemGrid
 from app.screens.menu.launchers import UNCHANGED, DemoLauncher, Launcher, Overrides
-from app.screens.menu.overrides import OverrideStore, form_specs
-from app.screens.menu.parameter_form import ParameterForm
+from app.screens.menu.overrides import OverrideStore
 from app.screens.menu.preview import Preview
+from app.screens.parameter_list import ParameterList
+from app.screens.parameter_rules import FormParameters
 from engine.base.plural import plural
 from engine.declarations.authoring.overrides import declared_by
+from widgets.kit.pane import Pane
 from widgets.kit.text import clean, clip
 
 MAX_VALUE_CELLS = 20
@@ -29,6 +31,14 @@ MIN_PREVIEW_HEIGHT = 5
 MIN_HEIGHT_FOR_PREVIEW_AND_FORM = 16
 MIN_HEIGHT_FOR_GRIDS = 24
 MIN_HEIGHT_FOR_DESCRIPTION = 42
+
+
+class ParameterForm(Pane):
+    """The frame around the fields of the selected entry."""
+
+    def __init__(self, parameters: FormParameters, texts: Mapping[str, str]) -> None:
+        self.list = ParameterList(parameters, texts)
+        super().__init__(self.list, title="Parameters")
 
 
 class EntryDetails(Vertical):
@@ -40,6 +50,7 @@ class EntryDetails(Vertical):
         self.preview = Preview()
         self.form: ParameterForm | None = None
         self._launcher: Launcher | None = None
+        self._parameters_by_key: dict[str, FormParameters] = {}
         self._description = Static(id="menu-description")
         self._command = Static(id="menu-command")
         self._tutorials = ItemGrid("Tutorials", self._displayed_key("menu.tutorials"), "List", id="menu-tutorials")
@@ -79,12 +90,12 @@ class EntryDetails(Vertical):
         if self._launcher is None:
             return
         if self.form is None:
-            self.form = ParameterForm(form_specs(self._launcher), self._overrides.texts(self._launcher))
+            self.form = ParameterForm(self._form_parameters(self._launcher), self._overrides.texts(self._launcher))
             self.form.set_hint(f"`enter` Run  `{self._displayed_key('menu.list')}` Close")
             self._choose_parts()
             await self.mount(self.form, before=self._command)
         if self.form is not None:  # a click can close the form while it is being mounted
-            self.form.focus_field(name)
+            self.form.list.focus_field(name)
 
     def close_form(self) -> None:
         if self.form is not None:
@@ -110,11 +121,17 @@ class EntryDetails(Vertical):
     def _store_form(self) -> None:
         """Read the fields directly: the next key can arrive before their `Changed` messages do."""
         if self.form is not None and self.form.is_mounted and self._launcher is not None:
-            self._overrides.set_texts(self._launcher, self.form.changed_texts)
+            self._overrides.set_texts(self._launcher, self.form.list.changed_texts)
+
+    def _form_parameters(self, launcher: Launcher) -> FormParameters:
+        if launcher.key not in self._parameters_by_key:
+            parameters = FormParameters(launcher.kind, launcher.default_params(), launcher.default_seed)
+            self._parameters_by_key[launcher.key] = parameters
+        return self._parameters_by_key[launcher.key]
 
     def _show_values(self, launcher: Launcher) -> None:
         """Update the parts that depend on the overrides. While a value is invalid, the form keeps the last preview."""
-        self._parameters.show(_parameter_items(launcher, self._overrides.texts(launcher)))
+        self._parameters.show(_parameter_items(self._form_parameters(launcher), self._overrides.texts(launcher)))
         overrides = self._overrides.read(launcher)
         if overrides is None and self.form is not None:
             return
@@ -152,13 +169,16 @@ def _tutorial_items(launcher: Launcher) -> list[GridItem]:
     return items
 
 
-def _parameter_items(launcher: Launcher, texts: Mapping[str, str]) -> list[GridItem]:
-    """Return each parameter with its value. Changed ones come first, so that they are never cut off."""
+def _parameter_items(parameters: FormParameters, texts: Mapping[str, str]) -> list[GridItem]:
+    """Return the parameters that have an effect, with their values. Changed ones come first, so that they fit."""
+    hidden = (parameters.without_effect(texts) or set()) - texts.keys()
     items = []
-    for spec in sorted(form_specs(launcher), key=lambda spec: spec.name not in texts):
-        value = texts.get(spec.name, format_value(spec.default))
+    for spec in sorted(parameters.specs, key=lambda spec: spec.name not in texts):
+        value = texts.get(spec.name, format_value(spec.default)) or (RANDOM_SEED if spec.name == SEED.name else "")
+        if spec.name in hidden or not (value or spec.name in texts):
+            continue
         if spec.unit == "s" and value[-1:].isdigit():
             value += "s"
         ink = "accent!" if spec.name in texts else "plain"
-        items.append(GridItem(spec.name, (spec.name, "dim"), (clip(clean(value), MAX_VALUE_CELLS) or "–", ink)))
+        items.append(GridItem(spec.name, (spec.name, "dim"), (clip(clean(value), MAX_VALUE_CELLS) or "empty", ink)))
     return items

@@ -4,37 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from msgspec.structs import replace
-
 from app.screens.fields import SEED
 from app.screens.menu.launchers import UNCHANGED, Launcher, Overrides
 from engine.base.errors import SwarmscopeError
-from engine.declarations.params import ParamSpec, read_value, specs
-
-
-def form_specs(launcher: Launcher) -> list[ParamSpec]:
-    """Return the scenario's parameters and the seed, each with the launcher's value as its default."""
-    defaults = dict(launcher.default_params())
-    if launcher.default_seed is not None:
-        defaults[SEED.name] = launcher.default_seed
-    every = (*specs(launcher.kind.Params), SEED)
-    return [
-        replace(spec, default=_field_value(spec, defaults[spec.name])) if spec.name in defaults else spec
-        for spec in every
-    ]
-
-
-def _field_value(spec: ParamSpec, value: object) -> object:
-    """Return a value that the parameter's field can show.
-
-    A saved run stores yes/no values as text, and may have a choice that the scenario does not offer.
-    """
-    if spec.type not in ("yes/no", "choice"):
-        return value
-    try:
-        return read_value(spec, value)
-    except SwarmscopeError:
-        return spec.default
+from engine.declarations.params import read_value, specs
 
 
 class OverrideStore:

@@ -291,7 +291,7 @@ class MenuScreen(SizedScreen):
         elif entry is not None:
             await self._launch(entry.launcher)
 
-    async def on_parameter_form_submitted(self) -> None:
+    async def on_parameter_list_submitted(self) -> None:
         if self._selected_launcher is not None:
             await self._launch(self._selected_launcher)
 

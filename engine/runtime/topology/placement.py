@@ -55,12 +55,12 @@ def scenario_params(kind: type[Scenario], params: Mapping[str, Any]) -> Any:
         return values
     nodes = read_graph(values.topology).size
     fitted = dict(params)
-    agents = _count_agents(kind, fitted)
+    agents = count_agents(kind, fitted)
     for group in _size_groups(kind):
         if agents == nodes:
             break
         candidate = _fit_group(kind, fitted, group, nodes)
-        count = _count_agents(kind, candidate)
+        count = count_agents(kind, candidate)
         if count not in (None, agents) and (agents is not None or _affects_size(kind, candidate, group[0].name)):
             fitted, agents = candidate, count
     values = read_params(kind.Params, fitted, kind.name)
@@ -83,6 +83,16 @@ def overridden_params(kind: type[Scenario], params: Mapping[str, Any]) -> list[s
         return []
     names = [spec.name for group in _size_groups(kind) for spec in group]
     return [name for name in names if _is_overridden(kind, params, name, named_values(values)[name])]
+
+
+def size_parameters(kind: type[Scenario], params: Mapping[str, Any]) -> list[str]:
+    """Return the names of the parameters that change the number of agents, the main one first.
+
+    Raises ParameterError if `params` are invalid.
+    """
+    values = named_values(read_params(kind.Params, params, kind.name))
+    names = dict.fromkeys(spec.name for group in _size_groups(kind) for spec in group)
+    return [name for name in names if _affects_size(kind, {**params, name: values[name]}, name)]
 
 
 def _is_overridden(kind: type[Scenario], params: Mapping[str, Any], name: str, value: int) -> bool:
@@ -117,7 +127,7 @@ def _fit_group(
     while low <= high:
         value = (low + high) // 2
         candidate = {**params, **{spec.name: value for spec in group}}
-        count = _count_agents(kind, candidate)
+        count = count_agents(kind, candidate)
         if count == nodes:
             return candidate
         if count is not None and (count < nodes or not has_fit):
@@ -130,11 +140,11 @@ def _fit_group(
 
 def _affects_size(kind: type[Scenario], params: Mapping[str, Any], name: str) -> bool:
     """Return whether the parameter `name` changes the number of agents. No other may be changed to make a run valid."""
-    counts = {_count_agents(kind, {**params, name: params[name] + step}) for step in (-1, 0, 1)}
+    counts = {count_agents(kind, {**params, name: params[name] + step}) for step in (-1, 0, 1)}
     return len(counts - {None}) > 1
 
 
-def _count_agents(kind: type[Scenario], params: Mapping[str, Any]) -> int | None:
+def count_agents(kind: type[Scenario], params: Mapping[str, Any]) -> int | None:
     """Return the number of agents that need a node, or None if the scenario rejects `params`."""
     try:
         return _count_nodes(kind, read_params(kind.Params, params, kind.name))
