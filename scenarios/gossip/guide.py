@@ -10,19 +10,22 @@ GUIDE = Guide(
     ),
     main_view=(
         "The main view follows the latest update (`f1`, `f2`, …). It stays on an update that you publish until that "
-        "has reached every agent that it can. The ring shows which agent received it from which, and the chart "
-        "plots coverage against the theoretical curve. Select an agent to see the path that the update took to it. "
+        "has reached every agent that it can. The ring shows the agents and their messages, and the chart "
+        "plots coverage against the theoretical curve. Select an agent to see the path that the update took to it, "
+        "or click a message to see its content. "
         "While other updates are still spreading, and after an `update` command, zoom the view for a matrix of "
         "agents by updates.\n\n"
         "In the Agents pane, a `susceptible` agent has not received the update, and an `informed` one has. With "
         "rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer spreads it."
     ),
     symbols={
-        "● ○ ✕": "an agent has the update, lacks it, or is down",
-        "⠒⠒ ▶ ◀ ▲ ▼": "a new infection, as a fading line from the agent that caused it",
+        "● ○": "an agent has the update, or lacks it",
+        "✕": "an agent is down, or a message is lost",
+        "⠒⠒ ▶ ◀ ▲ ▼": "a message that infects: it brings the update to an agent that lacked it",
+        "▷ ◁ △ ▽": "any other message, with a dotted trail",
         "▁▂▃▄▅▆▇█ ░": "the measured coverage, and the rest",
         "⠂⠂": "the theoretical coverage",
-        "╱": "a partition",
+        "╱": "a partition, at which messages stop",
         "■ □": "in the matrix: the agent has the update, or lacks it",
         "▣ ◪ ∅": "in the matrix: it spreads the rumour, has another version, or holds a death certificate",
     },

@@ -27,18 +27,20 @@ def _progress_headlines(sim: Simulation, update: Version, receipts: Receipts) ->
     total = cluster.live_count(sim)
     if not 1 < informed < total:
         return
-    brief = f"{informed:,}/{total:,} have {update.label}"
+    brief = f"{informed:,}/{total:,} informed"
+    progress = f"{informed:,}/{total:,} have {update.label}"
     last, receipt = next(reversed(receipts.items()))
     time, sender = receipt.received_at, receipt.sender
     healed = max([cut.end for cut in propagation.partitions_since_publication(sim)], default=time)
     if healed < time:
         since = sum([one.received_at > healed for one in receipts.values()])
-        detailed = f"✓ Healed: {brief}, {since:,} more in {brief_duration(time - healed)}"
+        detailed = f"✓ Healed: {progress}, {since:,} more in {brief_duration(time - healed)}"
         yield Headline((detailed, f"✓ Healed: {brief}"), "good", HEALED_RANK)
     elif healed > time:  # no agent has received the update since the heal
-        yield Headline((f"✓ Healed: {brief}",), "good", HEALED_RANK)
+        yield Headline((f"✓ Healed: {progress}", f"✓ Healed: {brief}"), "good", HEALED_RANK)
     elif sender != NO_SENDER:
-        yield Headline((f"{brief}; latest receiver: {sim.names[last]}, from {sim.names[sender]}", brief), "dim", QUIET)
+        detailed = f"{progress}; latest receiver: {sim.names[last]}, from {sim.names[sender]}"
+        yield Headline((detailed, progress, brief), "dim", QUIET)
 
 
 def _partition_headlines(sim: Simulation, update: Version, receipts: Receipts) -> Iterator[Headline]:
@@ -50,8 +52,8 @@ def _partition_headlines(sim: Simulation, update: Version, receipts: Receipts) -
     informed, total = (sum(counts) for counts in zip(*sides, strict=True))
     if informed == total:
         return
-    brief = f"Partitioned: {informed:,}/{total:,} have {update.label}"
-    detailed = brief
+    brief = f"Partitioned: {informed:,}/{total:,} informed"
+    detailed = f"Partitioned: {informed:,}/{total:,} have {update.label}"
     if len(sides) == 2:
         first, second = [f"{count:,}/{size:,}" for count, size in sides]
         detailed = f"Partitioned: {first} have {update.label} on one side, {second} on the other"

@@ -20,7 +20,7 @@ class Rumour(Note):
     display = NoteDisplay(label="published")
 
     def get_event_text(self) -> str:
-        action = "publishes {key}" if self.version == 1 else "publishes version {version} of {key}"
+        action = "publishes update {key}" if self.version == 1 else "publishes version {version} of update {key}"
         return f"{{who}} {action}: “{{text}}”."
 
     def get_key_event(self) -> str:
@@ -57,8 +57,8 @@ class Deleted(Note):
 
     def get_event_text(self) -> str:
         if self.has_certificate:
-            return "{who} deletes {key} and spreads a death certificate."
-        return "{who} deletes its copy of {key}, without a death certificate."
+            return "{who} deletes update {key} and spreads a death certificate."
+        return "{who} deletes its copy of update {key}, without a death certificate."
 
 
 class HeardCertificate(Note):
@@ -141,7 +141,7 @@ class Known(Note):
     share: str
     count: int
     of: int
-    event_text = "{share} of the agents ({count}/{of}) have {key}."
+    event_text = "{share} of the agents ({count}/{of}) have update {key}."
 
     display = NoteDisplay(
         Field("informed", "the agents that have the update", "count"),
@@ -164,7 +164,7 @@ class AllKnow(Note):
 
     key: str
     after: str
-    event_text = "{who} is the last to receive {key}: all agents have it after {after}."
+    event_text = "{who} is the last to receive update {key}: all agents have it after {after}."
     key_event = "◉ all have {key}"
     tone = "good"
 
@@ -175,7 +175,7 @@ class AllKnowAgain(Note):
     """An update reached the last of the agents that joined or restarted after it had spread."""
 
     key: str
-    event_text = "{who} catches up on {key}: all agents have it again."
+    event_text = "{who} catches up on update {key}: all agents have it again."
     tone = "good"
 
     display = NoteDisplay(label="all-informed-again")
@@ -187,7 +187,7 @@ class Agreed(Note):
     key: str
     version: int
     text: str
-    event_text = "All live agents have converged on {key}: “{text}”."
+    event_text = "All live agents have converged on version {version} of update {key}: “{text}”."
     key_event = "◉ converged on {key} v{version}"
     tone = "good"
 
@@ -221,7 +221,7 @@ class DeletedEverywhere(Note):
     """Every live agent holds the same death certificate."""
 
     key: str
-    event_text = "All live agents hold the death certificate for {key}."
+    event_text = "All live agents hold the death certificate for update {key}."
     key_event = "✓ {key} deleted everywhere"
     tone = "good"
 
@@ -230,7 +230,7 @@ class CertificateExpired(Note):
     """The last live agent that held a death certificate discarded it."""
 
     key: str
-    event_text = "The death certificate for {key} has expired on all live agents."
+    event_text = "The death certificate for update {key} has expired on all live agents."
     key_event = "∅ certificate for {key} expired"
     tone = "warn"
 
@@ -244,7 +244,7 @@ class Resurrected(Repeated):
     tone = "bad"
 
     def get_event_text(self) -> str:
-        return "{key} is resurrected: {who} had deleted it, and receives it again." if self.times == 1 else ""
+        return "Update {key} is resurrected: {who} had deleted it, and receives it again." if self.times == 1 else ""
 
     def get_key_event(self) -> str:
         return "! {key} resurrected" if self.times == 1 else ""

@@ -37,8 +37,8 @@ class Version(NamedTuple):
 
     @property
     def label(self) -> str:
-        """`f1` for a first version, `f1 v3` for a later one."""
-        return self.key if self.version == 1 else f"{self.key} v{self.version}"
+        """`update f1` for a first version, `version 3 of update f1` for a later one."""
+        return f"update {self.key}" if self.version == 1 else f"version {self.version} of update {self.key}"
 
 
 class Receipt(Struct, frozen=True, gc=False):

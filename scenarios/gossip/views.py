@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND, brief_duration
@@ -19,19 +21,22 @@ from engine.base.viewdata.main_view import (
     at_least,
 )
 from engine.base.viewdata.panes import AgentRow, News
+from engine.base.viewdata.passages import Passage
 from engine.declarations.agent import Agent
 from engine.runtime.topology.connectivity import reachability
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
+from engine.views.messages.drops import without_past_drops
+from engine.views.messages.traffic import in_flight, latest_messages, message_of
 from engine.views.rows import row_of
 from scenarios.gossip import cluster, predictions, propagation
 from scenarios.gossip.gossiper import Gossiper
-from scenarios.gossip.messages import DeathCertificate, Entry
+from scenarios.gossip.messages import Answer, DeathCertificate, Entry, Push
 from scenarios.gossip.tally import NO_SENDER, Receipts, Version, tally_of
 
 MAIN_VIEW_HEIGHT = at_least(16)  # a ring with room for the names and the lines
 MAX_MATRIX_COLUMNS = 8
-FADE_INTERVALS = 1.25  # gossip intervals for which the ring shows an infection
+RING_MESSAGES = 64  # the most that have ended, and the most in flight
 LEGEND = (
     MatrixCell("□", "missing", "dim"),
     MatrixCell("■", "has it", "accent"),
@@ -119,7 +124,7 @@ def main_view(sim: Simulation) -> StageView:
     is_rewritten = update.version > 1 and not sim.params.update_interval
     if sim.meters.value("deletions"):  # only the matrix shows who holds a certificate
         return StageView("Deletion", (update_matrix(sim), spread_view(sim)), height=MAIN_VIEW_HEIGHT)
-    title = f"Propagation of {update.key}" + (f", version {update.version}" if update.version > 1 else "")
+    title = f"Propagation of update {update.key}" + (f", version {update.version}" if update.version > 1 else "")
     if not others and not is_rewritten:
         return StageView(title, (spread_view(sim),), height=MAIN_VIEW_HEIGHT)
     spread, matrix = spread_view(sim), update_matrix(sim)
@@ -130,6 +135,7 @@ def spread_view(sim: Simulation) -> Spread:
     """Return the receipts of the followed update and its expected coverage curve."""
     hearings, live = _receipt_views(sim), cluster.live_count(sim)
     cuts = propagation.partitions_since_publication(sim)
+    moving = in_flight(sim, RING_MESSAGES)
     return Spread(
         title="Propagation",
         hearings=hearings,
@@ -138,8 +144,23 @@ def spread_view(sim: Simulation) -> Spread:
         theory=predictions.expected_curve(sim),
         cuts=tuple([(cut.start, cut.end) for cut in cuts]),
         members=_ring_members(sim),
-        fade_time=round(FADE_INTERVALS * sim.params.interval * SECOND),
+        messages=without_past_drops(sim, [*latest_messages(sim, RING_MESSAGES), *moving]),
+        infecting=_infecting(sim, moving),
     )
+
+
+def _infecting(sim: Simulation, moving: Sequence[Passage]) -> frozenset[int]:
+    """Return the number of the first message in flight that brings the followed update to each agent that lacks it."""
+    update, informed = propagation.followed_update(sim), propagation.receipts(sim)
+    first: dict[int, int] = {}
+    for passage in moving:
+        message = message_of(sim, passage)
+        if passage.fate != "moving" or passage.target in informed or not isinstance(message, Push | Answer):
+            continue
+        is_received = sim.lifecycle.is_alive(passage.target) and not sim.lifecycle.is_frozen(passage.target)
+        if is_received and any((entry.key, entry.version, entry.origin) == update for entry in message.entries):
+            first.setdefault(passage.target, passage.number)
+    return frozenset(first.values())
 
 
 @memoize(lambda sim: (sim.restores, len(sim.commands), len(tally_of(sim).absent), tuple(sim.network.cuts)))

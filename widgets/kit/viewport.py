@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from msgspec import Struct
 
+from engine.base.duration import SECOND
 from engine.base.viewdata.passages import Cause
 from widgets.kit.text import Line
 
@@ -26,6 +27,8 @@ class Viewport(NamedTuple):
     causes: tuple[Cause, ...] = ()  # the causal trace of the selection; each part numbers the steps that it shows
     unfolded: tuple[tuple[str, bool], ...] = ()  # (key, is expanded) of the tree nodes that the user toggled
     is_playing: bool = False
+    glow: int = SECOND // 2  # virtual µs for which the trail of a message remains; it depends on the speed
+    has_motion: bool = True  # false if animations are off, or the run is too fast for messages to be followed
     # The keys of items that recently lost their row. They rank last, so that two items do not alternate in one row.
     displaced: frozenset[str] = frozenset()
 

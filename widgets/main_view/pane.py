@@ -19,6 +19,7 @@ from widgets.main_view.navigation import SCROLL_COLUMNS, Navigator, Shown
 if TYPE_CHECKING:
     from widgets.main_view.picture_cache import PictureCache
     from widgets.main_view.renderer import Renderer
+    from widgets.messages.traffic.trails import Pace
 
 
 class MainViewBody(CachedDrawing, can_focus=True):
@@ -97,10 +98,13 @@ class MainViewBody(CachedDrawing, can_focus=True):
         """Return what enter shows for the selected item, or None."""
         return self._navigator.open(self._primary, self.selected) if self.selected and self.opens_items else None
 
-    def show(self, view: StageView, *, is_playing: bool = False) -> None:
+    def show(self, view: StageView, *, is_playing: bool = False, pace: Pace | None = None) -> None:
         """Draw `view`, repainting only the lines that changed."""
         old, self._view = self._view, view
         viewport = self._viewport._replace(causes=view.causes, is_playing=is_playing)
+        if pace is not None:
+            has_motion = not pace.shows_rates and self.app.animation_level != "none"
+            viewport = viewport._replace(glow=pace.glow, has_motion=has_motion)
         if view.parts == old.parts and viewport == self._viewport:
             return
         self._viewport = viewport
@@ -295,11 +299,11 @@ class MainViewPane(Pane):
         """Select the next or previous item whose key contains `text`. See `MainViewBody.select_match`."""
         return self._body.select_match(text, direction)
 
-    def show(self, view: StageView, *, is_playing: bool = False) -> None:
-        """Draw `view`. While the run `is_playing`, rows are reassigned less often."""
+    def show(self, view: StageView, *, is_playing: bool = False, pace: Pace | None = None) -> None:
+        """Draw `view`. While the run `is_playing`, rows are reassigned less often. `pace` times moving messages."""
         self.heading = view.title or self.PANE_TITLE
         self._has_more_when_zoomed = bool(view.zoomed_parts)
-        self._body.show(view, is_playing=is_playing)
+        self._body.show(view, is_playing=is_playing, pace=pace)
         self._update_hint()
 
     def on_descendant_focus(self) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections.abc import Sequence
 from math import nan
 from typing import NamedTuple
 
@@ -14,6 +15,7 @@ from widgets.kit.sheet import Sheet
 from widgets.kit.text import format_count
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view import ring
+from widgets.main_view.navigation import Navigator, Shown
 from widgets.main_view.numbering import put_numbers
 from widgets.main_view.plot import labels, ticks
 from widgets.main_view.renderer import (
@@ -22,6 +24,7 @@ from widgets.main_view.renderer import (
     Renderer,
     Width,
 )
+from widgets.main_view.ring_trails import message_key
 
 MIN_WIDTH = 40
 _RING_HEIGHT = 17
@@ -59,21 +62,33 @@ def draw(part: Spread, width: int, height: int, viewport: Viewport) -> Picture:
     if height - _FRAME_ROWS < 2 or width - _GUTTER < 10:
         _draw_progress_bar(sheet, part)
         return Picture(sheet.lines(), [])
-    ring_width = ring.natural_width(height)
+    ring_height = height - 1  # below the legend
+    ring_width = ring.natural_width(ring_height)
     if not (viewport.selected and viewport.selected_here):  # otherwise the ring has priority over the curve
         ring_width = min(ring_width, width - _GAP - _MIN_CURVE_WIDTH)
-    if not part.members or height < ring.MIN_HEIGHT or min(ring_width, width) < ring.MIN_WIDTH:
+    if not part.members or ring_height < ring.MIN_HEIGHT or min(ring_width, width) < ring.MIN_WIDTH:
         scale = _draw_curve(sheet, part)
         items = _draw_agents(sheet, part, scale, viewport)
         return Picture(sheet.lines(), items)
-    left = Sheet(min(ring_width, width), height)
-    right = Sheet(width - left.width - _GAP, height)
+    left = Sheet(min(ring_width, width), ring_height)
+    right = Sheet(width - left.width - _GAP, ring_height)
+    _draw_ring_legend(sheet, ring.legend(part, left.width, ring_height, viewport))
     items = ring.draw(left, part, viewport, shows_total=right.width < _MIN_CURVE_WIDTH)
-    sheet.paste(left, 0, 0)
+    sheet.paste(left, 0, 1)
     if right.width >= _MIN_CURVE_WIDTH:
         _draw_curve(right, part)
-        sheet.paste(right, left.width + _GAP, 0)
-    return Picture(sheet.lines(), items)
+        sheet.paste(right, left.width + _GAP, 1)
+    return Picture(sheet.lines(), [item.moved(0, 1) for item in items])
+
+
+def _draw_ring_legend(sheet: Sheet, legend: Sequence[LegendEntry]) -> None:
+    """Write the entries that fit into the first row, from the left, so that a further one moves no other."""
+    x = 0
+    for entry in legend:
+        if x + entry.width - _GAP <= sheet.width:
+            sheet.put(x, 0, entry.sample, entry.ink)
+            sheet.put(x + len(entry.sample) + 1, 0, entry.meaning, "dim")
+            x += entry.width
 
 
 def _draw_progress_bar(sheet: Sheet, part: Spread) -> None:
@@ -102,7 +117,7 @@ def _draw_curve(sheet: Sheet, part: Spread) -> CurveScale:
         )
         legend.append(LegendEntry("⠂⠂", "title!", "theory"))
     if partitions:
-        legend.append(LegendEntry("╱", "bad", "partition"))
+        legend.append(ring.PARTITION_LEGEND)
     sheet.paste(plot, _GUTTER, 1)
     put_title(sheet, _title(part, sheet.width - sum([entry.width for entry in legend])), legend)
     return scale
@@ -209,10 +224,30 @@ def _draw_agents(sheet: Sheet, part: Spread, scale: CurveScale, viewport: Viewpo
     return [Hotspot(y, x, 1, name) for (x, y), name in names.items()]
 
 
+class _AgentNavigator(Navigator[Spread]):
+    """Keys select only agents, because a message has moved on by the next key press. A click selects either."""
+
+    def move(self, part: Spread, shown: Shown, dx: int, dy: int) -> Viewport:
+        return super().move(part, _without_messages(part, shown), dx, dy)
+
+    def match(self, part: Spread, shown: Shown, text: str, direction: int) -> Viewport | None:
+        return super().match(part, _without_messages(part, shown), text, direction)
+
+
+def _without_messages(part: Spread, shown: Shown) -> Shown:
+    keys = set(map(message_key, part.messages))
+    return shown._replace(items=[item for item in shown.items if item.key not in keys])
+
+
+def _receiver_of(part: Spread, key: str) -> int | None:
+    return next((message.target for message in part.messages if message_key(message) == key), None)
+
+
 RENDERER = Renderer(
     Spread,
     draw,
     Width(MIN_WIDTH),
     height=Height(preferred=lambda _: _RING_HEIGHT),
-    primary=Primary(spans_width=True, details_width=_DETAILS_WIDTH),
+    primary=Primary(navigator=_AgentNavigator(), spans_width=True, details_width=_DETAILS_WIDTH),
+    owner_of=_receiver_of,
 )

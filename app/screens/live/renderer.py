@@ -30,6 +30,7 @@ from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Frame, Headline, StatusView
 from engine.views.events import with_older_key_events
 from widgets.kit.drawing import Drawing
+from widgets.messages.traffic.trails import Pace
 
 PERIOD_BEHIND_DIALOG = 10  # frames; a dialog in front makes each frame expensive
 """The frame part of each Messages view whose name differs from that of its part."""
@@ -213,13 +214,15 @@ class FrameRenderer:
         views: tuple[StageView, ...] = (view,)
         if len(panes) > 1:
             views = self._run.framer.main_views([pane.selected for pane in panes], whole=self._layout.shows_all_parts)
+        driver = self._run.driver
+        pace = Pace.at(driver.speed, sim.declared.default_speed, is_paused=driver.paused)
         is_first, self._has_shown_main_view = not self._has_shown_main_view, True
         for pane, side_view in zip(panes, views, strict=True):
             if is_first:
                 focus_key, zoom_key = (displayed_key(self._host.app, BY_ID[name]) for name in ("stage", "zoom"))
                 pane.zoom_keys = focus_key, zoom_key
                 self._panes.metrics.zoom_key = zoom_key
-            pane.show(side_view, is_playing=not self._run.driver.paused)
+            pane.show(side_view, is_playing=not driver.paused, pace=pace)
         if is_first and panes[0].takes_focus:  # which depends on what it shows
             self._host.app.call_later(self._layout.go_to_pane, MAIN_VIEW)
 

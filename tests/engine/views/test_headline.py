@@ -23,7 +23,7 @@ def said(scenario: str, until: float, script: str = "", seed: int = 7, **params:
 
 
 def test_the_default_headline_is_the_latest_event() -> None:
-    assert said("gossip", 1.5) == ("21/40 have f1; latest receiver: a-13, from a-11", "")
+    assert said("gossip", 1.5) == ("21/40 have update f1; latest receiver: a-13, from a-11", "")
     assert said("pbft", 0.24) == ("3 messages in flight: PRE-PREPARE", "")
     assert said("paxos", 30.0, "at 1s loss 0%", rate=0.001)[0].startswith("at 1.0s · ")
 
@@ -58,7 +58,7 @@ def test_queued_tasks_are_shown_with_the_starting_workers() -> None:
 
 def test_a_partition_shows_the_informed_agents_on_each_side() -> None:
     text, answer = said("gossip", 4.0, "at 1s partition 19 | *")
-    assert text == "Partitioned: 16/21 have f1 on one side, 18/19 on the other"
+    assert text == "Partitioned: 16/21 have update f1 on one side, 18/19 on the other"
     assert answer == "heal"
 
 

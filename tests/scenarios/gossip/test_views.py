@@ -103,7 +103,7 @@ def test_a_column_says_100_percent_only_when_all_know() -> None:
 def test_the_newest_updates_are_shown() -> None:
     sim, _ = watch(1, agents=5, rumours=12)
     assert views.update_matrix(sim).columns == tuple(f"f{number}" for number in range(5, 13))
-    assert sim.scenario.stage(sim).title == "Propagation of f12"  # type: ignore[union-attr]
+    assert sim.scenario.stage(sim).title == "Propagation of update f12"  # type: ignore[union-attr]
 
 
 # --- propagation ------------------------------------------------------------------------------------
@@ -160,7 +160,7 @@ def test_the_winning_version_is_followed() -> None:
     part = views.spread_view(sim)
     assert part.hearings[0].name == "a-12" and {one.name[:3] for one in part.hearings} == {"a-1"}
     assert parts(sim) == [Matrix, Spread]
-    assert sim.scenario.stage(sim).title == "Propagation of f1, version 2"  # type: ignore[union-attr]
+    assert sim.scenario.stage(sim).title == "Propagation of update f1, version 2"  # type: ignore[union-attr]
     sim.apply("heal")
     sim.run(until=20)
     assert len(views.spread_view(sim).hearings) == 19
@@ -204,20 +204,20 @@ def detail_lines(sim: Simulation, name: str) -> list[str]:
 def test_details_show_the_sender_time_and_path() -> None:
     sim, _ = watch(16.35, PARTITION, seed=7)
     assert detail_lines(sim, "a-31") == [
-        "received f2 from a-26 at 16.15s, sent at 16.12s",
+        "received update f2 from a-26 at 16.15s, sent at 16.12s",
         "6 hops, 10.15s after publication",
         "a-01 → a-07 → a-16 → a-06 → a-18 → a-26 → a-31",
     ]
-    assert detail_lines(sim, "a-01")[0] == "published f2 at 6s"
+    assert detail_lines(sim, "a-01")[0] == "published update f2 at 6s"
     assert detail_lines(sim, "a-01")[1].startswith("spread it to a-07")
 
 
 def test_details_explain_a_missing_update() -> None:
     sim, _ = watch(6, PARTITION, seed=7)
-    assert detail_lines(sim, "a-31") == ["has not received f2: partitioned from all informed agents"]
-    assert detail_lines(sim, "a-02") == ["has not received f2 yet"]
+    assert detail_lines(sim, "a-31") == ["has not received update f2: partitioned from all informed agents"]
+    assert detail_lines(sim, "a-02") == ["has not received update f2 yet"]
     sim.apply("crash a-02")
-    assert detail_lines(sim, "a-02") == ["has not received f2: crashed"]
+    assert detail_lines(sim, "a-02") == ["has not received update f2: crashed"]
 
 
 # --- the theory curve -------------------------------------------------------------------------------
@@ -488,12 +488,12 @@ def event_texts(sim: Simulation, framer: Framer) -> list[str]:
 def test_events_of_one_update() -> None:
     sim, framer = watch(20, agents=40)
     lines = event_texts(sim, framer)
-    assert lines[0] == "a-01 publishes f1: “the ferry leaves at noon”."
-    assert lines[1] == "A quarter of the agents (10/40) have f1."
-    assert lines[2] == "Half of the agents (20/40) have f1."
-    assert lines[3] == "90% of the agents (36/40) have f1."
+    assert lines[0] == "a-01 publishes update f1: “the ferry leaves at noon”."
+    assert lines[1] == "A quarter of the agents (10/40) have update f1."
+    assert lines[2] == "Half of the agents (20/40) have update f1."
+    assert lines[3] == "90% of the agents (36/40) have update f1."
     last = max((agent for agent in sim.agents), key=lambda agent: agent.learned["f1"])  # type: ignore[attr-defined]
-    assert lines[4].startswith(f"{last.name} is the last to receive f1: all agents have it after ")
+    assert lines[4].startswith(f"{last.name} is the last to receive update f1: all agents have it after ")
     assert len(lines) == 5
 
 
@@ -523,10 +523,10 @@ def test_events_report_versions_newcomers_and_convergence() -> None:
     script = "at 8s update a-02 f1 changed\nat 12s join 1"
     sim, framer = watch(60, script, agents=10)
     lines = event_texts(sim, framer)
-    assert "a-02 publishes version 2 of f1: “changed”." in lines
-    assert "All live agents have converged on f1: “changed”." in lines
+    assert "a-02 publishes version 2 of update f1: “changed”." in lines
+    assert "All live agents have converged on version 2 of update f1: “changed”." in lines
     assert any("discovers the new agent a-11 (capability:" in line for line in lines)
-    assert "a-11 catches up on f1: all agents have it again." in lines
+    assert "a-11 catches up on update f1: all agents have it again." in lines
     assert "Half of the agents have discovered a-11 through gossip." in lines
 
 
@@ -656,15 +656,15 @@ DEMO = Gossip.presets["demo"]
 def test_the_view_stays_on_the_users_update_and_the_metrics_on_the_latest():
     sim, framer = watch(12.3, "at 11.5s rumour a-01 hello", seed=2, **DEMO)
     view = framer.main_view()
-    assert view.title == "Propagation of f2"
+    assert view.title == "Propagation of update f2"
     assert {one.agent for one in view.parts[0].hearings} == {one.id for one in sim.agents if "f2" in one.facts}
     assert sim.metrics()["coverage"] == sum(one.facts["f1"].version == 3 for one in sim.agents) / 16
     assert metric_views(sim)["coverage"].label == "f1 coverage"
     sim.run(until=17.9)
-    assert (framer.main_view().title, len(views.spread_view(sim).hearings)) == ("Propagation of f2", 16)
+    assert (framer.main_view().title, len(views.spread_view(sim).hearings)) == ("Propagation of update f2", 16)
     sim.run(until=18.5)
     assert (framer.main_view().title, metric_views(sim)["coverage"].label) == (
-        "Propagation of f1, version 4",
+        "Propagation of update f1, version 4",
         "coverage",
     )
 
@@ -676,7 +676,7 @@ def test_the_view_stays_on_the_users_update_and_the_metrics_on_the_latest():
 )
 def test_the_view_leaves_an_update_that_cannot_reach_more_agents(fault, stays):
     _, framer = watch(37, f"at 7s {fault}\nat 7.5s rumour a-01 hello", **DEMO)
-    assert (framer.main_view().title == "Propagation of f2") == stays
+    assert (framer.main_view().title == "Propagation of update f2") == stays
 
 
 @pytest.mark.integration
@@ -686,7 +686,7 @@ def test_the_chart_claims_no_success_when_all_agents_are_down():
     sim.run(until=20)
     after = views.spread_view(sim)
     assert (len(after.hearings), after.agents) == (len(before.hearings), before.agents) != (16, 16)
-    title = "".join(text for text, _ in compose(framer.main_view().parts, 120, 19).lines[0])
+    title = "".join(text for text, _ in compose(framer.main_view().parts, 120, 19).lines[1])
     assert "All agents are down" in title
 
 

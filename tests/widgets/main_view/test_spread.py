@@ -63,43 +63,28 @@ def test_the_ring_has_a_mark_for_every_agent(size: tuple[int, int]) -> None:
     marks = {item.key: lines(picture)[item.y][item.x] for item in picture.items}
     assert "".join(marks[f"a-{agent}"] for agent in range(1, 41)) == "●" * 12 + "○" * 18 + "✕" + "○" * 9
     assert full_text(picture).count("12 of ") == 1
-    assert "● informed  ○ not yet  ✕ down" in lines(picture)[0]
+    assert "● informed  ○ not yet  ⠒▶ infects  ✕ down" in lines(picture)[0]
+
+
+@pytest.mark.parametrize("size", [(76, 11), (116, 16), (196, 30)])
+def test_each_agent_has_its_whole_name_and_keeps_its_place_when_the_halves_are_partitioned(size) -> None:
+    whole, split = (draw(doubling(1, 16, 9, members=ring(16, split=at)), *size, DEFAULT_VIEWPORT) for at in (0, 8))
+    assert whole.items == split.items and len(whole.items) == 16
+    for item in whole.items:
+        line = lines(whole)[item.y]
+        assert line[: item.x].endswith(f" {item.key} ".lstrip()) or line[item.x + 1 :].startswith(f" {item.key} ")
 
 
 def test_a_partition_splits_the_ring_and_each_side_is_counted() -> None:
-    picture = draw(doubling(12, 40, members=ring(40, split=10)), 76, 12, DEFAULT_VIEWPORT)
+    picture = draw(doubling(12, 40, 9, members=ring(40, split=10)), 76, 12, DEFAULT_VIEWPORT)
     gap = lines(picture)[6].index("╱")
     assert {item.key for item in picture.items if item.x < gap} == {f"a-{agent}" for agent in range(1, 11)}
     assert re.search("10 of 10 +╱ +2 of 30", lines(picture)[6])
 
 
-def infection_line(now: float, fade_time: int = SECOND) -> list[tuple[int, int, str, str]]:
-    """Return the column, row, glyph and ink of each cell of the line from a-1 to a-9, which is informed at 1 s."""
-    hearings = Hearing(0, "a-1", 0), Hearing(8, "a-9", SECOND, 0)
-    part = Spread("", hearings, 16, round(now * SECOND), members=ring(16), fade_time=fade_time)
-    lines = draw(part, 116, 19, DEFAULT_VIEWPORT).lines
-    rows = [[(glyph, ink) for text, ink in line for glyph in text] for line in lines]
-    return [(x, y, *cell) for y, row in enumerate(rows) for x, cell in enumerate(row) if y and "good" in cell[1]]
-
-
-def test_an_infection_is_a_line_from_its_sender_with_an_arrowhead_at_its_receiver() -> None:
-    marks = {item.key: item for item in draw(doubling(1, 16, members=ring(16)), 116, 19, DEFAULT_VIEWPORT).items}
-    line = infection_line(1.0)
-    rows = set(range(marks["a-1"].y + 1, marks["a-9"].y))
-    assert rows == {y for _, y, _, _ in line}
-    assert line[-1][:3] == (marks["a-9"].x, marks["a-9"].y - 1, "▼")
-
-
-def test_the_line_of_an_infection_fades_and_disappears() -> None:
-    fades = [int(infection_line(now)[0][3].partition("~")[2] or 0) for now in (1.0, 1.3, 1.6, 1.99)]
-    assert fades == sorted(set(fades)) and fades[0] == 0
-    assert not infection_line(2.0) and infection_line(2.0, fade_time=2 * SECOND)
-    assert not infection_line(1.0, fade_time=0)
-
-
-def test_every_recent_infection_has_a_line() -> None:
+def test_every_recent_infection_has_a_trail_even_without_its_message() -> None:
     part = doubling(8, 16, members=ring(16), fade_time=60 * SECOND)
-    assert len(re.findall("[▶◀▲▼]", "".join(full_text(draw(part, 116, 19, DEFAULT_VIEWPORT)).splitlines()[1:]))) == 7
+    assert len(re.findall("[▶◀▲▼]", "".join(lines(draw(part, 116, 19, DEFAULT_VIEWPORT))[1:]))) == 7
 
 
 def test_the_path_to_the_selected_agent_is_numbered_and_keeps_the_ring_in_a_narrow_picture() -> None:
@@ -110,8 +95,9 @@ def test_the_path_to_the_selected_agent_is_numbered_and_keeps_the_ring_in_a_narr
 
 def test_agents_of_a_large_ring_share_marks() -> None:
     picture = draw(doubling(1510, 3000, members=ring(3000)), 116, 19, DEFAULT_VIEWPORT)
-    marks = "".join(lines(picture)[item.y][item.x] for item in picture.items)
-    assert re.fullmatch("█+[░▒▓]·+", marks)
+    by_number = sorted(picture.items, key=lambda item: int(item.key.removeprefix("a-")))
+    marks = "".join(lines(picture)[item.y][item.x] for item in by_number)
+    assert re.fullmatch("█+[░▒▓]·+", marks) and "░▒▓ partly" in lines(picture)[0]
     assert "1,510 of 3,000" in full_text(picture)
 
 

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, ClassVar, Self
 from msgspec import Struct
 from msgspec.structs import replace
 
-from engine.base.duration import SECOND
 from engine.base.tone import Health, Tone
 from engine.base.viewdata import chart_guides
 from engine.base.viewdata.guide import ChartGuide
@@ -147,8 +146,10 @@ class Spread(MainViewPart, frozen=True):
     theory: Curve | None = None  # the predicted share of informed agents over time in seconds
     cuts: tuple[tuple[int, int], ...] = ()  # (start, end) of each partition, in µs; the end is −1 while it lasts
     members: tuple[RingMember, ...] = ()
-    fade_time: int = SECOND  # how long the ring shows the line of an infection, in µs
+    fade_time: int = 0  # how long the trail of an infection remains, in µs; by default as long as any other
     other: Spread | None = None  # not drawn, but covered by the time axis; set when two runs are compared
+    messages: tuple[Passage, ...] = ()  # the latest ones and those in flight, which move in the ring
+    infecting: frozenset[int] = frozenset()  # the numbers of those in flight that will inform their receivers
 
     @property
     def draws_network(self) -> bool:

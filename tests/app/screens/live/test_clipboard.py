@@ -40,7 +40,7 @@ async def test_an_event_is_copied_with_its_time_and_its_text_from_events() -> No
         forward(screen, 100)
         await press(pilot, "5", "down", "y")
         told = screen.app.clipboard.splitlines()[0]
-        assert re.fullmatch(r"\d\.\d{3}s  a-\d\d is the last to receive f1: .*", told)
+        assert re.fullmatch(r"\d\.\d{3}s  a-\d\d is the last to receive update f1: .*", told)
 
 
 @pytest.mark.integration

@@ -1,0 +1,103 @@
+"""Place the agents of a propagation on a ring: down its left half, and up its right half.
+
+The sides of a partition each take one half, so a partition into the first and the second half moves no agent.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+from math import cos, pi, sin, sqrt
+from typing import NamedTuple
+
+from engine.base.viewdata.main_view import RingMember
+from widgets.kit.routing import Point
+from widgets.kit.text import cells, clean, clip
+from widgets.messages.traffic.placement import Placement
+from widgets.messages.traffic.ways import Way, way_between
+
+_NAME_WIDTH_DIVISOR = 5  # the names on each side take at most a fifth of the width
+_MARK_DISTANCE = 2  # columns between two marks in one row, and between a mark and the middle
+_OUTLINE_POINTS = 360
+
+
+class Ring(NamedTuple):
+    """The cells of a ring. `marks` has the agents that share each cell, and `wall` is the column of a partition."""
+
+    width: int
+    marks: dict[Point, tuple[RingMember, ...]]
+    placement: Placement
+    wall: int | None
+
+    def way(self, source: int, target: int) -> Way | None:
+        """Return the way between two agents, or None if they have no marks of their own."""
+        return way_between(self.placement, source, target, self.width)
+
+    def inwards(self, agent: int) -> int:
+        """Return 1 for an agent in the left half, and -1 for one in the right half."""
+        return 1 if 2 * self.placement.positions[agent][0] < self.width - 1 else -1
+
+
+def partition_sides(members: Sequence[RingMember]) -> list[Sequence[RingMember]]:
+    """Split the agents into the side of the first one and, in a partition, all others."""
+    first_side = [member for member in members if member.group == members[0].group]
+    others = [member for member in members if member.group != members[0].group]
+    return [first_side, others] if others else [first_side]
+
+
+@lru_cache(maxsize=4)
+def arrange(members: tuple[RingMember, ...], width: int, height: int) -> Ring:
+    """Place `members` in `height` rows of `width` cells. The outermost agent of a row has its name beside it."""
+    sides = partition_sides(members)
+    half = (len(members) + 1) // 2
+    left, right = sides if len(sides) > 1 else (members[:half], members[half:])
+    name_width = min(max([cells(clean(member.name)) for member in members]), width // _NAME_WIDTH_DIVISOR)
+    middle = (width - 1) // 2
+    radius = middle - name_width - 1
+    marks: dict[Point, tuple[RingMember, ...]] = {}
+    names: dict[int, tuple[int, int, str]] = {}
+    inner_sides: dict[int, int] = {}
+    for side, inwards in ((left, 1), (right[::-1], -1)):
+        slots = _slots(len(side), radius, height)
+        outermost = {y: distance for distance, y in sorted(slots)}
+        innermost = {y: distance for distance, y in sorted(slots, reverse=True)}
+        for number, (distance, y) in enumerate(slots):
+            group = tuple(side[number * len(side) // len(slots) : (number + 1) * len(side) // len(slots)])
+            x = middle - inwards * distance
+            marks[x, y] = group[::inwards]
+            if distance == innermost[y]:  # the others have a mark on that side
+                inner_sides |= {member.agent: inwards for member in group}
+            if len(slots) == len(side) and distance == outermost[y]:
+                name = clip(clean(group[0].name), name_width)
+                names[group[0].agent] = (x - 1 - cells(name) if inwards > 0 else x + 2), y, name
+    positions = {member.agent: cell for cell, group in marks.items() for member in group}
+    placement = Placement(positions, names, (), {}, False, inner_sides=inner_sides)
+    return Ring(width, marks, placement, middle if len(sides) > 1 else None)
+
+
+def _slots(agents: int, radius: int, height: int) -> list[Point]:
+    """Return the distance from the middle and the row of each mark of a half, from the top.
+
+    If there are fewer marks than `agents`, the agents share them.
+    """
+    if agents <= height:
+        shares = [(2 * number + 1) / (2 * agents) for number in range(agents)]
+        return [
+            (max(_MARK_DISTANCE, round(radius * sqrt(1 - (2 * share - 1) ** 2))), int(share * height))
+            for share in shares
+        ]
+    outline = _outline(radius, height)
+    marks = min(agents, len(outline))
+    return [outline[(2 * number + 1) * len(outline) // (2 * marks)] for number in range(marks)]
+
+
+def _outline(radius: int, height: int) -> list[Point]:
+    """Return the cells of half an ellipse, from the top, with a gap between those of one row."""
+    outline: list[Point] = []
+    for step in range(_OUTLINE_POINTS + 1):
+        angle = pi * step / _OUTLINE_POINTS
+        x, y = round(radius * sin(angle)), round((height - 1) * (1 - cos(angle)) / 2)
+        is_apart = not outline or y != outline[-1][1] or abs(x - outline[-1][0]) >= _MARK_DISTANCE
+        if x >= _MARK_DISTANCE and is_apart:
+            outline.append((x, y))
+    return outline
