@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 import signal
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from functools import cached_property
 from typing import Any, ClassVar, Protocol, runtime_checkable
 
 from textual import events
@@ -14,6 +15,7 @@ from textual.actions import ActionParseResult, SkipAction
 from textual.binding import Binding, BindingType
 from textual.dom import DOMNode
 from textual.driver import Driver
+from textual.filter import LineFilter
 from textual.keys import key_to_character
 from textual.widget import Widget
 
@@ -27,11 +29,16 @@ from app.screens.interfaces import RunViewer
 from app.screens.key_hints import displayed_key
 from app.system.interrupts import handle_termination_signals
 from app.system.platforms import IS_WINDOWS
+from app.terminal.capabilities import colour_limit
 from app.terminal.clipboard import copy_to_tmux, preview_text
 from app.terminal.glyphs import needs_ascii
 from app.terminal.keystrokes import Keystrokes, UserInput, belongs_to_field, translate_list_key
 from app.textual_internals import PatchedApp, has_dragged_selection
+from widgets.kit.colour_depth import ColourLimit
 from widgets.kit.drawing import is_click
+
+LINE_FEED = "ctrl+j"
+"""The key that tmux and Alacritty send for the keypad's Enter."""
 
 
 @runtime_checkable
@@ -71,6 +78,8 @@ class BaseApp(PatchedApp):
 
     async def on_event(self, event: events.Event) -> None:
         """Queue keys, pastes and clicks, so that each is handled after the effects of the previous one."""
+        if isinstance(event, events.Key) and event.key == LINE_FEED and not self._is_bound_by_user(LINE_FEED):
+            event = events.Key("enter", "\r")
         if isinstance(event, UserInput) and not event.is_forwarded and self.keystrokes.takes(event):
             self.keystrokes.put(event)
         else:
@@ -147,6 +156,16 @@ class BaseApp(PatchedApp):
         else:
             from app.terminal.posix_driver import TolerantDriver
         return TolerantDriver if default in TolerantDriver.__bases__ else default
+
+    def get_line_filters(self) -> Sequence[LineFilter]:
+        """Convert the colours to those that the terminal has. Exported pictures keep the theme's colours."""
+        filters = super().get_line_filters()
+        return filters if self.is_headless or self._colour_limit is None else [*filters, self._colour_limit]
+
+    @cached_property
+    def _colour_limit(self) -> ColourLimit | None:
+        colours = colour_limit(self.console.color_system, os.environ)
+        return ColourLimit(colours) if colours else None
 
     def exit_on_signals(self) -> None:
         """Exit cleanly on a termination signal, so that the terminal is restored."""

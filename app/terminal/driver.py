@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 from typing import TYPE_CHECKING, Any
 
 from textual import events
 from textual.message import Message
 
+from app.terminal.capabilities import is_gnu_screen
 from app.terminal.glyphs import to_ascii
 from app.textual_internals import PatchedApp
 
@@ -24,7 +26,8 @@ class SharedDriver(_Driver):
     def __init__(self, app: PatchedApp, *, mouse: bool = True, **options: Any) -> None:
         super().__init__(app, mouse=False, **options)  # Textual would capture a released mouse after a suspension
         self.app = app
-        self._has_mouse = mouse
+        # While the mouse is captured, GNU screen holds the escape key back until the next key.
+        self._has_mouse = mouse and not is_gnu_screen(os.environ)
         app.terminal_driver = self
 
     @property

@@ -25,6 +25,7 @@ PASTE_TIMEOUT_S = 1.0  # an unterminated paste ends after this long without inpu
 UNKNOWN = "\ufffd"  # replaces bytes that are not UTF-8
 
 _KITTY = re.compile(r"\x1b\[(\d+)(?::[\d:]*)?(?:;(\d*)(?::(\d*))?)?(;[\d:]*)?([u~ABCDEFHPQRS])")
+_KEYPAD = range(57399, 57428)  # the key codes of the keypad in the kitty protocol
 _RELEASE = "3"  # the event type of a key release
 
 
@@ -115,9 +116,12 @@ class TolerantParser:
             code, modifiers, kind, text, end = key.groups(default="")
             if kind == _RELEASE:
                 return
+            is_keypad_text = int(code) in _KEYPAD and text[1:].isdigit()
+            if is_keypad_text:  # Textual would name the keypad's + "add", which matches no binding
+                code = text[1:]
             # Textual understands neither alternate key codes nor the press and repeat event types.
             plain = f"{ESC}[{code}{';' if modifiers or text else ''}{modifiers}{text}{end}"
-            sequence = plain if ":" in sequence else sequence
+            sequence = plain if is_keypad_text or ":" in sequence else sequence
         yield from self._forward_to_parser(sequence)
 
     def _escape_or_alt_key(self, held: str) -> Iterator[Message]:

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from rich.color import Color, ColorSystem
+from rich.color import Color
 from rich.segment import Segment
 from rich.style import Style
 from textual import events
@@ -31,6 +31,7 @@ from textual.theme import Theme
 from textual.widget import Widget
 
 from widgets.kit.clickable import TARGET
+from widgets.kit.colour_depth import ColourLimit
 from widgets.kit.glyphs import NO
 from widgets.kit.palette import ANSI_AS_RGB, agent_colour, ansi_colour
 from widgets.kit.strips import Inks, LeanStrip, Piece
@@ -119,7 +120,7 @@ class Drawing(Widget):
     def inks(self) -> Inks:
         """The table of styles in use."""
         if self._inks is None:
-            self._inks = Inks(self.app.console._color_system or ColorSystem.TRUECOLOR)
+            self._inks = Inks()
             self._ink_numbers = {}
         return self._inks
 
@@ -186,8 +187,8 @@ class Drawing(Widget):
     @property
     def _has_few_colours(self) -> bool:
         """Whether the theme or the terminal is limited to 16 colours."""
-        is_16_colour = self.inks.depth == ColorSystem.STANDARD and not self.app.is_headless
-        return is_16_colour or self.app.current_theme.ansi
+        limits = [one.colours for one in self.get_line_filters() if isinstance(one, ColourLimit)]
+        return 16 in limits or self.app.current_theme.ansi
 
     def _foreground_style(self, foreground: str) -> Style:
         """Return the style of a foreground without fade or background."""

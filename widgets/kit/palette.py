@@ -22,11 +22,11 @@ ANSI = (
     "cyan",
     "magenta",
     "green",
-    "blue",
 )
-"""Agent colours on a 16-colour terminal. Red is reserved for errors, and yellow for warnings and the selection."""
+"""Agent colours on a 16-colour terminal. Red is reserved for errors, and yellow for warnings and the selection.
+Blue is too dark."""
 
-ANSI_AS_RGB = ("#55ffff", "#ff55ff", "#55ff55", "#5588ff", "#00cccc", "#cc00cc", "#00cc00", "#3366cc")
+ANSI_AS_RGB = ("#55ffff", "#ff55ff", "#55ff55", "#5588ff", "#00cccc", "#cc00cc", "#00cc00")
 """RGB colours that `nearest_by_hue` maps to `ANSI`. Unlike those, they can be blended with a background first."""
 
 HUES = ((12, "red"), (70, "yellow"), (165, "green"), (205, "cyan"), (255, "blue"), (345, "magenta"), (361, "red"))
@@ -73,6 +73,19 @@ def nearest_by_hue(colour: Color, *, is_background: bool = False) -> Color:
     )
 
 
+def to_oklab(colour: Color) -> tuple[float, float, float]:
+    """Convert `colour` to OKLab, in which distances match perceived differences. `_oklch` cites the matrices."""
+    red, green, blue = (_linear(value) for value in colour.get_truecolor().normalized)
+    long = math.cbrt(0.4122214708 * red + 0.5363325363 * green + 0.0514459929 * blue)
+    medium = math.cbrt(0.2119034982 * red + 0.6806995451 * green + 0.1073969566 * blue)
+    short = math.cbrt(0.0883024619 * red + 0.2817188376 * green + 0.6299787005 * blue)
+    return (
+        0.2104542553 * long + 0.7936177850 * medium - 0.0040720468 * short,
+        1.9779984951 * long - 2.4285922050 * medium + 0.4505937099 * short,
+        0.0259040371 * long + 0.7827717662 * medium - 0.8086757660 * short,
+    )
+
+
 def _oklch(lightness: float, chroma: float, hue: float) -> str:
     """Convert OKLCH to `#rrggbb`, clipped to sRGB (matrices: Björn Ottosson, A perceptual color space, 2020)."""
     a, b = chroma * math.cos(hue), chroma * math.sin(hue)
@@ -85,6 +98,10 @@ def _oklch(lightness: float, chroma: float, hue: float) -> str:
         -0.0041960863 * long - 0.7034186147 * medium + 1.7076147010 * short,
     )
     return "#" + "".join(f"{round(255 * _gamma(value)):02x}" for value in linear)
+
+
+def _linear(value: float) -> float:
+    return value / 12.92 if value <= 0.04045 else math.pow((value + 0.055) / 1.055, 2.4)
 
 
 def _gamma(value: float) -> float:

@@ -8,13 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from rich.color import Color, ColorSystem
 from rich.console import Console
 from rich.segment import Segment
 from rich.style import Style
 from textual.strip import Strip
-
-from widgets.kit.palette import nearest_by_hue
 
 RESET = "\x1b[0m"
 _KEY_BASE = 1 << 16
@@ -28,8 +25,7 @@ Piece = tuple[str, int]
 class Inks:
     """A table of numbered styles, with the shortest escape sequence between any two. Number 0 is the null style."""
 
-    def __init__(self, depth: ColorSystem = ColorSystem.TRUECOLOR) -> None:
-        self.depth = depth
+    def __init__(self) -> None:
         self.styles: list[Style] = [Style.null()]
         self.space_styles: list[tuple[str, ...] | None] = [None]
         """The attributes of each style that are visible on a space."""
@@ -44,25 +40,13 @@ class Inks:
             number = self._numbers[style] = len(self.styles)
             bits = style._attributes & style._set_attributes
             attributes = frozenset(code for bit, code in enumerate(_ATTRIBUTES) if bits & (1 << bit))
-            colour, background = self._downgrade(style.color), self._downgrade(style.bgcolor, is_background=True)
-            # With 16 colours, dim text can map to the colour of its background.
-            if self.depth == ColorSystem.STANDARD and colour and colour == background and style.color != style.bgcolor:
-                colour = Color.parse("black" if "white" in background.name else "white")
-            fore = ";".join(colour.get_ansi_codes()) if colour else ""
-            back = ";".join(background.get_ansi_codes(False)) if background else ""
+            fore = ";".join(style.color.get_ansi_codes()) if style.color else ""
+            back = ";".join(style.bgcolor.get_ansi_codes(False)) if style.bgcolor else ""
             visible = tuple(sorted(attributes & _SHOWS_ON_BLANKS))
             self.styles.append(style)
             self.space_styles.append((back, fore, *visible) if visible else (back,))
             self._codes.append((attributes, fore, back))
         return number
-
-    def _downgrade(self, colour: Color | None, *, is_background: bool = False) -> Color | None:
-        """Convert `colour` to the terminal's colour depth."""
-        if colour is None:
-            return None
-        if self.depth == ColorSystem.STANDARD:
-            return nearest_by_hue(colour, is_background=is_background)
-        return colour.downgrade(self.depth)
 
     def change(self, before: int, after: int) -> str:
         """Return the escape sequence from ink `before` to ink `after`, or "" if they look the same."""

@@ -141,6 +141,19 @@ def test_few_colours_or_none(terminal: Open, settings: Callable[[str], dict[str,
     assert all(colour == "default" or colour == colour[:2] * 3 for colour in used), "nothing but greys"
 
 
+def test_gnu_screen_gets_256_colours_and_a_released_mouse(terminal: Open) -> None:
+    here = terminal(*GOSSIP, COLORTERM="truecolor", STY="4711.pts-0.host")
+    here.wait_for("PAUSED", "? Help")
+    here.press("p")
+    here.wait_for("Partition the network")
+    assert b"38;5;" in here.written and not re.search(rb"[\[;][34]8;2;\d", here.written)
+    assert b"\x1b[?1000h" not in here.written
+    here.press("\n")  # the keypad's Enter
+    here.wait_for("PARTITIONED")
+    here.press("M")
+    here.wait_for("Mouse captured")
+
+
 @pytest.mark.parametrize("told", [{"LC_ALL": "C"}, {"TERM": "linux"}, {}])
 def test_ascii_glyphs(terminal: Open, settings: Callable[[str], dict[str, str]], told: dict[str, str]) -> None:
     here = terminal(*GOSSIP, **(told or settings('[look]\nsigns = "plain"\n')))

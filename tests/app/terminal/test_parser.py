@@ -51,6 +51,13 @@ def test_every_sequence_that_textual_parses_is_still_parsed(sequence: str, time:
     assert typed(parser, time, sequence) == expected
 
 
+@pytest.mark.parametrize(
+    ("code", "character"), [(57413, "+"), (57412, "-"), (57409, "."), (57409, ","), (57410, "/"), (57400, "1")]
+)
+def test_a_keypad_key_acts_as_its_text(code: int, character: str, time: Time) -> None:
+    assert typed(TolerantParser(), time, f"\x1b[{code};129;{ord(character)}u") == [(key_name(character), character)]
+
+
 HOSTILE = {
     "a colon with its other codes": "\x1b[46:58;2;58u",
     "a key of no number": "\x1b[:::;;u",

@@ -1,7 +1,7 @@
 """Escape sequences between inks."""
 
 import pytest
-from rich.color import Color, ColorSystem
+from rich.color import Color
 from rich.console import Console
 from rich.style import Style
 
@@ -19,7 +19,7 @@ def test_a_change_to_an_ink_without_a_background_resets_the_background() -> None
 
 
 def encoded(*pieces: tuple[str, Style]) -> tuple[str, LeanStrip]:
-    inks = Inks(ColorSystem.TRUECOLOR)
+    inks = Inks()
     strip = LeanStrip(
         [(text, inks.number(style)) for text, style in pieces], sum(cells(text) for text, _ in pieces), inks
     )
@@ -64,11 +64,6 @@ def test_underlined_blanks_are_not_merged() -> None:
 )
 def test_sixteen_colours_keep_the_hue(colour: str, shown: str) -> None:
     assert nearest_by_hue(Color.parse(colour)).name == shown
-
-
-def test_dim_text_stays_visible_on_a_dim_background_with_sixteen_colours() -> None:
-    inks = Inks(ColorSystem.STANDARD)
-    assert inks.change(0, inks.number(Style.parse("#808080 on #606060"))) == "\x1b[37;100m"
 
 
 def test_a_lean_strip_can_be_cut_like_any_other() -> None:
