@@ -13,7 +13,7 @@ from textual.style import Style
 from app.bindings.actions import PALETTE_KEY, Action
 from app.screens.interfaces import app_services
 from widgets.kit.cached_drawing import CachedDrawing
-from widgets.kit.clickable import TARGET, clickable, hint_line
+from widgets.kit.clickable import KEY_INK, TARGET, clickable, hint_line
 from widgets.kit.text import Line, cells
 
 GAP_CELLS = 2  # between two hints
@@ -78,7 +78,7 @@ class KeyHints(CachedDrawing):
 
 def hint_pieces(key: str, label: str) -> Line:
     """Return a key and its label, as every key bar draws them."""
-    return [(key, "accent!"), (f" {label}", "plain")]
+    return [(key, KEY_INK), (f" {label}", "plain")]
 
 
 def clickable_content(target: str, *parts: str | tuple[str, str]) -> Content:
@@ -88,8 +88,12 @@ def clickable_content(target: str, *parts: str | tuple[str, str]) -> Content:
 
 def hint_content(markup: str) -> Content:
     """Return hints in the markup of `hint_line` for one of Textual's widgets."""
-    pieces = [(text, ink.rpartition(" ")[0]) for text, ink in hint_line(markup)]
-    return Content.assemble(*[clickable_content(target, text) if target else text for text, target in pieces])
+    parts = []
+    for text, ink in hint_line(markup):
+        target, _, look = ink.rpartition(" ")
+        styled = (text, "bold $text-accent" if look == KEY_INK else "")
+        parts.append(clickable_content(target, styled) if target else Content.assemble(styled))
+    return Content.assemble(*parts)
 
 
 def has_key(app: App[Any], action: Action) -> bool:

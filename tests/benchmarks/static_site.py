@@ -73,7 +73,7 @@ def count_bursts(times: Sequence[float]) -> int:
 def terminal_updates(name: str, seconds: float) -> float:
     """Return the updates per second of a demo in a pseudo-terminal."""
     with Terminal(["-m", "app", "play", name, "--preset", "demo", "--seed", "7"], SIZE) as terminal:
-        terminal.wait_for(r"t [\d.,]+s")
+        terminal.wait_for(r"time [\d.,]+s")
         terminal.rest(WARM_UP_S)
         times = [time.perf_counter()]
         while times[-1] < times[0] + seconds:

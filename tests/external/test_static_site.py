@@ -49,7 +49,7 @@ def test_a_visitor_partitions_a_run_and_shares_it_as_a_link(window, site, tmp_pa
     tab.press("Space", until="PAUSED")
     tab.wait_for(r"no fault(?s:.*)height +\d+│ +[=\d]")
     link = tab.copy_link()
-    moment = re.search(r"t [\d.]+s", tab.text)[0]
+    moment = re.search(r"time [\d.]+s", tab.text)[0]
     assert link.startswith(f"{site}#pow/1/")
     run_cli(f"replay '{link}' --verify")
 
@@ -146,7 +146,7 @@ def test_the_application_runs_without_storage(window, site):
 def test_rewinding_branches_help_and_resizing(window, site):
     tab = SiteTab(window, f"{site}#election?seed=7")
     tab.wait_for(r"election .* t (?!0\.00s)[\d.]+s")
-    tab.press("Space", "Home", until=r"t 0\.00s")
+    tab.press("Space", "Home", until=r"time 0\.00s")
     tab.press("c", until="2 of 2")
     tab.press("x", until="1 of 2")
     tab.press("?", until="│ Leader election")

@@ -12,6 +12,7 @@ from widgets.kit.text import Line
 
 TARGET = "key_target"
 """The name of the target in the metadata of a style."""
+KEY_INK = "accent!"
 _KEY = re.compile(r"`(\S+?)`")
 _BETWEEN_HINTS = re.compile(r"( +· +|  +)")
 
@@ -21,17 +22,18 @@ def clickable(target: str, line: Line) -> Line:
     return [(text, f"{target} {ink}") for text, ink in line]
 
 
-def hint_line(markup: str, ink: str = "dim") -> Line:
-    """Return hints such as "`enter` opens · `<` `>` zoom" in `ink`, with each key in backticks clickable.
+def hint_line(markup: str) -> Line:
+    """Return hints such as "`enter` opens · `<` `>` zoom" in the footer's inks, with each key in backticks clickable.
 
     A dot or two spaces separate the hints. If a hint has only one key, its label is clickable too.
     """
     line: Line = []
     for hint in _BETWEEN_HINTS.split(markup):
         parts = _KEY.split(hint)  # The keys have the odd indexes.
+        pieces = [(part, KEY_INK if index % 2 else "plain") for index, part in enumerate(parts)]
         if len(parts) == 3:
-            line += clickable(parts[1], [("".join(parts), ink)])
+            line += clickable(parts[1], pieces)
             continue
-        for index, part in enumerate(parts):
-            line += clickable(part, [(part, ink)]) if index % 2 else [(part, ink)]
+        for text, ink in pieces:
+            line += clickable(text, [(text, ink)]) if ink == KEY_INK else [(text, ink)]
     return [piece for piece in line if piece[0]]

@@ -14,8 +14,7 @@ from widgets.kit.drawing import Drawing
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip, line_cells
 
-MORE_VIEWS = "…"
-"""The placeholder for view names that do not fit."""
+NEXT_VIEW_HINT = "`v` Next view"
 RULE = "│"
 CORNER_HEIGHT = 2  # rows of each corner of the highlight frame
 
@@ -42,9 +41,7 @@ class Pane(Drawing):
     ALLOW_SELECT: ClassVar[bool] = False
     PANE_TITLE: ClassVar[str] = ""
     CORNER_MIN_WIDTH: ClassVar[int] = 0
-    """The columns reserved for the corner text. If fewer are left, the title bar names only the active view."""
-    CORNER_HIDES_VIEW_NAME: ClassVar[bool] = False
-    """Whether the title bar leaves out the active view's name too, if the corner text fits only without it."""
+    """The columns reserved for the corner text. If fewer are left, the title bar does not list the views."""
     zoomed: reactive[bool] = reactive(False, toggle_class="-zoomed", repaint=False)
     has_left_rule: reactive[bool] = reactive(False, toggle_class="-ruled")
     """Whether a vertical line in its first column separates the pane from the one to its left."""
@@ -211,32 +208,36 @@ class Pane(Drawing):
         title = clip(clean(self.heading), max(0, width - 7 - reserved))
         line.append((f" {title} ", "title!" if is_heavy else "title"))
         self._view_spans = []
-        if self.views and line_cells(line) + cells(self._active_view) + 4 <= width - reserved:
-            line.append((dash, ink))
-            self._append_view_names(line, width, reserved)
-            line.append((" ", ink))
+        if self.views:
+            self._append_view_names(line, width - reserved, (dash, ink))
         room = width - 1 - line_cells(line)
         text = self._fitting_corner(room - 4)
         tail: Line = [(" ", "dim"), *text, (" ", "dim"), (dash, ink)] if text else []
         return [*line, (dash * max(0, room - line_cells(tail)), ink), *tail, ("┓" if self._highlighted else " ", ink)]
 
-    def _append_view_names(self, line: Line, width: int, reserved: int) -> None:
-        """Append the view names that fit to `line`, and record their columns for mouse clicks."""
-        room = width - line_cells(line) - sum(cells(view) + 3 for view in self.views)
-        names = (self._active_view, MORE_VIEWS) if room < self.CORNER_MIN_WIDTH else self.views
-        if self.CORNER_HIDES_VIEW_NAME and MORE_VIEWS in names:
-            corner_room = width - line_cells(line) - cells(MORE_VIEWS) - 7
-            beside_name = corner_room - cells(self._active_view) - 3
-            if self._fitting_corner(corner_room) and not self._fitting_corner(beside_name):
-                names = (MORE_VIEWS,)
+    def _append_view_names(self, line: Line, width: int, dash: tuple[str, str]) -> None:
+        """Append the names of the views to `line`, and record their columns for mouse clicks.
+
+        If they do not all fit, name the active view unless it is the first. With the focus, add the key for the next.
+        """
+        room = width - line_cells(line) - 3
+        if sum(cells(view) + 3 for view in self.views) + self.CORNER_MIN_WIDTH <= room + 3:
+            names = self.views
+        else:
+            names = (self._active_view,) if self._active_view != self.views[0] else ()
         next_view = self.views[(self.views.index(self._active_view) + 1) % len(self.views)]
-        for index, name in enumerate(names):
-            start = line_cells(line) + (3 if index else 1)
-            if start + cells(name) + 2 > width - reserved:
-                break
-            line.append((" · " if index else " ", "faint"))
-            line.append((name, "title!" if name == self._active_view else "dim"))
-            self._view_spans.append((start, start + cells(name), next_view if name == MORE_VIEWS else name))
+        if names and cells(names[0]) < room:
+            line.append(dash)
+            for index, name in enumerate(names):
+                line.append((" · " if index else " ", "faint"))
+                start = line_cells(line)
+                line.append((name, "title!" if name == self._active_view else "dim"))
+                self._view_spans.append((start, start + cells(name), name if len(names) > 1 else next_view))
+            line.append((" ", "faint"))
+        hint = [dash, (" ", "plain"), *hint_line(NEXT_VIEW_HINT), (" ", "plain")]
+        free = width - line_cells(line) - line_cells(hint) - 1
+        if names != self.views and self.has_focus_within and free >= line_cells(self._fitting_corner(width)) + 4:
+            line += hint
 
     def _fitting_corner(self, room: int) -> Line:
         """Return the first variant of the corner text that fits into `room` cells."""

@@ -38,7 +38,6 @@ class MetricsPane(Pane):
 
     PANE_TITLE: ClassVar[str] = "Metrics"
     CORNER_MIN_WIDTH: ClassVar[int] = 12
-    CORNER_HIDES_VIEW_NAME: ClassVar[bool] = True
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("v", "next_view", "View", show=False, id="metrics.face", tooltip="Switch between table and charts"),
     ]

@@ -126,7 +126,7 @@ def _progress_fields(state: HeaderState, included: Sequence[str]) -> Line:
     if state.replay_mark:
         subject = "recording " if "names" in included else ""
         fields.append([(f"{DIFFERS} {subject}{state.replay_mark.upper()}", "warn!")])
-    fields.append([("t ", "dim"), (f"{format_seconds(view.now)}s", "plain")])
+    fields.append([("time ", "dim"), (f"{format_seconds(view.now)}s", "plain")])
     if "events" in included and state.pace.startswith(MAX_SPEED):
         fields.append([(format_count(view.events), "plain"), (" events", "dim")])
     if state.end_label:
@@ -134,7 +134,7 @@ def _progress_fields(state: HeaderState, included: Sequence[str]) -> Line:
     elif view.over:
         fields.append([_end_state_label(state)])
     if state.pace or not state.end_label:
-        fields.append(_pace_field(state))
+        fields.append(_pace_field(state, included))
     if state.failed:
         name = f": {clip(clean(state.failed[0]), MAX_NAME_WIDTH)}" if "names" in included else ""
         fields.append([(f"{FAILED} {len(state.failed)} failed{name}", "bad!")])
@@ -143,10 +143,13 @@ def _progress_fields(state: HeaderState, included: Sequence[str]) -> Line:
     return [piece for field in fields for piece in (gap, *field)]
 
 
-def _pace_field(state: HeaderState) -> Line:
+def _pace_field(state: HeaderState, included: Sequence[str]) -> Line:
+    pace = clean(state.pace)
+    if pace.endswith("×") and "agents" in included:
+        pace += " speed"
     if state.paused:
-        return [(f"{PAUSE} PAUSED", "warn!"), (f" {clean(state.pace)}".rstrip(), "dim")]
-    return [(f"{PLAY} {clean(state.pace)}", "accent")]
+        return [(f"{PAUSE} PAUSED", "warn!"), (f" {pace}".rstrip(), "dim")]
+    return [(f"{PLAY} {pace}", "accent")]
 
 
 def _end_state_label(state: HeaderState) -> tuple[str, str]:

@@ -19,6 +19,8 @@ SHORT_KEY_HINTS = ("`←``→` time", "`[` `]` events", "`↑``↓` branches", "
 
 FORKS = "┬┯╮"  # the glyphs at which a child branch leaves a bar
 END = "┤"
+ALERT, TICK = "!", "┿"  # the plain marks of a harmful key event and of any other
+PLAIN_LEGEND = "marks: key events"
 
 Cell = tuple[str, str]
 """A character and its ink."""
@@ -47,12 +49,10 @@ class TimelineRenderer:
         self._indexes: dict[int, tuple[tuple[KeyEvent, ...], KeyEventIndex]] = {}
         self._key_event_cache: dict[int, tuple[TimeScale, BranchRow, dict[int, KeyEvent]]] = {}
 
-    def compose(
-        self, view: TimelineView, width: int, max_rows: int, *, focused: bool = False, focus_key: str = "t"
-    ) -> TimelinePicture:
+    def compose(self, view: TimelineView, width: int, max_rows: int, *, focused: bool = False) -> TimelinePicture:
         """Draw up to `max_rows` branches of the run as bars, in lines of exactly `width` cells.
 
-        If the legend does not fit beside them, a hint names `focus_key`.
+        Key events have their own glyphs only with the focus, when the footer has room for their legend.
         If the user has asked for the odds of a condition, a last line shows its estimated probability over time.
         """
         shown = branch_rows(view, max_rows)
@@ -65,7 +65,7 @@ class TimelineRenderer:
         span = max([view.now, *[row.end for row in shown]])
         scale = TimeScale(max(2, width - margin - 2 - text_width), span)
         bars = [BranchBar(row, self._key_events_by_column(row, scale)) for row in shown]
-        drawn = _draw_bars(view, bars, scale)
+        drawn = _draw_bars(view, bars, scale, focused)
         lines: list[Line] = []
         for y, (bar, cells_of_bar) in enumerate(zip(bars, drawn, strict=True)):
             left = _branch_number(bar.row, digits, view.current) if has_branches else [(" ", "plain")]
@@ -73,7 +73,7 @@ class TimelineRenderer:
             room = width - line_cells(line)
             hidden_count = len(view.branches) - len(bars) if y == len(bars) - 1 else 0
             line += (
-                _status_text(view, bars, room, hidden_count, "" if focused else focus_key)
+                _status_text(view, bars, room, hidden_count, focused)
                 if y == 0
                 else _branch_summary(bar.row, room, hidden_count)
             )
@@ -132,7 +132,7 @@ def _text_width(width: int) -> int:
 # Bars
 
 
-def _draw_bars(view: TimelineView, bars: list[BranchBar], scale: TimeScale) -> list[list[Cell]]:
+def _draw_bars(view: TimelineView, bars: list[BranchBar], scale: TimeScale, focused: bool) -> list[list[Cell]]:
     """Return the cells of each bar: the scale's columns, plus one at each end."""
     path = {branch.number for branch in lineage(view)}
     on_path = [y for y, bar in enumerate(bars) if bar.row.number in path]
@@ -148,7 +148,7 @@ def _draw_bars(view: TimelineView, bars: list[BranchBar], scale: TimeScale) -> l
             _draw_fork_connector(drawn, bar.row.parent_row, y, scale.column(bar.row.start))
     has_branches = len(view.branches) > 1
     for bar, line in zip(bars, drawn, strict=True):
-        _draw_marks(bar, line, scale, labels=has_branches)
+        _draw_marks(bar, line, scale, labels=has_branches, glyphs=focused)
     drawn[current_row][scale.column(view.now) + 1] = (POSITION, "accent!/cursor")
     return drawn
 
@@ -179,10 +179,10 @@ def _draw_fork_connector(drawn: list[list[Cell]], above: int, below: int, cell: 
             line[cell] = ("├", ink)
 
 
-def _draw_marks(bar: BranchBar, line: list[Cell], scale: TimeScale, *, labels: bool) -> None:
-    """Draw a bar's key events. With `labels`, also draw its commands and the command texts that fit."""
+def _draw_marks(bar: BranchBar, line: list[Cell], scale: TimeScale, *, labels: bool, glyphs: bool) -> None:
+    """Draw a bar's key events, as plain marks unless `glyphs` is set. With `labels`, also draw its commands."""
     for column, mark in bar.marks.items():
-        line[column + 1] = (single_cell(mark.glyph), mark.tone)
+        line[column + 1] = (single_cell(mark.glyph), mark.tone) if glyphs else _plain_mark(mark)
     if not labels:
         return
     texts: dict[int, str] = {}
@@ -199,6 +199,10 @@ def _draw_marks(bar: BranchBar, line: list[Cell], scale: TimeScale, *, labels: b
         after = cell + 1 + len(label)
         if after < min((other for other in taken if other > cell), default=len(line)):
             line[cell + 1 : after] = [(char, "dim") for char in label]
+
+
+def _plain_mark(mark: KeyEvent) -> Cell:
+    return (ALERT, mark.tone) if mark.tone in ("bad", "warn") else (TICK, "accent")
 
 
 def _merge_cells(line: list[Cell]) -> Line:
@@ -225,30 +229,19 @@ def legend_entries(bars: list[BranchBar]) -> list[Line]:
     return [[(glyph, tone), (f" {kind}", "dim")] for (glyph, kind), tone in tones.items()]
 
 
-def _status_text(view: TimelineView, bars: list[BranchBar], room: int, hidden_count: int, focus_key: str) -> Line:
-    """Return the text beside the first bar: the time, the legend, and the branch count.
-
-    Without a `focus_key`, the timeline has the focus, and shows its keys instead of the legend.
-    """
+def _status_text(view: TimelineView, bars: list[BranchBar], room: int, hidden_count: int, focused: bool) -> Line:
+    """Return the text beside the first bar: the time, the legend or with the focus the keys, and the branch count."""
     clock = clip(_format_clock(view, room - 1), room - 1)
     free = room - cells(clock) - 5
-    if focus_key:
-        count = _format_branch_count(view, hidden_count, free)
-        middle = _legend_or_hint(bars, focus_key, free - line_cells(count))
-        is_clock_in_header = len(view.branches) == 1 and view.now >= bars[0].row.end
-        if not middle and is_clock_in_header and (alone := _legend_or_hint(bars, focus_key, room - 1)):
-            return [(" ", "plain"), *alone]
-    else:
+    if focused:
         middle = _key_hints(free)
         count = _format_branch_count(view, hidden_count, free - line_cells(middle))
+    else:
+        count = _format_branch_count(view, hidden_count, free)
+        has_legend = any(bar.marks for bar in bars) and cells(PLAIN_LEGEND) <= free - line_cells(count)
+        middle = [(PLAIN_LEGEND, "dim")] if has_legend else []
     gap = free - line_cells(middle) - line_cells(count)
     return [(" ", "plain"), (clock, "title"), ("   ", "plain"), *middle, (" " * max(0, gap), "plain"), *count]
-
-
-def _legend_or_hint(bars: list[BranchBar], focus_key: str, room: int) -> Line:
-    """Return the whole legend if it fits in `room` cells, or else the key that shows it, or else nothing."""
-    legend = [piece for entry in legend_entries(bars) for piece in ((" ", "plain"), *entry)][1:]
-    return next((line for line in (legend, hint_line(f"`{focus_key}` legend")) if line_cells(line) <= room), [])
 
 
 def _branch_number(row: BranchRow, digits: int, current: int) -> Line:

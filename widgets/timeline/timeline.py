@@ -74,8 +74,6 @@ class Timeline(CachedDrawing, can_focus=True):
         self._picture: TimelinePicture | None = None
         self._height = 1
         self._dragged: tuple[int, int] | None = None  # branch and column during a drag
-        self.focus_key = "t"
-        """The key that focuses the timeline, for the hint that replaces a long legend."""
         self.show_legend: Callable[[list[Line]], None] = lambda entries: None
         """Receives the entries of the legend while the timeline has the focus, and none while it does not."""
 
@@ -122,9 +120,7 @@ class Timeline(CachedDrawing, can_focus=True):
         """Return the cached picture, drawing it first if necessary."""
         if self._picture is None:
             width = max(1, self.size.width)
-            self._picture = self._renderer.compose(
-                self._view, width, self.max_rows, focused=self.has_focus, focus_key=self.focus_key
-            )
+            self._picture = self._renderer.compose(self._view, width, self.max_rows, focused=self.has_focus)
         return self._picture
 
     def _update_height(self) -> None:

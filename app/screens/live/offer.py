@@ -7,6 +7,7 @@ from app.screens.key_hints import Hint, KeyHints, displayed_key
 from widgets.kit.text import Line, cells, clean, clip
 
 MIN_TITLE_CELLS = 20  # for the titles of repairs, which are not known in advance
+LEAD_IN = "Try: "  # a key that stands alone is not recognized as one
 FINISHED = "No more faults"
 
 
@@ -21,7 +22,7 @@ class FaultOffer(KeyHints):
         """Offer `title`, or say that no fault is left if it is empty. `widest` is the width of the longest title."""
         if title != self._title:
             self._title = title
-            self.styles.width = cells(f" {self._key}  ") + max(widest, MIN_TITLE_CELLS)
+            self.styles.width = cells(f" {LEAD_IN}{self._key}  ") + max(widest, MIN_TITLE_CELLS)
             self.redraw_changed()
 
     @property
@@ -30,7 +31,8 @@ class FaultOffer(KeyHints):
 
     def _fill_line(self, line: Line, width: int) -> None:
         if self._title:
-            label = clip(clean(self._title), width - cells(f"{self._key} "))
+            label = clip(clean(self._title), width - cells(f"{LEAD_IN}{self._key} "))
+            line.append((LEAD_IN, "dim"))
             self._append_hints(line, [Hint(self._key, self._actions[0]._replace(label=label))])
         elif self._title is not None:
             line.append((FINISHED, "dim"))

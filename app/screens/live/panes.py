@@ -8,8 +8,7 @@ from textual.app import ComposeResult
 from textual.containers import Horizontal
 from textual.widgets import Static
 
-from app.bindings.actions import BY_ID, Action
-from app.screens.key_hints import displayed_key
+from app.bindings.actions import Action
 from app.screens.live.footer import LiveFooter
 from app.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS
 from app.screens.live.offer import FaultOffer
@@ -60,7 +59,6 @@ class LivePanes:
 
     def compose(self) -> ComposeResult:
         """Yield the widgets above the prompts, from top to bottom."""
-        self.timeline.focus_key = displayed_key(self.timeline.app, BY_ID["timeline"])
         yield self.header
         yield self.status_line
         yield self.tabs

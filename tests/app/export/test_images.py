@@ -93,7 +93,7 @@ def test_the_default_speed_is_the_scenarios() -> None:
 @pytest.mark.integration
 def test_each_frame_shows_the_run_at_its_moment() -> None:
     shot, frames = frames_of(since=SECOND, until=2 * SECOND, fps=2, speed=1.0, size=SMALL)
-    assert [float(re.search(r"t ([0-9.]+)s", text_of(frame)[0])[1]) for frame in frames] == [  # type: ignore[index]
+    assert [float(re.search(r"time ([0-9.]+)s", text_of(frame)[0])[1]) for frame in frames] == [  # type: ignore[index]
         moment / SECOND for moment in shot.moments
     ]
     assert all("▶" in text_of(frame)[0] for frame in frames)

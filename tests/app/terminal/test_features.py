@@ -96,7 +96,7 @@ def test_a_released_mouse_stays_released_after_the_process_continues(terminal: O
 
 def test_a_read_only_run_refuses_changes(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused", "--read-only")
-    here.wait_for("PAUSED", "t 0.00s")
+    here.wait_for("PAUSED", "time 0.00s")
     for number, key in enumerate(("c", "p", "n"), 1):
         here.press(key)
         here.wait_for("This run is read-only")
@@ -128,7 +128,7 @@ def test_ctrl_z_suspends_and_fg_resumes_at_the_same_virtual_time(terminal: Open)
 
 def _virtual_times(here: Terminal) -> list[float]:
     """Return every virtual time that the header has shown."""
-    return [float(found) for found in re.findall(rb"t (?:\x1b\[[\d;]*m)*(\d+\.\d\d)s", here.written)]
+    return [float(found) for found in re.findall(rb"time (?:\x1b\[[\d;]*m)*(\d+\.\d\d)s", here.written)]
 
 
 def test_ctrl_z_without_a_shell_is_refused(terminal: Open) -> None:
@@ -140,9 +140,9 @@ def test_ctrl_z_without_a_shell_is_refused(terminal: Open) -> None:
 
 def test_no_key_of_a_burst_is_lost(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused")
-    here.wait_for("PAUSED", "t 0.00s")
+    here.wait_for("PAUSED", "time 0.00s")
     here.press(":crash a-02\r:crash a-03\rg2s\r1/a-0\rp\rh:freeze a-04\r")
-    here.wait_for("t 2.00s", "✕ a-02", "✕ a-03", "◐ a-04", "Network partitioned", "Partition healed")
+    here.wait_for("time 2.00s", "✕ a-02", "✕ a-03", "◐ a-04", "Network partitioned", "Partition healed")
 
 
 def test_conditions_that_stop_the_run_are_listed(terminal: Open) -> None:

@@ -51,7 +51,7 @@ def test_a_session_from_the_menu_through_faults_and_back(terminal: Open) -> None
 
 def test_a_run_is_stepped_rewound_and_resumed(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused", "--speed", "8")
-    here.wait_for("PAUSED", "t 0.00s")
+    here.wait_for("PAUSED", "time 0.00s")
     here.press(".", ".", ".")
     here.wait_for("start of a-03")
     here.press(",")
@@ -71,9 +71,9 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
         here.wait_for("Go to a time or event")
         here.read(0.3)  # a user's minimum reaction time
         here.press(*moment, "enter")
-        here.wait_for(f"t {moment[:-1]}.00s", gone="Go to a time or event")
+        here.wait_for(f"time {moment[:-1]}.00s", gone="Go to a time or event")
 
-    here.wait_for("PAUSED", "t 0.00s")
+    here.wait_for("PAUSED", "time 0.00s")
     go_to("20s")
     here.press("p")
     here.wait_for("Partition the network")
@@ -139,10 +139,10 @@ def test_the_mouse_reaches_agents_panes_and_keys(terminal: Open) -> None:
     here.click("c Crash")
     here.wait_for("✕ a-05", "a-05 crashed")
     here.press("3")
-    here.wait_for("network · …")
+    here.wait_for("3 Messages ━")
     for view in ("exchanges", "sequence", "log"):
-        here.click("…")
-        here.wait_for(f"{view} · …")
+        here.click("v Next view")
+        here.wait_for(f"━ {view} ")
     here.wait_for("crash")
     here.press("q")
     assert here.status() == 0
@@ -329,7 +329,7 @@ HOSTILE = (
 
 def test_whatever_the_terminal_sends_keys_still_work(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused")
-    here.wait_for("PAUSED", "t 0.00s")
+    here.wait_for("PAUSED", "time 0.00s")
     for sequence in HOSTILE:
         os.write(here._master, sequence)
         here.read(0.2)

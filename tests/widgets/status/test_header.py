@@ -18,13 +18,13 @@ def header_text(width: int, **options: Any) -> str:
 
 def test_a_wide_header_shows_every_field() -> None:
     assert header_text(140) == (
-        " Swarmscope  gossip · 40 agents · small world · seed 7   t 184.20s   ▶ 4×   ✓ no violation"
+        " Swarmscope  gossip · 40 agents · small world · seed 7   time 184.20s   ▶ 4× speed   ✓ no violation"
     )
 
 
 def test_the_header_counts_events_at_max_speed() -> None:
     line = compose_header(HeaderState(make.status(), "max speed, 9k ev/s", False, ()), 140)
-    assert "t 184.20s   41,208 events   ▶ max speed" in "".join(text for text, _ in line)
+    assert "time 184.20s   41,208 events   ▶ max speed" in "".join(text for text, _ in line)
 
 
 @pytest.mark.parametrize("width", [40, 60, 80, 100, 120, 200])

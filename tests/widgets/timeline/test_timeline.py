@@ -67,33 +67,37 @@ def drawn(view: TimelineView, width: int, max_rows: int = 4, **options: Any) -> 
 
 def test_a_run_without_branches_takes_one_line() -> None:
     assert [drawn(ALONE, width) for width in WIDTHS] == [
-        [" ├━━━━✂━━━━━━✕━━━━⑂━━━━⑂━━━━▌┤ 184.2s   t legend"],
-        [" ├━━━━━━━✂━━━━━━━━━✕━━━━━━⑂━━━━━━━━⑂━━━━━━▌┤ 184.2s   t legend"],
-        [" ├━━━━━━━━━━✂━━━━━━━━━━━━━━━━✕━━━━━━━━━⑂━━━━━━━━━━━━⑂━━━━━━━━━━━▌┤ 184.2s   ✕ crash ⑂ fork ✂ partition"],
+        [" ├━━━━!━━━━━━!━━━━!━━━━!━━━━▌┤ 184.2s   marks: key events"],
+        [" ├━━━━━━━!━━━━━━━━━!━━━━━━!━━━━━━━━!━━━━━━▌┤ 184.2s   marks: key events"],
+        [" ├━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━!━━━━━━━━━━━━!━━━━━━━━━━━▌┤ 184.2s   marks: key events"],
         [
-            " ├━━━━━━━━━━━━━━━━━━✂━━━━━━━━━━━━━━━━━━━━━━━━━━━✕━━━━━━━━━━━━━━━━⑂━━━━━━━━━━━━━━━━━━━━━━⑂"
-            "━━━━━━━━━━━━━━━━━━━▌┤ 184.2s   ✕ crash ⑂ fork ✂ partition"
+            " ├━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━━━━━━━!"
+            "━━━━━━━━━━━━━━━━━━━▌┤ 184.2s   marks: key events"
         ],
     ]
 
 
+def test_key_events_have_their_own_glyphs_only_with_the_focus() -> None:
+    assert drawn(ALONE, 60, focused=True)[0].startswith(" ├━━━━✂━━━━━━✕━━━━⑂━━━━⑂━━━━▌┤ 184.2s")
+
+
 def test_the_future_is_a_light_line_and_the_end_time_is_shown() -> None:
-    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━✂━━━━━━✕━▌──⑂────⑂─────┤ 92.1s of 184.2s   t legend"]
-    assert drawn(replace(ALONE, now=0), 60)[0].startswith(" ├▌───✂──────✕────⑂────⑂─────┤ 0.0s of 184.2s")
+    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━!━━━━━━!━▌──!────!─────┤ 92.1s of 184.2s"]
+    assert drawn(replace(ALONE, now=0), 60)[0].startswith(" ├▌───!──────!────!────!─────┤ 0.0s of 184.2s")
 
 
 def test_branches_connect_to_their_parent_at_the_fork() -> None:
     assert drawn(TREE, 60) == [
-        " 1 ├━━┯━✂━━┯━─✕───⑂─────⑂────┤ 140.0s of 160.0s      3 of 4",
-        " 2    │    ╰✕┯━──○───┤         from 60.0s: crash m-4, heal",
-        "▸3    │      ╰≈ loss 2▌%──┤    from 80.0s: loss 20%",
+        " 1 ├━━┯━!━━┯━─!───!─────!────┤ 140.0s of 160.0s      3 of 4",
+        " 2    │    ╰!┯━──┿───┤         from 60.0s: crash m-4, heal",
+        "▸3    │      ╰┿ loss 2▌%──┤    from 80.0s: loss 20%",
         " 4    ╰──┤                     from 20.0s",
     ]
     assert drawn(TREE, 120) == [
-        " 1 ├━━━━━━┯━━━✂━━━━━━━━┯━─────✕─────────⑂────────────⑂───────────┤ 140.0s of 160.0s"
-        "   t legend            branch 3 of 4",
-        " 2        │            ╰✕━━━━┯━──────○ heal─┤                      from 60.0s: crash m-4, heal",
-        "▸3        │                  ╰≈ loss 20%━━━━━━━━━━▌──────┤         from 80.0s: loss 20%",
+        " 1 ├━━━━━━┯━━━!━━━━━━━━┯━─────!─────────!────────────!───────────┤ 140.0s of 160.0s"
+        "   marks: key events   branch 3 of 4",
+        " 2        │            ╰!━━━━┯━──────┿ heal─┤                      from 60.0s: crash m-4, heal",
+        "▸3        │                  ╰┿ loss 20%━━━━━━━━━━▌──────┤         from 80.0s: loss 20%",
         " 4        ╰────┤                                                   from 20.0s",
     ]
 
@@ -101,10 +105,10 @@ def test_branches_connect_to_their_parent_at_the_fork() -> None:
 def test_commands_are_written_where_there_is_room_between_the_glyphs() -> None:
     pair = replace(TREE, current=2, now=at(70), branches=TREE.branches[:2])
     assert [line.split("┤")[0] for line in drawn(pair, 200)] == [
-        " 1 ├━━━━━━━━━━━━━━━━━━✂━━━━━━━━━━━━━━┯━──────────✕ crash m-3──────⑂──────────────────────⑂───────────────────",
-        "▸2                                   ╰✕ cras▌ m-4───────────○ heal───────",
+        " 1 ├━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━┯━──────────! crash m-3──────!──────────────────────!───────────────────",
+        "▸2                                   ╰! cras▌ m-4───────────┿ heal───────",
     ]
-    assert drawn(pair, 60)[1] == "▸2         ╰✕▌───○───┤         from 60.0s: crash m-4, heal"
+    assert drawn(pair, 60)[1] == "▸2         ╰!▌───┿───┤         from 60.0s: crash m-4, heal"
 
 
 def test_a_command_that_left_no_key_event_has_a_glyph_of_its_own() -> None:
@@ -122,7 +126,7 @@ def test_the_current_branch_its_ancestors_and_the_newest_get_rows_first() -> Non
 
 
 def test_a_branch_with_a_hidden_parent_shows_their_shared_history() -> None:
-    assert drawn(TREE, 60, 1)[0].startswith("▸3 ├━━━━━✂━━━✕━━≈ loss 20▌───┤ 140.0s of 160.0s")
+    assert drawn(TREE, 60, 1)[0].startswith("▸3 ├━━━━━!━━━!━━┿ loss 20▌───┤ 140.0s of 160.0s")
     picture = TimelineRenderer().compose(TREE, 60, 1)
     assert [mark.index for _, mark in sorted(picture.bars[0].marks.items())] == [10, 150, 160]
 
@@ -207,7 +211,8 @@ def test_any_timeline_fits_any_width(view: TimelineView, width: int, max_rows: i
     assert here - picture.left == picture.scale.column(view.now)
     for y, bar in enumerate(picture.bars):
         for column, mark in bar.marks.items():
-            assert bars[y][picture.left + column] in (single_cell(mark.glyph), POSITION)
+            plain = "!" if mark.tone in ("bad", "warn") else "┿"
+            assert bars[y][picture.left + column] in (single_cell(mark.glyph) if focused else plain, POSITION)
             assert key_event_at(picture, y, column) is mark
 
 
@@ -329,7 +334,7 @@ async def test_only_changed_lines_are_repainted(monkeypatch: pytest.MonkeyPatch)
 async def test_a_click_on_the_bar_seeks_to_that_time_or_key_event() -> None:
     async with host(ALONE) as (app, pilot):
         line = lines(app)[0]
-        await pilot.click(Timeline, offset=(line.index("✕"), 0))
+        await pilot.click(Timeline, offset=(line.index("!━━━━━━━━━!"), 0))
         assert app.requests == [("SeekRequested", 1, at(80), 200)]
         await pilot.click(Timeline, offset=(2, 0))
         assert app.requests == [("SeekRequested", 1, 0, None)]
@@ -376,7 +381,7 @@ async def test_the_wheel_steps_through_the_key_events() -> None:
 @pytest.mark.integration
 async def test_the_tooltip_describes_the_cell_under_the_pointer() -> None:
     async with host(TREE) as (app, pilot):
-        await pilot.hover(Timeline, offset=(lines(app)[0].index("✕"), 0))
+        await pilot.hover(Timeline, offset=(lines(app)[0].index("─!") + 1, 0))
         assert str(app.timeline.tooltip) == "80.0s  crash at 80"
         await pilot.hover(Timeline, offset=(4, 0))
         assert str(app.timeline.tooltip) == "at 0.0s"

@@ -45,7 +45,8 @@ def test_a_member_is_dead_in_every_view_when_that_is_seen(seed):
 def offer(screen):
     """Return the drawn text to the right of the timeline."""
     region = screen.panes.offer.region
-    return screen_text(screen.app).splitlines()[region.y][region.x :].strip() if screen.panes.offer.display else ""
+    text = screen_text(screen.app).splitlines()[region.y][region.x :].strip()
+    return text.removeprefix("Try: ") if screen.panes.offer.display else ""
 
 
 def footer(screen):
