@@ -18,6 +18,7 @@ from widgets.kit.pane import Pane
 from widgets.kit.text import Line, clean, clip_lines, fit, format_seconds, wrap
 
 EVENTS_VIEW, FINDINGS_VIEW = VIEWS = ("log", "findings")
+_MARKS = {tone: TONE[tone] for tone in ("good", "warn", "bad")}  # the marks that need no legend
 _LATER_MARK = ">"
 _MILLISECONDS_MIN_WIDTH = 50  # a narrower pane rounds times to 0.1 s
 _RESERVED_TIME_US = 99 * SECOND  # the time column fits this, so that sentences are not rewrapped at 10 s
@@ -110,12 +111,12 @@ class EventList(LineList):
         rows: list[_Row] = []
         decimals = 3 if self.size.width >= _MILLISECONDS_MIN_WIDTH else 1
         latest = max([_RESERVED_TIME_US, *[line.time for line in self._lines]])
-        gutter = 1 + len(format_seconds(latest, decimals))
+        gutter = len(f" {format_seconds(latest, decimals)}s")
         self._text_width = max(8, self.size.width - gutter - 5)  # 5: the mark, three spaces and the scroll bar
         last = len(self._lines) - 1
         for sentence, line in enumerate(self._lines):
-            time = format_seconds(line.time, decimals)
-            mark = TONE[line.tone]
+            time = f"{format_seconds(line.time, decimals)}s"
+            mark = _MARKS.get(line.tone, " ")
             wrapped = wrap(clean(line.text), self._text_width)
             for offset, text in enumerate(wrapped):
                 is_newest = sentence == last

@@ -183,7 +183,7 @@ def _key_event_headline(sim: Simulation, since: int, paused_at: int) -> Iterator
             text = "" if line is None else line.text.removesuffix(".")
             texts = [one for one in dict.fromkeys((text, text.partition(": ")[0], mark.text)) if one]
             rank = NOW if mark.index == paused_at else NEWS
-            yield Headline(tuple([f"{mark.glyph} {one}" for one in texts]), mark.tone, rank, "cause", mark.index)
+            yield Headline(tuple(texts), mark.tone, rank, "cause", mark.index)
             return
 
 

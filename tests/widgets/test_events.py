@@ -24,7 +24,7 @@ async def test_the_newest_sentence_stays_visible() -> None:
         body = pane.children[0]
         assert isinstance(body, LineList)
         lines = screen(body)
-        assert any(line.split()[:2] == ["60.0", "✗"] for line in lines)
+        assert any(line.split()[:2] == ["60.0s", "✗"] for line in lines)
         assert max(map(len, lines)) <= 38
 
 
@@ -35,7 +35,7 @@ async def test_the_first_row_is_never_the_end_of_a_sentence() -> None:
         pane.show((NarrationLine(0, "A finds a block at height 17."), NarrationLine(0, "B finds another one as well.")))
         await pilot.pause()
         body = pane.query_one(LineList)
-        assert body.line_text(0).strip() == "0.0   A finds a block…"
+        assert body.line_text(0).strip() == "0.0s   A finds a block…"
         assert "height 17." in body.full_text
 
 
@@ -43,4 +43,4 @@ async def test_a_wide_pane_shows_times_in_milliseconds() -> None:
     pane = EventsPane()
     async with bench(pane, size=(80, 4)):
         pane.show((NarrationLine(312_000, "s1 becomes a candidate."), NarrationLine(329_000, "s1 is elected.")))
-        assert [line.split()[0] for line in screen(pane.children[0])[:2]] == ["0.312", "0.329"]
+        assert [line.split()[0] for line in screen(pane.children[0])[:2]] == ["0.312s", "0.329s"]

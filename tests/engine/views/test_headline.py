@@ -127,8 +127,8 @@ def test_a_narrow_headline_is_cut_at_its_colon() -> None:
     sim = launch("pow", {}, 7, "at 5s partition miner-7 | *", record=True)
     sim.run(until=5.2)
     full, brief = headline(sim).texts[:2]
-    assert full.startswith("✂ Network partitioned: {miner-1")
-    assert brief == "✂ Network partitioned"
+    assert full.startswith("Network partitioned: {miner-1")
+    assert brief == "Network partitioned"
 
 
 @pytest.mark.parametrize(
