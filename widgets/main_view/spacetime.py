@@ -1,6 +1,7 @@
-"""The sequence diagram of a main view: a lane per agent, time to the right, and an arrow per flow of messages.
+"""The sequence diagram of a main view: a lane per agent, time to the right, and an arrow per message or broadcast.
 
-Arrows are in causal order and the time axis is not to scale. A selected message is highlighted with its causes.
+Each lane has its agent's events in their order, and the time axis is not to scale. A selected message is highlighted
+with its causes.
 The arrow of a false or conflicting message starts with its tag, and has the tag's colour.
 """
 
@@ -32,11 +33,11 @@ from widgets.main_view.renderer import (
     Room,
     Width,
 )
-from widgets.main_view.spacetime_columns import ARROW_WIDTH, FAULTS, REPEATS, DiagramStep, visible_steps
+from widgets.main_view.spacetime_columns import REPEATS, DiagramStep, visible_steps
 from widgets.main_view.spacetime_lanes import Track, Tracks, arrange
+from widgets.main_view.spacetime_order import FAULTS, Arrow, Head
 from widgets.main_view.spacetime_work import WORK, TimeAxis, draw_bars, label_bars, place_bars
 from widgets.main_view.versions import tag_ink
-from widgets.messages.traffic.flows import Flow
 
 if TYPE_CHECKING:
     from widgets.main_view.layout import MainViewLayout
@@ -51,6 +52,7 @@ SENDER = "●"
 DELIVERED = "▶"
 IN_FLIGHT = "▷"
 _LANE = "┈"
+_DOWN = "╌"
 _LEFT = EVENT["leave"]
 _RUNNING_WORK_WIDTH = 8  # columns that the messages leave to work in progress
 _PARTITION = " partition"
@@ -64,7 +66,6 @@ _LEGEND = (
     LegendEntry(SENDER, "plain", "sent"),
     LegendEntry(DELIVERED, "plain", "delivered"),
     LegendEntry(IN_FLIGHT, "plain", "in flight"),
-    LegendEntry(LOST, "bad", "dropped"),
 )
 
 
@@ -92,14 +93,12 @@ def draw(part: SpaceTime, width: int, height: int, viewport: Viewport) -> Pictur
         return _Painter(part, width, height, viewport).paint()
     # The steps that fit decide which agents keep their lanes, so choose those with a row for every agent.
     trial = _Painter(part, width, FRAME_ROWS + len(part.lanes) + 1, viewport)
-    steps = [step for _, step in trial.steps]
-    return _Painter(replace(part, lanes=trial.lanes_in_view()), width, height, viewport, steps).paint()
+    since = trial.steps[0][1].time if trial.steps else 0
+    return _Painter(replace(part, lanes=trial.lanes_in_view()), width, height, viewport, since).paint()
 
 
 class _Painter:
-    def __init__(
-        self, part: SpaceTime, width: int, height: int, viewport: Viewport, steps: Sequence[DiagramStep] = ()
-    ) -> None:
+    def __init__(self, part: SpaceTime, width: int, height: int, viewport: Viewport, since: int = 0) -> None:
         self.part = part
         self.viewport = viewport
         self.sheet = Sheet(width, height)
@@ -110,7 +109,9 @@ class _Painter:
         has_notes = width >= _MIN_WIDTH_FOR_NOTES and any(lane.note for lane in part.lanes)
         self.right = width - (_MAX_NOTE_WIDTH + 1 if has_notes else 0)
         reserved = _RUNNING_WORK_WIDTH if any(not span.index for span in part.work) else 0
-        steps = steps or visible_steps(part, self.row_of, self.right - self.left - reserved)
+        steps = [
+            one for one in visible_steps(part, self.row_of, self.right - self.left - reserved) if one.time >= since
+        ]
         starts = accumulate([step.width for step in steps], initial=self.left)
         self.steps = list(zip(starts, steps, strict=False))
         self.end = self.left + sum([step.width for step in steps])
@@ -119,19 +120,22 @@ class _Painter:
         own_rows = {track.lane.id: _FIRST_LANE_ROW + track.row for track in self.tracks.shown if track.lane}
         self.bars = place_bars(part.work, self.axis, own_rows)
         self.tones = {kind.kind: "plain" if kind.tone == "dim" else kind.tone for kind in part.kinds}
-        drawn = {message.number for step in steps for flow in step.flows for message in flow.messages}
+        self.messages = [message for step in steps for _, head in step.heads for message in head.messages]
+        drawn = {message.number for message in self.messages}
         self.tags = {number: tag for number, tag in part.tags if number in drawn}
         self.traced = {
             number: step for number, step in _number_traced_messages(part, viewport).items() if number in drawn
         }
         self.partition_x = next((x for x, step in self.steps if step.time >= part.cut), self.end)
+        self.trunks = {arrow: x + offset for x, step in self.steps for offset, arrow in step.arrows}
+        self.tails = {id(message): x - 1 for arrow, x in self.trunks.items() for message in arrow.sent}
+        self.detours: list[tuple[int, int, int, str]] = []  # the first column, the column after, the row and the ink
         self.hotspots: dict[Point, Passage] = {}
         self.numbers: list[tuple[int, int, int]] = []
 
     def lanes_in_view(self) -> tuple[TimeLane, ...]:
         """Return the lanes without those of the agents that have left and have no message or work in view."""
-        drawn = [message for _, step in self.steps for flow in step.flows for message in flow.messages]
-        agents = {bar.span.agent for bar in self.bars}.union(*[(one.source, one.target) for one in drawn])
+        agents = {bar.span.agent for bar in self.bars}.union(*[(one.source, one.target) for one in self.messages])
         return tuple([lane for lane in self.part.lanes if lane.left < 0 or lane.id in agents]) or self.part.lanes
 
     def paint(self) -> Picture:
@@ -142,6 +146,7 @@ class _Painter:
         draw_bars(self.sheet, self.bars)
         for x, step in self.steps:
             self._draw_step(x, step)
+        self._draw_detours()
         label_bars(self.sheet, self.bars)
         self._draw_axis()
         put_numbers(self.sheet, self.numbers)
@@ -151,20 +156,40 @@ class _Painter:
         part = self.part
         present = sum([lane.left < 0 for lane in part.lanes])
         sample = f" ({present} of {part.agents:,} agents)" if present < part.agents else ""
-        marks = {mark.glyph: mark for mark in part.marks if mark.meaning and mark.meaning not in FAULTS}
-        entries = [LegendEntry(glyph, mark.tone, mark.meaning) for glyph, mark in sorted(marks.items())]
-        if any(message.is_past for _, step in self.steps for flow in step.flows for message in flow.messages):
-            entries.insert(0, LegendEntry(PAST_DROP, "dim", "before repair"))
-        if present < len(part.lanes):
-            entries.insert(0, LegendEntry(_LEFT, "dim", "left"))
-        if self.bars:
-            entries.insert(0, LegendEntry(WORK, "dim", "work"))
-        if self.tracks.gap is not None:
-            entries.insert(0, LegendEntry("╱", "bad", "partition"))
-        first = _tag_legend(set(self.tags.values()))
-        if part.folds and any(REPEATS in step.label for _, step in self.steps):
-            first.append(LegendEntry(f"{REPEATS}N", "plain", "messages"))
-        put_title(self.sheet, f"{part.title}{sample}", [*first, *_LEGEND, *entries])
+        legend = [*self._occasional_entries(), *_LEGEND]
+        title = f"{part.title}{sample}"
+        room = self.sheet.width - sum([entry.width for entry in legend])
+        # The legend has priority over the title. If it still does not fit, the plain arrowhead needs no entry.
+        if room < 0:
+            legend = sorted([one for one in legend if one.sample != DELIVERED], key=lambda one: one.sample != SENDER)
+        put_title(self.sheet, next((text for text in (title, sample.strip()) if cells(text) <= room), ""), legend)
+
+    def _occasional_entries(self) -> list[LegendEntry]:
+        """Return the legend entries for the symbols in view, other than those of every diagram."""
+        steps = [step for _, step in self.steps]
+        lanes = [track.lane for track in self.tracks.shown if track.lane]
+        marks = {mark.glyph: mark for step in steps for _, mark in step.marks if mark.meaning not in ("", *FAULTS)}
+        has_crown = any(lane.leads and lane.health == Health.UP for lane in lanes)
+        candidates = (
+            (
+                LegendEntry(f"{REPEATS}N", "plain", "messages"),
+                self.part.folds and any(REPEATS in one.label for one in steps),
+            ),
+            (LegendEntry(PAST_DROP, "dim", "before repair"), any(one.is_past for one in self.messages)),
+            (
+                LegendEntry(LOST, "bad", "dropped"),
+                any(one.fate in DROPPED and not one.is_past for one in self.messages),
+            ),
+            (LegendEntry("╱", "bad", "partition"), self.tracks.gap is not None),
+            (LegendEntry(WORK, "dim", "work"), self.bars),
+            (LegendEntry(_LEFT, "dim", "left"), any(lane.left >= 0 for lane in lanes)),
+            (LegendEntry(CROWN, "warn", self.part.leader_title), has_crown and CROWN not in marks),
+        )
+        return [
+            *_tag_legend(set(self.tags.values())),
+            *[entry for entry, is_in_view in candidates if is_in_view],
+            *[LegendEntry(glyph, mark.tone, mark.meaning) for glyph, mark in sorted(marks.items())],
+        ]
 
     def _draw_partition(self) -> None:
         if self.tracks.gap is None:
@@ -185,11 +210,7 @@ class _Painter:
             sheet.put(0, y, f"{OMITTED} {name}", "dim")
             return
         if lane.down >= 0 or lane.outages:
-            for x, step in self.steps:
-                if _is_down(lane, step.time):
-                    sheet.put(x, y, "╌" * step.width, "bad~2")
-            if lane.down >= 0:
-                sheet.put(self.end, y, "╌" * (self.right - self.end), "bad~2")
+            self._draw_outages(lane, y)
         self._draw_lifetime(lane, y)
         if lane.left >= 0:
             sheet.put(0, y, _LEFT, "dim")
@@ -200,6 +221,17 @@ class _Painter:
         ink = "dim" if lane.left >= 0 else "bad!" if lane.down >= 0 else f"@{lane.id}!"
         sheet.put(2, y, name, "chosen!" if lane.name == self.viewport.selected else ink)
         sheet.put(self.right + 1, y, clip(clean(lane.note), _MAX_NOTE_WIDTH), lane.tone)
+
+    def _draw_outages(self, lane: TimeLane, y: int) -> None:
+        """Break the lane from each crash to the restart. The marks decide, because several can have the same time."""
+        end, is_down = self.right, lane.down >= 0
+        for x, step in reversed(self.steps):
+            if step.label in FAULTS and any(mark.agent == lane.id for _, mark in step.marks):
+                if is_down:
+                    self.sheet.put(x, y, _DOWN * (end - x), "bad~2")
+                end, is_down = x, step.label == "restart"
+        if is_down:
+            self.sheet.put(self.left, y, _DOWN * (end - self.left), "bad~2")
 
     def _draw_lifetime(self, lane: TimeLane, y: int) -> None:
         """Erase the lane before the agent joined, and after it left."""
@@ -215,40 +247,63 @@ class _Painter:
             sheet.put(x, 1, step.label, "plain" if step.is_fold else "dim")
             sheet.set_background(x, _FIRST_LANE_ROW, step.width - 1, self.axis_row - _FIRST_LANE_ROW, "plain~4")
             return
-        for mark in [mark for mark in step.marks if mark.agent in self.row_of]:
-            sheet.put(x, 1, step.label, f"{mark.tone}!")
-            sheet.put(x, self.row_of[mark.agent], mark.glyph, f"{mark.tone}!")
-        for number, flow in enumerate(step.flows):
-            tone: str = self.tones.get(flow.kind, "accent")
-            sheet.put(x, 1, step.label, f"{tone}!")
-            if tag := self.tags.get(flow.messages[0].number):
-                tone = tag_ink(tag)
-            self._draw_flow(x + ARROW_WIDTH * number, flow, f"{tone}~3" if self.traced else tone)
+        tone = self.tones.get(step.kind, "accent") if step.arrows else step.marks[0][1].tone
+        sheet.put(x, 1, step.label, f"{tone}!")
+        for trunk, arrow in step.arrows:
+            self._draw_arrow(x + trunk, arrow)
+        for offset, head in step.heads:
+            self._draw_head(x + offset, head)
+        for offset, mark in step.marks:
+            sheet.put(x + offset, self.row_of[mark.agent], mark.glyph.replace(LOST, f"{LOST} "), f"{mark.tone}!")
 
-    def _draw_flow(self, x: int, flow: Flow, ink: str) -> None:
-        """Draw the tails in column `x`, the trunk in the next, and the heads in the third.
-
-        Where several messages share a head, it shows the one that is traced, or else one that was dropped.
-        """
-        sheet = self.sheet
-        messages = sorted(flow.messages, key=lambda message: (message.number in self.traced, message.fate in DROPPED))
-        ends = [(message, self.row_of[message.source], self._end_row(x, message)) for message in messages]
-        routes = [Route.through([(x, start), (x + 1, start), (x + 1, end), (x + 2, end)]) for _, start, end in ends]
-        draw_lines(sheet, routes, ink)
-        for (message, start, end), route in zip(ends, routes, strict=True):
-            message_ink = ink
+    def _draw_arrow(self, x: int, arrow: Arrow) -> None:
+        """Draw the trunk in column `x`, and the tails in the column before."""
+        ink = self._ink_of((arrow.sent or arrow.routed)[0])
+        rows = [(self.row_of[message.source], self._end_row(x, message)) for message in arrow.routed]
+        routes = {
+            (start, end): Route.through([(x - 1, start), (x, start), (x, end), (x + 1, end)]) for start, end in rows
+        }
+        draw_lines(self.sheet, routes.values(), ink)
+        for message, (start, end) in zip(arrow.routed, rows, strict=True):
             if message.number in self.traced:
-                message_ink = "chosen!"
-                draw_lines(sheet, [route], message_ink, heavy=True)
-                self.numbers.append((self.traced[message.number], x, start))
-            sheet.put(x, start, self.tags.get(message.number, SENDER), message_ink)
-            if message.is_past:
-                sheet.put(x + 2, end, PAST_DROP, "dim")
-            elif message.fate in DROPPED:
-                sheet.put(x + 2, end, LOST, "bad!")
-            else:
-                sheet.put(x + 2, end, DELIVERED if message.fate == "arrived" else IN_FLIGHT, message_ink)
-            self.hotspots[(x, start) if len(flow.sources) > 1 else (x + 2, end)] = message
+                draw_lines(self.sheet, [routes[start, end]], "chosen!", heavy=True)
+                self.numbers.append((self.traced[message.number], self.tails.get(id(message), x - 1), start))
+        for message in arrow.sent:
+            self.sheet.put(x - 1, self.row_of[message.source], self.tags.get(message.number, SENDER), ink)
+        if not arrow.sent:
+            first = arrow.routed[0]
+            self.detours.append((self.tails.get(id(first), self.left), x, self.row_of[first.source], ink))
+
+    def _draw_head(self, x: int, head: Head) -> None:
+        """Draw a head in column `x`. Where several messages share it, it stands for the one that is traced."""
+        trunk = self.trunks.get(head.arrow, self.left - 1)
+        message = max(head.messages, key=lambda one: (one.number in self.traced, not one.is_past, one.index))
+        y = self._end_row(trunk, message)
+        ink = "chosen!" if message.number in self.traced else self._ink_of(message)
+        if message.is_past:
+            self.sheet.put(x, y, PAST_DROP, "dim")
+        elif message.fate in DROPPED:
+            self.sheet.put(x, y, f"{LOST} ", "bad!")
+        else:
+            self.sheet.put(x, y, DELIVERED if message.fate == "arrived" else IN_FLIGHT, ink)
+        self.detours.append((trunk + 1, x, y, ink))
+        has_several_tails = head.arrow in self.trunks and len({one.source for one in head.arrow.routed}) > 1
+        if has_several_tails:
+            self.hotspots.update({(trunk - 1, self.row_of[one.source]): one for one in head.messages})
+        else:
+            self.hotspots[x, y] = message
+
+    def _draw_detours(self) -> None:
+        """Draw the lines along the lanes, in the cells that are still free."""
+        for start, end, y, ink in self.detours:
+            for x in range(start, end):
+                if self.sheet.cells[y][x] == _LANE:
+                    self.sheet.put(x, y, "─", ink if "~" in ink or "!" in ink else f"{ink}~2")
+
+    def _ink_of(self, message: Passage) -> str:
+        tag = self.tags.get(message.number)
+        tone = tag_ink(tag) if tag else self.tones.get(message.kind, "accent")
+        return f"{tone}~3" if self.traced else tone
 
     def _end_row(self, x: int, message: Passage) -> int:
         """Return the row of the receiver, or that of the partition which stops the message."""
@@ -265,12 +320,12 @@ class _Painter:
         sheet.put(max(0, self.left - 5), y, "time", "dim")
         sheet.put(self.left, y, "─" * (last - self.left), "faint")
         sheet.put(last, y, now, "title")
-        next_free = self.left
+        next_free, previous = self.left, ""
         for x, step in self.steps:
             label = f"┴{format_seconds(step.time, 3 if self.part.now < 100_000_000 else 2)}s"
-            if step.label and not step.is_period and next_free <= x <= last - len(label):
+            if step.label and not step.is_period and label != previous and next_free <= x <= last - len(label):
                 sheet.put(x, y, label, "dim")
-                next_free = x + max(len(label) + 2, (last - self.left) // _MAX_TICKS)
+                next_free, previous = x + max(len(label) + 2, (last - self.left) // _MAX_TICKS), label
 
     def _hotspots(self) -> list[Hotspot]:
         """List the messages, the newest first, and then the agents."""
@@ -290,10 +345,6 @@ def _tag_legend(tags: set[str]) -> list[LegendEntry]:
 
 def _track_name(track: Track) -> str:
     return f"{track.merged_count} more" if track.lane is None else clean(track.lane.name)
-
-
-def _is_down(lane: TimeLane, time: int) -> bool:
-    return 0 <= lane.down <= time or any(start <= time < end for start, end in lane.outages)
 
 
 def _number_traced_messages(part: SpaceTime, viewport: Viewport) -> Mapping[int, int]:

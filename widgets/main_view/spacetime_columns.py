@@ -2,66 +2,93 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from engine.base.duration import brief_duration
 from engine.base.viewdata.main_view import Fold, SpaceTime, TimeMark
-from engine.base.viewdata.passages import Passage
+from engine.base.viewdata.passages import DROPPED, Passage
 from widgets.kit.text import cells, clean, clip, format_count
-from widgets.messages.traffic.flows import Flow, Phase, group_into_phases
+from widgets.main_view.spacetime_order import Arrow, Head, Phase, order_phases
 
-ARROW_WIDTH = 3  # a column each for the tails, the trunk and the heads
+_ARROW_WIDTH = 3  # a column each for the tails, the trunk and the heads
 _MARK_WIDTH = 2
-FAULTS = frozenset({"crash", "restart"})
-"""The marks that are labelled above the lanes, like messages."""
 _MAX_LABEL_WIDTH = 25
 REPEATS = "×"
 _WORK_WIDTH = 14  # of a silence in which an agent works, so that its bar can have a label
+_MESSAGES_PER_COLUMN = 1.25  # more than most diagrams have in view
 _MAX_EMPTY_FRACTION = 0.3  # of the width, so that the diagram scrolls less often
 
 
 class DiagramStep(NamedTuple):
-    """A section of the diagram: the arrows of a phase, a column of marks, or, with neither, a period."""
+    """A section of the diagram: the arrows of a phase, a column of marks, or, with neither, a period.
+
+    Its arrows, heads and marks have their offsets. That of an arrow is its trunk's, and its tails are left of that.
+    """
 
     time: int
     width: int
     label: str = ""
-    flows: tuple[Flow, ...] = ()
-    marks: tuple[TimeMark, ...] = ()
+    kind: str = ""  # of its messages
+    arrows: tuple[tuple[int, Arrow], ...] = ()
+    heads: tuple[tuple[int, Head], ...] = ()
+    marks: tuple[tuple[int, TimeMark], ...] = ()
     since: int = 0  # the start of a period, which ends at `time`
     is_fold: bool = False
 
     @property
     def is_period(self) -> bool:
         """Whether it is a fold, or a long time in which nothing was sent."""
-        return not (self.flows or self.marks)
+        return not (self.arrows or self.marks)
+
+    @property
+    def messages(self) -> list[Passage]:
+        """The messages that use its trunks."""
+        return [message for _, arrow in self.arrows for message in arrow.routed]
 
 
 def visible_steps(part: SpaceTime, row_of: Mapping[int, int], width: int) -> list[DiagramStep]:
     """Return the newest steps that fit into `width` columns, oldest first."""
-    phases = group_into_phases(_drawn_messages(part, row_of))
-    marks = _marks_by_slot(part, phases, row_of)
-    tags = dict(part.tags)
-    folds = _drawn_folds(part.folds, phases)
+    messages = _drawn_messages(part, row_of)
+    count = round(_MESSAGES_PER_COLUMN * width)
+    if 0 < count < len(messages):  # ordering is slow, and the older messages are usually out of view
+        steps = _steps_of(part, messages[-count:], row_of, width)
+        if steps and steps[0].time > max([message.due for message in messages[:-count]]):
+            return steps
+    return _steps_of(part, messages, row_of, width)
+
+
+def _steps_of(part: SpaceTime, messages: Sequence[Passage], row_of: Mapping[int, int], width: int) -> list[DiagramStep]:
+    folds = _drawn_folds(part.folds, messages)
     counts = {number: count for fold in folds for number, count in fold.counts}
     steps: list[DiagramStep] = []
-    starts = [*[span.start for span in part.work], *[fold.start for fold in folds]]
-    busy_until = min([*starts, phases[0].sent if phases else part.now])
-    for slot in range(len(phases) + 1):
-        steps += _mark_steps(marks.get(slot, ()), steps[-1].time if steps else 0)
-        if slot == len(phases):
+    used = 0
+    for section in reversed(_with_periods(part, order_phases(part, messages, row_of), folds)):
+        if used > width:
             break
-        phase = phases[slot]
-        while folds and folds[0].start < phase.sent:
-            fold = folds.pop(0)
-            steps += [*_silence_steps(part, busy_until, fold.start), _fold_step(fold, phase.sent)]
-            busy_until = max(busy_until, fold.end)
-        steps += _silence_steps(part, busy_until, phase.sent)
-        steps.append(_phase_step(phase, width, tags, counts, part.label_gap))
-        busy_until = max(busy_until, *[message.due for flow in phase.flows for message in flow.messages])
+        if isinstance(section, DiagramStep):
+            older = [section]
+        else:
+            older = _phase_steps(section, row_of, width, counts, part.label_gap)
+        steps[:0] = older
+        used += sum([step.width for step in older])
     return _newest_steps_that_fit(steps, width)
+
+
+def _with_periods(part: SpaceTime, phases: Sequence[Phase], folds: Sequence[Fold]) -> list[Phase | DiagramStep]:
+    """Return the `phases`, and between them the steps of the `folds` and of long silences."""
+    folds = list(folds)
+    sections: list[Phase | DiagramStep] = []
+    starts = [*[span.start for span in part.work], *[fold.start for fold in folds]]
+    busy_until = min([*starts, next((phase.time for phase in phases if phase.arrows), part.now)])
+    for phase in phases:
+        while phase.arrows and folds and folds[0].start < phase.time:
+            fold = folds.pop(0)
+            sections += [*_silence_steps(part, busy_until, fold.start), _fold_step(fold, phase.time)]
+            busy_until = max(busy_until, fold.end)
+        sections += [*_silence_steps(part, busy_until, phase.time), phase]
+        busy_until = max([busy_until, phase.time, *[one.due for arrow in phase.arrows for one in arrow.routed]])
+    return sections
 
 
 def _drawn_messages(part: SpaceTime, row_of: Mapping[int, int]) -> list[Passage]:
@@ -75,9 +102,9 @@ def _drawn_messages(part: SpaceTime, row_of: Mapping[int, int]) -> list[Passage]
     return [message for message in messages if message.kind not in quiet] or messages
 
 
-def _drawn_folds(folds: Sequence[Fold], phases: Sequence[Phase]) -> list[Fold]:
-    """Return the folds that have a message among `phases`."""
-    drawn = {message.number for phase in phases for flow in phase.flows for message in flow.messages} if folds else ()
+def _drawn_folds(folds: Sequence[Fold], messages: Sequence[Passage]) -> list[Fold]:
+    """Return the folds that have one of `messages`."""
+    drawn = {message.number for message in messages} if folds else ()
     return [fold for fold in folds if any(number in drawn for number, _ in fold.counts)]
 
 
@@ -91,60 +118,54 @@ def _silence_steps(part: SpaceTime, since: int, until: int) -> list[DiagramStep]
     """Return the step for the time from `since` to `until` (µs) without messages, or none if that is short."""
     if until - since <= part.window // 2:
         return []
-    label = f"+{brief_duration(until - since)}"
+    label = f"{brief_duration(until - since)} later"
     has_bar = any(since < span.end <= until and span.end - span.start > part.window // 2 for span in part.work)
     return [DiagramStep(until, max(len(label) + 1, _WORK_WIDTH if has_bar else 0), label, since=since)]
 
 
-def _split_by_tag(flow: Flow, tags: Mapping[int, str]) -> list[Flow]:
-    """Give the messages of each tag an arrow of their own, so that an equivocation does not look like a broadcast."""
-    groups: dict[str, list[Passage]] = {}
-    for message in flow.messages:
-        groups.setdefault(tags.get(message.number, ""), []).append(message)
-    return [Flow.from_messages(messages) for messages in groups.values()]
-
-
-def _phase_step(phase: Phase, width: int, tags: Mapping[int, str], counts: Mapping[int, int], gap: int) -> DiagramStep:
-    flows = tuple([one for flow in phase.flows for one in _split_by_tag(flow, tags)]) if tags else phase.flows
-    flows = flows[-max(1, width // ARROW_WIDTH - 2) :]
-    numbers = {message.number for flow in flows for message in flow.messages} if counts else set()
-    total = sum([counts.get(number, 1) for number in numbers])
-    suffix = f" {REPEATS}{format_count(total)}" if total > len(numbers) else ""
-    label = clip(clean(phase.flows[0].label), min(_MAX_LABEL_WIDTH, width - gap - len(suffix))) + suffix
-    return DiagramStep(phase.sent, max(ARROW_WIDTH * len(flows) + 1, cells(label) + gap), label, flows)
-
-
-def _marks_by_slot(part: SpaceTime, phases: Sequence[Phase], row_of: Mapping[int, int]) -> dict[int, list[TimeMark]]:
-    """Sort the marks by how many phases precede them. A mark that a message caused comes right after that message."""
-    starts = [phase.sent for phase in phases]
-    delivered_in = {
-        (message.target, message.due): number
-        for number, phase in enumerate(phases)
-        for flow in phase.flows
-        for message in flow.messages
-    }
-    slots: dict[int, list[TimeMark]] = {}
-    for mark in part.marks:
-        if mark.agent in row_of:
-            cause = delivered_in.get((mark.agent, mark.time))
-            slot = bisect_left(starts, mark.time) if cause is None or mark.meaning in FAULTS else cause + 1
-            slots.setdefault(slot, []).append(mark)
-    return slots
-
-
-def _mark_steps(marks: Sequence[TimeMark], time: int) -> list[DiagramStep]:
-    """Put marks with the same meaning into one column. `time` is that of the step before."""
-    columns: dict[tuple[str, str], list[TimeMark]] = {}
-    for mark in marks:
-        columns.setdefault((mark.glyph, mark.meaning), []).append(mark)
+def _phase_steps(
+    phase: Phase, row_of: Mapping[int, int], width: int, counts: Mapping[int, int], gap: int
+) -> list[DiagramStep]:
+    """Return the step of `phase`, or several if it would take more than half of `width`."""
+    if not phase.arrows:
+        marks = tuple([(0, mark) for mark in phase.marks])
+        return [DiagramStep(phase.time, max(_MARK_WIDTH, len(phase.label) + 1), phase.label, marks=marks)]
     steps = []
-    for (_, meaning), column in columns.items():
-        if meaning in FAULTS:
-            time = max(time, column[-1].time)
-            steps.append(DiagramStep(time, len(meaning) + 1, meaning, marks=tuple(column)))
-        else:
-            steps.append(DiagramStep(time, _MARK_WIDTH, marks=tuple(column)))
+    for step in _place_arrows(phase, row_of, width // 2):
+        numbers = {message.number for message in step.messages} if counts else set()
+        total = sum([counts.get(number, 1) for number in numbers])
+        suffix = f" {REPEATS}{format_count(total)}" if total > len(numbers) else ""
+        label = clip(clean(phase.label), min(_MAX_LABEL_WIDTH, width - gap - len(suffix))) + suffix
+        steps.append(step._replace(width=max(step.width, cells(label) + gap), label=label))
     return steps
+
+
+def _place_arrows(phase: Phase, row_of: Mapping[int, int], max_width: int) -> Iterator[DiagramStep]:
+    """Put each arrow as far left as the rows that it crosses allow. Yield a step whenever `max_width` is reached."""
+    free = [0] * (max(row_of.values()) + 1)  # by row: the first offset that is not taken
+    arrows: list[tuple[int, Arrow]] = []
+    heads: list[tuple[int, Head]] = []
+    marks: list[tuple[int, TimeMark]] = []
+    for arrow in phase.arrows:
+        sources = {row_of[message.source] for message in arrow.sent or arrow.routed}
+        rows = sources.union([row_of[message.target] for message in arrow.routed])
+        earliest = arrows[-1][0] + _ARROW_WIDTH if arrows else 0
+        trunk = max(earliest, *[free[row] + 1 for row in sources], *free[min(rows) : max(rows) + 1])
+        arrows.append((trunk, arrow))
+        for row, ends in arrow.ends.items():
+            # A gap keeps the head of an earlier arrow from looking like one of this arrow.
+            offset = trunk + 1 + (isinstance(ends[0], TimeMark) or ends[0].arrow is not arrow)
+            for end in ends:
+                if isinstance(end, Head):
+                    heads.append((offset, end))
+                else:
+                    marks.append((offset, end))
+                offset += _MARK_WIDTH if isinstance(end, TimeMark) or end.messages[0].fate in DROPPED else 1
+            free[row] = offset
+        width = max(trunk + 2, *free)
+        if width >= max_width or arrow is phase.arrows[-1]:
+            yield DiagramStep(phase.time, width + 1, "", phase.kind, tuple(arrows), tuple(heads), tuple(marks))
+            free, arrows, heads, marks = [0] * len(free), [], [], []
 
 
 def _newest_steps_that_fit(steps: list[DiagramStep], width: int) -> list[DiagramStep]:

@@ -12,7 +12,7 @@ from engine.base.viewdata.main_view import WorkSpan
 from widgets.kit.glyphs import BAR_FILLED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean
-from widgets.main_view.spacetime_columns import ARROW_WIDTH, DiagramStep
+from widgets.main_view.spacetime_columns import DiagramStep
 
 WORK = BAR_FILLED
 _BAR = re.compile(f"{WORK}+")
@@ -30,10 +30,12 @@ class TimeAxis:
         self._after_arrival: dict[int, int] = {}  # by the index of the delivery
         self._first_tail: dict[int, int] = {}  # by the index of the event that sent the message
         for x, step in steps:
-            for number, flow in enumerate(step.flows):
-                for message in flow.messages:
-                    self._after_arrival[message.index] = x + ARROW_WIDTH * (number + 1)
-                    self._first_tail.setdefault(message.cause, x + ARROW_WIDTH * number)
+            for offset, head in step.heads:
+                for message in head.messages:
+                    self._after_arrival[message.index] = x + offset + 1
+            for trunk, arrow in step.arrows:
+                for message in arrow.sent:
+                    self._first_tail.setdefault(message.cause, x + trunk - 1)
         self._after_arrival.pop(0, None)
 
     def column_at(self, time: int) -> int:

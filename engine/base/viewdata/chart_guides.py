@@ -16,8 +16,8 @@ EVERY_CHART = ChartGuide(
 )
 SEQUENCE_DIAGRAM = ChartGuide(
     "Sequence diagram",
-    "Each agent has a lane, and each message is a line between two lanes. Events are in order from left to right, but "
-    "not to scale: a label such as `+700ms` marks a long gap.",
+    "Each agent has a lane, and each message is a line between two lanes. A lane has its agent's events in order "
+    "from left to right, not to scale. A message that another event overtakes runs along a lane until it arrives.",
     {
         "●": "a message is sent",
         "A B ✗": "in place of `●`: one of several conflicting versions is sent, or a false message",

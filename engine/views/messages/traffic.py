@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from itertools import cycle, islice, takewhile
 from typing import TYPE_CHECKING, Any
 
+from engine.base.commands.vocabulary import DeliverMatching, DeliverMessage, Unhold
 from engine.base.duration import SECOND
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import MessageKind, SpaceTime, TimeLane, TimeMark
@@ -176,7 +177,7 @@ def build_diagram(
     """Return the sequence diagram of `passages`, which are in the order of arrival. See `spacetime` for the rest."""
     present, lane_ids = sim.present(), frozenset(lanes)
     window = window or round(max(MIN_WINDOW_S, WINDOW_DELAYS * sim.params.latency) * SECOND)
-    since = passages[0].due if passages else 0  # older messages are incomplete
+    since = min([passage.sent for passage in passages], default=0)
     groups: dict[int, int] = {}
     if sim.network.cuts:
         sides = reachability(present, sim.topology, sim.network.cuts).groups  # an agent that is down keeps its side
@@ -184,7 +185,7 @@ def build_diagram(
     cut = sim.network.outages[-1].start if sim.network.cuts else -1
     recent = list(takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)))[::-1]
     time_marks = [
-        TimeMark(note.time, note.agent, *sign, "crash" if note.kind == "failed" else note.kind)
+        TimeMark(note.time, note.agent, *sign, "crash" if note.kind == "failed" else note.kind, note.index)
         for note in recent
         if note.agent in lane_ids and (sign := _note_mark(sim, note, marks)) is not None
     ]
@@ -208,7 +209,23 @@ def build_diagram(
         window,
         cut,
         len(present),
+        manual_times=_manual_times(sim, since),
     )
+
+
+def _manual_times(sim: Simulation, since: int) -> tuple[int, ...]:
+    """Return the times (µs) at which the commands from `since` on delivered or released messages."""
+    times = set()
+    for _, event in sim.trace.ring.newest() if {"deliver", "unhold"} & {*sim.disturbed} else ():
+        if event[TIME] < since:
+            break
+        if event[KIND] == Kind.COMMAND:
+            match event[MESSAGE]:
+                case DeliverMessage(_, delay) | DeliverMatching(_, delay):
+                    times.add(event[TIME] + delay)
+                case Unhold():
+                    times.add(event[TIME])
+    return tuple(sorted(times))
 
 
 def _down_since(sim: Simulation, agents: Sequence[int]) -> dict[int, int]:

@@ -73,20 +73,34 @@ def test_a_message_and_a_broadcast_are_labelled_arrows() -> None:
 def test_the_diagram_has_a_title_a_legend_and_the_current_time() -> None:
     lines = text_lines(drawn(diagram(*MESSAGES, marks=(TimeMark(390 * MS, 2, "✓", "good", "executed"),)), height=6))
     assert lines[0].startswith("Sequence diagram ")
-    assert lines[0].endswith("● sent  ▶ delivered  ▷ in flight  ✕ dropped  ✓ executed")
+    assert lines[0].endswith("  ✓ executed  ● sent  ▶ delivered  ▷ in flight")
     assert re.search("╰▶┈+✓", lines[4])
     assert lines[5].endswith("now 0.40s")
 
 
-def test_replies_join_in_one_arrow_whose_head_says_that_one_is_in_flight() -> None:
+@pytest.mark.parametrize("width", [56, 76])
+def test_the_legend_is_whole_in_a_narrow_diagram_and_has_only_the_symbols_in_view(width: int) -> None:
+    tracks = (TimeLane(0, "p0", Health.UP, leads=True), *lanes(3)[1:])
+    part = diagram(*MESSAGES, sent(360, 20, 2, 0, fate="lost", number=14), lanes=tracks, leader_title="primary")
+    legend = text_lines(drawn(part, width))[0]
+    assert legend.endswith("✕ dropped  ♛ primary  ● sent  ▶ delivered  ▷ in flight")
+    assert legend.startswith("Sequence diagram") == (width == 76)
+
+
+def test_an_overtaken_message_runs_along_the_lane_to_its_arrival() -> None:
+    slow, fast = sent(300, 90, 0, 2, index=6, number=1), sent(310, 20, 1, 2, "tell", index=5, number=2)
+    assert text_lines(drawn(diagram(fast, slow), height=6))[4].startswith("  p2 ┈╰───╰▶▶┈")
+
+
+def test_replies_join_in_one_arrow_whose_second_head_says_that_one_is_in_flight() -> None:
     replies = sent(300, 50, 1, 0, index=3, number=1), sent(310, 150, 2, 0, fate="moving", number=2)
-    assert [line[5:8] for line in text_lines(drawn(diagram(*replies), height=6))[2:5]] == ["┈╭▷", "●┤┈", "●╯┈"]
+    assert [line[5:9] for line in text_lines(drawn(diagram(*replies), height=6))[2:5]] == ["┈╭▶▷", "●┤┈┈", "●╯┈┈"]
 
 
 def test_a_long_silence_shows_its_length_despite_background_traffic() -> None:
     beats = [sent(100 + 10 * at, 5, 0, 1, "beat") for at in range(100)]
     part = diagram(sent(0, 50, 0, 1), *beats, sent(2_050, 50, 1, 0), now=2_100)
-    assert text_lines(drawn(part))[1].split() == ["ask", "+2s", "ask"]
+    assert text_lines(drawn(part))[1].split() == ["ask", "2s", "later", "ask"]
     assert set(text_lines(drawn(diagram(*beats)))[1].split()) == {"beat"}
 
 
@@ -112,7 +126,7 @@ def test_a_selected_message_is_highlighted_and_its_causes_are_numbered() -> None
 
 def test_the_newest_message_is_the_first_to_be_selected_and_every_one_can_be() -> None:
     keys = [item.key for item in drawn(diagram(*MESSAGES)).items]
-    assert keys == ["message 13", "message 12", "message 11", "p0", "p1", "p2"]
+    assert keys == ["message 12", "message 13", "message 11", "p0", "p1", "p2"]
 
 
 def test_a_partition_separates_its_sides_and_messages_end_at_the_gap() -> None:
@@ -132,7 +146,7 @@ def test_a_crash_is_labelled_and_breaks_the_lane_until_the_restart() -> None:
     messages = sent(10, 20, 0, 1), sent(150, 20, 0, 1, fate="dropped"), sent(250, 20, 0, 1)
     lines = text_lines(drawn(diagram(*messages, lanes=tracks, marks=marks), height=5))
     assert lines[1].split() == ["ask", "crash", "ask", "restart", "ask"]
-    assert re.fullmatch("  p1 ┈╰▶┈✕╌+╰✕╌↻┈+╰▶┈+", lines[3])
+    assert re.fullmatch("  p1 ┈╰▶┈✕ ╌+╰✕ ╌↻┈+╰▶┈+", lines[3])
 
 
 def test_with_too_many_agents_the_rest_share_a_lane() -> None:
@@ -203,7 +217,7 @@ def test_the_diagrams_of_the_scenarios_are_labelled_box_drawings(scenario: str) 
     sim.run(until=sim.scenario.preview_at)
     parts = Framer(sim).main_view().zoomed().parts
     [part] = [entry for entry in parts if isinstance(entry, SpaceTime)]
-    assert "Sequence diagram" in "".join(text_lines(compose(parts, 118, 19)))
+    assert "● sent" in "".join(text_lines(compose(parts, 118, 19)))
     lines = text_lines(drawn(part, 116, 10))
     assert not re.search("[⠁-⣿]", "".join(lines))
     assert set(lines[1].split()) & {entry.label for entry in part.passages}

@@ -45,6 +45,7 @@ class TimeMark(Struct, frozen=True):
     glyph: str
     tone: Tone = "plain"
     meaning: str = ""
+    index: int = 0  # of its event, which orders it among the events at the same time
 
 
 class WorkSpan(Struct, frozen=True):
@@ -97,6 +98,8 @@ class SpaceTime(MainViewPart, frozen=True):
     work: tuple[WorkSpan, ...] = ()
     folds: tuple[Fold, ...] = ()  # oldest first
     is_compact: bool = False  # the part below it may have the free rows between its lanes
+    leader_title: str = "leader"  # what the legend calls an agent that leads
+    manual_times: tuple[int, ...] = ()  # when commands delivered messages, in µs; each such message has its own arrow
 
     row_field: ClassVar[str] = "lanes"
     shows_traffic: ClassVar[bool] = True
