@@ -173,7 +173,7 @@ def _untagged_diagram(sim: Simulation) -> SpaceTime:
     lanes = [agent.id for agent in (*clients, *replicas)]
     diagram = spacetime(sim, lanes, MESSAGE_KINDS, NOTE_GLYPHS, lane_labels)
     marks = [replace(mark, meaning=NOTE_LEGEND.get(mark.meaning, mark.meaning)) for mark in diagram.marks]
-    return replace(diagram, marks=tuple(marks))
+    return replace(diagram, marks=tuple(marks), leader_title="primary")
 
 
 def latency_bars(sim: Simulation) -> Bars:
