@@ -74,7 +74,7 @@ def test_the_diagram_has_a_title_a_legend_and_the_current_time() -> None:
     lines = text_lines(drawn(diagram(*MESSAGES, marks=(TimeMark(390 * MS, 2, "✓", "good", "executed"),)), height=6))
     assert lines[0].startswith("Sequence diagram ")
     assert lines[0].endswith("  ✓ executed  ● sent  ▶ delivered  ▷ in flight")
-    assert re.search("╰▶┈+✓", lines[4])
+    assert re.search("╰▶✓", lines[4])
     assert lines[5].endswith("now 0.40s")
 
 
