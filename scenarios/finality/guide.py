@@ -20,14 +20,15 @@ GUIDE = Guide(
     main_view=(
         "Each side shows the state of the payments in its nodes' ledgers, with time running to the right. The "
         "totals use the state on most nodes, except that a payment counts as reverted or mined again if that "
-        "happened on any node. A zoomed side adds the charts of its own scenario."
+        "happened on any node. A payment that loses its block before it has settled is pending again. A zoomed side "
+        "adds the charts of its own scenario."
     ),
     symbols={
         "·": "pending",
-        "░ ▒": "in a block, but not settled",
+        "░": "in a block, but not settled",
         "█": "settled",
-        "✕": "reverted by a reorg",
-        "▓": "mined again after a reorg",
+        "✕": "settled, and then reverted by a reorg",
+        "▓": "reverted, and then mined again",
         "–": "never sent, for example because the payer was down",
         "╱": "the start of a partition or an outage",
         "✓": "its end; in the totals, nothing was reverted",

@@ -17,13 +17,12 @@ LEGEND = (
     MatrixCell("–", "never sent", "dim"),
     MatrixCell("·", "pending", "plain"),
     MatrixCell("░", "in a block", "accent"),
-    MatrixCell("▒", "in a block", "accent"),
     MatrixCell("█", "settled", "good"),
     MatrixCell("✕", "reverted", "bad"),
     MatrixCell("▓", "mined again", "warn"),
-    MatrixCell("▓", "settled after a reorg", "good"),
+    MatrixCell("▓", "mined again", "warn"),  # and settled again
 )
-NEVER_SENT, PENDING, IN_BLOCK, HALF_CONFIRMED, SETTLED, REVERTED, REINCLUDED, RESETTLED = range(len(LEGEND))
+NEVER_SENT, PENDING, IN_BLOCK, SETTLED, REVERTED, REINCLUDED, RESETTLED = range(len(LEGEND))
 
 
 @memoize()
@@ -36,7 +35,8 @@ def chain_ledgers(sim: Simulation) -> Ledgers:
     ever_reverted: set[str] = set()
     for node in nodes:
         depths = _confirmation_depths(node, payments[0].time if payments else 0)
-        reverted = _reverted_transfers(node)
+        # A Casper FFG node never leaves a block that it has finalized, so its reorgs revert no settled payment.
+        reverted = set() if isinstance(node, Node) else _reverted_transfers(node, sim.params.confirmations)
         ever_reverted |= reverted.intersection(transfer_ids)
         required = node.tree.tip.height - node.final.height + 1 if isinstance(node, Node) else sim.params.confirmations
         states = [
@@ -53,9 +53,7 @@ def _payment_state(depth: int, required: int, was_reverted: bool) -> int:
         return RESETTLED if was_reverted else SETTLED
     if not depth:
         return REVERTED if was_reverted else PENDING
-    if was_reverted:
-        return REINCLUDED
-    return HALF_CONFIRMED if 2 * depth > required else IN_BLOCK
+    return REINCLUDED if was_reverted else IN_BLOCK
 
 
 @memoize()
@@ -88,16 +86,17 @@ def _confirmation_depths(node: Miner, since: int) -> dict[str, int]:
     return depths
 
 
-def _reverted_transfers(node: Miner) -> set[str]:
-    """Return the ids of the transfers in the blocks that the node's recent reorgs reverted."""
+def _reverted_transfers(node: Miner, confirmations: int) -> set[str]:
+    """Return the ids of the transfers that had at least `confirmations` when a recent reorg reverted their block."""
     transfer_ids = set()
     for reorg in node.reorgs:
         block_id = reorg.left
-        for _ in range(reorg.depth):
+        for depth in range(1, reorg.depth + 1):
             record = node.tree.records.get(block_id)
             if record is None:
                 break
-            transfer_ids |= {transfer.id for transfer in record.body.transfers}
+            if depth >= confirmations:
+                transfer_ids |= {transfer.id for transfer in record.body.transfers}
             block_id = record.parent
     return transfer_ids
 
@@ -109,7 +108,7 @@ def _ledgers_view(
     majority = majority_states(rows)
     waiting = [payment.time for payment, state in zip(payments, majority, strict=True) if state in (PENDING, REVERTED)]
     settled = sum([state in (SETTLED, RESETTLED) for state in majority])
-    confirming = sum([state in (IN_BLOCK, HALF_CONFIRMED, REINCLUDED) for state in majority])
+    confirming = sum([state in (IN_BLOCK, REINCLUDED) for state in majority])
     age = (sim.now - waiting[0]) // SECOND if waiting else 0
     longest = f", up to {age}s" if age else ", no delay"  # similar widths keep the layout stable
     shares = [
@@ -118,7 +117,7 @@ def _ledgers_view(
         Share(f"pending{longest}", len(waiting), "warn" if waiting else "plain", "·"),
     ]
     if in_blocks:
-        shares.append(Share("in a block", confirming, "accent", "▒"))
+        shares.append(Share("in a block", confirming, "accent", "░"))
     if reincluded := sum([REINCLUDED in column or RESETTLED in column for column in zip(*rows, strict=True)]):
         shares.append(Share("mined again", reincluded, "warn", "▓"))
     if unsent := majority.count(NEVER_SENT):

@@ -34,9 +34,9 @@ EXPERIMENTS = {experiment.name: experiment for experiment in Finality.experiment
 each_seed = pytest.mark.parametrize("seed", range(2))
 
 
-def started(name: str, seed: int) -> tuple[Simulation, Simulation]:
+def started(name: str, seed: int, **params: Any) -> tuple[Simulation, Simulation]:
     experiment = EXPERIMENTS[name]
-    _, mining, voting, _ = launch_sides(Finality, experiment.params, seed, experiment.script)
+    _, mining, voting, _ = launch_sides(Finality, {**experiment.params, **params}, seed, experiment.script)
     return mining, voting
 
 
@@ -293,7 +293,7 @@ def test_both_sides_have_the_same_payments(seed: int) -> None:
 @pytest.mark.integration
 @each_seed
 def test_a_partition_stalls_pbft_and_makes_proof_of_work_revert(seed: int) -> None:
-    mining, voting = started("cut", seed)
+    mining, voting = started("cut", seed, confirmations=1)
     left, right = ledgers(mining, 149), ledgers(voting, 149)
     during = bisect_left(right.times, 61 * SECOND)
     assert {state for row in right.cells for state in row[during:]} == {PENDING}
@@ -301,7 +301,7 @@ def test_a_partition_stalls_pbft_and_makes_proof_of_work_revert(seed: int) -> No
     assert [(outage.start, outage.end) for outage in right.outages] == [(60 * SECOND, -1)]
     left, right = ledgers(mining, 175), ledgers(voting, 175)
     assert shares(left)["reverted"] > 0
-    assert {REVERTED, REINCLUDED} & {state for row in left.cells for state in row}
+    assert {REVERTED, REINCLUDED, RESETTLED} & {state for row in left.cells for state in row}
     assert shares(right)["reverted"] == 0
     assert shares(right)["settled"] >= len(right.times) - 1
     left = ledgers(mining, 500)
@@ -309,11 +309,25 @@ def test_a_partition_stalls_pbft_and_makes_proof_of_work_revert(seed: int) -> No
 
 
 @pytest.mark.integration
+@pytest.mark.parametrize(
+    ("seed", "script", "until", "expected"),
+    [(83, "", 60, [0, 0]), (5, "at 50s partition node-[1-2] | *\nat 100s heal", 130, [2, 0])],
+)
+def test_a_payment_counts_as_reverted_only_if_it_was_settled(
+    seed: int, script: str, until: int, expected: list[int]
+) -> None:
+    _, mining, _, hybrid = launch_sides(Finality, Finality.presets["demo"], seed, script)
+    assert [shares(ledgers(sim, until))["reverted"] for sim in (mining, hybrid)] == expected
+    assert hybrid.metrics()["reorgs"] > 0
+    assert not {REVERTED, REINCLUDED, RESETTLED} & set(b"".join(ledgers(hybrid, until).cells))
+
+
+@pytest.mark.integration
 def test_in_a_short_pane_the_block_tree_is_beside_the_ledgers() -> None:
     mining, _ = started("cut", 7)
     mining.run(until=175)
     lines = ["".join(text for text, _ in line) for line in compose(main_view(mining).parts, 119, 9).lines]
-    assert lines[0].startswith(" █ 14 settled  ✕ 11 reverted  · 19 pending  ░▒ 6 in a block")
+    assert lines[0].startswith(" █ 14 settled   ✓ 0 reverted   · 19 pending   ░ 6 in a block")
     assert any("3 blocks reverted" in line for line in lines)
 
 
@@ -355,7 +369,7 @@ def test_the_hybrid_mines_through_a_partition_and_never_reverts_settled_payments
     assert at_heal["finalised_height"] == before["finalised_height"] > 0
     assert at_heal["height"] > before["height"]
     cut, healed = ledgers(hybrid, 149), ledgers(hybrid, 260)
-    assert shares(healed)["reverted"] > 0
+    assert shares(healed)["reverted"] == 0 < hybrid.metrics()["reorgs"]
     assert shares(healed)["settled"] > shares(cut)["settled"] > 0
     for then, now in zip(cut.cells, healed.cells, strict=True):
         assert {later for state, later in zip(then, now, strict=False) if state == SETTLED} == {SETTLED}
