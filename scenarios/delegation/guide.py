@@ -12,14 +12,14 @@ GUIDE = Guide(
     main_view=(
         "Each side shows who holds the unfinished tasks. The scheduler keeps them until a worker is free, while the "
         "hierarchy hands them all out in advance. A task is `stuck` at a worker that is down until it is "
-        "reassigned.\n\n"
+        "reassigned. The bar counts a task as soon as its worker finishes it, and the metric `done` only when the "
+        "result reaches the top.\n\n"
         "Press {stage} again to select the other side. Agents, Messages and Metrics show the selected side. {zoom} "
         "shows a Gantt chart of the central side, and the delegation tree of the hierarchy."
     ),
     symbols={
         "● ○": "a running task, and a waiting one",
-        "█ ░": "the share of the batch that the scheduler or the root knows to be done, and the rest",
-        "♛": "a worker that replaces its lead",
+        "█ ░": "the share of the batch that the workers have finished, and the rest",
         "⇄ ♛ ✓": "in the sequence diagram: a member is lost, a member replaces its lead, a job is done",
     },
     faults=(

@@ -224,8 +224,14 @@ class Delegation(SideBySide):
             full = f"{brief}; messages at the top: {first['top_messages']:,} and {second['top_messages']:,}"
             yield Headline((full, brief), "good", FINAL_RANK)
         else:
-            text = "Tasks done: central {:,}, hierarchy {:,}".format(*(run.meters.value("done") for run in runs))
-            yield Headline((text,), "dim", COMPARISON_RANK)
+            done = (
+                central.meters.value("done") + views.central_unreported(central),
+                hierarchy.meters.value("done") + views.hierarchy_unreported(hierarchy),
+            )
+            at_top = central.meters.value("work messages"), hierarchy.meters.value("top messages")
+            brief = "Tasks done: central {:,}, hierarchy {:,}".format(*done)
+            full = "{}; messages at the top: {:,} and {:,}".format(brief, *at_top)
+            yield Headline((full, brief), "dim", COMPARISON_RANK)
 
     def default_partition(self, sim: Simulation) -> ProposedPartition:
         return ProposedPartition(first_half(running(sim, "worker")), "half of the workers are cut off")

@@ -77,7 +77,7 @@ OUTAGE = Experiment(
         ),
         Step(
             goal="the results arrive",
-            text="Watch how many of the 54 tasks each side has done after three seconds.",
+            text="Watch how many of the 54 results reach the top of each side in three seconds.",
             when="time > 23s",
             seen="The scheduler has only {done}. The hierarchy has all or nearly all of them.",
             ask=Question(

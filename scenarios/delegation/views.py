@@ -6,11 +6,13 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, TableCell, TextTable
 from engine.simulation import Simulation
 from scenarios.hierarchy.delegator import Delegator
 from scenarios.hierarchy.layout import ROOT
+from scenarios.hierarchy.member import Member
 from scenarios.hierarchy.views import root_of
 from scenarios.hierarchy.worker import Worker as TeamWorker
 from scenarios.scheduling.messages import SCHEDULER
@@ -20,7 +22,7 @@ from scenarios.scheduling.worker import Worker as CentralWorker
 RUNNING, WAITING, DONE, NOT_DONE = "●", "○", "█", "░"
 TITLE = f"who holds the tasks ({RUNNING} running, {WAITING} waiting)"
 PROGRESS_WIDTH = 27
-MAX_MARKS_AT_TOP = 45  # waiting tasks that are drawn one by one
+MAX_MARKS_AT_TOP = 27  # waiting tasks that are drawn one by one
 MAX_MARKS_AT_WORKER = 8
 MAX_WORKERS_PER_ROW = 4
 MAX_WORKERS = 200
@@ -28,6 +30,16 @@ NAME_WIDTH, WORKER_WIDTH = 10, 15
 
 Row = tuple[TableCell, ...]
 Pieces = tuple[tuple[str, Tone], ...]
+
+
+def central_unreported(sim: Simulation) -> int:
+    """Count the tasks that a worker has finished, and whose results the scheduler has not received."""
+    return len({worker.finished for worker in sim.alive(CentralWorker)} & scheduler_of(sim).tasks.keys())
+
+
+def hierarchy_unreported(sim: Simulation) -> int:
+    """Count the tasks whose results a worker or a lead holds, and the root has not received."""
+    return len({task for member in sim.alive(Member) for task in member.values} & root_of(sim).tasks.keys())
 
 
 def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> StageView:
@@ -42,7 +54,11 @@ def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> Sta
     total = max(batch_size, len(scheduler.tasks))
     done = min(total - len(scheduler.tasks), sim.meters.value("done"))  # no task has arrived before the first event
     waiting = sum([record.is_ready and record.task.status == "pending" for record in scheduler.tasks.values()])
-    rows = [_progress_row(scheduler.workload.generated, done, total), _top_row(sim, SCHEDULER, waiting)]
+    unreported = central_unreported(sim)
+    rows = [
+        _progress_row(scheduler.workload.generated, done + unreported, total),
+        _top_row(sim, SCHEDULER, waiting, unreported),
+    ]
     rows += _team_rows(TableCell(), cells, round(sim.params.workers**0.5))
     return _table_view(rows, len(workers), chart)
 
@@ -58,11 +74,15 @@ def hierarchy_main_view(sim: Simulation, batch_size: int, chart: StageView) -> S
     teams: dict[int, list[TableCell]] = {}
     for worker in workers[:MAX_WORKERS]:
         held = len(worker.team[worker.id].tasks) if worker.id in worker.team else 0
-        badge = " ♛" if worker.is_acting_lead else ""
+        badge = " leads" if worker.is_acting_lead else ""
         teams.setdefault(worker.home, []).append(_worker_cell(sim, worker.id, held, assigned.get(worker.id, 0), badge))
     waiting = sum([task.status == "pending" for task in root.tasks.values()]) + (len(root.job.ready) if root.job else 0)
     total = len(root.job.tasks) if root.job else batch_size
-    rows = [_progress_row(root.jobs.started, len(root.values), total), _top_row(sim, ROOT, waiting)]
+    unreported = hierarchy_unreported(sim)
+    rows = [
+        _progress_row(root.jobs.started, len(root.values) + unreported, total),
+        _top_row(sim, ROOT, waiting, unreported),
+    ]
     for lead, cells in teams.items():
         rows += _team_rows(_agent_cell(sim, lead), cells, sim.params.span)
     return _table_view(rows, len(workers), chart)
@@ -83,10 +103,12 @@ def _progress_row(batch: int, done: int, total: int) -> Row:
     return label, TableCell(((" ", "plain"), *bar, (f" {done:,} of {total:,} done", "plain")))
 
 
-def _top_row(sim: Simulation, agent: int, waiting: int) -> Row:
-    """Return the scheduler or the root, with the tasks that it has not handed out."""
+def _top_row(sim: Simulation, agent: int, waiting: int, unreported: int) -> Row:
+    """Return the scheduler or the root, with the tasks that it has not handed out, and the results that it misses."""
     marks = WAITING * min(waiting, MAX_MARKS_AT_TOP)
     text: Pieces = ((f" {marks} {waiting:,} waiting", "warn"),) if waiting else ((" no task waiting", "dim"),)
+    if unreported and not sim.lifecycle.is_up(agent):
+        text += ((f", {plural(unreported, 'result')} not received", "bad"),)
     return _agent_cell(sim, agent), TableCell(text)
 
 

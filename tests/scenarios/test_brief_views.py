@@ -67,7 +67,7 @@ def check_voting(sim, lines):
 
 def check_delegation(sim, lines):
     text = "\n".join(lines)
-    workers = re.findall(r"([ ✕])(w-\d) (●○*|●○ \d+|idle|down|\d+ stuck)(?: ♛)?(?=  |$| ✕)", text, re.MULTILINE)
+    workers = re.findall(r"([ ✕])(w-\d) (●○*|●○ \d+|idle|down|\d+ stuck)(?: leads)?(?=  |$| ✕)", text, re.MULTILINE)
     assert len(workers) == 9
     for mark, name, tasks in workers:
         worker = sim.agents[sim.ids[name]]
@@ -76,7 +76,10 @@ def check_delegation(sim, lines):
             held = int(worker.task is not None) if "scheduler" in text else len(worker.team[worker.id].tasks)
             assert held == (0 if tasks == "idle" else int(tasks[3:]) if " " in tasks else len(tasks))
     batch, done = map(int, re.search(r"batch (\d+) .* (\d+) of 54 done", text).groups())
-    assert 54 * (batch - 1) + done == sim.metrics()["done"]
+    unreported = 54 * (batch - 1) + done - sim.metrics()["done"]
+    assert unreported >= 0 and done <= 54
+    if "not received" in text:
+        assert f" {unreported} result" in text
 
 
 def check_streams(sim, lines):

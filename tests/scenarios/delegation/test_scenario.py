@@ -7,6 +7,8 @@ import pytest
 from scenarios.delegation.scenario import METRICS, Delegation
 from scenarios.launch import launch_sides
 from tests.support.cli import command_output
+from tests.widgets.main_view.support import text_lines
+from widgets.main_view.layout import compose
 
 
 def finished(params, script=""):
@@ -37,6 +39,22 @@ def test_the_same_crash_is_measured_with_the_same_metrics():
     assert central["reassigned"] == 1 < hierarchy["reassigned"]
     assert central["top_messages"] > 4 * hierarchy["top_messages"]
     assert next(whole.compare_sides(runs)).texts[1].startswith(f"Makespan: central {central['makespan']:.1f}s")
+
+
+@pytest.mark.integration
+def test_the_bars_and_the_status_line_count_finished_tasks_while_the_top_is_down():
+    whole, *runs = launch_sides(Delegation, Delegation.presets["demo"], 22, "at 12s crash scheduler,root")
+    for sim in runs:
+        sim.run(until=24)
+    central, hierarchy = ("\n".join(text_lines(compose(sim.scenario.stage(sim).parts, 78, 5))) for sim in runs)
+    finished_at_workers = len({note.data.task for note in runs[0].trace.notes if note.kind == "started"})
+    assert [sim.metrics()["done"] for sim in runs] == [32, 29]
+    assert f" {finished_at_workers} of 54 done" in central and finished_at_workers > 32
+    assert " 54 of 54 done" in hierarchy and "25 results not received" in hierarchy
+    tops = [sim.metrics()["top_messages"] for sim in runs]
+    assert next(whole.compare_sides(runs)).texts[0] == (
+        f"Tasks done: central {finished_at_workers}, hierarchy 54; messages at the top: {tops[0]} and {tops[1]}"
+    )
 
 
 def test_both_sides_run_a_task_file(tmp_path):
