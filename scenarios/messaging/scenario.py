@@ -139,6 +139,10 @@ class Messaging(MessagingInvariants):
         if self.params.delivery != "at-most-once":
             outstanding.track_message(sim, noted)
 
+    @hears(notes.Retried)
+    def count_retry(self, sim: Simulation, noted: Noted[notes.Retried]) -> None:
+        sim.meters.count("retried")
+
     @hears(notes.Answered)
     def count_response(self, sim: Simulation, noted: Noted[notes.Answered]) -> None:
         sim.meters.count("remembered" if noted.data.remembered else "asked")

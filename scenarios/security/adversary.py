@@ -27,6 +27,15 @@ from scenarios.security.params import Attack, SecurityParams
 REACTION_US = 300 * MILLISECOND  # from a request to its replay or to a forgery
 FORGED_VALUE = MAX_VALUE + 1
 
+INTERFERENCE_OF_ATTACK: dict[Attack, tuple[notes.Interference, ...]] = {
+    "none": (),
+    "eavesdrop": ("overheard",),
+    "replay": ("replayed",),
+    "alter": ("altered", "intercepted"),
+    "impersonate": ("forged", "intercepted"),
+    "stolen-key": ("forged",),
+}
+
 
 class CompromisedBroker(Broker):
     """A broker that executes `attack`. With `none`, it only relays."""
@@ -66,6 +75,10 @@ class CompromisedBroker(Broker):
     def stolen_serial(self) -> int | None:
         """The serial number of the stolen certificate, or None."""
         return None if self._stolen is None else self._stolen[0].certificate.serial
+
+    def attack_includes(self, how: notes.Interference | None) -> bool:
+        """Return whether the current attack interferes in this way. An earlier one may still have packets in flight."""
+        return how in INTERFERENCE_OF_ATTACK[self.attack]
 
     def on_start(self) -> None:
         if self.attack == "stolen-key" and self._stolen is None:

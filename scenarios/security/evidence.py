@@ -45,6 +45,14 @@ class Breach(Struct, frozen=True):
     detail: str
 
 
+class Score(Struct):
+    """What the adversary has tried and achieved since it began its current attack."""
+
+    attempts: int = 0
+    accepted: int = 0  # forged or repeated requests
+    read: int = 0
+
+
 class Evidence:
     """The recent requests, decisions and breaches, and the adversary's knowledge."""
 
@@ -56,6 +64,7 @@ class Evidence:
         self.breaches: deque[Breach] = deque(maxlen=MAX_REPORTED)
         self.overheard: deque[str] = deque(maxlen=3)
         self.overheard_shares: dict[int, dict[int, int]] = {}  # dealer → x → share of its number
+        self.score = Score()
 
 
 def evidence_of(sim: Simulation) -> Evidence:

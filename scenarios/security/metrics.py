@@ -70,6 +70,8 @@ class SecurityMetrics(Scenario):
         entry = sim.meters.count(f"decisions by {noted.agent}") - 1
         packet = noted.data.packet
         interference = None if packet is None else evidence.interference.get(packet)
+        if (is_forged or is_repeat) and adversary_of(sim).attack_includes(interference):
+            evidence.score.accepted += 1
         case = Case(
             sim.now, noted.agent, entry, decision, interference, is_forged, is_repeat, exceeds_role, noted.index
         )
@@ -94,6 +96,11 @@ class SecurityMetrics(Scenario):
         if detail := compliance.retention_breach(self.params, noted.data.record, noted.data.age):
             compliance.record_breach(sim, "retention", noted.agent, detail)
 
+    @hears(notes.Attacked)
+    def observe_attempt(self, sim: Simulation, noted: Noted[notes.Attacked]) -> None:
+        if adversary_of(sim).attack_includes(noted.data.how):
+            evidence_of(sim).score.attempts += 1
+
     @hears(notes.Injected)
     def observe_injection(self, sim: Simulation, noted: Noted[notes.Injected]) -> None:
         evidence_of(sim).interference.put(noted.data.packet, noted.data.how)
@@ -104,6 +111,7 @@ class SecurityMetrics(Scenario):
         text = f"{body.text} from {sim.name_of(packet.source)}"
         evidence.interference.put(packet, "overheard")
         evidence.overheard.append(text)
+        evidence.score.read += 1
         if isinstance(body, m.Share) and body.stage == "input":
             evidence.overheard_shares.setdefault(packet.source, {})[x_of(packet.target)] = body.number
         compliance.record_breach(sim, "encryption", m.BROKER, f"the adversary decoded {text}")

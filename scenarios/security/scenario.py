@@ -23,6 +23,7 @@ from scenarios.security.authority import Authority
 from scenarios.security.broker import Broker
 from scenarios.security.client import RECORDS_PER_WORKER, Client
 from scenarios.security.cluster import adversary_of, auditor_of, authority_of, computed_totals
+from scenarios.security.evidence import Score, evidence_of
 from scenarios.security.faults import MISBEHAVIOURS, rewrite_entry
 from scenarios.security.invariants import SecurityInvariants
 from scenarios.security.metrics import LAST_ACTIVITY, LAST_AUDIT, SecurityMetrics
@@ -173,6 +174,8 @@ class Security(SecurityMetrics, SecurityInvariants):
             raise CommandError(f"attack {kind} needs mode=tasks; with mode=mpc, use {', '.join(MPC_ATTACKS)}")
         _require_running(sim, m.BROKER)
         adversary = adversary_of(sim)
+        if kind != adversary.attack:
+            evidence_of(sim).score = Score()
         adversary.attack = kind
         if kind in ("none", self.params.attack):
             sim.end_fault("attack")

@@ -228,7 +228,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     attack = adversary_of(sim).attack
     if attack == "none":
         return
-    read = sim.meters.value("overheard")
-    accepted = sim.meters.value("forged accepted") + sim.meters.value("replays accepted")
-    score = f"{plural(sim.meters.value('attacked'), 'attempt')}, {accepted:,} accepted, {read:,} read"
-    yield Headline((f"Attack {attack}: {score}", score), "warn" if read or accepted else "good", STATUS_RANK)
+    score = evidence_of(sim).score
+    brief = f"{plural(score.attempts, 'attempt')}, {score.accepted:,} accepted, {score.read:,} read"
+    yield Headline(
+        (f"Attack {attack}: {brief}", brief), "warn" if score.read or score.accepted else "good", STATUS_RANK
+    )

@@ -14,7 +14,7 @@ from engine.views.framing import Framer
 from engine.views.messages.sequence import sequence
 from scenarios.launch import launch
 from scenarios.messaging.scenario import Messaging
-from scenarios.messaging.views import DELIVERED, DUPLICATE, SENDER
+from scenarios.messaging.views import DELIVERED, DUPLICATE, SENDER, headlines
 from tests.scenarios.messaging.support import play
 from tests.support.app import Clock
 
@@ -221,3 +221,10 @@ def test_the_longest_unacked_message_is_shown_first() -> None:
 def test_a_retry_is_not_reported_before_it_happens() -> None:
     row = only_row(run_experiment("two-generals", 2.4)[0])
     assert (fates(row), row.why) == (["try arrived", "ack cut"], "ack lost")
+
+
+def test_the_status_line_counts_the_retries() -> None:
+    sim = launch(Messaging, Messaging.presets["demo"], 83)
+    sim.run(until=6)
+    assert sum(note.kind == "retried" for note in sim.trace.notes) == 1
+    assert " · 1 retry, " in list(headlines(sim))[-1].texts[0]

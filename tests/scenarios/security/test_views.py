@@ -1,6 +1,9 @@
 """The main view of the `security` scenario."""
 
+import pytest
+
 from engine.views.framing import Framer
+from scenarios.security.views import headlines
 from tests.scenarios.security.support import run
 
 
@@ -21,6 +24,16 @@ def test_each_decision_shows_the_interference_and_the_check_that_stopped_it():
     ]
     forged = rows(run(script, rate=0, attack="impersonate", signatures=False))[0]
     assert forged == ("forged", "✓○✓✓", "! forgery accepted")
+
+
+@pytest.mark.integration
+def test_the_status_line_counts_only_the_current_attack():
+    sim = run("at 4s attack stolen-key", until=8, attack="replay", tasks=0, replay_protection=False)
+    attempts = [note.data.how for note in sim.trace.notes if note.kind == "attacked"]
+    assert "replayed" in attempts and sim.metrics()["replays_accepted"] > 0
+    score = f"{attempts.count('forged')} attempts, {sim.metrics()['forged_accepted']} accepted, 0 read"
+    assert [headline.texts[0] for headline in headlines(sim)] == [f"Attack stolen-key: {score}"]
+    assert sim.metrics()["attacks"] == len(attempts)
 
 
 def test_the_matrix_marks_the_shares_that_the_adversary_knows():
