@@ -10,17 +10,16 @@ GUIDE = Guide(
         "value (Shapiro et al. 2011)."
     ),
     main_view=(
-        "Each row has a replica's vector clock and value. The clock counts the updates that the replica has from "
-        "each origin. Below are the merges of concurrent updates, newest first. `r2:5` is the fifth update of "
-        "`r2`. A merge without a conflict lists one pair of its concurrent updates.\n\n"
+        "Each row has a replica's value. Below are the conflicts between concurrent updates, with the rule that "
+        "resolved each. The zoomed view adds the vector clocks, which count the updates that a replica has from "
+        "each origin, the merges without a conflict, and a sequence diagram.\n\n"
         "Press {stage} and select a replica to see its tags or tombstones, or a merge to see the clocks of its "
         "updates. {why} on a merge traces the event in which a replica first made it."
     ),
     symbols={
-        "▾": "a clock entry that is behind",
-        "= ≠": "a value that equals the first replica's, or differs from it",
-        "‖": "stands between two concurrent updates",
-        "! →": "a conflict, and the rule that decided the merge",
+        "≠": "a value that differs from the first replica's",
+        "→": "the rule that decided a merge",
+        "▾ !": "when zoomed: a clock entry that is behind, and a merge with a conflict",
         "Ψ": "in the sequence diagram: a replica resolves a conflict",
     },
     faults=(
@@ -40,7 +39,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Crash a replica",
             command="crash r2",
-            effect="The clock of r2 falls behind, and the other replicas continue.",
+            effect="r2 keeps its old value, and the other replicas continue.",
             causes="r2 crashed and r1 updated 3 times and r3 updated 3 times",
             stops="r2 updated",
             then=FaultToTry(
@@ -53,7 +52,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Corrupt a replica",
             command="byzantine r2 tamper",
-            effect="The clocks agree and the values do not. CRDTs do not tolerate Byzantine replicas.",
+            effect="Replicas with the same updates have different values. CRDTs do not tolerate Byzantine replicas.",
             causes="strong-convergence broken",
         ),
     ),

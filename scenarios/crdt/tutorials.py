@@ -20,7 +20,7 @@ _SHARE_MILK = Step(
     text="Add milk to the shopping list at r1.",
     command="add r1 milk",
     when=DELIVERED,
-    seen="r1 applied the update at once and sent its state later. Every vector clock now counts 1 update from r1.",
+    seen="r1 applied the update at once and sent its state later. Every replica now has milk.",
 )
 _ISOLATE_R1 = Step(
     goal="partition the replicas",
@@ -41,7 +41,7 @@ _ADD_MILK_AGAIN = Step(
     text="Add milk again at r2, which has not seen the remove.",
     command="add r2 milk",
     when="r3 merged",
-    seen="The clocks of r1 and r2 each count an update that the other lacks. These two updates conflict.",
+    seen="r1 and r2 have each made an update that the other lacks. These two updates conflict.",
 )
 
 _TWO_WRITES = """\

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow, StageView, Words, at_least
+from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
@@ -26,7 +28,7 @@ from scenarios.crdt.history import Merge, history_of
 from scenarios.crdt.notes import describe
 from scenarios.crdt.replica import OperationReplica, Replica
 
-MAIN_VIEW_HEIGHT = at_least(12)
+OTHER_ROWS = 9  # of the main view, besides a row for each replica
 MAX_LANES = 8  # replicas in the sequence diagram
 MAX_MERGES = 24
 MAX_VALUE_LENGTH = 300  # characters; no pane is wider
@@ -37,7 +39,7 @@ _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Return the main view: the replicas with their merges, and the sequence diagram."""
+    """Return the main view: the values and the conflicts. Zoomed, it has the clocks, all merges and the messages."""
     replicas = replicas_of(sim)
     rows = [
         ConvergenceRow(
@@ -57,7 +59,12 @@ def main_view(sim: Simulation) -> StageView:
         tuple(rows),
         tuple([_merge_view(sim, merge) for merge in reversed(merges)]),
     )
-    return StageView("Replicas", (part, spacetime(sim, sim.present()[:MAX_LANES])), height=MAIN_VIEW_HEIGHT)
+    return StageView(
+        "Replicas",
+        (replace(part, is_brief=True),),
+        height=OTHER_ROWS + len(rows),
+        zoomed_parts=(part, spacetime(sim, sim.present()[:MAX_LANES])),
+    )
 
 
 def _shown_value(sim: Simulation, value: str) -> str:
@@ -83,7 +90,7 @@ def _merge_view(sim: Simulation, merge: Merge) -> ConvergenceMerge:
     return ConvergenceMerge(
         _merge_key(sim, merge),
         merge.time,
-        tuple([(_update_name(sim, one), one.origin, describe(one.request)) for one in (first, second)]),
+        tuple([(sim.names[one.origin], one.origin, describe(one.request)) for one in (first, second)]),
         explain(first, second),
         is_conflict(first, second),
     )

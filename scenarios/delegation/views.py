@@ -26,7 +26,7 @@ MAX_MARKS_AT_TOP = 27  # waiting tasks that are drawn one by one
 MAX_MARKS_AT_WORKER = 8
 MAX_WORKERS_PER_ROW = 4
 MAX_WORKERS = 200
-NAME_WIDTH, WORKER_WIDTH = 10, 15
+NAME_WIDTH, WORKER_WIDTH = 11, 15
 
 Row = tuple[TableCell, ...]
 Pieces = tuple[tuple[str, Tone], ...]
@@ -99,14 +99,14 @@ def _table_view(rows: Sequence[Row], workers: int, chart: StageView) -> StageVie
 def _progress_row(batch: int, done: int, total: int) -> Row:
     length = PROGRESS_WIDTH * done // max(1, total)
     bar: Pieces = (DONE * length, "good"), (NOT_DONE * (PROGRESS_WIDTH - length), "dim")
-    label = TableCell(((f" batch {max(1, batch):,}", "dim"),))
-    return label, TableCell(((" ", "plain"), *bar, (f" {done:,} of {total:,} done", "plain")))
+    label = TableCell(((f"batch {max(1, batch):,}", "dim"),))
+    return label, TableCell((*bar, (f" {done:,} of {total:,} done", "plain")))
 
 
 def _top_row(sim: Simulation, agent: int, waiting: int, unreported: int) -> Row:
     """Return the scheduler or the root, with the tasks that it has not handed out, and the results that it misses."""
     marks = WAITING * min(waiting, MAX_MARKS_AT_TOP)
-    text: Pieces = ((f" {marks} {waiting:,} waiting", "warn"),) if waiting else ((" no task waiting", "dim"),)
+    text: Pieces = ((f"{marks} {waiting:,} waiting", "warn"),) if waiting else (("no task waiting", "dim"),)
     if unreported and not sim.lifecycle.is_up(agent):
         text += ((f", {plural(unreported, 'result')} not received", "bad"),)
     return _agent_cell(sim, agent), TableCell(text)

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
+from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import (
     FALSE_MESSAGE,
@@ -18,6 +19,7 @@ from engine.base.viewdata.main_view import (
     Wait,
     Words,
     at_least,
+    walk,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.base.viewdata.passages import Passage
@@ -46,16 +48,19 @@ ORDER_CELLS = {
     "retreat": MatrixCell("▽", "retreat", "warn"),
     None: MatrixCell("·", "pending", "dim"),
 }
+BOTH_ORDERS = MatrixCell("◆", "both", "bad")
+LIE = "a lie"
 _STATUS_GLYPHS = {"loyal": "", "traitor": " ☠", "down": " ✕", "omission": " ?"}
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Return the message tree and the sequence diagram."""
+    """Return the message tree. Zoomed, the view also has the sequence diagram."""
     params = sim.params
     legend = " · ? = omission fault" if participating_generals(sim, "omission") else ""
     title = f"Message tree of {params.algorithm.upper()}({params.m}), {params.generals} generals{legend}"
     height = SMALL_TREE_ROWS if _is_small_tree(sim) else at_least(SMALL_TREE_ROWS)
-    return StageView(title, (message_tree(sim), sequence_diagram(sim)), height=height)
+    tree = message_tree(sim)
+    return StageView(title, (tree,), height=height, zoomed_parts=(tree, sequence_diagram(sim)))
 
 
 def sequence_diagram(sim: Simulation) -> SpaceTime:
@@ -105,7 +110,9 @@ def message_tree(sim: Simulation) -> Tree:
     """Return a tree with one root per general. With few generals, the first loyal lieutenant's root is expanded."""
     commander, *lieutenants = participating_generals(sim)
     order = ORDER_CELLS[commander.campaign.received[()][0].order]
-    roots = [TreeNode(commander.name, f"{_marked_name(sim, commander)} commands", order, agent=COMMANDER)]
+    label = f"{_marked_name(sim, commander)} commands"
+    remark = "is a traitor" if commander.campaign.status == "traitor" else ""
+    roots = [TreeNode(commander.name, label, order, outcome=remark, tone="dim", agent=COMMANDER)]
     shown = lieutenants[:MAX_CHILDREN]
     expanded = None
     if len(shown) <= MAX_LIEUTENANTS_TO_EXPAND:
@@ -114,7 +121,21 @@ def message_tree(sim: Simulation) -> Tree:
         is_open = general is expanded or _is_small_tree(sim)
         roots.append(replace(_lieutenant_tree(sim, general, MAX_NODES // len(shown)), is_open=is_open))
     headings = ("order", "votes" if sim.params.algorithm == "om" else "signed", "outcome")
-    return Tree("Relayed orders", tuple(roots), headings, len(lieutenants) - len(shown))
+    tree = Tree("Relayed orders", tuple(roots), headings, len(lieutenants) - len(shown))
+    return replace(tree, title=_lie_summary(sim, tree) or tree.title)
+
+
+def _lie_summary(sim: Simulation, tree: Tree) -> str:
+    """Say how many of the orders in `tree` are lies. Return "" if a missing or hidden order leaves that open."""
+    nodes = list(walk(tree.roots))
+    if tree.more or any(node.more for node in nodes):
+        return ""
+    faulty = [node.value for node in nodes if node.value.tone == "bad"]
+    if lies := sum([cell == BOTH_ORDERS or cell.meaning.endswith(LIE) for cell in faulty]):
+        return f"{plural(lies, 'lie')} about this order"
+    if faulty:
+        return ""
+    return "No lie about this order" if has_verdict(sim) else "No lie so far"
 
 
 def _lieutenant_tree(sim: Simulation, general: General, max_nodes: int) -> TreeNode:
@@ -196,10 +217,10 @@ def _received_cell(receiver: General, sender: General, path: Path) -> MatrixCell
             return MatrixCell("✕", reason or "nothing", "bad")
         return ORDER_CELLS[None]
     if len(messages) > 1:
-        return MatrixCell("◆", "both", "bad")
+        return BOTH_ORDERS
     cell = ORDER_CELLS[messages[0].order]
     is_true = messages[0].order in _truthful_orders(sender, path)
-    return cell if is_true else MatrixCell(cell.glyph, f"{cell.meaning}, a lie", "bad")
+    return cell if is_true else MatrixCell(cell.glyph, f"{cell.meaning}, {LIE}", "bad")
 
 
 def _marked_name(sim: Simulation, general: General) -> str:
@@ -213,7 +234,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     if node is None:
         return None
     lines = [(f"{node.label}: {node.value.meaning}", node.value.tone)]
-    if node.outcome:
+    if node.outcome and node.key != sim.names[COMMANDER]:
         attack = node.marks.count(ORDER_CELLS["attack"])
         retreat = node.marks.count(ORDER_CELLS["retreat"])
         votes = "this order and its relayed copies" if sim.params.algorithm == "om" else "orders signed by g0"

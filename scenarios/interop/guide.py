@@ -18,11 +18,10 @@ GUIDE = Guide(
     ),
     symbols={
         "─▶ ━▶": "a link, and one with an open request",
-        "╱": "a link that a partition blocks",
         "◆": "in the sequence diagram: a tool execution or an ACP run",
         "!": "a repeated execution",
         "=": "a retry that the server recognized",
-        "✗": "a description with an invalid signature",
+        "✗": "a link that a partition blocks; in the sequence diagram, a description with an invalid signature",
         "→": "from the sender to the receiver; in `A2A→ACP`, a translation",
     },
     faults=(

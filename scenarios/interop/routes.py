@@ -21,7 +21,7 @@ from scenarios.interop.tool_server import ToolServer
 
 MAX_ROUTES = 16  # of remote agents
 ROWS_PER_ROUTE = 2
-MIN_WIDTHS = (0, len("found by A2A"), len(" pay-invoice"), 0, len(" legacy "))
+MIN_WIDTHS = (0, len("found by A2A"), len("  pay-invoice"), 0, len("  legacy"))
 Status = tuple[str, str, Tone]  # two lines and their tone
 
 
@@ -44,15 +44,15 @@ def routes(sim: Simulation) -> TextTable:
                 _agent(sim, client),
                 _arrow(sim, client, server, "A2A", 4, is_active=order is not None),
                 _agent(sim, server),
-                _arrow(sim, server, backend, protocol, 2, is_active=is_calling),
+                _arrow(sim, server, backend, protocol, 1, is_active=is_calling),
                 _agent(sim, backend),
                 _text(status, tone),
             )
         )
-        skills = _text(f" {','.join(server.skills)}")
+        skills = _text(",".join(server.skills))
         rows.append((TableCell(), _discovery(client, server), skills, TableCell(), TableCell(), _text(remark)))
     others = ROWS_PER_ROUTE * max(0, len(remote) - MAX_ROUTES)
-    return TextTable("", tuple(rows), ("", "task", " agent", "call", " server", "work"), MIN_WIDTHS, others)
+    return TextTable("", tuple(rows), ("", "task", "agent", "call", "server", "work"), MIN_WIDTHS, others)
 
 
 def _text(text: str, tone: Tone = "dim") -> TableCell:
@@ -68,7 +68,7 @@ def _arrow(sim: Simulation, source: Agent, target: Agent, protocol: str, length:
     stroke = "━" if is_active else "─"
     tone: Tone = "accent" if is_active else "dim"
     is_cut = sim.network.blocks(source.id, target.id) or sim.network.blocks(target.id, source.id)
-    head: tuple[str, Tone] = ("╱", "bad") if is_cut else ("▶", tone)
+    head: tuple[str, Tone] = ("✗", "bad") if is_cut else ("▶", tone)
     return TableCell(((stroke * length, tone), (protocol, "plain"), (stroke * length, tone), head))
 
 

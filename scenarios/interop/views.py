@@ -57,7 +57,7 @@ def main_view(sim: Simulation) -> StageView:
     diagram = replace(diagram, marks=tuple(marks), label_gap=LABEL_GAP)
     table, messages = routes(sim), _latest_messages(sim)
     return StageView(
-        "Which protocols carry a task",
+        "Which protocols carry a task (━ open request)",
         (table,),
         height=1 + len(table.rows),
         zoomed_parts=(diagram, messages),

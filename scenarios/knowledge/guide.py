@@ -10,10 +10,9 @@ GUIDE = Guide(
         "`join` finds `a2`, because another agent knows that `weld subclass join`."
     ),
     main_view=(
-        "Each small graph is an inference or a contradiction, the newest first. An inferred edge is dotted, and runs "
-        "below the path of facts that it follows from. `6/6` counts the agents that have it. Above are the tasks "
-        "with their providers. Press {stage} and then {zoom} for the graph of all facts, as paths from left to "
-        "right. A large pane shows that graph at once.\n\n"
+        "The main view shows the tasks with their providers, the newest inference, and any contradiction. An inferred "
+        "edge is dotted, and runs below the path of facts that it follows from. Press {stage} and then {zoom} for "
+        "the graph of all facts, as paths from left to right. A large pane shows that graph at once.\n\n"
         "Select a fact with the arrow keys, and press {why} for its proof tree. With an agent "
         "selected, {why} proves that agent's newest inference. An inference has the lowest confidence of the "
         "stated facts in its proof. For a fact that was asserted during the run, {why} traces that event. The "
@@ -22,8 +21,7 @@ GUIDE = Guide(
     symbols={
         "─▶ ◀─": "a stated fact, from its subject to its object",
         "┄▶ ┄▲": "an inference",
-        "+": "joins the facts that an inference follows from, if they form no path",
-        "★": "a new inference",
+        "★": "when zoomed: a new inference",
         "✗": "a fact that has lost a contradiction, or a task that has no provider or depends on what has failed",
         "✓": "a task with its providers",
         "≠": "in the sequence diagram: a statement is overruled",

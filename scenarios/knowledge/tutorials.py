@@ -48,7 +48,7 @@ INFERENCE = Experiment(
             text="Make a3 assert that c4 is a subclass of c6.",
             command="assert a3 c4 subclass c6",
             when=SPREAD,
-            seen="{change.inferred} inferences are back ★, with new proofs. Those about c5 are not.",
+            seen="{change.inferred} inferences are back, with new proofs. Those about c5 are not.",
         ),
     ),
     then="Press 1, select an inference with the arrow keys, and press w to see its proof.",

@@ -45,9 +45,9 @@ class _Origin(NamedTuple):
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Return the main view: what the running agents have inferred. Zoomed, it has the graph and the messages."""
+    """Return the main view: the newest inference of the running agents. Zoomed, it has the graph and the messages."""
     known = census(sim)
-    title = f"{len(known.stated):,} stated, {len(known.inferred):,} inferred"
+    title = f"{plural(len(known.stated), 'fact')} stated, {len(known.inferred):,} inferred"
     running = sum([len(group.members) for group in groups(sim)])
     graph = FactGraph(title, _fact_views(sim), running, _latest_query(sim) or _tasks(sim))
     return StageView(
@@ -147,7 +147,7 @@ def detail(sim: Simulation, key: str) -> Words | None:
     if view.premises:
         lines.append((f"inferred by the {view.origin} rule from", "dim"))
         lines += [(premise, "plain") for premise in view.premises]
-        lines.append((f"confidence {view.confidence:g}; w shows the proof", "dim"))
+        lines.append((f"confidence {view.confidence:g}", "dim"))
     else:
         lines.append((f"stated by {_weighed(sim, view.agent, view.confidence)}", "plain"))
     if contradiction := census(sim).contradictions.get((view.subject, view.relation, view.object)):

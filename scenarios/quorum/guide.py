@@ -11,19 +11,18 @@ GUIDE = Guide(
         "run."
     ),
     main_view=(
-        "The ring shows each node's tokens and each key. A key's replicas are the next `n` nodes clockwise. Labels "
-        "that would overlap are moved apart in the same order, and tokens have no labels if there are too many.\n\n"
-        "The table gives each node's share of the ring and its version of each key. A large pane adds the vector "
-        "clocks, with an entry for each client. Select a key or a node for details."
+        "Each client has a row with its latest call, the result, and the replicas that it asked. A put reads first, "
+        "and then writes. Below, each key has a row with the value at each replica. A `stale` replica lacks the "
+        "latest version, and a `hint` is a copy that a node keeps for another node. Select a key or a node for "
+        "details.\n\n"
+        "Press {stage} and then {zoom} for the ring, each node's share of it, and the vector clocks, which have an "
+        "entry for each client. A key's replicas are the next `n` nodes clockwise. Labels that would overlap are "
+        "moved apart in the same order, and tokens have no labels if there are too many."
     ),
     symbols={
-        "⠤⠤ ● ◆": "the ring, a node's token on it, and a key",
-        "● ○": "in the table: an up-to-date version, and a stale one",
-        "◇": "a hint for another node",
-        "†": "a tombstone",
-        "|": "separates siblings",
-        "–": "a replica without a version",
-        "·": "a node that is not a replica of the key",
+        "✓ ✗": "the call has reached its quorum, or has timed out",
+        "⠤⠤ ■ ◆": "when zoomed: the ring, a node's token on it, and a key",
+        "● ○ ◇": "when zoomed: an up-to-date version, a stale one, and a hint",
     },
     faults=(
         FaultToTry(

@@ -93,7 +93,7 @@ SLOPPY = (
         command="put c1 cart milk\nput c2 cart eggs",
         when="time > 8s",
         ask=Question("How many puts succeed?", {"one": "writes = 1", "both": "writes = 2"}),
-        seen="Other nodes stood in for the unreachable replicas. Each keeps its copy with a hint, marked ◇.",
+        seen="Other nodes stood in for the unreachable replicas. Each keeps its copy with a hint.",
     ),
     Step(
         goal="heal the partition",
@@ -124,7 +124,7 @@ RESURRECTION = (
         text="Crash n3, and then make c1 delete the cart.",
         command="crash n3\ndelete c1 cart",
         when="wrote",
-        seen="n1 and n2 replaced the value by a tombstone (†). n3 still has milk on its disk.",
+        seen="n1 and n2 replaced the value by a tombstone, shown as “deleted”. n3 still has milk on its disk.",
     ),
     Step(
         goal="the grace period ends",

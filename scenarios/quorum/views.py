@@ -18,9 +18,10 @@ from scenarios.quorum.cluster import current_ring, known_keys, latest_versions, 
 from scenarios.quorum.invariants import lagging_keys
 from scenarios.quorum.node import Node
 from scenarios.quorum.ring import RING_SIZE, Ring, position_of
+from scenarios.quorum.table import OTHER_ROWS, TOMBSTONE, answer_table, shown_clients
 from scenarios.quorum.versions import Version, Versions, format_versions
 
-RING_ROWS = 16  # with more, the ring would grow into the table beside it
+KEY_ROWS = 4, 8  # the fewest and the most rows that the main view asks for to list the keys
 MAX_KEYS = 16
 MAX_NODES = 32
 MAX_TOKENS = 512  # a ring with more is drawn from a sample, because it has fewer cells than that
@@ -28,13 +29,12 @@ MAX_DETAIL_LINES = 24
 MAX_UNNAMED_ENTRIES = 5  # of a vector clock
 MAX_UNSORTED_NODES = 8  # in a larger ring, the replicas of the first keys come first
 KEY_PREFIX = "key "  # of the selection key of a key
-TOMBSTONE = "†"
 LAGGING_RANK = 20
 SUMMARY_RANK = 10
 
 
 def _values(versions: Versions) -> str:
-    return format_versions(versions, TOMBSTONE, "|")
+    return format_versions(versions, TOMBSTONE)
 
 
 def _clock(sim: Simulation, version: Version) -> str:
@@ -46,7 +46,7 @@ def _brief_clock(sim: Simulation, version: Version) -> str:
     first, count = sim.params.nodes, sim.params.clients
     if count > MAX_UNNAMED_ENTRIES or max(version.clock) >= first + count:
         return _clock(sim, version)
-    return f"[{','.join([str(version.clock.get(client, 0)) for client in range(first, first + count)])}]"
+    return f"clock {','.join([str(version.clock.get(client, 0)) for client in range(first, first + count)])}"
 
 
 def _hint_count(node: Node) -> int:
@@ -57,7 +57,21 @@ def _hint_count(node: Node) -> int:
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Build the main view. In a large run, it has the first keys and the nodes that replicate them."""
+    """Build the main view: the answers and the values of the replicas. Zoomed, it has the ring and the clocks."""
+    params, ring = sim.params, hash_ring(sim)
+    table = answer_table(sim, ring)
+    fewest, most = KEY_ROWS
+    return StageView(
+        f"A read needs {params.r} of {plural(params.n, 'replica')}, and a write {params.w}",
+        (table,),
+        height=OTHER_ROWS + len(shown_clients(sim)) + min(most, max(fewest, params.keys)),
+        zoomed_parts=(ring, table),
+        zoomed_title="Ring and replicas",
+    )
+
+
+def hash_ring(sim: Simulation) -> HashRing:
+    """Build the ring with each node's copies. In a large run, it has the first keys and their replicas."""
     params, ring, all_keys = sim.params, current_ring(sim), known_keys(sim)
     keys = all_keys[:MAX_KEYS]
     latest = {key: latest_versions(sim, key) for key in keys}
@@ -73,7 +87,7 @@ def main_view(sim: Simulation) -> StageView:
         )
         for node in shown
     ]
-    part = HashRing(
+    return HashRing(
         title=f"n={params.n} r={params.r} w={params.w}, {'sloppy' if params.sloppy else 'strict'}",
         tokens=_tokens(ring),
         keys=tuple([RingKey(key, position_of(key) / RING_SIZE, KEY_PREFIX + key) for key in keys]),
@@ -81,7 +95,6 @@ def main_view(sim: Simulation) -> StageView:
         other_keys=len(all_keys) - len(keys),
         other_nodes=len(ring.nodes) - len(nodes),
     )
-    return StageView("Ring and replicas", (part,), height=max(RING_ROWS, 2 + 2 * len(part.nodes)))
 
 
 @lru_cache(maxsize=2)

@@ -9,8 +9,9 @@ GUIDE = Guide(
         "command to the topic `results`."
     ),
     main_view=(
-        "Each strip is a partition in the colour of its owner, with the newest record at the right. The owner is "
-        "`none` while the partition is unassigned. Select a partition to see its replicas and its latest records.\n\n"
+        "Each row is a partition: a log of records, with the newest at the right. Its reader is the consumer that "
+        "owns it, or `none` while it is unassigned. Its leader is the broker that accepts its writes. Select a "
+        "partition to see its replicas and its latest records.\n\n"
         "Press {stage} and then {zoom} for the offsets, all replicas, the output topics and a timeline of the "
         "consumers."
     ),
@@ -20,7 +21,7 @@ GUIDE = Guide(
         "•": "when zoomed: processed, but not committed; it is processed again if the consumer fails",
         "□": "when zoomed: above the high watermark, so consumers cannot read it yet",
         "→": "the partition has just moved to another consumer",
-        "♛ ✗": "the leader, and a replica outside the in-sync replicas (ISR)",
+        "♛ ✗": "when zoomed: the leader, and a replica outside the in-sync replicas (ISR)",
         "✕": "acknowledged records that the partition has lost; after a leader's name, it is down",
         "▅ ▁ ░": "in the timeline: a consumer is busy, idle, or rebalancing",
         "▽ ✕": "in the timeline: it was evicted, or is down; dots continue its row",

@@ -18,7 +18,7 @@ REBALANCE = Experiment(
     steps=(
         Step(
             goal="divide the partitions",
-            text="Each strip is a partition. The coordinator gives every partition to exactly one consumer.",
+            text="Each row is a partition. The coordinator gives it exactly one reader, the consumer that owns it.",
             when="consumed >= 20",
             seen="A strip has its owner's colour. The lag is the number of records after the committed offset.",
         ),
@@ -109,7 +109,7 @@ UNCLEAN = Experiment(
     steps=(
         Step(
             goal="replicate records",
-            text="With acks=all, a leader ♛ acknowledges a record once all in-sync replicas (the ISR) have it.",
+            text="With acks=all, a leader acknowledges a record once all in-sync replicas (the ISR) have it.",
             when="consumed >= 10",
             seen="Both brokers are in the ISR of every partition, so either could take over without a loss.",
         ),

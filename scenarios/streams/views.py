@@ -129,10 +129,11 @@ def main_view(sim: Simulation) -> StageView:
     """Build the main view: the owner and the lag of each partition. Zoomed, it has all offsets and the timeline."""
     log = partitions(sim)
     return StageView(
-        f"Partitions, {sim.params.assignor} assignor",
+        "Each partition is a log with one reader",
         (replace(log, outputs=(), is_brief=True),),
         height=HEADER_ROWS + len(log.strips),
         zoomed_parts=(log, _timeline(sim)),
+        zoomed_title=f"Partitions, {sim.params.assignor} assignor",
     )
 
 
@@ -159,7 +160,7 @@ def group_status(sim: Simulation) -> tuple[str, Tone]:
         return f"rebalancing: {joined} of {len(group.members)} joined", "warn"
     if not group.members:
         return "the group is empty", "warn"
-    return f"generation {group.generation}", "dim"
+    return f"consumer group: generation {group.generation}", "dim"
 
 
 def _input_strip(sim: Simulation, partition: str, owners: Mapping[str, Consumer]) -> PartitionStrip:

@@ -67,7 +67,7 @@ def check_voting(sim, lines):
 
 def check_delegation(sim, lines):
     text = "\n".join(lines)
-    workers = re.findall(r"([ ✕])(w-\d) (●○*|●○ \d+|idle|down|\d+ stuck)(?: leads)?(?=  |$| ✕)", text, re.MULTILINE)
+    workers = re.findall(r"([ ✕]) (w-\d) (●○*|●○ \d+|idle|down|\d+ stuck)(?: leads)?(?=  |$| ✕)", text, re.MULTILINE)
     assert len(workers) == 9
     for mark, name, tasks in workers:
         worker = sim.agents[sim.ids[name]]
@@ -86,20 +86,20 @@ def check_streams(sim, lines):
     owners, leaders = cluster.owners(sim), cluster.controller(sim).metadata.partitions
     rows = [match for line in lines if (match := re.match(r" (t0-\d) (.*?) +─*(■*) +(\d+) (.*)", line))]
     assert len(rows) == 6
-    scale = re.search(r"(\d+) per cell", lines[1])
+    scale = re.search(r"(\d+) records per cell", lines[1])
     for partition, owner, blocks, lag, replicas in [row.groups() for row in rows]:
         assert owner.endswith(owners[partition].name if partition in owners else "none")
         assert int(lag) == cluster.lag_of(sim, partition)
         assert abs(len(blocks) - int(lag) / int(scale[1])) < 2 if scale else len(blocks) == int(lag)
         leader = leaders[partition].leader
-        assert replicas.startswith("none" if leader < 0 else f"♛{sim.names[leader]}")
-        assert ("✕" in replicas) == (leader >= 0 and sim.lifecycle.is_down(leader))
+        assert replicas.startswith("none" if leader < 0 else sim.names[leader])
+        assert ("down" in replicas) == (leader >= 0 and sim.lifecycle.is_down(leader))
     assert sum(int(row[4]) for row in rows) == sim.metrics()["lag"]
 
 
 def check_membership(sim, lines):
     running = [agent for agent in sim.alive() if agent.role == "member"]
-    rows = [match for line in lines if (match := re.match(r" .(m\d) +(\w+) +([▆▽?✕-]*) +(.*)", line))]
+    rows = [match for line in lines if (match := re.match(r" . (m\d) +(\w+) +([▆▽?✕-]*) +(.*)", line))]
     assert len(rows) == 8
     for name, truth, bar, words in [row.groups() for row in rows]:
         member = sim.ids[name]
@@ -113,7 +113,7 @@ def check_membership(sim, lines):
 def check_interop(sim, lines):
     client = sim.agents[sim.ids["client"]]
     assert not any("attempt" in line and "…" in line for line in lines)
-    pattern = r" .client +(.)+A2A.+?([▶╱]) +(✕?)([\w-]+) +([─━])+(MCP|ACP)[─━]+([▶╱]) +✕?(\w+) +(.*)"
+    pattern = r" . client +(.)+A2A.+?([▶✗]) +(✕?) ([\w-]+) +([─━])+(MCP|ACP)[─━]+([▶✗]) +✕? (\w+) +(.*)"
     rows = [match for line in lines if (match := re.match(pattern, line))]
     assert [(row[4], row[6], row[8]) for row in rows] == [
         *[(f"agent-{number}", "MCP", "tools") for number in (1, 2, 3)],
@@ -125,8 +125,8 @@ def check_interop(sim, lines):
         tasks = [] if mark else [task.order.number for task in server.store.active.values()]
         assert bool(mark) == sim.lifecycle.is_down(server.id)
         assert (task_stroke == "━", call_stroke == "━") == (bool(orders), bool(tasks))
-        assert (task_head == "╱") == sim.network.blocks(client.id, server.id)
-        assert (call_head == "╱") == sim.network.blocks(server.id, sim.ids[backend])
+        assert (task_head == "✗") == sim.network.blocks(client.id, server.id)
+        assert (call_head == "✗") == sim.network.blocks(server.id, sim.ids[backend])
         assert work.startswith(f"order {(tasks or orders)[0]}:" if tasks or orders else "down" if mark else "idle")
 
 
@@ -136,18 +136,19 @@ def check_knowledge(sim, lines):
     known = {fact for peer in peers for fact in peer.graph.proofs}
     drawn = 0
     for upper, lower in pairwise(lines):
-        for edge in re.finditer(r"╰┄+([\w-]+)┄+▲ [★ ] (\d+)/(\d+)", lower):
+        for edge in re.finditer(r"╰┄+([\w-]+)┄+▲", lower):
             end = lower.index("▲", edge.start())
             path = (upper[edge.start() : end] + upper[end:].split()[0]).split()
             fact = path[0], edge[1], path[-1]
             assert fact in inferred
-            assert (int(edge[2]), int(edge[3])) == (sum(fact in peer.graph.proofs for peer in peers), len(peers))
+            holders = sum(fact in peer.graph.proofs for peer in peers)
+            assert f" Newest inference: {' '.join(fact)}, known to {holders} of {len(peers)} agents" in lines
             for left, arrow, right in zip(path[::2], path[1::2], path[2::2], strict=False):
                 relation = arrow.strip("◀▶─┄")
                 premise = (left, relation, right) if arrow.endswith("▶") else (right, relation, left)
                 assert premise in known and ("┄" not in arrow or premise in inferred)
             drawn += 1
-    assert drawn or not inferred
+    assert drawn == bool(inferred)
 
 
 CHECKS = {
@@ -204,7 +205,7 @@ async def test_the_title_bar_names_the_keys_that_show_more():
 @pytest.mark.parametrize(
     ("name", "kept", "added"),
     [
-        ("interop", "──MCP──▶", "Latest messages"),
+        ("interop", "─MCP─▶", "Latest messages"),
         ("membership", "views of the running members", "Healthy instances"),
         ("delegation", "of 54 done", "progress report"),
         ("voting", "first choices", "pairwise votes"),

@@ -6,6 +6,8 @@ from engine.views.messages.traffic import message_of
 from scenarios.paxos import views as paxos_views
 from tests.support.countdowns import drawn_lines
 from tests.support.demos import demo
+from tests.widgets.main_view.support import text_lines
+from widgets.main_view.layout import compose
 
 pytestmark = pytest.mark.integration
 
@@ -18,7 +20,7 @@ def test_a_traitors_lies_are_marked_in_every_campaign(traitor, mode):
     sim.apply(f"byzantine {traitor} {mode}")
     sim.run(until=1.28)
     orders = [note.data.order for note in sim.trace.notes if note.kind == "orders"]
-    diagram = sim.scenario.stage(sim).parts[1]
+    diagram = sim.scenario.stage(sim).zoomed().parts[1]
     lies = {
         passage.number
         for passage in diagram.passages
@@ -26,7 +28,8 @@ def test_a_traitors_lies_are_marked_in_every_campaign(traitor, mode):
         and passage.source == sim.ids[traitor]
     }
     assert {number for number, _ in diagram.tags} == lies and bool(lies) == (mode != "honest")
-    marked = [line for line in drawn_lines(sim, (198, 11))[1:] if "✗" in line]
+    lines = text_lines(compose(sim.scenario.stage(sim).zoomed_parts, 198, 11))
+    marked = [line for line in lines[1:] if "✗" in line]
     assert [line.split(" │ ")[1].split()[1] for line in marked] == [traitor] * bool(lies)
 
 

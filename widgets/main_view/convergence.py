@@ -1,4 +1,7 @@
-"""Draw each replica's vector clock and value, and below them the merges of concurrent updates."""
+"""Draw each replica's vector clock and value, and below them the merges of concurrent updates.
+
+The brief form has only the values and the conflicts.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,8 @@ _HEADER_ROWS = 2  # the title and the column headings
 _MIN_MERGE_ROWS = 3  # the heading and one wrapped merge
 _PREFERRED_MERGE_ROWS = 6
 _MIN_ENTRY_WIDTH = 4  # so that the columns stay in place as the clocks grow
-_SAME, _DIFFERS, _BEHIND, _CONFLICT, _CONCURRENT = "=", "≠", "▾", "!", "‖"
+_MARK_WIDTH = 2  # before the name of a replica: its health and a space
+_DIFFERS, _BEHIND, _CONFLICT = "≠", "▾", "!"
 
 
 def preferred_height(part: Convergence) -> int:
@@ -44,17 +48,17 @@ def draw(part: Convergence, width: int, height: int, viewport: Viewport) -> Pict
     put_title(sheet, part.title, _legend(part, len(part.rows) - len(shown)))
     _draw_replicas(sheet, part, shown)
     lines = sheet.lines()
-    items = [Hotspot(y, 0, cells(clean(row.name)), row.name) for y, row in enumerate(shown, _HEADER_ROWS)]
+    items = [Hotspot(y, _MARK_WIDTH, cells(clean(row.name)), row.name) for y, row in enumerate(shown, _HEADER_ROWS)]
 
     if height - len(lines) > _PREFERRED_MERGE_ROWS:
         lines.append([])
-    heading: Line = [("Merges of concurrent updates", "title!"), (f"  {_CONFLICT}", "warn!"), (" conflict", "dim")]
-    lines.append(clip_line(heading, width))
-    if not part.merges:
-        lines.append([(clip("none yet", width), "dim")])
-    time_width = max([len(format_seconds(merge.time)) for merge in part.merges], default=0)
-    for merge in part.merges:
-        merge_lines = _merge_lines(merge, time_width, width)
+    merges = [merge for merge in part.merges if merge.is_conflict or not part.is_brief]
+    lines.append(clip_line(_merges_heading(part), width))
+    if not merges:
+        lines.append([(clip("none recently" if part.merges else "none yet", width), "dim")])
+    time_width = max([len(_time(merge)) for merge in merges], default=0)
+    for merge in merges:
+        merge_lines = _merge_lines(merge, time_width, width, is_marked=merge.is_conflict and not part.is_brief)
         if len(lines) + len(merge_lines) > height:
             break
         items.append(Hotspot(len(lines), 0, min(width, time_width), merge.key))
@@ -65,45 +69,58 @@ def draw(part: Convergence, width: int, height: int, viewport: Viewport) -> Pict
 def _legend(part: Convergence, hidden: int) -> list[LegendEntry]:
     more = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
     differs = [LegendEntry(_DIFFERS, "warn", f"differs from {row.name}") for row in part.rows[:1]]
-    return [*more, *differs, LegendEntry(_BEHIND, "warn", "lacks updates")]
+    behind = [] if part.is_brief else [LegendEntry(_BEHIND, "warn", "lacks updates")]
+    return [*more, *differs, *behind]
+
+
+def _merges_heading(part: Convergence) -> Line:
+    if part.is_brief:
+        return [("Resolved conflicts, newest first", "title!")]
+    return [("Merges of concurrent updates", "title!"), (f"  {_CONFLICT}", "warn!"), (" conflict", "dim")]
+
+
+def _time(merge: ConvergenceMerge) -> str:
+    return f"{format_seconds(merge.time)}s"
 
 
 def _draw_replicas(sheet: Sheet, part: Convergence, rows: tuple[ConvergenceRow, ...]) -> None:
     """Draw a table. The clocks get at most half of its width, and the values the rest."""
-    highest = [max(column) for column in zip(*[row.clock for row in part.rows], strict=True)]
+    clocks = [] if part.is_brief else [row.clock for row in part.rows]
+    highest = [max(column) for column in zip(*clocks, strict=True)]
     widest = max([len(str(max(highest, default=0))), *[cells(clean(name)) for name in part.origins]])
     entry_width = max(_MIN_ENTRY_WIDTH, widest + 2)
-    left = max([len("clock"), *[cells(clean(row.name)) + 1 for row in rows]])
+    heading = "replica" if part.is_brief else "clock"
+    left = max([len(heading), *[_MARK_WIDTH + cells(clean(row.name)) for row in rows]])
     columns = max(0, min(len(highest), (sheet.width // 2 - left) // entry_width))
     right = left + columns * entry_width
     omitted = glyphs.OMITTED if columns < len(highest) else ""
     value_x = right + len(omitted) + 2
 
-    sheet.put(0, 1, "clock", "dim")
+    sheet.put(0, 1, heading, "dim")
     for column, name in enumerate(map(clean, part.origins[:columns])):
         sheet.put_text(left + (column + 1) * entry_width - 1 - cells(name), 1, name, f"@{column}")
     sheet.put(value_x + 2, 1, "value", "dim")
     for y, row in enumerate(rows, _HEADER_ROWS):
-        name = clean(row.name)
-        sheet.put_text(0, y, name, f"@{row.agent}!")
+        sheet.put_text(_MARK_WIDTH, y, clean(row.name), f"@{row.agent}!")
         if row.health != Health.UP:
-            sheet.put(cells(name), y, glyphs.HEALTH[row.health], glyphs.HEALTH_TONE[row.health])
+            sheet.put(0, y, glyphs.HEALTH[row.health], glyphs.HEALTH_TONE[row.health])
         for column, count in enumerate(row.clock[:columns]):
             mark, ink = (_BEHIND, "warn") if count < highest[column] else (" ", "plain")
             sheet.put(left + column * entry_width, y, f"{count}{mark}".rjust(entry_width), ink)
         sheet.put(right, y, omitted, "dim")
-        sheet.put(value_x, y, *((_DIFFERS, "warn!") if row.differs else (_SAME, "good")))
+        if row.differs:
+            sheet.put(value_x, y, _DIFFERS, "warn!")
         sheet.put_text(value_x + 2, y, clip(clean(row.value), sheet.width - value_x - 2), "plain!")
 
 
-def _merge_lines(merge: ConvergenceMerge, time_width: int, width: int) -> list[Line]:
+def _merge_lines(merge: ConvergenceMerge, time_width: int, width: int, *, is_marked: bool) -> list[Line]:
     """Return the updates of a merge and its outcome, on two lines if they do not fit on one."""
-    mark = _CONFLICT if merge.is_conflict else " "
-    line: Line = [(format_seconds(merge.time).rjust(time_width), "dim"), (f" {mark} ", "warn!")]
+    mark = _CONFLICT if is_marked else " "
+    line: Line = [(_time(merge).rjust(time_width), "dim"), (f" {mark} ", "warn!")]
     indent = line_cells(line)
     for index, (name, agent, text) in enumerate(merge.updates):
         if index:
-            line.append((f" {_CONCURRENT} ", "dim"))
+            line.append((" and ", "dim"))
         line += [(clean(name), f"@{agent}"), (f" {clean(text)}", "plain")]
     outcome = f" → {clean(merge.outcome)}", "accent" if merge.is_conflict else "dim"
     if line_cells(line) + cells(outcome[0]) <= width:

@@ -1,24 +1,23 @@
-"""Draw a knowledge graph in brief: a small graph for each of its newest inferences and contradictions.
+"""Draw a knowledge graph in brief: a small graph for its newest inference, and for its latest contradictions.
 
     a2 ─can─▶ weld ─subclass─▶ join       bike ┬─at─▶ bay-1
-    ╰┄┄┄┄┄┄┄┄┄┄┄┄┄can┄┄┄┄┄┄┄┄┄┄▲ ★ 6/6         ╰─at─▶ store ✗
+    ╰┄┄┄┄┄┄┄┄┄┄┄┄┄can┄┄┄┄┄┄┄┄┄┄▲               ╰─at─▶ store ✗ overruled
 
 The first line of an inference is the path of premises from its subject to its object. The inferred edge is below it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
+from engine.base.plural import plural
 from engine.base.viewdata.main_view import FactGraph, GraphFact, Words
 from widgets.kit.glyphs import NO, OMITTED
 from widgets.kit.text import Line, append_fitting, cells, clean, clip_line, fit_line, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport
-from widgets.main_view.fact_paths import NEW_INK, NEW_MARK
 
 _MAX_SUMMARY_LINES = 3
-_MAX_CONTRADICTIONS = 2
 _GAP = 4  # columns between two graphs
 _GRAPH_ROWS = 2
 
@@ -34,41 +33,37 @@ class _SmallGraph(NamedTuple):
         return max(map(line_cells, self.lines))
 
 
+class _Section(NamedTuple):
+    """Graphs side by side, below a heading."""
+
+    heading: Line
+    graphs: list[_SmallGraph]
+
+
 def draw(part: FactGraph, width: int, height: int, viewport: Viewport) -> Picture:
-    """Draw the summary, and as many graphs as fit. They scroll to the selected one."""
+    """Draw the summary, one inference and the latest contradictions. A selected fact stays in view."""
+    selected = part.find(viewport.selected)
+    sections = [_inference_section(part, selected, width), *_contradiction_sections(part, selected, width)]
+    needed = len(sections) * (1 + _GRAPH_ROWS)
     summary = _summary_lines(part.summary, width) if part.summary else []
-    lines = [_title(part, width), *summary][: max(1, height - 5)]
-    rows = _wrap(list(_graphs(part, width)), width)
-    room = height - len(lines)
-    is_spaced = room >= len(rows) * (_GRAPH_ROWS + 1)
-    count = len(rows) if room >= len(rows) * _GRAPH_ROWS else max(1, (room - 1) // _GRAPH_ROWS)
-    focus = next((y for y, row in enumerate(rows) if any(one.fact.key == viewport.selected for one in row)), 0)
-    first = max(0, min(focus - count // 2, len(rows) - count))
-    shown = rows[first : first + count]
+    lines = [_title(part, width), *summary][: max(1, height - needed)]
+    is_spaced = height - len(lines) >= needed + len(sections)
     items = []
-    for row in shown:
-        lines += [[]] * is_spaced
+    for heading, graphs in sections:
+        lines += [[]] * is_spaced + [heading]
         upper: Line = []
         lower: Line = []
-        for graph in row:
-            items.append(Hotspot(len(lines) + 1, line_cells(lower), min(width, graph.width), graph.fact.key))
-            upper += fit_line(graph.lines[0], graph.width + _GAP)
-            lower += fit_line(graph.lines[1], graph.width + _GAP)
+        for graph in graphs:
+            gap = [(" " * _GAP, "plain")] if lower else []
+            items.append(Hotspot(len(lines) + 1, line_cells(lower + gap), min(width, graph.width), graph.fact.key))
+            upper += gap + fit_line(graph.lines[0], graph.width)
+            lower += gap + fit_line(graph.lines[1], graph.width)
         lines += [upper, lower]
-    if not rows:
-        lines.append([("no inferences yet", "dim")])
-    elif hidden := sum(map(len, rows)) - sum(map(len, shown)):
-        lines.append([(f"{OMITTED} {hidden:,} more", "dim")])
     return Picture([clip_line(line, width) for line in lines[:height]], [item for item in items if item.y < height])
 
 
 def _title(part: FactGraph, width: int) -> Line:
-    legend: list[Line] = [
-        [("  ┄▲", "accent"), (" inferred", "dim")],
-        [(f"  {NEW_MARK}", NEW_INK), (" new", "dim")],
-        [(f"  {NO}", "bad"), (" overruled", "dim")],
-        [(f"  1/{part.agents:,}", "plain"), (" known to 1 agent", "dim")],
-    ]
+    legend: list[Line] = [[("   ─▶", "plain"), (" stated", "dim")], [("  ┄▶", "accent"), (" inferred", "dim")]]
     return append_fitting([(clean(part.title), "title!")], legend, width)
 
 
@@ -89,46 +84,49 @@ def _summary_lines(summary: Words, width: int) -> list[Line]:
     return lines
 
 
-def _wrap(graphs: Sequence[_SmallGraph], width: int) -> list[list[_SmallGraph]]:
-    """Put `graphs` into rows of at most `width` cells, in their order."""
-    rows: list[list[_SmallGraph]] = []
-    x = width
-    for graph in graphs:
-        if x + graph.width > width:
-            rows.append([])
-            x = 0
-        rows[-1].append(graph)
-        x += graph.width + _GAP
-    return rows
-
-
-def _graphs(part: FactGraph, width: int) -> Iterator[_SmallGraph]:
-    """Yield the graphs of the inferences and of the latest contradictions, newest first."""
-    by_text = {fact.text: fact for fact in part.facts}
-    losers = [fact for fact in part.facts if fact.status == "overruled"][:_MAX_CONTRADICTIONS]
-    for fact in part.facts:
-        if fact.is_inferred:
-            premises = [by_text[text] for text in fact.premises if text in by_text]
-            yield _inference(fact, premises, part.agents, width)
-        elif fact in losers:
-            yield _contradiction(part, fact)
-
-
-def _inference(fact: GraphFact, premises: Sequence[GraphFact], agents: int, width: int) -> _SmallGraph:
-    """Draw the inferred edge below its path. If no path exists or fits, draw it below the text of its premises."""
-    ink = NEW_INK if fact.status == "new" else "accent"
-    marks: Line = [
-        (f" {NEW_MARK}" if fact.status == "new" else "  ", NEW_INK),
-        (f" {len(fact.holders):,}/{agents:,}", "dim" if len(fact.holders) == agents else "warn"),
+def _inference_section(part: FactGraph, selected: GraphFact | None, width: int) -> _Section:
+    """Return the selected inference, or else the newest."""
+    newest = next((fact for fact in part.facts if fact.is_inferred), None)
+    fact = selected if selected and selected.is_inferred else newest
+    if fact is None:
+        return _Section([("No inferences yet", "dim")], [])
+    holders = len(fact.holders)
+    heading: Line = [
+        ("Newest inference: " if fact is newest else "Selected inference: ", "title!"),
+        (clean(fact.text), "accent"),
+        (f", known to {holders:,} of {plural(part.agents, 'agent')}", "dim" if holders == part.agents else "warn"),
     ]
+    by_text = {other.text: other for other in part.facts}
+    premises = [by_text[text] for text in fact.premises if text in by_text]
+    return _Section(heading, [_inference(fact, premises, width)])
+
+
+def _contradiction_sections(part: FactGraph, selected: GraphFact | None, width: int) -> list[_Section]:
+    """Return a section with the latest contradictions that fit side by side, or none if there is no contradiction."""
+    losers = sorted([fact for fact in part.facts if fact.status == "overruled"], key=lambda fact: fact is not selected)
+    graphs: list[_SmallGraph] = []
+    for loser in losers:
+        graph = _contradiction(part, loser)
+        if graphs and sum([one.width + _GAP for one in graphs]) + graph.width > width:
+            break
+        graphs.append(graph)
+    graphs.sort(key=lambda graph: part.facts.index(graph.fact))
+    heading: Line = [("Contradiction" if len(losers) == 1 else "Contradictions", "title!")]
+    if len(graphs) < len(losers):
+        heading.append((f"  {len(graphs)} of {len(losers)} shown", "dim"))
+    return [_Section(heading, graphs)] if graphs else []
+
+
+def _inference(fact: GraphFact, premises: Sequence[GraphFact], width: int) -> _SmallGraph:
+    """Draw the inferred edge below its path. If no path exists or fits, draw it below the text of its premises."""
     if path := _path(fact.subject, fact.object, premises):
         label, span = clean(fact.relation), line_cells(path) - cells(clean(fact.object)) - 1
         before, after = (span - cells(label)) // 2, (span - cells(label) + 1) // 2
-        graph = _SmallGraph(fact, (path, [(f"╰{'┄' * before}{label}{'┄' * after}▲", ink), *marks]))
+        graph = _SmallGraph(fact, (path, [(f"╰{'┄' * before}{label}{'┄' * after}▲", "accent")]))
         if before > 0 and graph.width <= width:
             return graph
-    edge = [_node(fact.subject), (f" ┄{clean(fact.relation)}┄▶ ", ink), _node(fact.object), *marks]
-    return _SmallGraph(fact, ([(clean(" + ".join(fact.premises)), "dim")], edge))
+    edge = [_node(fact.subject), (f" ┄{clean(fact.relation)}┄▶ ", "accent"), _node(fact.object)]
+    return _SmallGraph(fact, ([(clean(f"from {' and '.join(fact.premises)}"), "dim")], edge))
 
 
 def _path(start: str, end: str, edges: Sequence[GraphFact]) -> Line:
@@ -150,7 +148,7 @@ def _contradiction(part: FactGraph, loser: GraphFact) -> _SmallGraph:
     rivals = (one for one in part.facts if (one.subject, one.relation) == (loser.subject, loser.relation))
     winner = next((one for one in rivals if one.status == "stated"), None)
     subject, arrow = _node(loser.subject), f"─{clean(loser.relation)}─▶ "
-    lost = (f"{arrow}{clean(loser.object)} {NO}", "bad")
+    lost = (f"{arrow}{clean(loser.object)} {NO} overruled", "bad")
     if winner is None:
         return _SmallGraph(loser, ([], [subject, (" ", "plain"), lost]))
     upper = [subject, (f" ┬{arrow}", "plain"), _node(winner.object)]

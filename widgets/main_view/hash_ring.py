@@ -28,16 +28,15 @@ _MIN_RING_ROWS, _MAX_RING_ROWS = 5, 15
 _LABEL_WIDTH = 4  # on each side of the ring
 _MIN_TABLE_WIDTH = 36  # the ring is dropped before the table gets narrower than this
 _MAX_NAME_WIDTH = 8
-_SHARE_WIDTH = 5
+_SHARE_WIDTH = 6
 _MIN_COLUMN_WIDTH, _MAX_COLUMN_WIDTH = 8, 22
 _MIN_NOTE_WIDTH = 10
-_KEY = "◆"
+_TOKEN, _KEY = "■", "◆"
 _MARKS: dict[CopyStatus, LegendEntry] = {
     "latest": LegendEntry("●", "good", "latest"),
     "stale": LegendEntry("○", "warn", "stale"),
     "hint": LegendEntry("◇", "violet", "hint"),
 }
-_TOMBSTONE = LegendEntry("†", "plain", "deleted")
 
 
 class _Mark(NamedTuple):
@@ -60,7 +59,8 @@ def draw(part: HashRing, width: int, height: int, viewport: Viewport) -> Picture
         sheet.paste(_ring(part.tokens, _marks(part, 2 * rows), ring_width, rows), 0, 1)
         left = ring_width + 1
     items = _draw_table(sheet, part, left, viewport.selected)
-    put_title(sheet, part.title, [*_MARKS.values(), _TOMBSTONE, LegendEntry(_KEY, "plain", "key")])
+    ring_legend = [LegendEntry(_TOKEN, "plain", "node"), LegendEntry(_KEY, "plain", "key")] if left else []
+    put_title(sheet, part.title, [*_MARKS.values(), *ring_legend])
     return Picture(sheet.lines(), items)
 
 
@@ -75,7 +75,8 @@ def _marks(part: HashRing, room: int) -> tuple[_Mark, ...]:
         for position, owner in part.tokens:
             node = nodes[owner]
             ink = f"@{owner}!" if node.health == Health.UP else glyphs.HEALTH_TONE[node.health]
-            marks.append(_Mark(position, glyphs.HEALTH[node.health], node.name, ink, owner))
+            glyph = _TOKEN if node.health == Health.UP else glyphs.HEALTH[node.health]
+            marks.append(_Mark(position, glyph, node.name, ink, owner))
     marks += [_Mark(key.position, _KEY, key.name, "plain") for key in part.keys[: room - len(marks)]]
     return tuple(sorted(marks, key=lambda mark: mark.position))
 
@@ -96,7 +97,7 @@ def _ring(tokens: tuple[tuple[float, int], ...], marks: tuple[_Mark, ...], width
         x = int(_point(sheet, positions[slot])[0]) // 2
         label = shorten(clean(mark.label), _LABEL_WIDTH)
         y, label_x = (slot, x + 2) if slot < rows else (2 * rows - 1 - slot, x - 1 - cells(label))
-        sheet.put(x, y, mark.glyph, mark.ink)
+        sheet.put(x, y, f"{mark.glyph} ", mark.ink)
         sheet.put_text(label_x, y, label, mark.ink)
     return sheet
 
@@ -146,7 +147,7 @@ def _draw_table(sheet: Sheet, part: HashRing, left: int, selected: str) -> list[
     row_height = 2 if 2 * len(nodes) <= lines else 1
 
     items = []
-    sheet.put(left + name_width, 1, "ring".rjust(_SHARE_WIDTH), "dim")
+    sheet.put(left + name_width, 1, "share".rjust(_SHARE_WIDTH), "dim")
     if not part.keys:
         sheet.put(first_column, 1, "no keys yet", "dim")
     for column, key in enumerate(keys):
@@ -176,12 +177,11 @@ def _draw_node(sheet: Sheet, node: RingNode, x: int, y: int, width: int, selecte
 
 def _draw_copy(sheet: Sheet, copy: KeyCopy | None, x: int, y: int, width: int, height: int) -> None:
     if copy is None:
-        sheet.put(x, y, glyphs.NO_DATA, "faint")
         return
     mark = _MARKS[copy.status]
     sheet.put(x, y, mark.sample, mark.ink)
     ink = mark.ink if copy.status != "latest" else "plain" if copy.text else "dim"
-    sheet.put_text(x + 2, y, clip(clean(copy.text) or "–", width - 2), ink)
+    sheet.put_text(x + 2, y, clip(clean(copy.text) or "none", width - 2), ink)
     if height > 1 and width - 2 >= _MIN_NOTE_WIDTH:
         sheet.put_text(x + 2, y + 1, clip(clean(copy.note), width - 2), "dim")
 

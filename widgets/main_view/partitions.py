@@ -12,11 +12,11 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from engine.base.duration import ceil_div
-from engine.base.tone import Health, Tone
+from engine.base.tone import Health
 from engine.base.viewdata.main_view import Partitions, PartitionStrip
 from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import cells, clean, clip, shorten
+from widgets.kit.text import Line, cells, clean, clip, line_cells, shorten
 from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.renderer import (
     Height,
@@ -36,6 +36,7 @@ GOOD_STRIP_WIDTH = 16  # the other fields are omitted if they leave less
 MAX_NAME_WIDTH = 14
 MAX_OWNER_WIDTH = 12
 MAX_LISTED_REPLICAS = 3
+MARK_WIDTH = 2  # before the name of an owner: its health and a space
 NUMBER_WIDTH = 4  # at least
 LABEL_INTERVAL = 10  # cells between the offsets that are written into a strip
 
@@ -50,9 +51,9 @@ LEGEND = (
     (WAITING, "waiting"),
     (UNREPLICATED, "unreplicated"),
     (CROWN, "leader"),
-    (OUT_OF_SYNC, "not in ISR"),
+    (OUT_OF_SYNC, "out of sync"),
 )
-BRIEF_LEGEND = ((COMMITTED, "committed"), (WAITING, "not committed yet (lag)"), *LEGEND[-2:])
+BRIEF_LEGEND = ((COMMITTED, "committed"), (WAITING, "not committed yet (lag)"))
 
 
 class _Fields(NamedTuple):
@@ -82,6 +83,10 @@ def draw(part: Partitions, width: int, height: int, viewport: Viewport) -> Pictu
     _draw_legend(sheet, BRIEF_LEGEND if part.is_brief else LEGEND)
     if part.is_brief:
         part = replace(part, strips=tuple(map(_brief_strip, part.strips)))
+    status = clean(part.status)
+    if sheet.is_free(width - cells(status) - COLUMN_GAP, 0, cells(status) + COLUMN_GAP):
+        sheet.put(width - cells(status), 0, status, part.status_tone)
+        part = replace(part, status="")
     columns = ceil_div(len(part.strips), rows)
     if columns == 1 or (width + COLUMN_GAP) // columns - COLUMN_GAP >= MIN_COLUMN_WIDTH:
         items = _draw_columns(sheet, part, columns, 1 + is_spaced, viewport.selected)
@@ -106,7 +111,7 @@ def _draw_columns(sheet: Sheet, part: Partitions, columns: int, row_height: int,
     remarks = _remarks(part, step, part.others)
     if columns == 1 or cells(remarks) <= fields.strip:
         for column in range(columns):
-            _draw_headings(sheet, column * pitch, fields, "" if column else remarks, part.status_tone)
+            _draw_headings(sheet, part, column * pitch, fields, "" if column else remarks)
     else:
         sheet.put(0, 1, clip(remarks, sheet.width), part.status_tone)
     items = []
@@ -118,7 +123,7 @@ def _draw_columns(sheet: Sheet, part: Partitions, columns: int, row_height: int,
         sheet.put(x, y, name, "chosen!" if _key(strip) == selected else "dim" if is_output else "plain")
         items.append(Hotspot(y, x, len(name), _key(strip)))
         if fields.owner and not is_output:
-            _draw_owner(sheet, strip, x + fields.name, y, fields.owner - 2)
+            _draw_owner(sheet, strip, x + fields.name, y, fields.owner - MARK_WIDTH - 1)
         _draw_fields(sheet, strip, x + fields.name + fields.owner, y, fields, step, is_brief=part.is_brief)
     return items
 
@@ -165,7 +170,8 @@ def _fields(part: Partitions, outputs: Sequence[PartitionStrip], width: int) -> 
     name = _name_width(inputs, width)
     owner_name = min(MAX_OWNER_WIDTH, max([len(NO_OWNER), *[len(strip.owner_name) for strip in inputs]]))
     number = 1 + max(NUMBER_WIDTH, len(str(max([strip.end for strip in strips]))))
-    replicas = 1 + max([len("replicas"), *[len("".join([text for text, _ in _replicas(one)])) for one in strips]])
+    describe = _leader if part.is_brief else _replicas
+    replicas = 1 + max([len(_replicas_heading(part)), *[line_cells(describe(one)) for one in strips]])
     room = width - name
 
     def take(size: int, strip_width: int) -> int:
@@ -175,7 +181,7 @@ def _fields(part: Partitions, outputs: Sequence[PartitionStrip], width: int) -> 
         room -= size
         return size
 
-    owner = take(owner_name + 2, MIN_STRIP_WIDTH)  # with its health
+    owner = take(MARK_WIDTH + owner_name + 1, MIN_STRIP_WIDTH)
     lag = take(number, MIN_STRIP_WIDTH)
     owner += take(owner_name + len(MOVED), GOOD_STRIP_WIDTH)  # the previous owner
     replicas = take(replicas, GOOD_STRIP_WIDTH)
@@ -205,23 +211,28 @@ def _remarks(part: Partitions, step: int, hidden: int) -> str:
     if hidden:
         remarks.append(f"{hidden:,} more not shown")
     if step > 1:
-        remarks.append(f"{step:,} per cell")
+        remarks.append(f"{step:,} records per cell")
     return "; ".join(remarks)
 
 
-def _draw_headings(sheet: Sheet, left: int, fields: _Fields, remarks: str, tone: Tone) -> None:
-    """Draw the headings of the column that starts at `left`, with the `remarks` above the strips."""
+def _draw_headings(sheet: Sheet, part: Partitions, left: int, fields: _Fields, remarks: str) -> None:
+    """Draw the headings of the column that starts at `left`. Any `remarks` replace the heading of the strips."""
     x = left + fields.name + fields.owner
-    if fields.owner > len(" owner"):
-        sheet.put(left + fields.name + 1, 1, "owner", "dim")
-    sheet.put(x, 1, clip(remarks, fields.strip), tone)
+    sheet.put(left, 1, clip("log", fields.name - 1), "dim")
+    if fields.owner >= MARK_WIDTH + len("reader "):
+        sheet.put(left + fields.name + MARK_WIDTH, 1, "reader", "dim")
+    sheet.put(x, 1, clip(remarks or "records", fields.strip), part.status_tone if part.status else "dim")
     x += fields.strip
     for heading, size in (("end", fields.end), ("lag", fields.lag)):
         if size:
             sheet.put(x, 1, heading.rjust(size), "dim")
             x += size
     if fields.replicas:
-        sheet.put(x + 1, 1, "replicas", "dim")
+        sheet.put(x + 1, 1, _replicas_heading(part), "dim")
+
+
+def _replicas_heading(part: Partitions) -> str:
+    return "leader" if part.is_brief else "replicas"
 
 
 def _draw_fields(
@@ -237,7 +248,8 @@ def _draw_fields(
         lag = strip.end - strip.committed
         sheet.put(x, y, str(lag).rjust(fields.lag), "plain" if lag else "dim")
     x += fields.lag + 1
-    for text, replica_ink in _replicas(strip, is_brief=is_brief) if fields.replicas else ():
+    describe = _leader if is_brief else _replicas
+    for text, replica_ink in describe(strip) if fields.replicas else ():
         sheet.put(x, y, text, replica_ink)
         x += len(text)
 
@@ -245,14 +257,14 @@ def _draw_fields(
 def _draw_owner(sheet: Sheet, strip: PartitionStrip, x: int, y: int, width: int) -> None:
     """Draw the owner's health and name. A new owner is highlighted, and follows the previous one if there is room."""
     if not strip.owner_name:
-        sheet.put(x + 1, y, NO_OWNER, "warn")
+        sheet.put(x + MARK_WIDTH, y, NO_OWNER, "warn")
         return
     name = shorten(clean(strip.owner_name), width)
-    indent = 1
+    indent = MARK_WIDTH
     if strip.previous_owner:
         origin = clean(strip.previous_owner)
         if len(origin) + len(MOVED) + len(name) <= width:
-            sheet.put(x + 1, y, origin, "dim")
+            sheet.put(x + MARK_WIDTH, y, origin, "dim")
             indent += len(origin) + len(MOVED)
         sheet.put(x + indent - len(MOVED), y, MOVED, "warn!")
     sheet.put(x + indent, y, name, f"{_ink(strip)}!/reverse" if strip.previous_owner else f"{_ink(strip)}!")
@@ -265,7 +277,7 @@ def _draw_strip(
 ) -> None:
     """Draw the newest offsets, `step` to a cell. A cell shows the state of its last record."""
     ink = _ink(strip)
-    loss = f" {LOST}{strip.lost} lost" if strip.lost else ""
+    loss = f" {LOST} {strip.lost} lost" if strip.lost else ""
     loss = loss if len(loss) + MIN_STRIP_WIDTH // 2 <= width else LOST * bool(loss)
     end = ceil_div(strip.end, step)
     first = max(strip.start // step, end - (width - len(loss)))
@@ -288,24 +300,30 @@ def _draw_strip(
             sheet.put(x + cell, y, label, ink)
 
 
-def _replicas(strip: PartitionStrip, *, is_brief: bool = False) -> list[tuple[str, str]]:
-    """Return the (text, ink) pieces that name the replicas, or that summarize them if there are many.
+def _leader(strip: PartitionStrip) -> Line:
+    """Name the leader, and the followers that are out of sync."""
+    leader = next((replica for replica in strip.replicas if replica.leads), None)
+    if leader is None:
+        line = [("none", "bad")] if strip.replicas else []
+    else:
+        line = [(f"{clean(leader.name)} down", "bad") if leader.is_down else (clean(leader.name), "accent")]
+    if behind := [clean(replica.name) for replica in strip.replicas if not replica.is_in_sync]:
+        line.append((f", {behind[0] if len(behind) == 1 else len(behind)} out of sync", "bad"))
+    return line
 
-    With `is_brief`, the leader comes first, and only followers that are out of sync are named.
-    """
+
+def _replicas(strip: PartitionStrip) -> Line:
+    """Name the replicas, or summarize them if there are many."""
     replicas = strip.replicas
     if len(replicas) > MAX_LISTED_REPLICAS:
         in_sync = sum([replica.is_in_sync for replica in replicas])
         leader = next((f"{CROWN}{clean(replica.name)}" for replica in replicas if replica.leads), "offline")
-        return [(leader, "accent"), (f" ISR {in_sync}/{len(replicas)}", "dim" if in_sync == len(replicas) else "bad")]
+        ink = "dim" if in_sync == len(replicas) else "bad"
+        return [(leader, "accent"), (f" {in_sync}/{len(replicas)} in sync", ink)]
     pieces = []
-    if is_brief:
-        leaders = [replica for replica in replicas if replica.leads]
-        pieces = [] if leaders or not replicas else [("none ", "bad")]
-        replicas = (*leaders, *[replica for replica in replicas if not replica.is_in_sync])
     for replica in replicas:
         if replica.leads and replica.is_down:
-            pieces.append((f"{CROWN}{clean(replica.name)}{HEALTH[Health.CRASHED]}", "bad"))
+            pieces.append((f"{CROWN}{clean(replica.name)}{HEALTH[Health.CRASHED]} ", "bad"))
         elif replica.leads:
             pieces.append((f"{CROWN}{clean(replica.name)} ", "accent"))
         elif replica.is_in_sync:

@@ -15,6 +15,7 @@ from widgets.main_view.renderer import Height, Primary, Renderer, Width, leave_s
 MIN_WIDTH = 30
 _WIDE = 100  # from this width on, the columns are further apart
 _GAP, _WIDE_GAP = 1, 3
+_MARK_WIDTH = 2  # before the name of an agent: its health and a space
 
 
 def natural_height(part: TextTable) -> int:
@@ -33,7 +34,8 @@ def draw(part: TextTable, width: int, height: int, viewport: Viewport) -> Pictur
     headings = [tuple([TableCell(((heading, "dim"),)) for heading in part.headings])] if part.headings else []
     shown = _visible_rows(part, height - len(lines) - len(headings), viewport.selected)
     rows = [*headings, *shown]
-    contents = [[_cell_line(cell) for cell in row] for row in rows]
+    marked = {column for row in shown for column, cell in enumerate(row) if cell.agent >= 0}
+    contents = [[_cell_line(cell, has_mark=column in marked) for column, cell in enumerate(row)] for row in rows]
     starts = _column_starts(contents, part.min_widths, _WIDE_GAP if width >= _WIDE else _GAP)
     is_spaced = part.fills_pane and height >= 2 * natural_height(part) - 1
     items = []
@@ -41,11 +43,12 @@ def draw(part: TextTable, width: int, height: int, viewport: Viewport) -> Pictur
         if lines and is_spaced:
             lines.append([])
         line: Line = []
-        for x, cell, content in zip(starts, row, pieces, strict=False):
+        for column, (x, cell, content) in enumerate(zip(starts, row, pieces, strict=False)):
             line += [(" " * (x - line_cells(line)), "plain"), *content]
-            if cell.key and x + 1 < width and len(lines) < height:
-                left, size = (x + 1, cells(clean(cell.key))) if cell.agent >= 0 else (x, line_cells(content))
-                items.append(Hotspot(len(lines), left, min(size, width - left), cell.key))
+            indent = _MARK_WIDTH * (column in marked)
+            size = cells(clean(cell.key)) if cell.agent >= 0 else line_cells(content) - indent
+            if cell.key and x + indent < width and len(lines) < height:
+                items.append(Hotspot(len(lines), x + indent, min(size, width - x - indent), cell.key))
         lines.append(line)
     if hidden := len(part.rows) - len(shown) + part.others:
         lines.append([(f"{OMITTED} {format_count(hidden)} more", "dim")])
@@ -63,12 +66,13 @@ def _visible_rows(part: TextTable, room: int, selected: str) -> Sequence[tuple[T
     return part.rows[first : first + count]
 
 
-def _cell_line(cell: TableCell) -> Line:
+def _cell_line(cell: TableCell, *, has_mark: bool) -> Line:
+    """Return the text of `cell`. In a column that `has_mark`, other texts line up with the names of the agents."""
     line: Line = [(clean(text), tone) for text, tone in cell.pieces]
     if cell.agent < 0:
-        return line
+        return [(" " * _MARK_WIDTH, "plain"), *line] if has_mark else line
     mark = " " if cell.health == Health.UP else HEALTH[cell.health]
-    return [(mark, HEALTH_TONE[cell.health]), (clean(cell.key), f"@{cell.agent}!"), *line]
+    return [(f"{mark} ", HEALTH_TONE[cell.health]), (clean(cell.key), f"@{cell.agent}!"), *line]
 
 
 def _column_starts(rows: Sequence[Sequence[Line]], min_widths: Sequence[int], gap: int) -> list[int]:

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 MAX_AGENTS = 24
 DEFAULT_WIDTH = 120  # of a main view whose size is unknown
-MARGINS = 6  # columns of the main view that the table cannot use for names and values
+MARGINS = 7  # columns of the main view that the table cannot use for names and values
 GAP = 2  # columns between two values
 MIN_COLUMN_WIDTH = 10
 WRAP_WIDTH = 36  # an only agent's attribute moves to the next row before it gets fewer columns
@@ -83,7 +83,7 @@ class AttributeTable:
         elif names:
             widths = _share(wanted, room)
             headings = "".join([shorten(name, width).ljust(width + GAP) for name, width in widths.items()])
-            yield TableCell(((f" {role}", "dim"),)), TableCell(((headings.rstrip(), "dim"),))
+            yield TableCell(((role, "dim"),)), TableCell(((headings.rstrip(), "dim"),))
             for (agent, _), own in zip(states, values, strict=True):
                 yield self._name_cell(agent), self._value_cell(agent, own, widths, has_names=False)
 

@@ -13,12 +13,13 @@ from engine.declarations.misbehaviour import Misbehaviour
 from engine.simulation import Simulation
 from engine.views.causes import causes_of
 from scenarios.generals import views
-from scenarios.generals.invariants import generals_to_blame, participating_generals
+from scenarios.generals.invariants import generals_to_blame, has_verdict, participating_generals
 from scenarios.generals.messages import Attack, OrderMessage, Path, Retreat
 from scenarios.generals.scenario import Generals
 from scenarios.launch import launch
 from tests.scenarios.generals.support import FOUR, run_campaign, violated
 from tests.support.app import open_live_screen, press, screen_text
+from tests.support.demos import demo
 from widgets.main_view.layout import compose
 
 each_algorithm = pytest.mark.parametrize("algorithm", ["om", "sm"])
@@ -257,3 +258,19 @@ def test_a_narrow_tree_still_marks_lies() -> None:
     sim.finish()
     lines = compose(views.main_view(sim).parts, 58, 14).lines
     assert "▽ a lie" in "".join(text for line in lines for text, _ in line)
+
+
+@pytest.mark.integration
+def test_the_heading_counts_the_lies_of_each_order():
+    sim = demo("generals", 1)
+    counts = set()
+    for _ in range(200):
+        sim.run(until=sim.seconds + 0.02)
+        if has_verdict(sim):
+            traitor, *loyal = sorted(sim.agents[1:], key=lambda general: general.campaign.status != "traitor")
+            given = traitor.campaign.received[(0,)][0].order
+            lies = sum(general.campaign.received[0, traitor.id][0].order != given for general in loyal)
+            expected = ("No lie", "1 lie", "2 lies")[lies]
+            assert views.message_tree(sim).title == f"{expected} about this order"
+            counts.add(lies)
+    assert {0, 1} <= counts

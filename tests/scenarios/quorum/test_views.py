@@ -3,26 +3,47 @@
 import pytest
 
 from engine.base.viewdata.main_view import KeyCopy
+from scenarios.quorum.views import hash_ring
 from tests.scenarios.quorum.support import preference_list, run
+from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
 
 
 def test_the_view_shows_what_each_node_holds():
     first, second, third, fourth, fifth = preference_list(run(nodes=5))
     sim = run(f"at 0s put c1 x a\nat 2s crash {first}\nat 2s delete c2 x", nodes=5, sloppy=True)
-    assert {node.name: node.copies[0] for node in sim.scenario.stage(sim).parts[0].nodes} == {
-        first: KeyCopy("a", "stale", "[1,0,0]"),
-        second: KeyCopy("†", "latest", "[1,1,0]"),
-        third: KeyCopy("†", "latest", "[1,1,0]"),
-        fourth: KeyCopy("†", "hint", "[1,1,0]"),
+    assert {node.name: node.copies[0] for node in hash_ring(sim).nodes} == {
+        first: KeyCopy("a", "stale", "clock 1,0,0"),
+        second: KeyCopy("deleted", "latest", "clock 1,1,0"),
+        third: KeyCopy("deleted", "latest", "clock 1,1,0"),
+        fourth: KeyCopy("deleted", "hint", "clock 1,1,0"),
         fifth: None,
     }
     assert (f"{first} is stale: it has a", "warn") in sim.scenario.detail(sim, "key x").lines
 
 
+def rows(sim):
+    return [" ".join(line.split()) for line in text_lines(compose(sim.scenario.stage(sim).parts, 78, 12))]
+
+
+def test_the_default_view_shows_which_replicas_answered_and_what_they_hold():
+    sim = run("at 0s put c1 x a\nat 1s crash n3\nat 1s put c1 x b\nat 2s crash n2\nat 2s get c2 x", nodes=3, until=9)
+    assert rows(sim)[1:4] == [
+        "c1 put x ✓ b n1 answered ✕ n2 answered ✕ n3 no answer",
+        "c2 get x ✗ timed out n1 answered ✕ n2 no answer ✕ n3 no answer",
+        "c3 idle",
+    ]
+    assert "x n1 b ✕ n2 b ✕ n3 a (stale)" in rows(sim)
+
+
+def test_a_request_in_flight_is_pending():
+    sim = run("at 1s get c1 x", nodes=3, until=1.001)
+    assert rows(sim)[1] == "c1 get x in progress n1 pending n2 pending n3 pending"
+
+
 def test_a_large_ring_counts_the_keys_and_nodes_that_do_not_fit():
     sim = run(until=0.5, nodes=60, tokens=16, keys=100, rate=1)
-    text = "\n".join("".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).parts, 78, 12).lines)
+    text = "\n".join("".join(text for text, _ in line) for line in compose((hash_ring(sim),), 78, 12).lines)
     assert "keys: 97 more, nodes: 51 more" in text
 
 

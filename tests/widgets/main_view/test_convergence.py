@@ -24,11 +24,24 @@ def test_differences_and_conflicts_have_a_mark():
     picture = convergence.draw(PART, 76, 10, DEFAULT_VIEWPORT)
     assert [line.split() for line in text_lines(picture)[1:4]] == [
         ["clock", "r1", "r2", "value"],
-        ["r1", "2", "0▾", "=", "{}"],
+        ["r1", "2", "0▾", "{}"],
         ["r2", "2", "1", "≠", "{世界�}"],
     ]
-    assert text_lines(picture)[5] == "1.50 ! r1 remove 世界 ‖ r2 add 世界 → the add wins"
+    assert text_lines(picture)[5] == "1.50s ! r1 remove 世界 and r2 add 世界 → the add wins"
     assert [convergence.owner_of(PART, item.key) for item in picture.items] == [0, 1, None]
+
+
+def test_the_brief_form_has_only_the_values_and_the_conflicts():
+    commuting = replace(MERGE, key="other", outcome="they commute", is_conflict=False)
+    part = replace(PART, merges=(commuting, MERGE), is_brief=True)
+    assert [" ".join(line.split()) for line in text_lines(convergence.draw(part, 76, 10, DEFAULT_VIEWPORT))] == [
+        "or-set ≠ differs from r1",
+        "replica value",
+        "r1 {}",
+        "r2 ≠ {世界�}",
+        "Resolved conflicts, newest first",
+        "1.50s r1 remove 世界 and r2 add 世界 → the add wins",
+    ]
 
 
 def test_an_outcome_that_does_not_fit_gets_its_own_line():

@@ -32,7 +32,7 @@ def test_marks_that_are_close_together_keep_their_clockwise_order():
 
 def test_each_status_has_its_own_glyph_and_values_are_sanitized():
     text = "\n".join(text_of(RING, 76, 12))
-    assert all(cell in text for cell in ("● 牛乳", "c1:2", "◇ a�[2J", "○ –", "✕ n3"))
+    assert all(cell in text for cell in ("● 牛乳", "c1:2", "◇ a�[2J", "○ none", "✕ n3"))
 
 
 def test_a_narrow_pane_keeps_the_table_and_its_items():

@@ -32,8 +32,9 @@ def test_a_strip_shows_the_state_of_each_offset_in_its_owners_colour():
 
 def test_a_brief_strip_shows_the_lag_the_leader_and_the_followers_that_are_out_of_sync():
     strip = replace(STRIP, replicas=(StripReplica("b-0"), *REPLICAS))
-    words = text_lines(drawn([strip], is_brief=True))[2].split()
-    assert words == ["t0-0", "c-01", "─" * 13 + "■" * 6, "6", "♛b-1", "✗b-2"]
+    headings, row = text_lines(drawn([strip], is_brief=True))[1:3]
+    assert headings.split() == ["log", "reader", "records", "lag", "leader"]
+    assert row.split(maxsplit=4) == ["t0-0", "c-01", "─" * 13 + "■" * 6, "6", "b-1, b-2 out of sync"]
 
 
 @pytest.mark.parametrize(
@@ -41,9 +42,9 @@ def test_a_brief_strip_shows_the_lag_the_leader_and_the_followers_that_are_out_o
     [
         ({"previous_owner": "c-02"}, "c-02→c-01"),
         ({"owner": -1, "owner_name": ""}, "none"),
-        ({"owner_health": Health.CRASHED}, "✕c-01"),
-        ({"lost": 3}, "□ ✕3 lost"),
-        ({"replicas": (*REPLICAS, StripReplica("b-3"), StripReplica("b-4"))}, "♛b-1 ISR 3/4"),
+        ({"owner_health": Health.CRASHED}, "✕ c-01"),
+        ({"lost": 3}, "□ ✕ 3 lost"),
+        ({"replicas": (*REPLICAS, StripReplica("b-3"), StripReplica("b-4"))}, "♛b-1 3/4 in sync"),
     ],
 )
 def test_no_status_is_shown_by_colour_alone(changes, text):
@@ -57,7 +58,7 @@ def test_strips_are_spaced_if_there_is_room():
 
 def test_a_large_lag_changes_the_scale():
     lines = text_lines(drawn([replace(STRIP, high_watermark=1000, end=1000)], status="generation 1"))
-    assert "generation 1; 32 per cell" in lines[1]
+    assert "32 records per cell" in lines[1]
     assert lines[2].count("■") == 32
 
 

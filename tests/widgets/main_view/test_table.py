@@ -20,8 +20,8 @@ def test_columns_line_up_and_the_last_cell_of_a_row_does_not_widen_its_column():
     rows = ((TableCell(key="a1", agent=1, health=Health.CRASHED), text("down")), (text("a remark of some length"),))
     table = TextTable("Group", rows, ("name", "state"))
     picture = draw(table, 40, 9, Viewport())
-    assert text_lines(picture) == ["Group", "name state", "✕a1  down", "a remark of some length"]
-    assert [(item.y, item.x, item.width, item.key) for item in picture.items] == [(2, 1, 2, "a1")]
+    assert text_lines(picture) == ["Group", "  name state", "✕ a1   down", "  a remark of some length"]
+    assert [(item.y, item.x, item.width, item.key) for item in picture.items] == [(2, 2, 2, "a1")]
     assert (owner_of(table, "a1"), owner_of(table, "a2")) == (1, None)
 
 

@@ -36,3 +36,4 @@ class Convergence(MainViewPart, frozen=True):
     origins: tuple[str, ...]  # the names of the clocks' entries, in the order of agent ids
     rows: tuple[ConvergenceRow, ...]
     merges: tuple[ConvergenceMerge, ...] = ()
+    is_brief: bool = False  # it has only the values, and the merges that are conflicts

@@ -54,7 +54,7 @@ class FactGraph(MainViewPart, frozen=True):
     facts: tuple[GraphFact, ...]  # newest first
     agents: int = 0  # the number of agents that could hold a fact
     summary: Words | None = None  # shown above the inferences
-    is_brief: bool = False  # it has only a small graph for each inference and contradiction
+    is_brief: bool = False  # it has only the newest inference and the latest contradictions
 
     def find(self, key: str) -> GraphFact | None:
         """Return the fact with this selection key, or None."""

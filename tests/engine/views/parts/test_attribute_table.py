@@ -63,7 +63,7 @@ def test_the_first_frame_of_a_late_moment_finds_the_changes_without_touching_the
     assert sim.scenario.created == created
 
 
-@pytest.mark.parametrize("width", [40, 120])
+@pytest.mark.parametrize("width", [41, 120])
 def test_a_collection_shows_its_contents_in_the_free_width(width):
     framer = Framer(launch(Lamps, {}, 1, record=True))
     framer.main_view_size = width, 20

@@ -1,0 +1,77 @@
+"""The default main view: which replicas answered each client's latest operation, and what each replica holds."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import HashRing, KeyCopy, TableCell, TextTable
+from engine.simulation import Simulation
+from scenarios.quorum.answers import Answer, latest_answers
+from scenarios.quorum.client import Client
+from scenarios.quorum.cluster import current_ring
+from scenarios.quorum.versions import format_versions
+
+MAX_CLIENTS = 4
+TOMBSTONE = "deleted"
+OTHER_ROWS = 3  # two rows of headings and the gap between the clients and the keys
+MIN_WIDTHS = (13, 12, 15, 15)
+_ANSWER_TONES: dict[Answer, Tone] = {"answered": "good", "pending": "dim", "no answer": "bad"}
+
+Row = tuple[TableCell, ...]
+
+
+def shown_clients(sim: Simulation) -> list[Client]:
+    """Return the clients that have a row."""
+    return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Client)][:MAX_CLIENTS]
+
+
+def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
+    """Return a row for each of the first clients, and below them a row for each key of `ring`."""
+    clients = shown_clients(sim)
+    answers = latest_answers(sim, {client.id for client in clients})
+    rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
+    rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
+    hidden = ring.other_keys
+    for column, key in enumerate(ring.keys):
+        copies = [(node.id, copy) for node in ring.nodes if (copy := node.copies[column])]
+        if not dict(copies).keys() >= set(current_ring(sim).replicas(key.name)):  # `ring` has only the first nodes
+            hidden += 1
+            continue
+        cells = [_agent_cell(sim, node, *_describe_copy(copy)) for node, copy in copies]
+        rows.append((TableCell(((key.name, "plain"),), key.key), TableCell(), *cells))
+    headings = "latest call", "result", "replicas that it asked"
+    return TextTable("", tuple(rows), headings, MIN_WIDTHS, hidden)
+
+
+def _client_row(sim: Simulation, client: Client, answers: Mapping[int, Answer]) -> Row:
+    if sim.lifecycle.is_down(client.id):
+        return (_agent_cell(sim, client.id, "down", "bad"),)
+    call = client.operation.call if client.operation else client.last_call
+    if call is None:
+        return (_agent_cell(sim, client.id, "idle", "dim"),)
+    nodes = [_agent_cell(sim, node, answer, _ANSWER_TONES[answer]) for node, answer in sorted(answers.items())]
+    return _agent_cell(sim, client.id, f"{call.name} {call.key}", "plain"), _result(client), *nodes
+
+
+def _result(client: Client) -> TableCell:
+    if client.operation is not None:
+        return _text("in progress", "dim")
+    if client.last_result is None:
+        return _text("✗ timed out", "bad")
+    return _text(f"✓ {format_versions(client.last_result, TOMBSTONE) or 'not found'}", "good")
+
+
+def _describe_copy(copy: KeyCopy) -> tuple[str, Tone]:
+    value = copy.text or "nothing"
+    if copy.status == "latest":
+        return value, "plain" if copy.text else "dim"
+    return f"{value} ({copy.status})", "warn" if copy.status == "stale" else "violet"
+
+
+def _agent_cell(sim: Simulation, agent: int, text: str, tone: Tone) -> TableCell:
+    return TableCell(((f" {text}", tone),), sim.names[agent], agent, sim.health(agent))
+
+
+def _text(text: str, tone: Tone) -> TableCell:
+    return TableCell(((text, tone),))
