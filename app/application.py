@@ -40,6 +40,7 @@ if TYPE_CHECKING:
 
 STYLES = Path(styles.__file__).parent
 TEXTUAL_CRASH_STATUS = 1
+LEFT_RUN = "left-run"
 READ_ONLY_MESSAGE = "This run is read-only. Start Swarmscope without --read-only to change it."
 
 
@@ -70,6 +71,7 @@ class SwarmscopeApp(BaseApp):
         self.settings_loader = SettingsLoader(self, settings)
         self.command_history: list[str] = []
         self.site = ""
+        self.left_run: LiveScreen | None = None
         self.state_warnings: list[str] = []
         """Problems with state files. Each is shown once, and printed when the application exits."""
         self.exit_messages: list[str] = []
@@ -171,6 +173,8 @@ class SwarmscopeApp(BaseApp):
         except SwarmscopeError as error:
             self.notify(str(error), title="Cannot open the run", severity="error")
             return False
+        if (left := self._take_left_run()) is not None:
+            left.remove()
         self.add_recent_run(session, live.run.scenario.title, session.file)
         shown = self.screen.session if isinstance(self.screen, LiveScreen) else None
         if isinstance(self.screen, LiveScreen):
@@ -227,11 +231,31 @@ class SwarmscopeApp(BaseApp):
                 name = live.session.file or live.session.scenario
                 self.exit_messages += [f"{name}: {sentence}" for sentence in report.describe()]
 
-    def show_menu(self) -> None:
+    def leave_run(self, live: LiveScreen) -> None:
+        if live.lifecycle.is_simulated:
+            live.lifecycle.suspend()  # before the menu reads the list of saved runs
+            self.workers.cancel_group(live, "driver")
+            self.install_screen(live, LEFT_RUN)  # Textual keeps an installed screen when it leaves the stack.
+            self.left_run = live
+        else:
+            live.lifecycle.close()
         if any(isinstance(screen, MenuScreen) for screen in self.screen_stack):
             self.pop_screen()
         else:
             self.switch_screen(MenuScreen())
+
+    def return_to_run(self) -> None:
+        if (live := self._take_left_run()) is not None:
+            self.push_screen(live)
+            live.lifecycle.resume()
+            live.start_driver()
+
+    def _take_left_run(self) -> LiveScreen | None:
+        """Return the screen that the user has left, if any. The caller must show it or remove it."""
+        live, self.left_run = self.left_run, None
+        if live is not None:
+            self.uninstall_screen(LEFT_RUN)
+        return live
 
     def show_comparison(self, live: LiveScreen, number: int | None) -> None:
         from app.screens.live.compare import create_comparison

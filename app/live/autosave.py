@@ -104,6 +104,11 @@ class Autosave:
             session, self.title, recording.file, _describe_result(driver), _summarize_run(driver.history, self._label)
         )
 
+    def reopen(self) -> None:
+        """Continue to save a run that was closed, in the same file if it has one."""
+        self._is_closed = False
+        self._recording.resume()
+
     def _start_recording(self) -> None:
         """Start a new recording in the autosave folder, in place of any earlier one. Raises FileError."""
         try:

@@ -54,6 +54,22 @@ class LiveRecording:
         self._recorder = recorder
         self.file = file
 
+    def resume(self) -> None:
+        """Continue a recording that has ended, in the same file. A write error is passed to `on_error`."""
+        if self.file and not self.is_active:
+            self._try_write(self._replace_file)
+
+    def _replace_file(self) -> None:
+        """Write the run again, and give the new file the name at once, so that it survives a killed process."""
+        recorder = self.open_recorder(self.file, force=True)
+        try:
+            recorder.file.sync()
+            recorder.file.publish(keep_backup=False)
+        except FileError:
+            recorder.file.close()
+            raise
+        self._recorder = recorder
+
     def start_after_error(self) -> str:
         """Start a recording after the first internal error, and return its file.
 

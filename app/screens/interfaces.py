@@ -25,6 +25,8 @@ class AppServices(Protocol):
     site: str
     """The address of the static site that links point to, or "" if it is not set."""
     errors: ErrorLog
+    left_run: LiveScreen | None
+    """The screen of the simulated run that the user has left, until another run starts."""
 
     @property
     def exports(self) -> Exports:
@@ -33,8 +35,11 @@ class AppServices(Protocol):
     def play(self, session: Session) -> bool:
         """Open the live screen for `session`. If that fails, show a notification and return False."""
 
-    def show_menu(self) -> None:
-        """Leave the run for the screen that opened it, or for a new menu."""
+    def leave_run(self, live: LiveScreen) -> None:
+        """Save the run of `live`, and leave it for the screen that opened it, or for a new menu."""
+
+    def return_to_run(self) -> None:
+        """Show `left_run` again, paused where it was."""
 
     def show_comparison(self, live: LiveScreen, number: int | None) -> None:
         """Compare the current branch of `live` with the branch `number` (None: its control). Raises CommandError."""

@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.browser import SITE_PATH, SiteTab, course_notes, new_window, serve_folder
 
-MENU = "Course 0/"
+MENU = "Course: 0 of"
 ON_A_MAC = "Object.defineProperty(navigator, 'platform', {value: 'MacIntel'})"
 SET_HIDDEN = """(hidden) => {
     Object.defineProperty(document, "hidden", {value: hidden, configurable: true});

@@ -1,4 +1,4 @@
-"""Saving, exporting, resetting, reloading and closing the run of a live screen."""
+"""Saving, exporting, resetting, reloading, suspending and closing the run of a live screen."""
 
 from __future__ import annotations
 
@@ -33,6 +33,7 @@ class LifecycleController:
         self._run = run
         self.recording = LiveRecording(run.driver, run.session, self._report_write_error)
         self.autosave = Autosave(run.driver, run.session, self.recording)
+        self._is_suspended = False
         run.driver.observers.append(self._autosave_changes)
 
     def _autosave_changes(self) -> None:
@@ -106,7 +107,7 @@ class LifecycleController:
             self._host.inform(f"Loaded the edited {edited.name}, and reset the run to its start.")
 
     @property
-    def _is_simulated(self) -> bool:
+    def is_simulated(self) -> bool:
         """Whether the agents are simulated, and are neither real programs nor a recording of them."""
         scenario = self._run.session.scenario
         return canonical_name(scenario) in SCENARIOS or is_file_name(scenario)
@@ -115,7 +116,7 @@ class LifecycleController:
     def can_change_parameters(self) -> bool:
         """Whether `open_parameters_dialog` can start a new run."""
         runs = self._run.driver.runs
-        return self._is_simulated and runs.can_advance and not runs.refusal
+        return self.is_simulated and runs.can_advance and not runs.refusal
 
     def open_parameters_dialog(self) -> None:
         """Ask for other parameters or another seed, and start a new run with them at the current speed."""
@@ -183,8 +184,23 @@ class LifecycleController:
             self.recording.update()
         tutorial.save_bookmark(self.recording.file)
 
+    def suspend(self) -> None:
+        """Pause the run and save it as `close` does, so that nothing is left to do if the user does not return."""
+        driver = self._run.driver
+        if not driver.paused or driver.is_seeking:  # a run that has ended stays so
+            driver.paused = True
+        self.close()
+        self._is_suspended = True
+
+    def resume(self) -> None:
+        """Continue to save the run after `suspend`."""
+        self._is_suspended = False
+        self.autosave.reopen()
+
     def close(self) -> None:
         """Save the run and the tutorial's position, and finish the recording. It is safe to call this twice."""
+        if self._is_suspended:  # The run that replaces this one may have a newer position in the same tutorial.
+            return
         app_services(self._host.app).save_closed_run(self.autosave)
         if self._host.tutorial:
             self._host.tutorial.save_bookmark(self.recording.file)

@@ -212,6 +212,10 @@ class LiveScreen(SizedScreen):
         if warnings := self.driver.sim.parameter_warnings:
             self.notify("\n".join(warnings), title="Input warnings", severity="warning", markup=False)
         self.driver.on_fault = self.alerts.report_fatal_error
+        self.start_driver()
+
+    def start_driver(self) -> None:
+        """Let the driver advance and draw the run, until the workers of the group "driver" are cancelled."""
         driving = self.driver.run(self.draw, partial(is_output_backlogged, self.app), has_ready_callbacks)
         self.run_worker(driving, exclusive=True, group="driver")
 
@@ -697,8 +701,7 @@ class LiveScreen(SizedScreen):
         self.app.push_screen(HelpScreen(self.ACTIONS, topic, self.unavailable_actions, MainViewBody))
 
     def action_menu(self) -> None:
-        self.lifecycle.close()  # before the menu reads the list of saved runs
-        app_services(self.app).show_menu()
+        app_services(self.app).leave_run(self)
 
     def action_quit(self) -> None:
         self.app.exit()

@@ -8,9 +8,9 @@ from typing import NamedTuple
 from app.screens.menu.entries import Piece
 from scenarios.course import COURSE, Chapter
 
-COMPLETED: Piece = ("●", "good")
-CURRENT: Piece = ("◉", "accent")
-PENDING: Piece = ("○", "dim")
+COMPLETED: Piece = ("✓", "good")
+CURRENT: Piece = ("→", "accent")
+PENDING: Piece = (" ", "dim")
 
 
 class ChapterProgress(NamedTuple):

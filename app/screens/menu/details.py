@@ -12,7 +12,7 @@ from textual.widgets import Static
 
 from app.bindings.actions import BY_ID
 from app.live.tutorials.progress import completed_tutorials
-from app.screens.fields import DIM, RANDOM_SEED, SEED, ParameterField, format_value
+from app.screens.fields import RANDOM_SEED, SEED, ParameterField, format_value
 from app.screens.key_hints import clickable_content, displayed_key
 from app.screens.menu.course import is_completed, progress_mark
 from app.screens.menu.item_grid import GridItem, ItemGrid
@@ -143,7 +143,7 @@ class EntryDetails(Vertical):
     def _hint(self, action_id: str) -> Content:
         action = BY_ID[action_id]
         key = self._displayed_key(action_id)
-        return clickable_content(action.target, (key, "b $accent"), (f" {action.label}  ", DIM))
+        return clickable_content(action.target, (key, "b $accent"), f" {action.label}  ")
 
     def _choose_parts(self) -> None:
         height = self.size.height if self._launcher else 0
@@ -153,7 +153,8 @@ class EntryDetails(Vertical):
         self._command.display = height >= MIN_HEIGHT_FOR_GRIDS
         for grid in (self._tutorials, self._parameters):
             grid.display = height >= MIN_HEIGHT_FOR_GRIDS and not is_editing
-            grid.set_max_rows(height // 7)
+        self._tutorials.set_max_rows(height // 7)
+        self._parameters.set_max_rows(height // 10)
 
     def _displayed_key(self, action_id: str) -> str:
         return displayed_key(self.app, BY_ID[action_id])

@@ -5,7 +5,7 @@ from __future__ import annotations
 from textual.geometry import Size
 
 from app.bindings.actions import BY_ID
-from app.screens.key_hints import displayed_key
+from app.screens.key_hints import displayed_key, hint_pieces
 from app.screens.menu.entries import MenuEntry
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.clickable import clickable
@@ -41,7 +41,7 @@ class EntryHeading(CachedDrawing):
             hints: Line = []
             for action_id, label in entry.hints:
                 action = BY_ID[action_id]
-                hint = [(displayed_key(self.app, action), "accent!"), (f" {label}", "dim")]
+                hint = hint_pieces(displayed_key(self.app, action), label)
                 hints += [("  ", "plain"), *clickable(action.target, hint)]
             lines.append(hints)
         return lines

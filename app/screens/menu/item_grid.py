@@ -10,6 +10,7 @@ from textual import events
 from textual.geometry import Size
 from textual.message import Message
 
+from app.screens.key_hints import hint_pieces
 from app.screens.menu.entries import Piece
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.text import Line, cells, fit, fit_line, line_cells
@@ -41,7 +42,7 @@ class ItemGrid(CachedDrawing):
         super().__init__(id=id)
         self._max_rows = 1
         self._title = title
-        self._hint: Line = [(f" {key}", "accent!"), (f" {label} ", "dim"), ("─", "faint")]
+        self._hint: Line = [(" ", "plain"), *hint_pieces(key, label), (" ─", "faint")]
         self._items: Sequence[GridItem] = ()
         self._places: dict[tuple[int, range], str | None] = {}
 

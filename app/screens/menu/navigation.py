@@ -35,6 +35,11 @@ class Navigation:
         self._parent: Location | None = None
         self.current = self._tabs[SCENARIOS_TAB]
 
+    @property
+    def is_nested(self) -> bool:
+        """Whether the list is that of one scenario's tutorials or experiments."""
+        return self._parent is not None
+
     def open_tab(self, tab: str) -> None:
         if tab not in self._tabs:
             self._tabs[tab] = Location(tab, self._create_source(tab))

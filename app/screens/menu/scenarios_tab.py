@@ -40,9 +40,9 @@ class ScenarioSource:
             label=item.title,
             launcher=DemoLauncher(item.name),
             title=item.title,
-            subtitle=" · ".join(filter(None, [item.name, item.citation])),
+            subtitle=item.citation,
             summary=(item.summary,),
-            prefix=tuple(clickable(key, [(key, "accent")])) if key else ((" ", "accent"),),
+            prefix=tuple(clickable(key, [(key, "accent!")])) if key else ((" ", "accent"),),
             is_suggested=bool(query) and matches(query, item.name, item.title),
         )
 

@@ -19,10 +19,10 @@ from app.screens.key_hints import KeyHints, displayed_key
 from app.screens.menu import layout
 from app.screens.menu.course import course_progress
 from app.screens.menu.entry_list import EntryList
-from app.screens.menu.first_tutorial import FirstTutorialOffer
 from app.screens.menu.heading import EntryHeading
 from app.screens.menu.launchers import DemoLauncher, ExperimentLauncher, Launcher, Overrides, SavedRunLauncher
 from app.screens.menu.navigation import SCENARIOS_TAB, TABS, TUTORIALS_TAB, Navigation
+from app.screens.menu.offers import Offers
 from app.screens.menu.search_bar import SearchBar
 from app.screens.menu.tab_bar import TabBar
 from app.screens.sized import SizedScreen
@@ -55,7 +55,7 @@ class MenuScreen(SizedScreen):
         self._unfiltered_height = 0
         self._query = ""
         self._tab_bar = TabBar()
-        self._offer = FirstTutorialOffer()
+        self._offer = Offers()
         self._heading = EntryHeading()
         self._search: SearchBar | None = None
         self._details: EntryDetails | None = None
@@ -90,6 +90,7 @@ class MenuScreen(SizedScreen):
     def on_screen_resume(self) -> None:
         """Show the progress and the saved runs that the closed screen may have added."""
         if self._details is None:
+            self._show_offers()
             return
         self._details.preview.resume()
         before = self.entries.selected
@@ -126,12 +127,19 @@ class MenuScreen(SizedScreen):
             suggested = [entry.key for section in sections for entry in section.entries if entry.is_suggested]
             if suggested and selected not in suggested:
                 selected = suggested[0]
-        course = course_progress(completed_tutorials())
-        self._tab_bar.show(location.tab, course)
-        self._offer.show(is_offered=location.tab == SCENARIOS_TAB and not self._query and not course[0].is_completed)
+        self._tab_bar.show(location.tab, course_progress(completed_tutorials()))
+        self._show_offers()
         self.entries.show(sections, location.source.empty_text(self._query), selected)
         self._place_list()
         self._show_selection()
+
+    def _show_offers(self) -> None:
+        is_editing = self.has_class("-editing")
+        is_on_first_page = self._navigation.current.tab == SCENARIOS_TAB and not self._query and not is_editing
+        self._offer.show(
+            offers_tutorial=is_on_first_page and not course_progress(completed_tutorials())[0].is_completed,
+            escapes=1 + is_editing + (self._search is not None) + self._navigation.is_nested,
+        )
 
     def _place_list(self) -> None:
         is_stacked = layout.is_stacked(self.app.size, self._scenario_rows)
@@ -174,7 +182,7 @@ class MenuScreen(SizedScreen):
         self._navigation.open_tab(event.tab)
         self._show_location()
 
-    @on(FirstTutorialOffer.Clicked)
+    @on(Offers.TutorialClicked)
     async def _start_first_tutorial(self) -> None:
         self._close_search()
         self.action_switch_tab(1)
@@ -184,7 +192,7 @@ class MenuScreen(SizedScreen):
         """Open the next or previous tab. A search continues in that tab."""
         self._navigation.open_tab(TABS[(TABS.index(self._navigation.current.tab) + step) % len(TABS)])
         self._close_form()
-        self._reload(prefer_suggested=self._offer.is_shown)  # so that the keys in the offer start its tutorial
+        self._reload(prefer_suggested=self._offer.offers_tutorial)  # so that the offer's keys start its tutorial
 
     def action_tutorials(self, name: str | None = None) -> None:
         """List the tutorials of the selected scenario, with the cursor on the one called `name`."""
@@ -204,13 +212,17 @@ class MenuScreen(SizedScreen):
         self._show_location()
 
     def action_back(self) -> None:
-        """Close the form, or else the search, or else return to the previous list."""
+        """Close the form, the search or a scenario's list. With none of them, return to the run or the first tab."""
+        app = app_services(self.app)
         if self.has_class("-editing"):
             self._close_form()
-            return
-        if self._search is None:
+        elif self._search is not None:
+            self._show_location()
+        elif app.left_run is not None and not self._navigation.is_nested:
+            app.return_to_run()
+        else:
             self._navigation.back()
-        self._show_location()
+            self._show_location()
 
     @property
     def _selected_launcher(self) -> Launcher | None:
@@ -227,6 +239,7 @@ class MenuScreen(SizedScreen):
         if self._search is None:
             self._search = SearchBar(self.entries, displayed_key(self.app, BY_ID["menu.list"]))
             await self.mount(self._search, after="#menu")
+            self._show_offers()
         self.set_focus(self._search.input)
 
     @on(Input.Changed, "#menu-find")
@@ -256,11 +269,13 @@ class MenuScreen(SizedScreen):
             return
         details = await self._load_details()
         self.add_class("-editing")
+        self._show_offers()
         await details.open_form(name)
 
     def _close_form(self) -> None:
         if self._details is not None and self.has_class("-editing"):
             self.remove_class("-editing")
+            self._show_offers()
             if not self._is_typing_search:
                 self.focus_default()
             self._details.close_form()

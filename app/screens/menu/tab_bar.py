@@ -7,12 +7,10 @@ from collections.abc import Sequence
 from textual import events
 from textual.message import Message
 
-from app.screens.menu.course import ChapterProgress, progress_mark
+from app.screens.menu.course import ChapterProgress
 from app.screens.menu.navigation import TABS
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.text import Line, cells, line_cells
-
-SHORT_BAR_WIDTH = 10
 
 
 class TabBar(CachedDrawing):
@@ -45,23 +43,11 @@ class TabBar(CachedDrawing):
             start = line_cells(line)
             line.append((f"[{tab}]", "accent!") if tab == self._tab else (f" {tab} ", "dim"))
             self._tab_columns[tab] = range(start, start + cells(tab) + 2)
-        progress = self._course_progress_line(width - line_cells(line) - 2)
-        gap = width - line_cells(line) - line_cells(progress) - 1
+        progress = f"Course: {sum(chapter.is_completed for chapter in self._course)} of {len(self._course)} chapters"
+        gap = width - line_cells(line) - cells(progress) - 1
         if gap > 0:
-            line += [(" " * gap, "plain"), *progress]
+            line += [(" " * gap, "plain"), (progress, "dim")]
         return [line]
-
-    def _course_progress_line(self, room: int) -> Line:
-        """Return the count of completed chapters, and a bar: one cell per chapter, or a shorter one to fit `room`."""
-        completed, total = sum(chapter.is_completed for chapter in self._course), len(self._course)
-        line: Line = [(f"Course {completed}/{total} ", "dim")]
-        if line_cells(line) + total > room:
-            filled = max(min(completed, 1), completed * SHORT_BAR_WIDTH // total) if total else 0
-            return [*line, ("▰" * filled, "good"), ("▱" * (SHORT_BAR_WIDTH - filled), "dim")]
-        for chapter in self._course:
-            _, ink = progress_mark(completed=chapter.is_completed, current=chapter.is_current)
-            line.append(("▰" if chapter.is_completed else "▱", ink))
-        return line
 
     def on_click(self, event: events.Click) -> None:
         for tab, columns in self._tab_columns.items():

@@ -90,7 +90,7 @@ async def test_the_progress_of_the_course_fits_in_80_columns() -> None:
     for tutorial in COURSE[0].tutorials:
         mark_completed(COURSE[0].scenario, tutorial)
     async with open_menu(size=NARROW) as (menu, _):
-        assert f"Course 1/{len(COURSE)} ▰▱▱" in screen_text(menu.app).splitlines()[0]
+        assert f"Course: 1 of {len(COURSE)} chapters" in screen_text(menu.app).splitlines()[0]
 
 
 @pytest.mark.integration
@@ -100,14 +100,14 @@ async def test_enter_continues_the_course() -> None:
     async with open_menu() as (menu, pilot):
         await press(pilot, "tab")
         text = " ".join(screen_text(menu.app).split())
-        assert f"Course 1/{len(COURSE)} ▰▱▱" in text
-        assert "● 1 First steps 1/1" in text and "◉ 2 Message delivery" in text and "○ 3 Partitions and joins" in text
+        assert f"Course: 1 of {len(COURSE)} chapters" in text
+        assert "✓ 1 First steps 1/1" in text and "→ 2 Message delivery" in text and "→ 3" not in text
         await press(pilot, "enter")
         assert (live(menu.app).session.scenario, live(menu.app).session.tutorial) == ("messaging", "two-generals")
         for lesson in COURSE[1].tutorials:
             mark_completed("messaging", lesson)
         await press(pilot, "m")
-        assert "◉ 3 Partitions and joins" in " ".join(screen_text(menu.app).split())
+        assert "→ 3 Partitions and joins" in " ".join(screen_text(menu.app).split())
         await press(pilot, "enter")
         assert live(menu.app).session.experiment == "partition"
 
@@ -126,4 +126,4 @@ async def test_the_first_tutorial_counts_and_a_key_starts_the_next(size) -> None
         await press(pilot, "T")
         assert live(menu.app).tutorial.runner.tutorial == following
         await press(pilot, "m")
-        assert f"Course 1/{len(COURSE)}" in screen_text(menu.app)
+        assert f"Course: 1 of {len(COURSE)}" in screen_text(menu.app)
