@@ -7,9 +7,14 @@ from collections.abc import Sequence
 
 def plural(number: int, noun: str) -> str:
     """Format a count with its noun: `1 row`, `2,000 rows`, `2 entries`."""
-    if number != 1:
-        noun = f"{noun[:-1]}ies" if noun.endswith("y") and noun[-2:-1] not in "aeiou" else f"{noun}s"
-    return f"{number:,} {noun}"
+    return f"{number:,} {noun if number == 1 else plural_noun(noun)}"
+
+
+def plural_noun(noun: str) -> str:
+    """Return the regular plural of `noun`: `rows`, `entries`, `processes`."""
+    if noun.endswith("y") and noun[-2:-1] not in "aeiou":
+        return f"{noun[:-1]}ies"
+    return f"{noun}es" if noun.endswith(("ss", "x", "sh", "tch", "nch")) else f"{noun}s"
 
 
 def abbreviate_list(names: Sequence[str], limit: int = 3) -> str:

@@ -64,14 +64,16 @@ class Field(Struct, frozen=True):
 
 class MessageDisplay:
     """How a message class is displayed: its `label`, its `fields` with the most important first, and the `rule` that
-    its receiver applies. A narrow pane shows the `short_label` instead of a label that does not fit.
+    its receiver applies. A narrow pane shows the `short_label` instead of a label that does not fit. A wide pane adds
+    the `meaning` of a label that is an abbreviation.
     """
 
-    def __init__(self, label: str, *fields: Field, rule: str = "", short_label: str = "") -> None:
+    def __init__(self, label: str, *fields: Field, rule: str = "", short_label: str = "", meaning: str = "") -> None:
         self.label = label
         self.fields = fields
         self.rule = rule
         self.short_label = short_label
+        self.meaning = meaning
 
 
 class NoteDisplay:

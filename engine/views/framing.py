@@ -11,9 +11,8 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from engine.base.duration import SECOND
 from engine.base.tone import Health, Tone
-from engine.base.viewdata.main_view import MessageKind, StageView, Words
+from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import (
     AgentRow,
     AgentsView,
@@ -54,11 +53,11 @@ from engine.views.faults import active_faults, agent_marks, side_labels
 from engine.views.headline import end_reason, headline
 from engine.views.messages.drops import without_past_drops
 from engine.views.messages.exchanges import exchange_matrix
-from engine.views.messages.lanes import LaneBuilder, role_nouns
+from engine.views.messages.lanes import LaneBuilder
 from engine.views.messages.log import LogLines, log_line
 from engine.views.messages.pending import pending_view
 from engine.views.messages.sequence import sequence
-from engine.views.messages.traffic import in_flight, kinds_of, latest_messages
+from engine.views.messages.traffic import in_flight
 from engine.views.metrics import with_whole_run
 from engine.views.parts.attribute_table import AttributeTable
 from engine.views.parts.counterexample import counterexample_view, find_operation
@@ -66,6 +65,7 @@ from engine.views.parts.default_diagram import default_diagram
 from engine.views.parts.without_theory import main_view_without_theory, metrics_without_theory
 from engine.views.placement.layout import make_layout
 from engine.views.placement.partition_layout import MAX_SIDES, merge_lone_agents, partitioned_layout
+from engine.views.placement.seats import newcomer_seats
 from engine.views.rows import plain_row
 from engine.views.state import state_of
 from engine.views.summaries import Summary
@@ -74,10 +74,7 @@ from engine.views.versions import with_version_column
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-ENDED_MESSAGES = 240  # delivered or dropped messages in one network view
 SHOWN_MESSAGES = 400  # moving messages in one drawing
-RECENT_MESSAGE_S = 5  # real seconds at the default speed for which the network view shows a message
-RECENT_DROP_S = 2  # real seconds at the default speed for which a drop keeps a row of the message list
 MAX_EVENT_LINES = 200
 LAST_EVENTS = 40  # of one agent, in its inspection
 
@@ -101,6 +98,7 @@ class Framer:
         """The first exception that `narrate` raised for each note kind."""
         self._attributes = AttributeTable(sim)
         self._draws_messages = False  # whether the latest main view did
+        self._draws_network = False
         self._network: NetworkView | None = None
         self.reuses_slow_parts = False
         """Whether the invariants, the faults and the agents' states in the network view are reused from the last
@@ -227,10 +225,6 @@ class Framer:
         return self._layout
 
     @cached_property
-    def _message_kinds(self) -> tuple[MessageKind, ...]:
-        return tuple(kinds_of(self.sim))
-
-    @cached_property
     def _lane_builder(self) -> LaneBuilder:
         return LaneBuilder(self.sim)
 
@@ -251,29 +245,28 @@ class Framer:
         else:
             nodes = tuple([self._network_node(agent, group_of.get(agent, 0)) for agent in sim.present()])
         news = reusable.news if reusable else sim.declared.news(sim)  # its count has to agree with the main view's
-        second = sim.declared.default_speed * SECOND  # of real time
-        ended = [one for one in latest_messages(sim, ENDED_MESSAGES) if sim.now - one.due <= RECENT_MESSAGE_S * second]
-        moving = in_flight(sim, SHOWN_MESSAGES)
+        moving = without_past_drops(sim, in_flight(sim, SHOWN_MESSAGES))
         lanes = self._lane_builder.lanes(moving)
+        seats = before.newcomer_seats if before and before.layout is layout else newcomer_seats(sim)
         self._network = NetworkView(
             layout=layout,
             nodes=nodes,
             names=sim.names,
             now=sim.now,
-            moving=without_past_drops(sim, moving),
-            ended=without_past_drops(sim, ended),
-            kinds=self._message_kinds,
+            moving=moving,
             cuts=cuts,
             causes=self._causes_so_far(),
             news=news,
-            loss_rates=tuple([link.loss for link in (sim.network.default_link, *sim.network.links.values())]),
-            recent_since=sim.now - round(RECENT_DROP_S * second),
+            loss_rate=sim.network.default_link.loss or 0,
+            changed_at=self._lane_builder.changed_at,
             is_in_main_view=self._draws_messages and not self.is_zoomed and not self.has_tutorial,
+            is_picture_in_main_view=self._draws_network and not self.is_zoomed and all(self.main_view_size),
             lanes=lanes,
+            expected_rows=self._lane_builder.expected_rows,
             hubs=reusable.hubs if reusable else self._lane_builder.hubs(moving),
             has_broadcasts=reusable.has_broadcasts if reusable else self._lane_builder.has_broadcasts(),
-            roles=reusable.roles if reusable else role_nouns(sim),
-            has_newcomers=bool(sim.lifecycle.joined),
+            founders=len(sim.names) - len(sim.lifecycle.joined),
+            newcomer_seats=seats,
             default_speed=sim.declared.default_speed,
         )
         return self._network
@@ -312,6 +305,7 @@ class Framer:
         """
         view = self._scenario_main_view() or self._default_main_view()
         self._draws_messages = view.draws_messages
+        self._draws_network = any(part.draws_network for part in view.parts)
         detail = self._details(view, chosen) if chosen else None
         broken = counterexample_view(self.sim)
         if broken is not None and not self.causes:

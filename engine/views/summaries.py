@@ -71,6 +71,11 @@ class Summary(Struct, eq=False):
         return display_of(type(self.layers()[-1])).short_label or self.label
 
     @property
+    def meaning(self) -> str:
+        """What the label stands for, if it is an abbreviation."""
+        return display_of(type(self.layers()[-1])).meaning
+
+    @property
     def fields(self) -> tuple[str, ...]:
         """The texts that follow the label, the most important first. A narrow pane drops them from the end."""
         if self.formatted is None:

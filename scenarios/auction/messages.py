@@ -76,6 +76,7 @@ class Call(Message):
         Field("managers", "the market's leader and its standby", "chiefs", "agent", summary=False),
         ROUND,
         TERM,
+        meaning="call for bids",
         rule="Refuse if the contractor lacks the skill, has no free slot, or cannot meet the opening price. "
         "Otherwise send a binding bid. Reject a stale term, and report a task that is already done.",
     )

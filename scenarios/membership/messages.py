@@ -104,6 +104,7 @@ class PingReq(Packet):
         SEQUENCE,
         UPDATES,
         CHECKSUM,
+        meaning="indirect ping",
         rule="Apply the updates, ping the target on behalf of the sender, and relay its ack (§3.1). With "
         "Lifeguard, send a nack if the ack is late.",
     )
@@ -119,6 +120,7 @@ class Nack(Packet):
         SEQUENCE,
         UPDATES,
         CHECKSUM,
+        meaning="no answer",
         rule="Apply the updates, and count the nack. It shows that this member can reach its helper, so a failed "
         "probe does not count against its local health.",
     )

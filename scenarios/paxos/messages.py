@@ -154,6 +154,7 @@ class Refuse(BallotMessage):
         Field("ballot", "the rejected ballot, as round:proposer"),
         Field("promised", "the higher ballot that the acceptor has promised"),
         SLOT,
+        meaning="rejection",
         rule="Remember the higher round. If the rejected ballot is the current one, abandon it: retry after a "
         "random backoff or, in Multi-Paxos, forward the waiting values to the new leader.",
     )

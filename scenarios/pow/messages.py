@@ -38,6 +38,7 @@ class Inv(Message):
         "inv",
         BLOCKS,
         TRANSACTIONS,
+        meaning="announcement",
         rule="Request the unknown blocks and transactions with getdata. If a known block has less work than the "
         "own tip, announce the tip to the sender.",
     )
@@ -53,6 +54,7 @@ class GetData(Message):
         "getdata",
         BLOCKS,
         TRANSACTIONS,
+        meaning="request",
         rule="Send each requested block, and each requested transaction that is in the mempool. Reply notfound "
         "for unknown or withheld blocks.",
     )

@@ -1,5 +1,8 @@
 """The network view of the Messages pane, drawn without the application."""
 
+import re
+from typing import NamedTuple
+
 from engine.base.tone import Health
 from engine.base.viewdata.panes import NetworkNode, NetworkView
 from engine.base.viewdata.passages import Passage
@@ -8,12 +11,12 @@ from engine.views.placement.layout import make_layout
 from engine.views.placement.partition_layout import partitioned_layout
 from tests.support.views import lanes_of
 from widgets.messages.traffic.composition import Composition, Playback
-from widgets.messages.traffic.feed import Feed
 
 PANE_SIZES = {(120, 40): (43, 9), (80, 24): (28, 6)}
 """The smallest size of the view in the default layout, for each size of the terminal."""
 MS = 1_000
 DEFAULT_SPEED = object()  # None is max speed
+_LANE = re.compile(" (?P<label>.+?) +[·╺━▶✕][·╺━▶✕› ]*(?P<reading>.*)")
 
 
 def message(number, source, target, kind="inv", *, at=0, took=10, fate="arrived", cause=0):
@@ -35,7 +38,7 @@ def network(*messages, agents=8, now=1_000, down=(), sides=None, **fields):
         names,
         now * MS,
         moving=tuple(one for one in messages if not one.index),
-        ended=tuple(one for one in messages if one.index),
+        founders=agents,
         lanes=lanes_of(messages),
         **fields,
     )
@@ -47,18 +50,35 @@ def texts(lines):
 
 def drawn_lines(view, size, *, is_paused=False, is_zoomed=False, speed=DEFAULT_SPEED):
     """Return the text of the view with its trails, by default while it plays at the scenario's speed."""
-    playback = Playback(view.default_speed if speed is DEFAULT_SPEED else speed, None if is_paused else 0.0, is_zoomed)
-    return texts(Composition(view, Feed(), *size).lines(view, None, playback))
+    playback = Playback(view.default_speed if speed is DEFAULT_SPEED else speed, not is_paused, is_zoomed)
+    return texts(Composition(view, *size).lines(view, None, playback))
 
 
-def still_lines(view, size, feed=None, play_time_s=None):
-    """Return the text of the view without animations, which has only the list."""
-    composition = Composition(view, feed or Feed(), *size, is_still=True)
-    return texts(composition.lines(view, None, Playback(play_time_s=play_time_s)))
+def still_lines(view, size, *, selected=None, is_paused=True):
+    """Return the text of the view without animations, which has no trails and no picture."""
+    playback = Playback(view.default_speed, not is_paused)
+    return texts(Composition(view, *size, is_still=True).lines(view, selected, playback))
 
 
-def listed_rows(view, size, feed=None, play_time_s=None):
-    """Return each listed flow with the text of its row."""
-    feed = feed or Feed()
-    lines = still_lines(view, size, feed, play_time_s)
-    return list(zip(feed.flows, lines, strict=False))
+class LaneText(NamedTuple):
+    heading: str
+    label: str
+    reading: str
+
+
+def lane_texts(lines):
+    """Return the words of each lane among drawn `lines`, without its track."""
+    lanes, heading = [], ""
+    for line in lines:
+        if not line or line.startswith("─"):
+            break
+        if match := _LANE.fullmatch(line):
+            lanes.append(LaneText(heading, match["label"], match["reading"]))
+        else:
+            heading = line
+    return lanes
+
+
+def ended_messages(view):
+    """Return the messages of all lanes that were delivered, dropped or held."""
+    return [message for lane in view.lanes for message in lane.ended]

@@ -149,18 +149,18 @@ def network_view(
     half = agents // 2
     cut = f"{{{name_of(0)}…{name_of(half - 1)}}} | {{{name_of(half)}…{name_of(agents - 1)}}}, since 9.8s"
     names = [node.name for node in nodes]
-    return NetworkView(
-        lay, tuple(nodes), names, now, tuple(messages), cuts=(cut,) if split else (), lanes=lanes_of(messages)
-    )
+    cuts, lanes = (cut,) if split else (), lanes_of(messages)
+    return NetworkView(lay, tuple(nodes), names, now, tuple(messages), cuts=cuts, lanes=lanes, founders=agents)
 
 
 def lanes_of(messages: Sequence[Passage]) -> tuple[Lane, ...]:
-    """Return a lane for each kind of these messages, in the order of the kinds' names."""
-    ordered = sorted(messages, key=lambda message: (not message.index, message.due))
-    return tuple(
-        Lane(kind, kind, kind, messages=tuple([message for message in ordered if message.kind == kind]))
-        for kind in sorted({message.kind for message in messages})
-    )
+    """Return a lane between miners for each kind of these messages, in the order of the kinds' names."""
+    lanes = []
+    for kind in sorted({message.kind for message in messages}):
+        ordered = sorted([message for message in messages if message.kind == kind], key=lambda message: message.due)
+        ended, moving = [one for one in ordered if one.index], [one for one in ordered if not one.index]
+        lanes.append(Lane(kind, kind, kind, "miners", "miners", ended=tuple(ended), moving=tuple(moving)))
+    return tuple(lanes)
 
 
 def summary(label: str, *fields: str) -> Summary:

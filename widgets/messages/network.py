@@ -10,16 +10,12 @@ from textual.message import Message
 from textual.reactive import reactive
 
 from engine.base.viewdata.panes import Layout, NetworkView
-from engine.base.viewdata.passages import DROPPED
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.routing import Point
 from widgets.kit.text import Line
-from widgets.kit.throttle import LayoutThrottle
 from widgets.messages.traffic.composition import Composition, Playback
-from widgets.messages.traffic.feed import Feed
 from widgets.messages.traffic.placement import nearest_towards
 from widgets.messages.traffic.regions import division_key
-from widgets.messages.traffic.rows import DOWN
 
 _EMPTY = NetworkView(Layout(version=-1, positions={}, edges=(), edges_total=0), nodes=(), names=(), now=0)
 
@@ -83,15 +79,13 @@ class NetworkPane(CachedDrawing, can_focus=True):
 
     def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
         super().__init__(name=name, id=id, classes=classes)
-        self.throttle = LayoutThrottle()
-        """The source of the play time, which paces the message list."""
+        self.is_playing = False
         self.speed: float | None = 1.0
         """The virtual seconds per real second, which set the length of the trails. None is max speed."""
         self.is_zoomed = False
-        """Whether the pane fills the screen. It then lists the messages' fields while the run plays."""
+        """Whether the pane fills the screen. It then lists the messages of all agents, not only the selected one's."""
         self._view = _EMPTY
-        self._feed = Feed()
-        self._composition = Composition(_EMPTY, self._feed, 0, 0)
+        self._composition = Composition(_EMPTY, 0, 0)
         self._layout_key: object = None
 
     def show(self, view: NetworkView) -> None:
@@ -106,30 +100,20 @@ class NetworkPane(CachedDrawing, can_focus=True):
         self.redraw_changed()
 
     def lay_out(self, width: int, height: int) -> list[Line]:
-        """Draw the lanes and, with enough room, the picture. Without animations, draw only the list."""
+        """Draw the lanes and, with enough room, the list and the picture. Without animations, nothing moves."""
         view, is_still = self._view, self.app.animation_level == "none"
         layout_key = width, height, is_still, division_key(view)
         if layout_key != self._layout_key:
             self._layout_key = layout_key
-            self._composition = Composition(view, self._feed, width, height, is_still=is_still)
-        playback = Playback(self.speed, self.throttle.play_time_s, self.is_zoomed)
+            self._composition = Composition(view, width, height, is_still=is_still)
+        playback = Playback(self.speed, self.is_playing, self.is_zoomed)
         return self._composition.lines(view, self.selected, playback)
 
     @property
     def positions(self) -> dict[int, Point]:
-        """The cell of each agent in the drawing; empty if there is no room for one."""
-        return self._composition.regions.placement.positions
-
-    @property
-    def can_show_drops(self) -> bool:
-        """Whether a fault that drops messages is active, or a message was dropped in the last few seconds.
-
-        A fault counts from its start to its repair, however rarely it drops a message.
-        """
-        view = self._view
-        if view.cuts or any(view.loss_rates) or any(node.health in DOWN for node in view.nodes):
-            return True
-        return any(one.fate in DROPPED and one.due >= view.recent_since for one in (*view.moving, *view.ended))
+        """The cell of each agent in the pane; empty if there is no picture."""
+        _, picture, placement = self._composition.regions
+        return {agent: (picture.x + x, picture.y + y) for agent, (x, y) in placement.positions.items()}
 
     def is_showing(self, agent: int) -> bool:
         """Return whether an agent passes the pane's filter."""
@@ -145,7 +129,8 @@ class NetworkPane(CachedDrawing, can_focus=True):
 
     def action_select(self, direction: str) -> None:
         """Select the nearest agent in a direction; without a drawing, the next or previous agent."""
-        positions = {node.id: self.positions[node.id] for node in self._view.nodes if node.id in self.positions}
+        placed = self.positions
+        positions = {node.id: placed[node.id] for node in self._view.nodes if node.id in placed}
         if self.selected is None or self.selected not in positions:
             self.select_adjacent_agent(1 if direction in ("down", "right") else -1)
         elif (nearest := nearest_towards(positions, self.selected, direction)) is not None:

@@ -20,7 +20,6 @@ from engine.base.viewdata.panes import (
     SequenceArrow,
     SequenceView,
 )
-from widgets.kit.glyphs import LOST
 from widgets.kit.pane import Pane
 from widgets.kit.text import format_count
 from widgets.messages.exchanges import ExchangesPane
@@ -34,8 +33,6 @@ VIEWS = ("network", "exchanges", "sequence", "log", "pending")
 SIDE_BY_SIDE_MIN_WIDTH = 180
 STACKED_MIN_HEIGHT = 50
 EXCHANGES_HEIGHT = 23  # below the network view; enough for 40 agents
-DROP_LEGEND = f"{LOST} dropped"
-"""The legend of the network view while messages can be dropped."""
 
 
 class MessagesPane(Pane):
@@ -106,7 +103,6 @@ class MessagesPane(Pane):
         """Draw the network, or keep `view` until the network is visible."""
         if self.view_name == "network":
             self.network.show(view)
-            self._update_corner()
         else:
             self._deferred_network = view
 
@@ -173,9 +169,6 @@ class MessagesPane(Pane):
             self.post_message(self.ViewChanged(self.view_name))
 
     def _update_corner(self) -> None:
-        if self.view_name == "network":
-            self.corner = DROP_LEGEND if self.network.can_show_drops else ""
-            return
         if self.view_name == "sequence":
             self.corner = self.sequence.corner
             return

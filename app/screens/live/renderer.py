@@ -163,9 +163,10 @@ class FrameRenderer:
         self._metric_detail.hides_other_seeds = is_predicting
         panes.metrics.pin(tutorial.runner.metrics if tutorial else ())
         play_time_s = None if driver.paused else self._frame_number * driver.frame
-        for throttle in (panes.metrics.charts.throttle, panes.agents.throttle, panes.messages.network.throttle):
+        for throttle in (panes.metrics.charts.throttle, panes.agents.throttle):
             throttle.play_time_s = play_time_s
         panes.messages.pending.is_playing = not driver.paused
+        panes.messages.network.is_playing = not driver.paused
         panes.messages.network.speed = driver.speed
         panes.messages.network.is_zoomed = self._layout.is_zoomed
 

@@ -14,7 +14,7 @@ from msgspec import Struct
 from engine.base.duration import seconds
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.formatting import NO_FAULT, WHOLE_RUN, WITHOUT
-from engine.base.viewdata.main_view import MessageKind, StageView
+from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.passages import Cause, Fate, Lane, MessageSummary, Passage
 
 HOLD_GLYPH = "▷"
@@ -219,19 +219,19 @@ class NetworkView(Struct, frozen=True):
     names: Sequence[str]  # by id, including agents that have left
     now: int
     moving: tuple[Passage, ...] = ()  # in flight: the few hundred that are due first
-    ended: tuple[Passage, ...] = ()  # the latest that were delivered or dropped, oldest first
-    kinds: tuple[MessageKind, ...] = ()
     cuts: tuple[str, ...] = ()  # descriptions of the active partitions
     causes: tuple[Cause, ...] = ()  # the trace of the selection, if one was asked for
     news: News | None = None
-    loss_rates: tuple[int | None, ...] = ()  # the default, then those of single links; a change refreshes the list
-    recent_since: int = 0  # a drop after this time keeps a row of the list among newer messages
-    is_in_main_view: bool = False  # whether the main view draws these messages, so that a small pane has only lanes
-    lanes: tuple[Lane, ...] = ()  # one for each kind of message, in the protocol's order
+    loss_rate: int = 0  # of links without their own, in parts per million
+    changed_at: int = 0  # the time of the last fault or repair that affects deliveries
+    is_in_main_view: bool = False  # whether the main view draws these messages, so that a small pane has no picture
+    is_picture_in_main_view: bool = False  # whether it draws the agents with them, so that no pane has a picture
+    lanes: tuple[Lane, ...] = ()  # in the protocol's order
+    expected_rows: int = 0  # an estimate of the rows for lanes and headings once the declared kinds have been sent
     hubs: tuple[int, ...] = ()  # the agents that take part in nearly all messages
     has_broadcasts: bool = False  # whether much of the traffic is broadcasts, which would tangle a small picture
-    roles: Sequence[str] = ()  # a noun for each agent, by id, including agents that have left
-    has_newcomers: bool = False  # whether agents have joined since the start
+    founders: int = 0  # the number of agents at the start. Each has the seat of its id in the picture.
+    newcomer_seats: Mapping[int, int] = {}  # the seat of each present agent that joined later
     default_speed: float = 1.0  # virtual seconds per real second
 
 

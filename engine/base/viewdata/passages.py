@@ -14,6 +14,8 @@ receiver.
 """
 DROPPED = frozenset({"lost", "cut", "dropped"})
 """The fates of a message that its receiver never handles."""
+LANE_EVENTS = 2048
+"""The lanes have the messages of this many of the latest events."""
 
 
 class MessageSummary(Protocol):
@@ -49,21 +51,22 @@ class Passage(Struct, frozen=True):
     number: int = 0  # identifies it in commands
     label: str = ""  # the name to display; by default its kind
     summary: MessageSummary | None = None  # for a view that also shows its fields
-    is_past: bool = False  # it was dropped by a fault that has ended
+    is_past: bool = False  # it was dropped by a fault that has ended, or because its receiver had left
 
 
 class Lane(Struct, frozen=True):
-    """The latest messages of one kind: those that have ended, oldest first, and then those in flight."""
+    """The latest messages of one kind from one role to another."""
 
     kind: str
     label: str
     short_label: str  # for a pane in which the label does not fit
+    senders: str  # their role, such as `replicas`
+    receivers: str
+    meaning: str = ""  # of a label that is an abbreviation
     tone: Tone = "accent"
     is_background: bool = False  # such as heartbeats
-    is_declared: bool = True  # whether the scenario lists this kind
-    messages: tuple[Passage, ...] = ()
-    rate: float = 0.0  # messages per virtual second
-    drop_rate: float = 0.0  # the part of that rate that is dropped
+    ended: tuple[Passage, ...] = ()  # delivered, dropped or held, oldest first
+    moving: tuple[Passage, ...] = ()
 
 
 class Cause(Struct, frozen=True):

@@ -19,6 +19,7 @@ class Repairs:
 
     def __init__(self, sim: Simulation, since: int) -> None:
         self._network = sim.network
+        self._departures = sim.lifecycle.departures
         self._heal_index = self._loss_index = -1  # of their events
         self._recovery_indexes: dict[int, int] = {}
         for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)):
@@ -30,7 +31,9 @@ class Repairs:
                 self._loss_index = max(self._loss_index, note.index)
 
     def has_ended(self, drop: Passage) -> bool:
-        """Return whether the fault that dropped this message has ended."""
+        """Return whether the fault that dropped this message has ended, or its receiver had left, which is no fault."""
+        if drop.fate == "dropped" and drop.target in self._departures and self._departures[drop.target] <= drop.due:
+            return True
         if drop.fate == "cut":
             return not self._network.blocks(drop.source, drop.target) or 0 < drop.index <= self._heal_index
         if drop.fate == "lost":  # a loss is decided when the message is sent

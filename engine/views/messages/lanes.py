@@ -1,6 +1,6 @@
-"""Sorts the latest messages of a run into lanes, one for each kind, and finds the shape of the traffic.
+"""Sorts the latest messages of a run into lanes, and finds the shape of the traffic.
 
-The result depends only on the last `WINDOW_EVENTS` events and on the messages in flight, so it is the same however the
+The result depends only on the last `LANE_EVENTS` events and on the messages in flight, so it is the same however the
 run reached this moment.
 """
 
@@ -8,30 +8,29 @@ from __future__ import annotations
 
 import statistics
 from collections import Counter, deque
-from collections.abc import Iterator, Sequence
-from itertools import chain, islice, takewhile
-from operator import attrgetter, itemgetter
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from itertools import chain
+from operator import attrgetter
+from typing import TYPE_CHECKING, NamedTuple
 from zlib import crc32
 
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MessageKind
-from engine.base.viewdata.passages import DROPPED, Lane, Passage
-from engine.declarations.describe import kind_of, kind_of_type
-from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event
+from engine.base.viewdata.passages import LANE_EVENTS, Lane, Passage
+from engine.declarations.notes import Note
+from engine.runtime.events import TARGET
 from engine.runtime.topology.topology import Star
+from engine.runtime.trace.trace import Noted
 from engine.runtime.trace.value_text import Formatters
-from engine.views.messages.drops import without_past_drops
-from engine.views.messages.traffic import FATES, ends_message, in_flight, kinds_of, latest_messages, to_passage
+from engine.views.messages.drops import mark_past_drops
+from engine.views.messages.roles import role_nouns, route_ranks
+from engine.views.messages.traffic import ends_message, in_flight, kinds_of, latest_messages, to_passage
+from engine.views.summaries import Summary
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-WINDOW_EVENTS = 2048
-MAX_LANE_MESSAGES = 128  # delivered or dropped messages in one lane
-LANE_HISTORY_S = 4  # real seconds at the default speed that a lane covers, up to its newest message
-RATE_WINDOW_S = 10  # real seconds at the default speed over which a rate is averaged
 MAX_HUBS = 2  # such as a manager and its standby
 MIN_SPOKES = 2
 HUB_SHARE = 0.99  # of all messages, which a hub sends or receives
@@ -40,38 +39,14 @@ BROADCAST_SHARE = 0.2  # of all messages
 HOP_SAMPLE = 200  # messages from which the typical flight time is taken
 
 _AUTOMATIC_TONES: tuple[Tone, ...] = ("accent", "blue", "violet", "rose", "good")
-_DROP_KINDS = frozenset(kind for kind, fate in FATES.items() if fate in DROPPED)
+_DELIVERY_CHANGES = frozenset({"crash", "failed", "restart", "freeze", "thaw", "partition", "heal"})  # kinds of notes
 
 
-class _KindHistory:
-    """The events in which messages of one kind ended, and their indexes, oldest first."""
-
-    def __init__(self) -> None:
-        self.events: deque[Event] = deque()
-        self.indexes: deque[int] = deque()
-        self._passages: dict[int, Passage] = {}  # by index
-
-    def forget_up_to(self, index: int) -> None:
-        while self.indexes and self.indexes[0] <= index:
-            self.indexes.popleft()
-            self.events.popleft()
-
-    def latest(self, period: int, formatters: Formatters) -> list[Passage]:
-        """Return the messages that ended within `period` µs of the newest one, oldest first."""
-        if not self.events:
-            return []
-        since, known = self.events[-1][TIME] - period, self._passages
-        entries = islice(zip(reversed(self.indexes), reversed(self.events), strict=True), MAX_LANE_MESSAGES)
-        self._passages = {
-            index: known.get(index) or to_passage(event, index, formatters[event[TARGET]])
-            for index, event in takewhile(lambda entry: entry[1][TIME] >= since, entries)
-        }
-        return list(reversed(self._passages.values()))
-
-    def count_after(self, time: int) -> tuple[int, int]:
-        """Return how many messages ended after `time` (µs), and how many of those were dropped."""
-        kinds = [event[KIND] for event in takewhile(lambda event: event[TIME] > time, reversed(self.events))]
-        return len(kinds), sum(map(_DROP_KINDS.__contains__, kinds))
+class _LaneKey(NamedTuple):
+    kind: str
+    label: str
+    senders: str
+    receivers: str
 
 
 class LaneBuilder:
@@ -80,44 +55,62 @@ class LaneBuilder:
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
         self._styles = {style.kind: style for style in kinds_of(sim)}
-        self._declared = {style.kind for style in sim.declared.message_kinds}
         self._ranks = {kind: rank for rank, kind in enumerate(self._styles)}
-        self._histories: dict[str, _KindHistory] = {}
-        self._last_index = 0
+        self._histories: dict[tuple[str, str, str, str], deque[Passage]] = {}  # by lane, oldest first
+        self._held: dict[int, Passage] = {}  # those of the histories that are still held, by number
+        self._nouns: Sequence[str] = ()
+        self._route_ranks: dict[tuple[str, str, str], int] = {}
+        self._last_index = self._last_serial = 0
+        self._last_change: Noted | None = None
         self._restores = sim.restores
 
+    @property
+    def changed_at(self) -> int:
+        """The time (µs) of the last fault or repair that affects deliveries, or 0. Call `lanes` first."""
+        return 0 if self._last_change is None else self._last_change.time
+
+    @property
+    def expected_rows(self) -> int:
+        """A row for each declared kind, and a heading for each role. Call `lanes` first."""
+        return len(self._sim.declared.message_kinds) + len(set(self._nouns))
+
     def lanes(self, moving: Sequence[Passage]) -> tuple[Lane, ...]:
-        """Return a lane for each kind that was recently sent, in the protocol's order. `moving` are in flight."""
+        """Return a lane for each kind and each pair of roles between which it was recently sent.
+
+        The lanes are in the protocol's order. A kind's further lanes come last, so that they do not move the others
+        when they appear. `moving` are the messages in flight.
+        """
+        self._read_new_notes()
         self._read_new_events()
-        sim = self._sim
-        moving_by_kind: dict[str, list[Passage]] = {}
+        moving_by_key: dict[tuple[str, str, str, str], list[Passage]] = {}
         for message in moving:
-            moving_by_kind.setdefault(message.kind, []).append(message)
-        second = sim.declared.default_speed * SECOND  # of real time
-        rate_since = max(self._window_start(), sim.now - round(RATE_WINDOW_S * second))
-        rate_period_s = max(1, sim.now - rate_since) / SECOND
-        formatters = Formatters(sim)
-        lanes = []
-        for kind in sorted({*self._histories, *moving_by_kind}, key=self._protocol_order):
-            history = self._histories.get(kind) or _KindHistory()
-            messages = [*history.latest(round(LANE_HISTORY_S * second), formatters), *moving_by_kind.get(kind, ())]
-            style = self._styles.get(kind) or _automatic_style(kind)
-            count, dropped = history.count_after(rate_since)
-            newest = max(messages, key=attrgetter("sent"))
-            lanes.append(
-                Lane(
-                    kind=kind,
-                    label=newest.label or kind,
-                    short_label=newest.summary.short_label if newest.summary else kind,
-                    tone=style.tone,
-                    is_background=style.quiet,
-                    is_declared=kind in self._declared,
-                    messages=without_past_drops(sim, messages),
-                    rate=count / rate_period_s,
-                    drop_rate=dropped / rate_period_s,
-                )
-            )
-        return tuple(lanes)
+            moving_by_key.setdefault(self._key_of(message), []).append(message)
+        keys = map(_LaneKey._make, {*self._histories, *moving_by_key})
+        lanes = [self._lane(key, self._histories.get(key, ()), moving_by_key.get(key, ())) for key in keys]
+        lanes.sort(key=self._protocol_order)
+        first_of_kind = {lane.kind: lane for lane in reversed(lanes)}
+        return tuple(sorted(lanes, key=lambda lane: lane is not first_of_kind[lane.kind]))
+
+    def _lane(self, key: _LaneKey, ended: Sequence[Passage], moving: Sequence[Passage]) -> Lane:
+        style = self._styles.get(key.kind) or _automatic_style(key.kind)
+        summary = (moving or ended)[-1].summary
+        assert isinstance(summary, Summary)
+        return Lane(
+            kind=key.kind,
+            label=key.label,
+            short_label=summary.short_label,
+            senders=key.senders,
+            receivers=key.receivers,
+            meaning=summary.meaning,
+            tone=style.tone,
+            is_background=style.quiet,
+            ended=tuple(ended),
+            moving=tuple(moving),
+        )
+
+    def _key_of(self, message: Passage) -> tuple[str, str, str, str]:
+        """Return the fields of a `_LaneKey` as a plain tuple, which is faster to create."""
+        return message.kind, message.label or message.kind, self._nouns[message.source], self._nouns[message.target]
 
     def hubs(self, moving: Sequence[Passage]) -> tuple[int, ...]:
         """Return the centre of a star, or else the agents of a small role that takes part in nearly all messages.
@@ -134,7 +127,7 @@ class LaneBuilder:
         candidates = [group for group in by_class.values() if len(group) <= min(MAX_HUBS, len(present) - MIN_SPOKES)]
         if not candidates:
             return ()
-        links = Counter(map(itemgetter(SOURCE, TARGET), self._events()))
+        links = Counter(map(attrgetter("source", "target"), chain.from_iterable(self._histories.values())))
         links.update([(message.source, message.target) for message in moving])
 
         def involvement(group: list[int]) -> int:
@@ -145,58 +138,70 @@ class LaneBuilder:
 
     def has_broadcasts(self) -> bool:
         """Return whether a large share of the messages belongs to broadcasts. Call `lanes` first."""
-        sizes = [
-            size
-            for history in self._histories.values()
-            for size in Counter(map(itemgetter(SOURCE, SENT), history.events)).values()
-        ]
+        messages = chain.from_iterable(self._histories.values())
+        sizes = Counter(map(attrgetter("kind", "source", "sent"), messages)).values()
         return sum([size for size in sizes if size >= BROADCAST_SIZE]) > BROADCAST_SHARE * sum(sizes)
 
-    def _events(self) -> Iterator[Event]:
-        return chain.from_iterable(history.events for history in self._histories.values())
+    def _read_new_notes(self) -> None:
+        """Find the last fault or repair. It can turn drops into past ones, so the events are then read again."""
+        sim = self._sim
+        if sim.restores != self._restores:
+            self._restores, self._last_serial, self._last_change, self._nouns = sim.restores, 0, None, ()
+            self._forget_events()
+        for note in sim.trace.notes.after_serial(self._last_serial, unless=lambda kind: issubclass(kind, Note)):
+            if note.kind in _DELIVERY_CHANGES or (note.kind == "link" and note.data["text"].startswith("loss ")):
+                self._last_change = note
+                self._forget_events()
+        self._last_serial = sim.trace.note_count
+        if len(self._nouns) != len(sim.names):
+            previous, self._nouns = self._nouns, role_nouns(sim)
+            self._route_ranks = route_ranks(sim, self._nouns)
+            if self._nouns[: len(previous)] != previous:  # a role has its second agent, so its noun is a plural
+                self._forget_events()
+
+    def _forget_events(self) -> None:
+        self._last_index = 0
+        self._histories.clear()
+        self._held.clear()
 
     def _read_new_events(self) -> None:
         sim, histories = self._sim, self._histories
-        before_window = max(0, sim.trace.total - WINDOW_EVENTS)
-        if sim.restores != self._restores or self._last_index < before_window:
-            self._restores, self._last_index = sim.restores, before_window
-            histories.clear()
-        agents = len(sim.names)
-        for index, event in enumerate(sim.trace.ring.after(self._last_index), self._last_index + 1):
-            if ends_message(event, agents):
-                kind = kind_of(event[MESSAGE])
-                history = histories.get(kind) or histories.setdefault(kind, _KindHistory())
-                history.events.append(event)
-                history.indexes.append(index)
+        before_window = max(0, sim.trace.total - LANE_EVENTS)
+        start, agents, formatters = max(self._last_index, before_window), len(sim.names), Formatters(sim)
+        events = enumerate(sim.trace.ring.after(start), start + 1)
+        new = [to_passage(one, index, formatters[one[TARGET]]) for index, one in events if ends_message(one, agents)]
+        for message in mark_past_drops(sim, new):
+            key = self._key_of(message)
+            history = histories.get(key) or histories.setdefault(key, deque())
+            if (released := self._held.pop(message.number, None)) is not None and released in history:
+                history.remove(released)  # each message counts once
+            if message.fate == "held":
+                self._held[message.number] = message
+            history.append(message)
         self._last_index = sim.trace.total
-        for kind, history in list(histories.items()):
-            history.forget_up_to(before_window)
-            if not history.events:
-                del histories[kind]
+        for key, history in list(histories.items()):
+            while history and history[0].index <= before_window:
+                if self._held.get(history[0].number) is history[0]:
+                    del self._held[history[0].number]
+                history.popleft()
+            if not history:
+                del histories[key]
 
-    def _window_start(self) -> int:
-        """Return the time (µs) of the last event before the window."""
-        index = self._sim.trace.total - WINDOW_EVENTS
-        event = self._sim.trace.ring.at(index) if index > 0 else None
-        return 0 if event is None else event[TIME]
+    def _protocol_order(self, lane: Lane) -> tuple[int, str, str, int, str, str, str]:
+        """Sort the known kinds in their declared order, then the others by name. A reply follows its request.
 
-    def _protocol_order(self, kind: str) -> tuple[int, str, str]:
-        """Sort the known kinds in their declared order, then the others by name. A reply follows its request."""
-        purpose, _, request = kind.partition(" ")
-        if kind in self._ranks or purpose not in ("reply", "ack"):
-            purpose, request = "", kind
-        return self._ranks.get(request, len(self._ranks)), request, purpose
+        The lanes of one kind are in the order in which the protocol declares their roles.
+        """
+        purpose, _, request = lane.kind.partition(" ")
+        if lane.kind in self._ranks or purpose not in ("reply", "ack"):
+            purpose, request = "", lane.kind
+        route = self._route_ranks.get((lane.kind, lane.senders, lane.receivers), len(self._route_ranks))
+        rank = self._ranks.get(request, len(self._ranks))
+        return rank, request, purpose, route, lane.senders, lane.receivers, lane.label
 
 
 def _automatic_style(kind: str) -> MessageKind:
     return MessageKind(kind, tone=_AUTOMATIC_TONES[crc32(kind.encode(errors="replace")) % len(_AUTOMATIC_TONES)])
-
-
-def role_nouns(sim: Simulation) -> tuple[str, ...]:
-    """Return the last word of each agent's class name, such as `miner` for a `SelfishMiner`."""
-    classes = list(map(type, sim.agents))
-    nouns = {one: kind_of_type(one).rpartition("-")[2] for one in set(classes)}
-    return tuple([nouns[one] for one in classes])
 
 
 def typical_flight_time_s(sim: Simulation) -> float:

@@ -15,10 +15,9 @@ from engine.runtime.trace.ring import CAPACITY
 from engine.runtime.trace.trace import Trace
 from engine.simulation import Simulation
 from engine.views.events import EventLines
-from engine.views.framing import ENDED_MESSAGES, LAST_EVENTS, MAX_EVENT_LINES, PARTS, SHOWN_MESSAGES, Framer
+from engine.views.framing import LAST_EVENTS, MAX_EVENT_LINES, PARTS, SHOWN_MESSAGES, Framer
 from scenarios.launch import launch
 from scenarios.registry import find
-from tests.support.demos import demo
 from tests.support.engine import MS, Do, Parcel, PuppetParams, PuppetScenario, busy_run, observable_state, puppet_run
 
 
@@ -117,7 +116,8 @@ def test_the_scenario_sets_message_styles_and_informed_agents() -> None:
     sim = Simulation(find("gossip")(), 7)
     sim.run(until=1.5)
     view = Framer(sim).network()
-    assert {message.kind for message in view.ended} <= {kind.kind for kind in view.kinds}
+    tones = {style.kind: style.tone for style in sim.scenario.message_kinds}
+    assert {lane.kind: lane.tone for lane in view.lanes}.items() <= tones.items() and view.lanes
     assert view.news is not None
     assert view.news.words == "informed"
     told = view.news.tellers
@@ -133,15 +133,6 @@ def test_the_number_of_drawn_messages_is_limited() -> None:
     assert len(view.moving) == SHOWN_MESSAGES
     numbers = [message.number for message in view.moving]
     assert numbers == sorted(numbers)  # the soonest
-
-
-def test_a_partly_included_broadcast_is_omitted() -> None:
-    sim = puppet_run(2, latency=0.01)
-    for second, many in enumerate((20, ENDED_MESSAGES - 10), 1):
-        for number in range(many):
-            sim.agent(0).ctx.send(1, number)
-        sim.run(until=second)
-    assert len(Framer(sim).network().ended) == ENDED_MESSAGES - 10
 
 
 def test_a_message_to_an_unknown_agent_is_not_drawn() -> None:
@@ -467,15 +458,3 @@ def test_messages_nested_in_puppet_instructions_are_summarized() -> None:
     sim = puppet_run(2)
     sim.agent(0).ctx.send(1, Do((("note", "x"),) * 9))
     assert [message.kind for message in Framer(sim).network().moving] == ["do"]
-
-
-@pytest.mark.integration
-def test_the_network_view_has_no_old_messages():
-    sim = demo("auction")
-    sim.run(until=8)
-    sim.apply("crash c-*")
-    sim.run(until=14)
-    assert {sim.names[message.source][0] for message in Framer(sim).network().ended} == set("msw")
-    sim.apply("crash m-1,s-1,w-1")
-    sim.run(until=22)
-    assert not Framer(sim).network().ended

@@ -20,36 +20,34 @@ async def test_only_the_lines_that_change_are_repainted(monkeypatch):
         pane.show(view)
         assert refreshed == []
         pane.show(replace(view, now=80 * MS))
-        assert refreshed == [y for y, line in enumerate(screen(pane)) if "▶" in line] == [pane.positions[0][1], 7]
+        assert refreshed == [y for y, line in enumerate(screen(pane)) if "▶" in line] == [1, 5]
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(("size", "rows"), [(MEDIUM, slice(0, 6)), (SMALL, slice(0, 2))], ids=["picture", "lanes"])
-async def test_a_click_reports_an_agent_a_message_in_flight_or_a_link(size, rows):
+@pytest.mark.parametrize(("size", "rows"), [(MEDIUM, (5, 7)), (SMALL, (2, 1))], ids=["picture", "lanes"])
+async def test_a_click_on_a_trail_reports_a_message_in_flight_or_a_link(size, rows):
     pane = NetworkPane()
     async with bench(pane, size=size) as (app, pilot):
         pane.show(network(message(1, 2, 6, "block"), message(77, 0, 4, took=100, fate="moving"), now=90))
         await pilot.pause()
-        lines = screen(pane)[rows]
-        for name, text in (("miner-7", "miner-7"), ("miner-1", "▶"), ("miner-3", "▶")):
-            row = next(y for y, line in enumerate(lines) if name in line)
-            await pilot.click(NetworkPane, offset=(lines[row].index(text), row))
+        for text, row in ("▶", rows[0]), ("▶", rows[1]), ("miner-7", 7 if size == MEDIUM else 4):
+            await pilot.click(NetworkPane, offset=(screen(pane)[row].index(text), row))
         assert [event.agent_id for event in posted(app, NetworkPane.AgentClicked)] == [pane.selected] == [6]
         assert [event.number for event in posted(app, NetworkPane.MessageClicked)] == [77]
         assert [(event.a, event.b) for event in posted(app, NetworkPane.LinkClicked)] == [(2, 6)]
 
 
 @pytest.mark.integration
-async def test_without_animations_the_view_is_a_list_with_the_same_clicks():
+async def test_without_animations_the_view_has_no_trails_and_its_list_is_clickable():
     pane = NetworkPane()
-    async with bench(pane, size=SMALL) as (app, pilot):
+    async with bench(pane, size=MEDIUM) as (app, pilot):
         app.animation_level = "none"
         pane.show(network(message(1, 6, 2), message(77, 0, 4, at=990, took=100, fate="moving")))
         await pilot.pause()
-        for row, text in ((0, "miner-3"), (1, "▷"), (0, "→")):
-            await pilot.click(NetworkPane, offset=(screen(pane)[row].index(text), row))
+        assert "▶" not in "".join(screen(pane)) and not pane.positions
+        for text in ("miner-3", "→"):
+            await pilot.click(NetworkPane, offset=(screen(pane)[3].index(text), 3))
         assert [event.agent_id for event in posted(app, NetworkPane.AgentClicked)] == [2]
-        assert [event.number for event in posted(app, NetworkPane.MessageClicked)] == [77]
         assert [(event.a, event.b) for event in posted(app, NetworkPane.LinkClicked)] == [(2, 6)]
 
 

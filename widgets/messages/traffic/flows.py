@@ -1,4 +1,4 @@
-"""Group messages into flows and phases, so that a broadcast takes one row or one arrow."""
+"""Group messages into flows and phases, so that a broadcast takes one arrow of a sequence diagram."""
 
 from __future__ import annotations
 
@@ -7,11 +7,9 @@ from dataclasses import dataclass
 from operator import attrgetter
 from typing import NamedTuple
 
-from engine.base.viewdata.passages import DROPPED, Passage
-from widgets.kit.glyphs import ELLIPSIS
+from engine.base.viewdata.passages import Passage
 
 _MAX_OPEN_PHASES = 6  # a send may join only this many of the latest phases
-_MAX_COMPARED_MESSAGES = 16  # of one flow; each has to be formatted
 
 
 class Flow(NamedTuple):
@@ -35,35 +33,9 @@ class Flow(NamedTuple):
         return self.messages[0].label or self.kind
 
     @property
-    def short_label(self) -> str:
-        """The name to display where the label does not fit."""
-        summary = self.messages[0].summary
-        return self.label if summary is None else summary.short_label
-
-    @property
     def sent(self) -> int:
         """The send time of the first message (µs)."""
         return self.messages[0].sent
-
-    def fields(self) -> list[str]:
-        """Return the fields that all its messages have. Where they differ, list the values, as in `cost=5|7`."""
-        summaries = list({id(one.summary.message): one.summary for one in self.messages if one.summary}.values())
-        if len(summaries) <= 1:
-            return list(summaries[0].fields) if summaries else []
-        first, *others = [summary.fields for summary in summaries[:_MAX_COMPARED_MESSAGES]]
-        unread = [ELLIPSIS] if len(summaries) > _MAX_COMPARED_MESSAGES else []
-        values_by_name = [dict(field.partition("=")[::2] for field in fields) for fields in others]
-        merged = []
-        for name, equals, value in [field.partition("=") for field in first]:
-            if all(name in values for values in values_by_name):
-                distinct = dict.fromkeys([value, *[values[name] for values in values_by_name], *unread])
-                merged.append(f"{name}={'|'.join(distinct)}" if equals else name)
-        return merged
-
-    @property
-    def dropped_count(self) -> int:
-        """The number of dropped messages."""
-        return sum([message.fate in DROPPED for message in self.messages])
 
 
 class Phase(NamedTuple):

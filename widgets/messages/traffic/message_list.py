@@ -1,73 +1,155 @@
-"""The list of the newest messages with their fields, or of the steps of a causal trace."""
+"""The list of single messages, such as `miner-5 → miner-7 inv block=00a3…d691`, or of the steps of a causal trace."""
 
 from __future__ import annotations
 
-from engine.base.viewdata.panes import NetworkView
-from engine.base.viewdata.passages import Passage
-from widgets.kit.routing import Point
-from widgets.kit.text import Line, cells, clean, clip_line
-from widgets.messages.traffic.feed import Feed, latest_flows
-from widgets.messages.traffic.row_text import fit_fields
-from widgets.messages.traffic.rows import Row, cause_row, flow_rows, highlight_inks, kind_ink, plan_columns
+from bisect import bisect_right
+from collections.abc import Sequence
+from itertools import islice
+from operator import attrgetter
+from typing import NamedTuple
 
-NO_MESSAGES: Line = [("No recent messages", "dim")]
+from engine.base.viewdata.panes import NetworkView
+from engine.base.viewdata.passages import DROPPED, Cause, Lane, Passage
+from widgets.kit.routing import Point
+from widgets.kit.text import Line, cells, clean, clip, clip_line, fit, fitting_fields, format_seconds, shorten
+from widgets.kit.viewport import CAUSE_INK
+from widgets.messages.traffic.lanes import ARROW, label_ink
+
+TIMES_MIN_WIDTH = 50
+"""Narrower rows have no time."""
+_MIN_NAME_WIDTH = 5
+_MIN_FIELD_WIDTH = 12  # of a first field that has to be clipped
+_NOTE_WIDTH = len(" lost")
+
+
+class Entry(NamedTuple):
+    """A listed message, and its lane."""
+
+    message: Passage
+    lane: Lane
+
+
+class Row(NamedTuple):
+    """A drawn message, with the columns of its sender and its receiver."""
+
+    line: Line
+    message: Passage
+    source_columns: range
+    target_columns: range
+
+
+def latest_entries(lanes: Sequence[Lane], period: range, agent: int | None, rows: int) -> list[Entry]:
+    """Return the last `rows` messages that ended in `period` (µs), oldest first; only those of `agent`, if given.
+
+    Background traffic such as heartbeats gets only the rows that other messages leave.
+    """
+    due = attrgetter("due")
+    entries = []
+    for lane in lanes:
+        first, last = (bisect_right(lane.ended, time - 1, key=due) for time in (period.start, period.stop))
+        newest = reversed(lane.ended[first:last])
+        wanted = (one for one in newest if not one.is_past and agent in (None, one.source, one.target))
+        entries += [Entry(message, lane) for message in islice(wanted, rows)]
+    entries.sort(key=lambda entry: (entry.lane.is_background, -entry.message.index))
+    return sorted(entries[:rows], key=lambda entry: entry.message.index)
 
 
 class MessageList:
-    """Draws the list, and finds what is in a cell of it."""
+    """Draws the list in `width` cells, and finds what is in a cell of it."""
 
-    def __init__(self, feed: Feed) -> None:
-        self.feed = feed
+    def __init__(self, width: int) -> None:
+        self._width = width
         self._rows: list[Row] = []
         self._rows_key: object = None
 
-    @property
-    def has_rows(self) -> bool:
-        """Whether the last call of `lines` listed a message."""
-        return bool(self._rows)
-
-    def lines(
-        self, view: NetworkView, width: int, height: int, selected: int | None, play_time_s: float | None
-    ) -> list[Line]:
-        """Return at most `height` rows. `play_time_s` is as in `Feed.update`."""
-        if height <= 0 or view.causes:
-            self._rows, self._rows_key = [], None
-            return _cause_lines(view, width, height) if height > 0 else []
-        self.feed.update(view, height, play_time_s)
-        rows_key = self.feed.flows, plan_columns(view, width), highlight_inks(view, selected)
+    def lines(self, view: NetworkView, entries: Sequence[Entry], selected: int | None) -> list[Line]:
+        """Return a row for each entry, with the agent `selected` highlighted."""
+        rows_key = [entry.message for entry in entries], selected
         if rows_key != self._rows_key:
             self._rows_key = rows_key
-            self._rows = flow_rows(view, *rows_key) if self.feed.flows else []
-        return [row.line for row in self._rows] or [NO_MESSAGES]
+            self._rows = _message_rows(view, entries, selected, self._width)
+        return [row.line for row in self._rows]
 
     def agent_at(self, point: Point) -> int | None:
         """Return the sender or the receiver whose name is in a cell."""
         x, y = point
         if not 0 <= y < len(self._rows):
             return None
-        flow, row = self.feed.flows[y], self._rows[y]
-        agents = flow.sources if x in row.source_columns else flow.targets if x in row.target_columns else ()
-        return agents[0] if len(agents) == 1 else None
+        row = self._rows[y]
+        return (
+            row.message.source if x in row.source_columns else row.message.target if x in row.target_columns else None
+        )
 
     def message_at(self, point: Point) -> Passage | None:
-        """Return the message whose arrow is in or next to a cell, if its row has no other."""
+        """Return the message whose arrow is in or next to a cell."""
         x, y = point
-        if not 0 <= y < len(self._rows) or abs(x - self._rows[y].arrow_column) > 1:
-            return None
-        messages = self.feed.flows[y].messages
-        return messages[0] if len(messages) == 1 else None
+        if 0 <= y < len(self._rows) and self._rows[y].source_columns.stop <= x < self._rows[y].target_columns.start:
+            return self._rows[y].message
+        return None
 
 
-def contents_lines(view: NetworkView, width: int, height: int) -> list[Line]:
-    """Return the labels and the fields of the newest messages, for a pane that is too narrow for their agents too."""
-    lines = []
-    for flow in latest_flows(view, height) if height > 0 else ():
-        label = clean(flow.short_label)
-        fields = fit_fields([clean(field) for field in flow.fields()], width - cells(label))
-        lines.append(clip_line([(label, kind_ink(view, flow.kind)), (fields, "dim")], width))
-    return lines
+def _message_rows(view: NetworkView, entries: Sequence[Entry], selected: int | None, width: int) -> list[Row]:
+    """Draw each message. The names are in columns if the labels leave the room."""
+    if not entries:
+        return []
+    time = len(_time_text(entries[-1].message.due)) if width >= TIMES_MIN_WIDTH else 0
+    names = max([cells(clean(view.names[end])) for one, _ in entries for end in (one.source, one.target)])
+    labels = max([cells(clean(lane.label)) for _, lane in entries])
+    is_aligned = time + 2 * names + len(ARROW) + 1 + labels + _NOTE_WIDTH <= width
+    return [_message_row(view, entry, selected, time, names if is_aligned else 0, width) for entry in entries]
 
 
-def _cause_lines(view: NetworkView, width: int, height: int) -> list[Line]:
-    columns = plan_columns(view, width)
-    return [cause_row(view, number, cause, columns) for number, cause in enumerate(view.causes, 1)][-height:]
+def _message_row(view: NetworkView, entry: Entry, selected: int | None, time: int, names: int, width: int) -> Row:
+    """Draw the time in `time` cells, the names in at least `names` cells each, the label, the fate and the fields."""
+    message, lane = entry
+    note, note_ink = (" lost", "bad") if message.fate in DROPPED else (" held" * (message.fate == "held"), "warn")
+    room = width - time - len(ARROW) - 1 - len(note)
+    source, target = (clean(view.names[agent]) for agent in (message.source, message.target))
+    source, target = fit(source, max(names, cells(source)), "right"), fit(target, max(names, cells(target)))
+    label = clean(lane.label if cells(source + target + lane.label) <= room else lane.short_label)
+    if cells(source + target + label) > room:
+        source = shorten(source, max(_MIN_NAME_WIDTH, room - cells(target + label), (room - cells(label)) // 2))
+        target = shorten(target, max(_MIN_NAME_WIDTH, room - cells(source + label)))
+        label = clip(label, room - cells(source + target))
+    line: Line = [
+        (fit(_time_text(message.due), time, "right") if time else "", "dim"),
+        (source, _name_ink(message.source, selected)),
+        (ARROW, "plain"),
+        (target, _name_ink(message.target, selected)),
+        (f" {label}", label_ink(lane)),
+        (note, note_ink),
+        (_fields(message, room - cells(source + target + label)), "dim"),
+    ]
+    target_start = time + cells(source) + len(ARROW)
+    source_columns, target_columns = (
+        range(time, time + cells(source)),
+        range(target_start, target_start + cells(target)),
+    )
+    return Row(clip_line(line, width), message, source_columns, target_columns)
+
+
+def _time_text(time: int) -> str:
+    return f"{format_seconds(time, 2)}s "
+
+
+def _name_ink(agent: int, selected: int | None) -> str:
+    return "chosen!" if agent == selected else f"@{agent}"
+
+
+def _fields(message: Passage, width: int) -> str:
+    """Return the whole fields that fit in `width` cells, or else the first one clipped, if some of its value fits."""
+    fields = message.summary.fields if message.summary else ()
+    whole = fitting_fields(fields, width)
+    if whole or not fields or width <= _MIN_FIELD_WIDTH:
+        return whole
+    clipped = clip(clean(fields[0]), width - 1)
+    return f" {clipped}" if "=" not in fields[0] or len(clipped.partition("=")[2]) > 3 else ""
+
+
+def cause_line(view: NetworkView, number: int, cause: Cause, width: int) -> Line:
+    """Draw one numbered step of a causal trace."""
+    line: Line = [(str(number), CAUSE_INK), (" ", "plain")]
+    if width >= TIMES_MIN_WIDTH:
+        line.append((fit(_time_text(cause.sent), len(_time_text(view.now)), "right"), "dim"))
+    route = ARROW.join([clean(view.names[agent]) for agent in cause.way])
+    return [*line, (route, "chosen!"), (f" {clean(cause.label)}", "plain")]

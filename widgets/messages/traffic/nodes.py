@@ -12,7 +12,8 @@ from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean
 from widgets.messages.traffic.placement import Placement
 
-UNINFORMED = "○"
+RUNNING, UNINFORMED = "●", "○"
+WALL = "╱"
 _MAX_COLOURED_NAMES = 12  # with more agents, only the marks have the agents' colours
 _SELECTED = "chosen!/reverse"
 
@@ -28,18 +29,18 @@ class NodeLayer:
         self._drawn_nodes: tuple[NetworkNode, ...] = ()
         self._uninformed: set[int] = set()
         for x, y in placement.walls:
-            self.sheet.put(x, y, "╱", "bad!")
+            self.sheet.put(x, y, WALL, "bad!")
         for x, y, text in placement.cluster_labels:
             self.sheet.put(x, y, text, "title")
 
-    def update(self, view: NetworkView, *, marks_news: bool) -> None:
-        """Draw the agents of the view, and the names that have a place. See `AgentPicture.lines` for `marks_news`."""
+    def update(self, view: NetworkView) -> None:
+        """Draw the agents, and the names that have a place. Agents that lack the update being spread are hollow."""
         sheet = self.sheet
         placement = self._placement
         nodes = self._nodes
         if view.nodes is self._drawn_nodes:
             return
-        uninformed = placement.positions.keys() - view.news.tellers.keys() if marks_news and view.news else set()
+        uninformed = placement.positions.keys() - view.news.tellers.keys() if view.news else set()
         flipped = uninformed ^ self._uninformed
         self._drawn_nodes, self._uninformed = view.nodes, uninformed
         placed = [node for node in view.nodes if node.id in placement.positions]
@@ -49,7 +50,7 @@ class NodeLayer:
             if node.id in placement.names:
                 _draw_name(sheet, *placement.names[node.id], node, _name_ink(node, self._selected, len(view.nodes)))
             if placement.positions[node.id] not in placement.shared_cells:
-                is_informed = node.id not in uninformed if marks_news and view.news else None
+                is_informed = node.id not in uninformed if view.news else None
                 glyph, ink = _agent_mark(node, is_informed, is_small=placement.is_clustered)
                 sheet.put(*placement.positions[node.id], glyph, _SELECTED if node.id == self._selected else ink)
         for point in {placement.positions[node.id] for node in changed} & placement.shared_cells.keys():
@@ -61,7 +62,7 @@ class NodeLayer:
 
 
 def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool) -> tuple[str, str]:
-    """Return the glyph that the Agents pane has for the agent's health, in the colour of its state.
+    """Return the glyph of the agent's fault, or else a plain mark in the colour of its state.
 
     `is_informed` is None unless the picture shows the spread of an update.
     """
@@ -73,7 +74,7 @@ def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool) 
         ink = node.tone if node.tone == "dim" else f"{node.tone}!"
     if is_small and not is_informed:
         return glyphs.member(node.health, node.tone), ink
-    return UNINFORMED if is_informed is False else glyphs.HEALTH[Health.UP], ink
+    return UNINFORMED if is_informed is False else RUNNING, ink
 
 
 def _name_ink(node: NetworkNode, selected: int | None, agents: int) -> str:

@@ -14,7 +14,7 @@ from widgets.kit.routing import Point
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import Line, cells
 from widgets.kit.viewport import CAUSE_INK
-from widgets.messages.traffic.lanes import lane_ink
+from widgets.messages.traffic.lanes import lane_ink, latest_messages
 from widgets.messages.traffic.nodes import NodeLayer
 from widgets.messages.traffic.placement import Placement, with_selected_name
 from widgets.messages.traffic.trails import GLOW_S, LOSS_POSITION, Pace, Trail, trail_of
@@ -51,18 +51,13 @@ class AgentPicture:
         self._lines = self._sheet.lines()
         self._wall_positions: dict[Way, float] = {}
 
-    def lines(
-        self, view: NetworkView, lanes: Sequence[Lane], pace: Pace, selected: int | None, *, marks_news: bool
-    ) -> list[Line]:
-        """Draw the agents, and the trails of the messages in `lanes` or else the steps of a causal trace.
-
-        If `marks_news`, the agents that lack the update being spread are hollow.
-        """
+    def lines(self, view: NetworkView, lanes: Sequence[Lane], pace: Pace, selected: int | None) -> list[Line]:
+        """Draw the agents, and the trails of the messages in `lanes` or else the steps of a causal trace."""
         if self._agents is None or selected != self._selected:
             self._selected = selected
             self._named = with_selected_name(self.placement, view.nodes, selected, self.width, self.height)
             self._agents = NodeLayer(self._named, selected, self.width, self.height)
-        self._agents.update(view, marks_news=marks_news)
+        self._agents.update(view)
         sheet = self._agents.sheet.copy()
         self.trails = [] if view.causes or pace.shows_rates else self._find_trails(view, lanes, pace)
         self._draw_trails(sheet)
@@ -81,7 +76,7 @@ class AgentPicture:
         background_limit = 0 if is_crowded else area // _CELLS_PER_BACKGROUND_TRAIL
         for is_background, limit in (True, background_limit), (False, area // _CELLS_PER_TRAIL):
             chosen = [lane for lane in lanes if lane.is_background == is_background]
-            recent = [(message, lane) for lane in chosen for message in lane.messages if message.due > since]
+            recent = [(message, lane) for lane in chosen for message in latest_messages(lane, since)]
             recent.sort(key=lambda entry: (entry[0].sent, entry[0].number))
             for message, lane in recent[max(0, len(recent) - min(limit, max_trails)) :]:
                 way = self._way(message.source, message.target)
@@ -108,11 +103,13 @@ class AgentPicture:
             dropped_ink, usual_ink = ("bad~3", "faint") if is_faint else ("bad", ink)
             lines.append((way, trail.tail, trail.head, dropped_ink if trail.is_dropped else usual_ink))
         self._draw_lines(sheet, lines)
-        for trail, way, ink, is_faint in sorted(self.trails, key=lambda drawn: drawn.trail.is_dropped):
-            glyph = LOST if trail.is_dropped and trail.has_stopped else way.arrowhead_at(trail.head)
+        for trail, way, ink, is_faint in sorted(self.trails, key=_head_priority):
             ink = "dim~2" if is_faint else ink
             ink = "bad" if trail.is_dropped else "warn" if trail.message.fate == "held" else ink
-            self._put(sheet, way.cell_at(trail.head), glyph, ink)
+            if trail.is_dropped and trail.has_stopped:
+                self._put_loss(sheet, way.cell_at(trail.head))
+            else:
+                self._put(sheet, way.cell_at(trail.head), way.arrowhead_at(trail.head), ink)
 
     def _draw_causes(self, sheet: Sheet, causes: Sequence[Cause]) -> None:
         steps = [
@@ -149,6 +146,15 @@ class AgentPicture:
         if self._is_free(cell):
             sheet.put(*cell, glyph, ink)
 
+    def _put_loss(self, sheet: Sheet, cell: Point) -> None:
+        """Mark where a message was lost. A space follows, since many fonts draw the mark wider than a cell."""
+        assert self._agents is not None
+        x, y = cell
+        for column in (x, x - 1):
+            if self._agents.sheet.is_free(column, y, 2) and LOST not in sheet.cells[y][max(0, column - 1) : column + 2]:
+                sheet.put(column, y, f"{LOST} ", "bad")
+                return
+
     def _is_free(self, cell: Point) -> bool:
         """Return whether a cell has neither an agent nor a name."""
         assert self._agents is not None
@@ -182,3 +188,8 @@ class AgentPicture:
             hits, key=lambda drawn: (distance(drawn.way, drawn.trail.head), drawn.trail.has_stopped), default=None
         )
         return None if nearest is None else nearest.trail
+
+
+def _head_priority(drawn: DrawnTrail) -> tuple[bool, bool]:
+    """Rank the heads that share a cell: the mark of a loss is on top."""
+    return drawn.trail.is_dropped, drawn.trail.has_stopped

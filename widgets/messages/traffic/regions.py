@@ -1,90 +1,85 @@
-"""Divide the network view between the picture and the lanes. Single messages do not change the division."""
+"""Divide the network view between the lanes and the picture.
+
+The picture's size does not depend on the lanes, so that agents keep their places. It is left out if they need its rows.
+"""
 
 from __future__ import annotations
 
 from typing import NamedTuple
 
+from msgspec.structs import replace
 from textual.geometry import Region
 
 from engine.base.viewdata.panes import NetworkView
+from widgets.messages.traffic.lane_choice import rows_for
+from widgets.messages.traffic.message_list import TIMES_MIN_WIDTH
 from widgets.messages.traffic.orbit import place_in_orbit, rows_in_orbit
 from widgets.messages.traffic.placement import EMPTY_PLACEMENT, Placement, place
-from widgets.messages.traffic.rows import TIMES_MIN_WIDTH
 
 PICTURE_MIN_WIDTH = 36
 LARGE_HEIGHT = 14
 """A pane of this height has room for the picture of any traffic."""
-_BESIDE_MIN_WIDTH = 96  # a narrower pane has the lanes below the picture
-_SIDE_WIDTH_SHARE = 0.48  # of the lanes beside a picture
-GAP = 3  # columns between the picture and the lanes beside it
+GAP = 3  # columns between the lanes and the picture beside them
+_BESIDE_MIN_WIDTH = 96  # a narrower pane has the picture below the lanes
+_TEXT_WIDTH_SHARE = 0.48  # beside a picture
 _MIN_PICTURE_ROWS = 4
-_GROWING_PICTURE_ROWS = 7  # when agents come and go
+_AMPLE_PICTURE_ROWS = 12
 _TOPOLOGY_MIN_ROWS = 8  # of a picture that follows the network's own layout
-_FEW_KINDS = 2
-_MIN_LANE_ROWS = 3
-USUAL_LANE_ROWS = 5
-_LANE_SHARE = 0.4  # of a large pane's height
-_MAX_LANE_ROWS = 20
+_PICTURE_SHARE = 0.42  # of the height, unless the agents need more
+_MAX_PICTURE_SHARE = 0.6
+_CAUSE_ROWS = 3  # that a causal trace keeps above the picture
 
 
 class Regions(NamedTuple):
-    """The size of the picture and its placement, and the region of the lanes and the list."""
+    """The region of the lanes and the list, and that of the picture with its placement.
 
-    picture: tuple[int, int]
-    placement: Placement
+    A rule separates the text from a picture below it.
+    """
+
     text: Region
-    has_rule: bool = False  # whether a row separates the picture from the lanes below it
-
-
-def lanes_only(width: int, height: int) -> Regions:
-    """Return the regions of a pane without a picture."""
-    return Regions((0, 0), EMPTY_PLACEMENT, Region(0, 0, width, height))
+    picture: Region = Region()
+    placement: Placement = EMPTY_PLACEMENT
 
 
 def divide(view: NetworkView, width: int, height: int) -> Regions:
-    """Give the picture its place, if the pane has the room and the traffic can be untangled in it."""
-    only_lanes = lanes_only(width, height)
-    if width < PICTURE_MIN_WIDTH or height <= _MIN_PICTURE_ROWS + _MIN_LANE_ROWS:
-        return only_lanes
+    """Give the picture its place, if the lanes leave the room and the traffic can be untangled in it."""
+    only_text = Regions(Region(0, 0, width, height))
+    if width < PICTURE_MIN_WIDTH or height <= _MIN_PICTURE_ROWS or view.is_picture_in_main_view:
+        return only_text
     if width >= _BESIDE_MIN_WIDTH:
-        side = max(TIMES_MIN_WIDTH, round(_SIDE_WIDTH_SHARE * width))
-        size, text, has_rule = (width - side - GAP, height), Region(width - side, 0, side, height), False
+        text = Region(0, 0, max(TIMES_MIN_WIDTH, round(_TEXT_WIDTH_SHARE * width)), height)
+        picture = Region(text.width + GAP, 0, width - text.width - GAP, height)
     elif height < LARGE_HEIGHT and (view.is_in_main_view or (view.has_broadcasts and not view.hubs)):
-        return only_lanes
+        return only_text
     else:
-        rows = height - 1 - _lane_rows(view, height)
-        has_rule = rows_in_orbit(view) != rows + 1  # else the agents need its row
-        size, text = (width, rows + 1 - has_rule), Region(0, rows + 1, width, height - rows - 1)
-    placement = _place(view, *size)
-    return only_lanes if placement is None else Regions(size, placement, text, has_rule)
+        is_orbit = rows_in_orbit(view) <= _MAX_PICTURE_SHARE * height
+        needed = max(_MIN_PICTURE_ROWS, rows_in_orbit(view)) if is_orbit else int(_MAX_PICTURE_SHARE * height)
+        rows = max(needed, min(_AMPLE_PICTURE_ROWS, round(_PICTURE_SHARE * height)))
+        text, picture = Region(0, 0, width, height - rows - 1), Region(0, height - rows, width, rows)
+        if text.height < _text_rows(view):
+            return only_text
+    placement = _place(view, picture)
+    return only_text if placement is None else Regions(text, picture, placement)
 
 
 def division_key(view: NetworkView) -> object:
     """Return what `divide` reads from a view. Views with equal keys share their regions."""
     labels = [node.id if view.layout.clusters else (node.id, node.label) for node in view.nodes]
-    traffic = view.hubs, view.has_broadcasts, _has_few_kinds(view)
-    return view.layout, labels, view.is_in_main_view, view.has_newcomers, traffic
+    traffic = view.hubs, view.has_broadcasts, _text_rows(view)
+    return view.layout, labels, view.is_in_main_view, view.is_picture_in_main_view, traffic
 
 
-def _has_few_kinds(view: NetworkView) -> bool:
-    """Return whether the lanes need so few rows that the picture can have more."""
-    return len(view.lanes) <= _FEW_KINDS and not view.hubs
+def _text_rows(view: NetworkView) -> int:
+    """Return the rows that the picture must leave. Those of kinds that are yet to be sent count too."""
+    return _CAUSE_ROWS if view.causes else max(view.expected_rows, rows_for(view.lanes), 2)
 
 
-def _lane_rows(view: NetworkView, height: int) -> int:
-    """Return the rows of the lanes below a picture."""
-    if _has_few_kinds(view):
-        return _FEW_KINDS + 2 * (height >= LARGE_HEIGHT)
-    wanted = min(_MAX_LANE_ROWS, max(USUAL_LANE_ROWS, round(_LANE_SHARE * height)))
-    if height >= LARGE_HEIGHT:
-        return wanted
-    picture_rows = _GROWING_PICTURE_ROWS if view.has_newcomers else max(_MIN_PICTURE_ROWS, rows_in_orbit(view))
-    return max(_MIN_LANE_ROWS, min(wanted, height - 1 - picture_rows))
+def _place(view: NetworkView, picture: Region) -> Placement | None:
+    """Place the agents in two arcs, or else as the network's own layout has them.
 
-
-def _place(view: NetworkView, width: int, height: int) -> Placement | None:
-    """Place the agents in two arcs, or else as the network's own layout has them."""
-    is_orbit = view.layout.is_round or view.hubs
-    if is_orbit and not view.layout.clusters and (placement := place_in_orbit(view, width, height)):
+    A scenario's label that is a symbol is left out, because the picture has no legend for it.
+    """
+    nodes = tuple([node if node.label.isalnum() else replace(node, label="") for node in view.nodes])
+    if not view.layout.clusters and (placement := place_in_orbit(replace(view, nodes=nodes), *picture.size)):
         return placement
-    return place(view.layout, view.nodes, width, height) if height >= _TOPOLOGY_MIN_ROWS else None
+    return place(view.layout, nodes, *picture.size) if picture.height >= _TOPOLOGY_MIN_ROWS else None

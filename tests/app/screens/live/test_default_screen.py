@@ -25,7 +25,7 @@ async def test_secondary_columns_appear_when_the_pane_is_zoomed():
         assert "share" in (await read(screen, pilot)).agents[1]
 
 
-@pytest.mark.parametrize(("name", "has_drawing"), [("pbft", False), ("auction", True)])
+@pytest.mark.parametrize(("name", "has_drawing"), [("pbft", False), ("gossip", False), ("knowledge", True)])
 async def test_messages_are_drawn_once_until_their_pane_is_zoomed(name, has_drawing):
     async with demo_screen(name, 1, WIDE) as (screen, pilot):
         await read(screen, pilot)

@@ -59,7 +59,7 @@ async def test_a_rewind_shows_the_same_picture():
             await settle(pilot)
             pictures.append(network_lines(screen))
         assert pictures[0] == pictures[2] != pictures[1]
-        assert re.search("[⠁-⣿]", "".join(pictures[0]))
+        assert re.search("━+▶", "".join(pictures[0]))
 
 
 @pytest.mark.parametrize("speed", [None, 0.25])

@@ -2,16 +2,17 @@
 
 import pytest
 
-from engine.base.duration import SECOND
+from engine.base.viewdata.passages import LANE_EVENTS
 from engine.views.framing import Framer
-from engine.views.messages.lanes import RATE_WINDOW_S, WINDOW_EVENTS, typical_flight_time_s
-from engine.views.messages.traffic import recent_messages
-from tests.support.demos import demo, watch
+from engine.views.messages.lanes import typical_flight_time_s
+from engine.views.messages.roles import role_nouns
+from tests.support.demos import demo, partition_command, watch
+from tests.support.traffic import ended_messages
 
 
 def traffic(framer):
     view = framer.network()
-    return view.lanes, view.hubs, view.has_broadcasts
+    return view.lanes, view.hubs, view.has_broadcasts, view.changed_at, view.newcomer_seats
 
 
 @pytest.mark.integration
@@ -20,7 +21,9 @@ def test_lanes_do_not_depend_on_how_the_run_reached_a_moment(name):
     sim = demo(name)
     sim.apply("loss 5%")
     framer, seen = Framer(sim), []
-    while sim.events < 2 * WINDOW_EVENTS:
+    while sim.events < 2 * LANE_EVENTS:
+        if len(seen) % 4 == 1:
+            sim.apply("heal" if sim.network.cuts else partition_command(sim))
         watch(sim, 3.3)
         seen.append((sim.checkpoint(), traffic(framer)))
         assert seen[-1][1] == traffic(Framer(sim))
@@ -36,16 +39,39 @@ def test_lanes_are_in_the_order_of_the_protocol():
     assert labels[:5] == ["REQUEST", "PRE-PREPARE", "PREPARE", "COMMIT", "REPLY"]
 
 
-def test_rates_count_the_messages_of_the_trace():
+def test_a_second_lane_of_a_kind_comes_last():
+    sim = demo("pbft")
+    watch(sim, 3)
+    sim.apply("crash primary")
+    watch(sim, 10)
+    lanes = [(lane.label, lane.senders) for lane in Framer(sim).network().lanes]
+    assert (lanes[0], lanes[-1]) == (("REQUEST", "clients"), ("REQUEST", "replicas"))
+
+
+@pytest.mark.parametrize(
+    ("name", "nouns"),
+    [
+        ("auction", {"managers", "contractors", "witness"}),
+        ("hybrid", {"nodes"}),
+        ("negotiation", {"processes", "owners"}),
+        ("interop", {"client", "remote agents", "adapter", "legacy agent", "tool server"}),
+    ],
+)
+def test_each_role_has_one_noun(name, nouns):
+    assert set(role_nouns(demo(name))) == nouns
+
+
+def test_a_message_that_was_held_and_released_counts_once():
     sim = demo("gossip")
-    sim.apply("loss 30%")
-    watch(sim, RATE_WINDOW_S + 2)
-    recent = recent_messages(sim, sim.now - RATE_WINDOW_S * SECOND + 1)
-    for lane in Framer(sim).network().lanes:
-        fates = [message.fate for message in recent if message.kind == lane.kind]
-        assert (
-            (lane.rate, lane.drop_rate) == (len(fates) / RATE_WINDOW_S, fates.count("lost") / RATE_WINDOW_S) != (0, 0)
-        )
+    framer = Framer(sim)
+    sim.apply("hold *")
+    watch(sim, 2)
+    held = {message.number for message in ended_messages(framer.network()) if message.fate == "held"}
+    sim.apply("unhold")
+    watch(sim, 0.01)
+    fates = [message.fate for message in ended_messages(framer.network()) if message.number in held]
+    assert fates == ["arrived"] * len(held) != []
+    assert traffic(framer) == traffic(Framer(sim))
 
 
 @pytest.mark.parametrize(
@@ -74,5 +100,5 @@ def test_the_timers_of_a_frozen_agent_are_not_messages():
     sim.apply("freeze coordinator")
     watch(sim, 3)
     view = Framer(sim).network()
-    assert {lane.kind for lane in view.lanes} == kinds >= {message.kind for message in view.ended}
-    assert "held" in {message.fate for message in view.ended}
+    assert {lane.kind for lane in view.lanes} == kinds
+    assert "held" in {message.fate for message in ended_messages(view)}

@@ -18,13 +18,11 @@ from engine.views.messages.traffic import to_passage
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.demos import demo, partition_command, watch
-from tests.support.traffic import PANE_SIZES, drawn_lines, listed_rows
+from tests.support.traffic import PANE_SIZES, drawn_lines, ended_messages
 from widgets.kit.viewport import Viewport
 from widgets.main_view.parts import draw
-from widgets.messages.traffic.feed import Feed
 
 STEPS = 14
-FRAMES_PER_S = 10  # so that the list is held across a repair
 MAIN_VIEW_SIZES = ((78, 12), (118, 19))
 
 
@@ -86,17 +84,13 @@ class FaultyRun:
         return [one for one in messages if one.fate in ("cut", "lost", "dropped") and not self.is_past(one)]
 
 
-def check_network(run, view, feeds, play_time_s, seen):
-    for size, feed in feeds.items():
-        current = []
-        for flow, text in listed_rows(view, size, feed, play_time_s):
-            current += run.current_drops(flow.messages)
-            if "✕" in text or "dropped" in text:
-                seen["listed"] += 1
-                assert flow.dropped_count == len(run.current_drops(flow.messages)) > 0, text
-        current += run.current_drops([message for lane in view.lanes for message in lane.messages])
-        if not current and not view.loss_rates[0] and all(node.health == Health.UP for node in view.nodes):
-            assert "✕" not in "".join(drawn_lines(view, size))
+def check_network(run, view, seen):
+    current = run.current_drops([*ended_messages(view), *view.moving])
+    for size in (*PANE_SIZES.values(), (71, 17)):
+        text = "".join(drawn_lines(view, size))
+        seen["lost"] += " lost" in text
+        if not current and all(node.health == Health.UP for node in view.nodes):
+            assert "✕" not in text and " lost" not in text
 
 
 def check_exchanges(run, framer):
@@ -127,11 +121,10 @@ def check_main_view(run, main_view, seen):
 def check_run(name, seed):
     run, seen = FaultyRun(name, seed), Counter()
     framer = Framer(run.sim)
-    feeds = {size: Feed() for size in PANE_SIZES.values()}
     watch(run.sim, 4)
-    for frame in range(STEPS):
+    for _ in range(STEPS):
         run.step()
-        check_network(run, framer.network(), feeds, frame / FRAMES_PER_S, seen)
+        check_network(run, framer.network(), seen)
         check_exchanges(run, framer)
         check_main_view(run, framer.main_view(), seen)
     return seen
@@ -141,7 +134,7 @@ def check_run(name, seed):
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "scaling", "pbft", "raft", "messaging"])
 def test_no_drop_is_drawn_as_current_after_its_fault_has_ended(name):
     seen = check_run(name, 1) + check_run(name, 2)
-    assert seen["listed"]
+    assert seen["lost"]
     assert seen["past"] or name not in ("pbft", "messaging")
 
 
@@ -153,24 +146,25 @@ def test_no_past_drop_is_drawn_as_current_with_other_seeds(name):
 
 
 @pytest.mark.parametrize("seconds", [10.01, 14, 17])
-def test_gossip_lists_no_drop_after_a_heal(seconds):
+def test_gossip_shows_no_loss_after_a_heal(seconds):
     sim = demo("gossip")
     sim.schedule("at 5s partition a-0[1-8] | *")
     sim.schedule("at 10s heal")
     sim.run(until=9.9)
-    assert any("✕" in text for _, text in listed_rows(Framer(sim).network(), PANE_SIZES[120, 40]))
+    assert "% lost" in "".join(drawn_lines(Framer(sim).network(), PANE_SIZES[120, 40]))
     sim.run(until=seconds)
-    assert "✕" not in "".join(drawn_lines(Framer(sim).network(), PANE_SIZES[120, 40]))
+    text = "".join(drawn_lines(Framer(sim).network(), PANE_SIZES[120, 40]))
+    assert "✕" not in text and "lost" not in text
 
 
-def test_a_single_drop_keeps_its_row_only_while_it_is_recent():
-    sim = demo("gossip")
-    watch(sim, 3)
-    while not (moving := Framer(sim).network().moving):
-        sim.step()
-    sim.apply(f"drop m{moving[0].number}")
-    is_listed = []
-    for seconds in (1.5, 3):
-        watch(sim, seconds)
-        is_listed.append(any("✕" in text for _, text in listed_rows(Framer(sim).network(), PANE_SIZES[120, 40])))
-    assert is_listed == [True, False]
+@pytest.mark.integration
+def test_a_message_to_an_agent_that_has_shut_down_is_not_lost():
+    sim = demo("scaling", 0)
+    framer = Framer(sim)
+    sim.run(until=32.15)
+    assert sim.network.dropped
+    for _ in range(3):
+        text = "".join(drawn_lines(framer.network(), (118, 30), is_paused=True))
+        assert "Terminate" in text and "✕" not in text and "lost" not in text
+        assert not any(dropped for *_, dropped in exchange_matrix(sim, framer.layout()).calls)
+        watch(sim, 1)

@@ -1,4 +1,4 @@
-"""The lanes show who sends what to whom, and what has stopped or is being lost."""
+"""The lanes show who sends what to whom. Only their trails move."""
 
 import re
 
@@ -9,115 +9,136 @@ from app.terminal.glyphs import to_ascii
 from engine.views.framing import Framer
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
-from tests.support.demos import demo, watch
-from tests.support.traffic import broadcast, drawn_lines, message, network
+from tests.support.demos import demo, partition_command, watch
+from tests.support.traffic import broadcast, drawn_lines, ended_messages, lane_texts, message, network
 from widgets.kit.text import cells
+from widgets.messages.traffic.composition import Composition, Playback
 
-SMALL, WIDE = (28, 5), (50, 3)
-LABEL = re.compile("[A-Z][A-Z-]+")
+SMALL = (28, 6)
 
 
 def lane(*messages, now, **options):
-    return drawn_lines(network(*messages, now=now, roles=["miner"] * 8), WIDE, **options)[0].strip()
+    return drawn_lines(network(*messages, now=now), SMALL, **options)[1]
 
 
-def test_the_light_passes_through_a_label_that_stays_still():
+def labels(framer, size):
+    return [(text.heading, text.label) for text in lane_texts(drawn_lines(framer.network(), size))]
+
+
+def test_a_trail_moves_beside_a_label_that_stays_still():
     rows = [
         lane(message(1, 0, 1, took=100, fate="moving" if now < 100 else "arrived"), now=now)
         for now in (20, 80, 400, 700)
     ]
-    assert rows == [
-        "miner-1 ╺━━━▶·····inv···········▷ miner-2",
-        "miner-1 ···╺━━━━━━inv━━━━━━▶····▷ miner-2",
-        "miner-1 ··········inv···╺━━━━━━━▶ miner-2",
-        "miner-1 ··········inv···········› miner-2",
-    ]
+    assert rows == [" inv ╺━▶··········›", " inv ·╺━━━━━━━━▶··›", " inv ········╺━━━━▶", " inv ·············›"]
 
 
-def test_a_lane_names_the_receivers_that_a_message_did_not_reach():
-    assert lane(*broadcast(1, 0, range(1, 7)), now=20).endswith("━▶ 6 miners")
-    assert lane(message(1, 0, 1, fate="lost"), now=20).endswith("inv✕··········› ✕miner-2")
-    assert lane(message(1, 0, 1, fate="cut"), now=20).endswith("› ╱miner-2")
-    assert lane(message(1, 0, 1, fate="dropped"), now=20).endswith("━✕ ✕miner-2")
-    assert lane(message(1, 0, 1, fate="held"), now=20).endswith("━◐ ◐miner-2")
-    assert lane(*broadcast(1, 0, range(2, 7)), message(9, 0, 1, fate="dropped"), now=20).endswith("▶ 5 ok ✕miner-2")
+@pytest.mark.parametrize(
+    ("fate", "track", "in_ascii"),
+    [("lost", "━✕ ·····›", "=x .....>"), ("cut", "━✕ ·····›", "=x .....>"), ("dropped", "━━━✕", "===x")],
+)
+def test_a_lost_message_stops_where_it_was_lost(fate, track, in_ascii):
+    row = lane(message(1, 0, 1, fate=fate), now=20)
+    assert row.endswith(track) and to_ascii(row).endswith(in_ascii)
 
 
-def test_a_narrow_lane_keeps_the_mark_of_a_drop():
-    delivered = broadcast(1, 0, range(4, 8))
-    assert drawn_lines(network(*delivered, message(9, 0, 1, fate="dropped"), now=20), SMALL)[0].endswith("▶✕miner-2")
-    assert drawn_lines(network(*delivered, *broadcast(9, 0, (1, 2, 3), fate="lost"), now=20), SMALL)[0].endswith(
-        "▶ ✕3 lost"
-    )
+def test_a_lane_ends_in_an_arrowhead_if_any_message_arrives():
+    assert lane(*broadcast(1, 0, range(2, 7)), message(9, 0, 1, fate="dropped"), now=20).endswith("━▶")
 
 
-def test_a_silent_lane_says_when_its_last_message_was():
-    assert lane(message(1, 0, 1), now=7_000).endswith("7s ago")
+def test_the_label_of_an_idle_lane_keeps_its_colour():
+    def label(now):
+        view = network(message(1, 0, 1), now=now)
+        return Composition(view, *SMALL).lines(view, None, Playback())[1][0]
 
-
-def test_lit_idle_and_lost_lanes_differ_in_ascii():
-    cases = [("arrived", 20), ("arrived", 900), ("lost", 20), ("held", 20)]
-    ends = [to_ascii(lane(message(1, 0, 1, fate=fate), now=now)).partition("inv")[2].split()[0] for fate, now in cases]
-    assert [(end[0], end[-1]) for end in ends] == [("=", ">"), (".", ">"), ("x", ">"), ("=", "c")]
-
-
-@pytest.mark.parametrize("speed", [None, 8.0])
-def test_lanes_show_rates_at_high_speeds_and_trails_in_a_pause(speed):
-    view = network(message(1, 0, 1, took=100, fate="moving"), now=20)
-    view = replace(view, lanes=(replace(view.lanes[0], rate=40.0, drop_rate=10.0),))
-    assert drawn_lines(view, WIDE, speed=speed)[0].endswith("━▶ 40/s ✕25%")
-    assert drawn_lines(view, WIDE, speed=speed, is_paused=True)[0] == drawn_lines(view, WIDE)[0]
+    assert label(20) == label(60_000) and label(20)[1] == "accent"
 
 
 def test_a_filter_keeps_the_lanes_of_the_matching_agents():
     view = network(message(1, 0, 1), message(2, 2, 3, "block"), now=20)
-    assert ["inv" in line for line in drawn_lines(replace(view, nodes=view.nodes[:1]), SMALL) if line] == [True]
+    assert [text.label for text in lane_texts(drawn_lines(replace(view, nodes=view.nodes[:1]), SMALL))] == ["inv"]
 
 
 def test_wide_characters_keep_the_columns_straight():
     view = network(message(1, 0, 1, "投票"), message(2, 2, 3), now=20)
-    assert len({cells(line) for line in drawn_lines(view, WIDE) if line}) == 1
+    assert len({cells(line) for line in drawn_lines(view, SMALL)[1:3]}) == 1
+
+
+@pytest.mark.parametrize(("name", "text"), [("auction", "cfp (call for bids)"), ("pow", "inv (announcement)")])
+def test_a_wide_pane_says_what_an_abbreviation_means(name, text):
+    sim = demo(name)
+    watch(sim, 1.5)
+    assert [labels(Framer(sim), size)[0][1] for size in ((41, 9), SMALL)] == [text, text.split()[0]]
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("seed", [1, 2])
-def test_without_a_quorum_commit_goes_dark_and_view_change_takes_the_last_row(seed):
-    sim = demo("pbft", seed)
+@pytest.mark.parametrize("fault", ["crash r1,r2", "crash primary"])
+def test_a_view_change_does_not_move_the_first_lanes_or_take_a_heading(fault):
+    sim = demo("pbft")
     framer = Framer(sim)
     watch(sim, 5)
-    healthy = LABEL.findall(" ".join(drawn_lines(framer.network(), SMALL)))
-    assert healthy == ["REQUEST", "PRE-PREPARE", "PREPARE", "COMMIT", "REPLY"]
-    sim.apply("crash r1,r2")
-    while "view-change" not in [lane.kind for lane in framer.network().lanes]:
-        watch(sim, 0.1)
-    lines = drawn_lines(framer.network(), SMALL)
-    assert LABEL.findall(" ".join(lines)) == [*healthy[:4], "VIEW-CHANGE"]
-    assert "·COMMIT·" in lines[3] and "›" in lines[3] and "›" not in lines[4]
+    healthy, seen = labels(framer, (28, 9)), set()
+    assert healthy == [
+        ("clients → replicas", "REQUEST"),
+        *[("replicas → replicas", label) for label in ("PRE-PREPARE", "PREPARE", "COMMIT")],
+        ("replicas → clients", "REPLY"),
+    ]
+    sim.apply(fault)
+    for _ in range(18):
+        watch(sim, 0.5)
+        shown = labels(framer, (28, 9))
+        assert shown[:4] == healthy[:4]
+        seen.update(shown)
+    assert ("replicas → replicas", "VIEW-CHANGE") in seen
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("size", [(28, 6), (41, 10), (70, 17)])
-@pytest.mark.parametrize("name", ["auction", "pbft"])
-def test_a_pause_keeps_the_trails_and_adds_the_newest_fields(name, size):
-    sim = demo(name)
-    watch(sim, 6.05)
-    view = Framer(sim).network()
-    playing, paused = drawn_lines(view, size), drawn_lines(view, size, is_paused=True)
-    changed = [after for before, after in zip(playing, paused, strict=True) if before != after and "─" not in after]
-    assert changed and all("=" in line for line in changed)
-    assert sum(before == after != "" for before, after in zip(playing, paused, strict=True)) >= 5
+def test_scaling_keeps_its_heartbeats_while_workers_come_and_go():
+    sim = demo("scaling", 84)
+    sim.schedule("at 22s crash w-2")
+    framer = Framer(sim)
+    watch(sim, 2)
+    for _ in range(45):
+        watch(sim, 1)
+        assert ("workers → coordinator", "Heartbeat") in labels(framer, (41, 9))
+
+
+def test_a_lane_that_loses_messages_gets_a_row_if_no_other_shows_the_loss():
+    sim = demo("auction")
+    sim.apply("crash w-1")
+    watch(sim, 8)
+    texts = lane_texts(drawn_lines(Framer(sim).network(), SMALL))
+    assert ("managers → witness", "heartbeat", "all lost") in texts and texts[0].label == "cfp"
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("name", names())
-def test_names_and_labels_are_whole_in_every_demo(name):
+def test_headings_are_true_and_words_are_whole_in_every_demo(name):
     kind = find(name)
     sim = launch_side(kind, kind.presets["demo"], 1, 0)
     framer = Framer(sim)
-    for _ in range(6):
-        watch(sim, 1.37)
+    watch(sim, 2)
+    for command in ("", "", partition_command(sim), ""):
+        if command:
+            sim.apply(command)
+        watch(sim, 2.07)
         view = framer.network()
-        for size in (28, 6), (41, 10), (70, 17):
+        for size in SMALL, (41, 9), (71, 17):
             lines = drawn_lines(view, size)
-            may_cut = size[0] == 28 and name in ("blackboard", "streams")  # two long names and a label do not fit
-            assert (may_cut or "…" not in "".join(lines)) and max(map(cells, lines)) <= size[0], "\n".join(lines)
+            texts = lane_texts(lines)
+            assert texts and max(map(cells, lines)) <= size[0] and not re.search("✕[^ ]", " ".join(lines))
+            for text in texts:
+                routes = {
+                    (one.source, one.target)
+                    for one in (*ended_messages(view), *view.moving)
+                    if text.label.partition(" (")[0] in (one.summary.label, one.summary.short_label)
+                }
+                senders, receivers = text.heading.split(" → ")
+                assert any(is_called(sim, a, senders) and is_called(sim, b, receivers) for a, b in routes), lines
+
+
+def is_called(sim, agent, noun):
+    """Return whether `noun` names the role or the class of an agent."""
+    instance = sim.agents[agent]
+    stems = instance.role.replace("-", " "), re.findall("[A-Z][a-z]*", type(instance).__name__)[-1].lower()
+    return noun in [stem + ending for stem in stems for ending in ("", "s", "es")]

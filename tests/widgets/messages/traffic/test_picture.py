@@ -1,6 +1,7 @@
 """The picture: where agents are, and where their messages are drawn."""
 
 import re
+from itertools import product
 
 import pytest
 from hypothesis import given
@@ -13,10 +14,9 @@ from engine.base.viewdata.passages import Cause
 from engine.views.framing import Framer
 from tests.support import views as make
 from tests.support.demos import demo, watch
-from tests.support.traffic import broadcast, drawn_lines, message, network
+from tests.support.traffic import broadcast, drawn_lines, lane_texts, message, network
 from widgets.kit.text import line_cells
 from widgets.messages.traffic.composition import Composition, Playback
-from widgets.messages.traffic.feed import Feed
 from widgets.messages.traffic.placement import nearest_towards
 from widgets.messages.traffic.regions import divide
 
@@ -26,9 +26,8 @@ BRAILLE = "[⠁-⣿]"
 
 def test_a_trail_grows_to_its_receiver_and_then_fades_from_its_sender():
     def row(now):
-        return drawn_lines(
-            network(message(1, 0, 4, took=100, fate="arrived" if now >= 100 else "moving"), now=now), MEDIUM
-        )[1]
+        view = network(message(1, 0, 4, took=100, fate="arrived" if now >= 100 else "moving"), now=now)
+        return drawn_lines(view, MEDIUM)[-4]
 
     assert re.fullmatch(f" +miner-1 ● ?{BRAILLE}+▶ +● miner-5", row(30))
     assert re.fullmatch(f" +miner-1 ● +{BRAILLE}+▶● miner-5", row(200))
@@ -45,49 +44,59 @@ def test_a_broadcast_fans_out_from_the_hub():
     ("fate", "options", "row"),
     [
         ("lost", {}, " +miner-2 ●[⠁-⣿ ]{8,}✕ {8,}● miner-6"),
-        ("cut", {"sides": [range(4), range(4, 8)]}, f" +miner-2 ● *{BRAILLE}+✕╱ +● miner-6"),
-        ("cut", {"sides": [[0, 1, 2, 3, 4, 6, 7], [5]]}, f" +miner-2 ● *{BRAILLE}+✕╱ {{2,6}}● miner-6"),
-        ("dropped", {"down": (5,)}, f" +miner-2 ● *{BRAILLE}+✕✕ miner-6"),
+        ("cut", {"sides": [range(4), range(4, 8)]}, f" +miner-2 ● *{BRAILLE}+✕ ╱ +● miner-6"),
+        ("cut", {"sides": [[0, 1, 2, 3, 4, 6, 7], [5]]}, f" +miner-2 ● *{BRAILLE}+✕ ╱ {{2,6}}● miner-6"),
+        ("dropped", {"down": (5,)}, f" +miner-2 ● *{BRAILLE}+✕ ✕ miner-6"),
     ],
 )
 def test_a_lost_message_stops_where_it_was_lost(fate, options, row):
-    assert re.fullmatch(row, drawn_lines(network(message(1, 1, 5, fate=fate), now=20, **options), MEDIUM)[2])
+    assert re.fullmatch(row, drawn_lines(network(message(1, 1, 5, fate=fate), now=20, **options), MEDIUM)[-3])
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
-    ("name", "fault"), [("auction", "crash m-1"), ("auction", "partition c-01 | *"), ("gossip", "partition a-02 | *")]
+    ("name", "fault"),
+    [("auction", "crash m-1"), ("gossip", "partition a-02 | *"), ("pow", "partition miner-2 | *"), ("scaling", "")],
 )
-def test_agents_keep_their_places_during_a_fault(name, fault):
-    sim = demo(name)
-    framer, places = Framer(sim), []
-    for second in range(24):
-        if second == 4:
+def test_an_agent_keeps_its_place_while_it_exists(name, fault):
+    sim = demo(name, 84)
+    framer, places = Framer(sim), {}
+    for second in range(24 if fault else 70):
+        if second == 4 and fault:
             sim.apply(fault)
         watch(sim, 1)
-        places.append(divide(framer.network(), 41, 11).placement.positions)
-    assert places[0] and all(positions == places[0] for positions in places)
+        _, picture, placement = divide(framer.network(), 70, 40)
+        assert len(set(placement.positions.values())) == len(sim.present())
+        for agent, cell in placement.positions.items():
+            assert places.setdefault(agent, (picture, cell)) == (picture, cell)
+    assert fault or (sim.lifecycle.joined and sim.lifecycle.left)
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(
-    ("name", "hub"), [("auction", "m-1"), ("scaling", "coordinator"), ("gossip", ""), ("pbft", None), ("raft", None)]
-)
-def test_a_small_pane_has_a_picture_only_of_traffic_that_it_can_untangle(name, hub):
+@pytest.mark.parametrize("name", ["auction", "scaling", "pow", "pbft", "knowledge"])
+def test_the_picture_gets_only_the_rows_that_the_lanes_leave(name):
     sim = demo(name)
     watch(sim, 8)
     view = Framer(sim).network()
-    positions = divide(view, 41, 11).placement.positions
-    assert bool(positions) == (hub is not None)
-    assert not hub or positions[sim.ids[hub]][0] == 41 // 2
-    assert divide(view, 70, 17).placement.positions and not divide(view, 28, 6).placement.positions
+    sizes = [size for size in product((41, 71), range(5, 41)) if divide(view, *size).picture]
+    assert sizes and not divide(view, 28, 40).picture
+    assert all(len(lane_texts(drawn_lines(view, size))) == len(view.lanes) for size in sizes)
+
+
+def test_there_is_no_picture_beside_a_main_view_that_has_one():
+    sim = demo("gossip")
+    watch(sim, 2)
+    framer, has_picture = Framer(sim), []
+    for framer.main_view_size, framer.is_zoomed in ((118, 18), False), ((0, 0), False), ((118, 18), True):
+        has_picture.append(bool(divide(framer.frame(["main_view", "network"]).network, *LARGE).picture))
+    assert has_picture == [False, True, True]
 
 
 def test_a_trace_replaces_the_lanes_and_is_numbered_in_the_picture():
     causes = (Cause(10, (0, 5), 0, 7, 1, label="inv"), Cause(20, (5, 2), 10, 8, 2, label="get-data"))
     view = network(message(9, 3, 4, "other"), causes=causes)
     assert drawn_lines(view, SMALL)[:3] == ["1 miner-1 → miner-6 inv", "2 miner-6 → miner-3 get-data", ""]
-    picture = [line.partition("│")[0] for line in drawn_lines(view, LARGE)]
+    picture = [line.partition("│")[2] for line in drawn_lines(view, LARGE)]
     assert sorted(re.findall(r"(?<!-)\d", "".join(picture))) == ["1", "2"]
 
 
@@ -98,11 +107,12 @@ def test_the_informed_agents_are_marked_and_counted_on_each_side():
         assert "● 1 of 3 | 1 of 4 informed" in text and text.count("○") == 5
 
 
-def test_an_agent_has_no_mark_that_the_agents_pane_lacks():
+def test_the_picture_has_no_symbol_without_a_legend():
     view = network()
     tones = ("good", "accent", "warn", "dim", "bad", "blue", "plain", "rose")
-    nodes = [replace(node, tone=tone) for node, tone in zip(view.nodes, tones, strict=True)]
-    assert "".join(drawn_lines(replace(view, nodes=tuple(nodes)), MEDIUM)).count("●") == 8
+    nodes = [replace(node, tone=tone, label="♛") for node, tone in zip(view.nodes, tones, strict=True)]
+    text = "".join(drawn_lines(replace(view, nodes=tuple(nodes)), MEDIUM))
+    assert text.count("●") == 8 and "♛" not in text
 
 
 @pytest.mark.integration
@@ -120,11 +130,11 @@ def test_a_thousand_agents_are_drawn_as_clusters():
     st.integers(0, 130),
     st.integers(0, 40),
     st.booleans(),
-    st.sampled_from([None, 0.0]),
+    st.booleans(),
 )
-def test_any_network_fits_any_size(agents, width, height, split, play_time_s):
+def test_any_network_fits_any_size(agents, width, height, split, is_playing):
     view = make.network_view(agents, 20, split=split)
-    lines = Composition(view, Feed(), width, height).lines(view, 0, Playback(play_time_s=play_time_s))
+    lines = Composition(view, width, height).lines(view, 0, Playback(is_playing=is_playing))
     assert len(lines) == height
     assert width < SMALL[0] or all(line_cells(line) <= width for line in lines)
 

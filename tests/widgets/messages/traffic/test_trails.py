@@ -13,8 +13,8 @@ from widgets.messages.traffic.regions import divide
 from widgets.messages.traffic.trails import GLOW_S
 
 FRAMES = 25
-LANES_SIZE, PICTURE_SIZE = (80, 7), (70, 17)
-TRACK = re.compile("[·╺━▶][·╺━▶]*[^ ]+[›▷▶]")
+LANES_SIZE, PICTURE_SIZE = (80, 2), (70, 40)
+TRACK = re.compile("[·╺━▶]+›?")
 
 
 def frames(name, seed):
@@ -43,15 +43,14 @@ def test_the_heads_in_a_lane_are_where_its_messages_are(name, seed):
     for view, messages in frames(name, seed):
         glow = GLOW_S * view.default_speed * SECOND
         for lane in view.lanes:
-            track = TRACK.search(drawn_lines(replace(view, lanes=(lane,)), LANES_SIZE)[0])[0]
-            numbers = {message.number for message in lane.messages}
+            track = TRACK.search(drawn_lines(replace(view, lanes=(lane,)), LANES_SIZE)[1])[0]
+            numbers = {message.number for message in (*lane.ended, *lane.moving)}
             shares = [share for one, share in messages if one.number in numbers and view.now < one.time + glow]
-            label = range(track.index(lane.label), track.index(lane.label) + len(lane.label))
-            expected = {int(min(1, share) * (len(track) - 1) + 1e-9) for share in shares}.difference(label)
+            expected = {int(min(1, share) * (len(track) - 1) + 1e-9) for share in shares}
             assert {cell for cell, glyph in enumerate(track) if glyph == "▶"} == expected, track
             moving += len(expected - {len(track) - 1})
         in_flight = {one.number for one, share in messages if share < 1}
-        assert in_flight <= {message.number for lane in view.lanes for message in lane.messages}
+        assert in_flight <= {message.number for lane in view.lanes for message in lane.moving}
     assert moving > 10
 
 
@@ -60,8 +59,9 @@ def test_the_heads_in_a_lane_are_where_its_messages_are(name, seed):
 def test_a_head_in_the_picture_is_on_the_line_between_its_agents(name, seed):
     checked = 0
     for view, messages in frames(name, seed):
-        lines = [line.ljust(PICTURE_SIZE[0]) for line in drawn_lines(view, PICTURE_SIZE)]
-        positions = divide(view, *PICTURE_SIZE).placement.positions
+        _, picture, placement = divide(view, *PICTURE_SIZE)
+        lines = [line.ljust(picture.width) for line in drawn_lines(view, PICTURE_SIZE)[picture.y :]]
+        positions = placement.positions
         for message, share in messages:
             if share >= 1:
                 continue
