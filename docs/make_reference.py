@@ -159,7 +159,7 @@ def network_reference() -> str:
 
 FAULT_ORDER = (
     "{next-fault} runs these faults in turn, and repairs each before the next. If you inject them yourself, "
-    "[undo](../interface.md#faults) each one before the next."
+    "[repair](../interface.md#faults) each one before the next."
 )
 
 

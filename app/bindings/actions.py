@@ -37,8 +37,8 @@ TUTORIAL = "Tutorial"
 
 LIVE: tuple[Action, ...] = (
     Action("pause", "space", "toggle_pause", "Pause", "Pause or resume", TIME, 0),
-    Action("step", "full_stop", "step", "Step", "Run one event", TIME, 1, "."),
-    Action("back", "comma", "step_back", "Back", "Go back one event", TIME, 10, ","),
+    Action("step", "full_stop", "step", "Step", "Run one event", TIME, 4, "."),
+    Action("back", "comma", "step_back", "Back", "Go back one event", TIME, 2, ","),
     Action(
         "manual",
         "u",
@@ -46,7 +46,7 @@ LIVE: tuple[Action, ...] = (
         "Manual",
         "Start or end manual mode, in which you choose each message and timer",
         TIME,
-        1,
+        5,
     ),
     Action(
         "noted-next",
@@ -168,8 +168,8 @@ LIVE: tuple[Action, ...] = (
         TIME,
         30,
     ),
-    Action("faster", "plus,equals_sign", "faster", "Faster", "Double the speed", TIME, 11, "+"),
-    Action("slower", "minus", "slower", "Slower", "Halve the speed", TIME, 12, "-"),
+    Action("slower", "minus", "slower", "Slower", "Halve the speed", TIME, 2, "-"),
+    Action("faster", "plus,equals_sign", "faster", "Faster", "Double the speed", TIME, 2, "+"),
     Action(
         "slow-motion",
         "underscore",
@@ -177,18 +177,26 @@ LIVE: tuple[Action, ...] = (
         "Slow motion",
         "Slow down until a message takes about a second, or return to the previous speed",
         TIME,
-        13,
+        3,
         "_",
     ),
     Action("real-time", "0", "real_time", "Real time", "Run at one virtual second per second", TIME, 30),
     Action("flat-out", "f", "max_speed", "Max speed", "Run as fast as possible", TIME, 17),
     Action("crash", "c", "crash", "Crash", "Crash the selected agent; only its durable state survives", FAULTS, 0),
-    Action("restart", "r", "restart", "Restart", "Restart the selected agent, or the only one that is down", FAULTS, 0),
+    Action("restart", "r", "restart", "Restart", "Restart the selected agent, or the only one that is down", FAULTS, 2),
     Action("partition", "p", "partition", "Partition", "Partition the network", FAULTS, 0),
-    Action("heal", "h", "heal", "Heal", "Heal all partitions; without one, undo the link faults", FAULTS, 0),
-    Action("links", "l", "links", "Links", "Set latency, loss, duplication, reordering or bandwidth", FAULTS, 2),
-    Action("misbehave", "b", "byzantine", "Byzantine", "Give the selected agent a Byzantine fault", FAULTS, 2),
-    Action("own", "i", "inject", "Scenario command", "Run one of the scenario's commands", FAULTS, 3),
+    Action("heal", "h", "heal", "Heal", "Heal all partitions; without one, repair the link faults", FAULTS, 2),
+    Action("links", "l", "links", "Links", "Set latency, loss, duplication, reordering or bandwidth", FAULTS, 6),
+    Action("misbehave", "b", "byzantine", "Byzantine", "Give the selected agent a Byzantine fault", FAULTS, 6),
+    Action(
+        "own",
+        "i",
+        "list_actions",
+        "Actions",
+        "List what you can do: faults, repairs, the scenario's commands and the main controls",
+        FAULTS,
+        0,
+    ),
     Action(
         "next-fault",
         "N",
@@ -227,9 +235,9 @@ LIVE: tuple[Action, ...] = (
         "Why",
         "Show the causal trace of the selection; press again or enter for details",
         NAVIGATION,
-        3,
+        7,
     ),
-    Action("zoom", "z", "zoom", "Zoom", "Zoom the focused pane in or out", NAVIGATION, 4),
+    Action("zoom", "z", "zoom", "Zoom", "Zoom the focused pane in or out", NAVIGATION, 8),
     Action(
         "face",
         "v",
@@ -283,7 +291,7 @@ LIVE: tuple[Action, ...] = (
         30,
         "F3",
     ),
-    Action("inspect", "enter", "inspect", "Inspect", "Inspect the selected agent", NAVIGATION, 7),
+    Action("inspect", "enter", "inspect", "Inspect", "Inspect the selected agent", NAVIGATION, 4),
     Action(
         "broken",
         "exclamation_mark",
@@ -326,7 +334,7 @@ LIVE: tuple[Action, ...] = (
         30,
         "{",
     ),
-    Action("command", "colon", "command", "Command", "Type a command; tab completes, up recalls", RUN, 2, ":"),
+    Action("command", "colon", "command", "Command", "Type a command; tab completes, up recalls", RUN, 5, ":"),
     Action("copy", "y", "copy", "Copy", "Copy the selection, or the text marked with the mouse", RUN, 30),
     Action("link", "Y", "copy_link", "Link", "Copy a link to this moment of the run", RUN, 0 if IS_BROWSER else 30),
     Action("mouse", "M", "toggle_mouse", "Mouse", "Release the mouse to the terminal, or capture it again", RUN, 30),
@@ -355,23 +363,23 @@ LIVE: tuple[Action, ...] = (
         30,
     ),
     Action(
-        "tour.back",
-        "backspace",
-        "tutorial('back')",
-        "Previous step",
-        "Retry this step, or go to the previous one",
-        TUTORIAL,
-        30,
-        "⌫",
-    ),
-    Action(
         "tour.leave", "E", "tutorial('leave')", "Leave tutorial", "Leave the tutorial and keep the run", TUTORIAL, 30
     ),
-    Action("menu", "m", "menu", "Menu", "Return to the menu", RUN, 0),
+    Action(
+        "tour.back",
+        "backspace",
+        "undo_or_go_back",
+        "Undo",
+        "Take back your latest action; in a tutorial, retry the step or go to the previous one",
+        RUN,
+        1,
+        "⌫",
+    ),
+    Action("menu", "m", "menu", "Menu", "Return to the menu", RUN, 1),
     Action(
         "help", "question_mark", "help", "Help", "Explain the scenario, and list the keys and commands", RUN, 0, "?"
     ),
-    Action("quit", "q", "quit", "Quit", "Quit Swarmscope", RUN, 0),
+    Action("quit", "q", "quit", "Quit", "Quit Swarmscope", RUN, 1),
 )
 
 START = "Start a run"
@@ -505,10 +513,11 @@ COMPARE_ONLY: tuple[Action, ...] = (
 )
 """The actions that only the comparison screen has."""
 MUTATING = frozenset(
-    ("branch", "manual", "crash", "restart", "partition", "heal", "links", "misbehave", "own", "next-fault", "new-seed")
+    ("branch", "manual", "crash", "restart", "partition", "heal", "links", "misbehave", "next-fault", "new-seed")
 )
 """The actions that a read-only run refuses."""
 _NOT_IN_COMPARISON = MUTATING | {
+    "own",
     "command",
     "link",
     "save",

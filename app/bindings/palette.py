@@ -10,6 +10,7 @@ from textual.app import App, SystemCommand
 from textual.screen import Screen
 
 from app.bindings.actions import UNBOUND, Action
+from app.bindings.entries import Entry
 from app.screens.interfaces import RunViewer
 from app.screens.key_hints import displayed_key, has_key
 from app.textual_internals import bindings_for_key
@@ -24,15 +25,20 @@ def screen_actions(screen: Screen[Any]) -> tuple[Action, ...]:
 
 
 def palette_commands(app: App[Any], screen: Screen[Any]) -> Iterator[SystemCommand]:
-    """Yield an entry for each action of `screen`, for each binding that has lost its key, and the screen's own."""
+    """Yield the entries of `screen`, one for each of its other actions, and one for each binding without a key."""
     actions = screen_actions(screen)
-    for action in actions:
-        title = f"{action.label}  ({displayed_key(app, action)})" if has_key(app, action) else action.label
-        yield SystemCommand(title, action.help, partial(app.call_later, screen.run_action, action.action))
+    entries = list(screen.palette_entries()) if isinstance(screen, RunViewer) else []
+    covered = {entry.action.id for entry in entries if entry.action}
+    entries += [
+        Entry(action.label, action.help, "", partial(screen.run_action, action.action), action)
+        for action in actions
+        if action.id not in covered
+    ]
+    for entry in entries:
+        key = f"  ({displayed_key(app, entry.action)})" if entry.action and has_key(app, entry.action) else ""
+        yield SystemCommand(entry.title + key, entry.help, partial(app.call_later, entry.run))
     listed = {action.id for action in actions}
     for node, binding in bindings_for_key(screen, UNBOUND):
         if binding.id not in listed:
             run = partial(app.call_later, app.run_action, binding.action, node)
             yield SystemCommand(binding.description, binding.tooltip, run)
-    if isinstance(screen, RunViewer):
-        yield from screen.palette_commands()

@@ -1,8 +1,8 @@
-"""Builds the commands that undo faults."""
+"""Builds the commands that repair faults."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence, Set
 from typing import Any, NamedTuple
 
 from engine.base.commands import vocabulary as c
@@ -23,7 +23,7 @@ LINK_COMMANDS = {
 
 
 class Repair(NamedTuple):
-    """Commands that undo faults, and a short title for them."""
+    """Commands that repair faults, and a short title for them."""
 
     title: str
     commands: tuple[str, ...]
@@ -34,10 +34,24 @@ def repair_of(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Repair 
 
     Other faults stay, such as a traitor that a parameter asks for.
     """
-    repairs = [*_network_repairs(given, runs), *_agent_repairs(given, runs)]
+    kinds = {type(command) for command in given}
+    modes = {command.mode for command in given if isinstance(command, c.Byzantine)} - {HONEST}
+    repairs = [*_network_repairs(kinds, runs), *_agent_repairs(kinds, modes, runs)]
     if len(repairs) > 1:
-        return Repair("Undo the faults", tuple([command for repair in repairs for command in repair.commands]))
+        return Repair("Repair the faults", tuple([command for repair in repairs for command in repair.commands]))
     return repairs[0] if repairs else None
+
+
+def active_repairs(runs: Sequence[Simulation], only: str = "") -> list[Repair]:
+    """Return a repair for each kind of active fault, or for each fault of the agent named `only`."""
+    kinds = {c.Byzantine, c.Crash, c.Freeze, c.Slow, c.Skew, c.Partition, *LINK_COMMANDS.values()}
+    modes = {agent.mode for sim in runs for agent in sim.agents} - {HONEST}
+    repairs = list(_agent_repairs(kinds, modes, runs, only))
+    if not only:
+        repairs += _network_repairs(kinds, runs)
+        if any(sim.holds.rules and not sim.holds.holds_everything for sim in runs):  # manual mode is no fault
+            repairs.append(Repair("End the holds", ("unhold",)))
+    return repairs
 
 
 def link_resets(runs: Sequence[Simulation]) -> list[str]:
@@ -72,19 +86,17 @@ def _is_down(sim: Simulation, agent: int) -> bool:
     return sim.lifecycle.is_down(agent)
 
 
-def _network_repairs(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Iterator[Repair]:
-    kinds = {type(command) for command in given}
+def _network_repairs(kinds: Set[type], runs: Sequence[Simulation]) -> Iterator[Repair]:
     if kinds & {c.Partition, c.OneWay} and any(sim.network.cuts for sim in runs):
         yield Repair("Heal", ("heal",))
     if not kinds.isdisjoint(LINK_COMMANDS.values()) and (resets := link_resets(runs)):
         yield Repair("Restore the links", tuple(resets))
 
 
-def _agent_repairs(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Iterator[Repair]:
-    kinds = {type(command) for command in given}
-    modes = {command.mode for command in given if isinstance(command, c.Byzantine)} - {HONEST}
+def _agent_repairs(kinds: Set[type], modes: Set[str], runs: Sequence[Simulation], only: str = "") -> Iterator[Repair]:
+    """Yield a repair for each of these `kinds` of command and Byzantine `modes`, for all agents or the agent `only`."""
     if modes:  # a Byzantine agent may crash itself
-        kinds.add(c.Crash)
+        kinds = {*kinds, c.Crash}
     rules: tuple[tuple[type, Callable[[Simulation, int], object], str, str], ...] = (
         (c.Byzantine, lambda sim, agent: sim.agents[agent].mode in modes, "Make {} honest", "byzantine {} honest"),
         (c.Crash, _is_down, "Restart {}", "restart {}"),
@@ -94,6 +106,7 @@ def _agent_repairs(given: Sequence[c.Command], runs: Sequence[Simulation]) -> It
         (c.Skew, lambda sim, agent: sim.agents[agent].ctx.drift, "Stop the drift of {}", "skew {} +0%"),
     )
     for kind, is_faulty, title, command in rules:
-        if kind in kinds and (names := _agent_names(runs, is_faulty)):
+        names = _agent_names(runs, is_faulty) if kind in kinds else []
+        if names := [name for name in names if name == only or not only]:
             who = names[0] if len(names) == 1 else f"{len(names):,} agents"
             yield Repair(title.format(who), (command.format(",".join(map(quote, names))),))

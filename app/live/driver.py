@@ -15,6 +15,7 @@ from typing import NamedTuple
 import anyio
 
 from app.live.runs import Runs
+from app.live.undo import UndoLog
 from app.rewinding.branches import Branch
 from app.rewinding.history import History
 from app.rewinding.lookahead import EventTest, Lookahead, is_key_event
@@ -95,6 +96,9 @@ class Driver:
         self._was_over = self._is_over
         self.ended = False
         """Whether the run was paused because it ended, rather than by the user."""
+        self.has_rewound = False
+        """Whether a seek has gone back, or to another branch."""
+        self.undo_log = UndoLog(self.runs)
         self.prefetcher = CheckpointPrefetcher(self.history, clock)
         """Takes extra checkpoints in the idle time that `idle_tasks` leave."""
         self.idle_tasks: list[Callable[[float], bool]] = []
@@ -140,6 +144,11 @@ class Driver:
     def is_seeking(self) -> bool:
         """Whether a seek or a search is in progress."""
         return self._seek is not None
+
+    @property
+    def _is_playing(self) -> bool:
+        """Whether the run plays, or will play when the current seek has ended."""
+        return not self._paused or (isinstance(self._seek, _Seek | _Skip) and self._seek.resumes)
 
     @property
     def is_searching(self) -> bool:
@@ -359,7 +368,7 @@ class Driver:
 
         `find_moment` gets a budget in seconds, and is called again if it returns None.
         """
-        resumes = not self._paused or (isinstance(self._seek, _Seek | _Skip) and self._seek.resumes)
+        resumes = self._is_playing
         self.paused = True
         self._seek = _Skip(find_moment, resumes)
         self._continue_seek(SEEK_BUDGET_S)
@@ -428,12 +437,23 @@ class Driver:
 
         Raise CommandError if there is no future to branch from.
         """
-        self.runs.branch_off(kept)
+        with self.undo_log.recording(f"new branch {max(self.history.tree.branches) + 1}"):
+            self.runs.branch_off(kept)
         self._report_change()
+
+    def undo(self) -> list[str]:
+        """Return to the moment before the user's latest action, on a branch without it, and return its commands.
+
+        A run that was playing continues from there. Raise CommandError if there is no action to take back.
+        """
+        steps, branch, position = self.undo_log.take_back()
+        self._start_seek(branch, position.events, position.now, resumes=self._is_playing)
+        return steps
 
     def _start_seek(self, branch: Branch | None, index: int, now: int, *, resumes: bool = False) -> None:
         self.paused = True
         self._report_change()
+        self.has_rewound |= branch is not None or index < self.sim.events or now < self.sim.now
         self.history.seek_start(branch, index=index, now=now)
         self._seek = _Seek(index, now, resumes)
         self._continue_seek(SEEK_BUDGET_S)
@@ -470,9 +490,13 @@ class Driver:
 
         After a rewind, this starts a new branch. Raise CommandError if it is refused.
         """
-        if self.runs.refusal and not isinstance(timed.command, Stop):  # a breakpoint changes nothing
+        if isinstance(timed.command, Stop):  # a breakpoint changes nothing
+            self.runs.apply(timed)
+        elif self.runs.refusal:
             raise CommandError(self.runs.refusal)
-        self.runs.apply(timed)
+        else:
+            with self.undo_log.recording(str(timed)):
+                self.runs.apply(timed)
         self._check_breakpoints()
         self._report_change()
 

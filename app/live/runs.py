@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from app.rewinding.branches import Branch
+from app.rewinding.branches import Branch, ForkPoint
 from app.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
@@ -84,6 +84,27 @@ class Runs:
         """Return the branch's future commands."""
         return self.history.future_commands()
 
+    def next_repeated_command(self) -> ScheduledCommand | None:
+        """Return the next command that has happened on this branch before, or None if no such command is ahead."""
+        repeated = [
+            timed
+            for history in self.histories
+            if history.is_behind
+            for timed in history.future_commands()
+            if _is_within(timed, history.branch)
+        ]
+        return min(repeated, key=lambda timed: NEVER if timed.at is None else timed.at, default=None)
+
+    def add_branch(self, parent: int, points: Sequence[ForkPoint]) -> int:
+        """Add a branch that leaves the branch `parent` at `points`, one for each run, and return its number.
+
+        The runs stay where they are.
+        """
+        for history, (position, executed) in zip(self.histories, points, strict=True):
+            branch = history.tree.branches[parent]
+            added = history.tree.add_branch(branch, position, branch.executed[:executed])
+        return added.number
+
     def check_branching(self) -> None:
         """Raise CommandError if the runs cannot be changed, or if a new branch would equal the current one."""
         if self.refusal:
@@ -98,3 +119,10 @@ class Runs:
         """
         self.check_branching()
         self.history.branch_off(kept)
+
+
+def _is_within(timed: ScheduledCommand, branch: Branch) -> bool:
+    """Return whether `branch` has reached the time or the event at which `timed` is due."""
+    if timed.at is not None:
+        return timed.at <= branch.now
+    return timed.after is not None and timed.after < branch.events

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 
 from app.live.runs import Runs
-from app.rewinding.branches import Branch
+from app.rewinding.branches import Branch, ForkPoint
 from app.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER
@@ -95,6 +95,12 @@ class RunsInStep(Runs):
         for history in self.histories:
             history.branch_off([timed for timed in kept if history in self._target_histories(timed)])
         self._record_input_counts(earlier)
+
+    def add_branch(self, parent: int, points: Sequence[ForkPoint]) -> int:
+        number = super().add_branch(parent, points)
+        applied = [point.position.given for point in points]
+        self._input_counts[number] = [tuple(map(min, each, applied)) for each in self._input_counts[parent]]
+        return number
 
     def future_commands(self) -> list[ScheduledCommand]:
         commands = list(self.history.future_commands())

@@ -72,6 +72,13 @@ ENDLESS = Position(1 << 62, 1 << 62, 1 << 62)
 """A position after all others."""
 
 
+class ForkPoint(NamedTuple):
+    """A position at which a branch can start, and the number of commands that were executed before it."""
+
+    position: Position
+    executed: int
+
+
 class DigestMark(NamedTuple):
     """The digest of a run after `events` events, at the virtual time `now` (µs)."""
 

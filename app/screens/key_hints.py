@@ -50,12 +50,16 @@ class KeyHints(CachedDrawing):
         """Append the content to `line`, using at most `width` cells."""
         self._append_hints(line, self._hints_that_fit(width))
 
-    def _hints_that_fit(self, width: int) -> list[Hint]:
-        hints = [
+    def _hints(self) -> list[Hint]:
+        """Return a hint for each action that has a key."""
+        return [
             Hint(displayed_key(self.app, action), self._with_current_label(action))
             for action in self._actions
             if has_key(self.app, action)
         ]
+
+    def _hints_that_fit(self, width: int) -> list[Hint]:
+        hints = self._hints()
         fitting = set()
         free = width + GAP_CELLS
         for hint in sorted(hints, key=lambda hint: hint.action.rank):

@@ -108,6 +108,13 @@ async def write(pilot: Pilot[Any], text: str) -> None:
     await settle(pilot)
 
 
+async def choose_action(pilot: Pilot[Any], words: str) -> None:
+    """Open the list of actions, search for `words` and choose the first entry."""
+    await press(pilot, "i")
+    await write(pilot, words)
+    await press(pilot, "enter")
+
+
 def send(pilot: Pilot[Any], key: str) -> None:
     """Press a key without waiting for its effects."""
     name = key_name(key) if len(key) == 1 else key

@@ -12,12 +12,16 @@ from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip_words, line_cells
 from widgets.status.banner import BAR, compose_banner
 from widgets.status.faults import fault_badges
+from widgets.status.replay import ReplayNotice, compose_replay
 
 MIN_HEADLINE_WIDTH = 12  # with fewer cells left, only the faults are shown
 
 
 class StatusLine(Drawing):
-    """A badge for each active fault, a headline, and at the right the key that responds to the headline."""
+    """A badge for each active fault, a headline, and at the right the key that responds to the headline.
+
+    After a rewind, the next command of the replay takes the place of that key.
+    """
 
     DEFAULT_CSS = "StatusLine { height: 1; width: 1fr; }"
 
@@ -25,6 +29,7 @@ class StatusLine(Drawing):
         super().__init__(id=id)
         self._shown: tuple[Headline, str, str] | None = None
         self._faults: tuple[ActiveFault, ...] = ()
+        self._replay: ReplayNotice | None = None
         self._lines: list[LeanStrip] = []
 
     def show(self, headline: Headline, key: str = "", label: str = "") -> None:
@@ -41,6 +46,13 @@ class StatusLine(Drawing):
             self._lines = []
             self.refresh()
 
+    def show_replay(self, notice: ReplayNotice | None) -> None:
+        """Draw `notice` after the headline."""
+        if notice != self._replay:
+            self._replay = notice
+            self._lines = []
+            self.refresh()
+
     def show_error(self, sentence: str) -> None:
         """Show an error in place of the headline. The faults stay visible."""
         if sentence:
@@ -54,9 +66,16 @@ class StatusLine(Drawing):
         if self._shown is None:
             return self.strip([], width)
         if not self._lines:
-            lines = compose_status(self._faults, *self._shown, width, is_banner=height > 1)
-            self._lines = [self.strip(line, width) for line in lines]
+            self._lines = [self.strip(line, width) for line in self._lay_out_lines(*self._shown, width, height)]
         return self._lines[y] if y < len(self._lines) else self.strip([], width)
+
+    def _lay_out_lines(self, headline: Headline, key: str, label: str, width: int, height: int) -> list[Line]:
+        if self._replay is None:
+            return compose_status(self._faults, headline, key, label, width, is_banner=height > 1)
+        notice = compose_replay(self._replay, width * 2 // 5)
+        room = width - line_cells(notice)
+        first, *rest = compose_status(self._faults, headline, "", "", room, is_banner=height > 1)
+        return [[*first, (" " * (room - line_cells(first)), "plain"), *notice], *rest]
 
 
 def compose_status(

@@ -9,6 +9,7 @@ from typing import Any
 from textual.app import App
 
 from app.bindings.actions import LIVE, REAL_TIME, bindings
+from app.live.command_forms import CommandForm
 from app.live.session import Session
 from app.real_programs.realtime.follower import FollowingDriver
 from app.real_programs.realtime.run import RealTimeRun, Source
@@ -32,7 +33,6 @@ FAULT_ACTIONS: dict[str, type[vocabulary.Command]] = {
     "heal": vocabulary.Heal,
     "links": vocabulary.SetLatency,
     "misbehave": vocabulary.Byzantine,
-    "own": vocabulary.ScenarioCommand,
 }
 """The kind of command that each fault key gives, by action id."""
 
@@ -46,6 +46,7 @@ def _refused_actions(source: Source) -> set[str]:
         "new-seed",
         "next-fault",
         "manual",
+        "tour.back",
         *faults,
         *([] if source.starts_programs else ["stderr"]),
     }
@@ -130,12 +131,13 @@ class RealTimeScreen(LiveScreen):
             unavailable |= {"pause", "step"}
         elif self._follower.is_outdated:
             unavailable -= {"end"}
-        return unavailable if self._can_crash(self.selection.agent_name) else unavailable | {"crash"}
+        crash = vocabulary.Crash(Selector((SelectorTerm(self.selection.agent_name),)))
+        return unavailable if self.accepts(crash) else unavailable | {"crash"}
 
-    def _can_crash(self, name: str) -> bool:
-        """Return whether the source accepts a crash of this agent. It may control only some of the programs."""
+    def accepts(self, command: vocabulary.Command) -> bool:
+        """Return whether the source accepts `command`. It may control only some of the programs."""
         try:
-            self._live.source.check_command(vocabulary.Crash(Selector((SelectorTerm(name),))), self._live.sim)
+            self._live.source.check_command(command, self._live.sim)
         except CommandError:
             return False
         return True
@@ -171,15 +173,19 @@ class RealTimeScreen(LiveScreen):
         else:
             self.inform("No program has been started, so there is no standard error to show.")
 
-    def action_inject(self) -> None:
-        """Break the next call like the selected one, or else add any fault to the traffic of a proxy."""
+    def open_command_form(self, form: CommandForm) -> None:
+        if isinstance(self._live.sim.scenario, ProxiedTraffic) and form.name == "fault":
+            self.commands.open_dialog(MessageFaultDialog())
+        else:
+            super().open_command_form(form)
+
+    def action_list_actions(self) -> None:
+        """Break the next call like the selected one. Without a selected call, list the actions."""
         scenario, call = self._live.sim.scenario, self.selection.open_call()
-        if not isinstance(scenario, ProxiedTraffic):
-            self._run_fault_action("own", super().action_inject)
+        if call is None or not isinstance(scenario, ProxiedTraffic):
+            super().action_list_actions()
         elif self.refuse_if_read_only():
             return
-        elif call is None:
-            self.commands.open_dialog(MessageFaultDialog())
         elif reason := fault_refusal(call.row):
             self.refuse(reason)
         else:

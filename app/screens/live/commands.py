@@ -22,6 +22,8 @@ from engine.runtime.execution.executor import HONEST
 from engine.runtime.execution.pending_words import pending_words
 from engine.runtime.execution.role_selectors import complete_selector
 
+UNDO = "undo"
+"""The word that takes back an action at the prompt. It is no command, so scripts and recordings never have it."""
 HINT = "For example:  crash {agent}  or  at {time} heal"
 READ_ONLY_HINT = "Read-only:  stop when …  is the only command"
 EXAMPLE_DELAY_S = 20  # real seconds, at the scenario's default speed
@@ -60,19 +62,25 @@ class CommandController:
         elif self._host.tutorial:
             self._host.tutorial.on_command()
 
-    def run_and_draw(self, text: str) -> None:
-        """Run the command `text` and redraw. An error becomes a notification."""
-        try:
-            self.run(text)
-        except CommandError as error:
-            self._host.refuse(error.message)
+    def run_and_draw(self, *texts: str) -> None:
+        """Run these commands as one action, and redraw. An error becomes a notification."""
+        with self._run.driver.undo_log.one_action():
+            for text in texts:
+                try:
+                    self.run(text)
+                except CommandError as error:
+                    self._host.refuse(error.message)
         self._host.draw(everything=True)
 
     def open_dialog(self, dialog: CommandDialog) -> None:
         """Show a dialog, and run the commands that the user builds in it."""
-        dialog.run_command = self.run
+        dialog.run_command = partial(self._run_in_group, object())
         dialog.bottom_notice = self.new_branch_notice()
         self._host.open_dialog(dialog)
+
+    def _run_in_group(self, group: object, text: str) -> None:
+        with self._run.driver.undo_log.one_action(group):
+            self.run(text)
 
     def new_branch_notice(self) -> str:
         """Return a notice that a command would start a branch here, or "" if it would not."""
@@ -91,17 +99,17 @@ class CommandController:
 
     def submit(self, text: str) -> None:
         """Run the command that was typed and add it to the history, or show its error in the prompt."""
-        text = text.strip()
-        if not text:
-            self._host.close_prompt(self.prompt)
-            return
+        line = text.strip()
         try:
-            self.run(text)
+            if line == UNDO and UNDO not in self.specs:
+                self._host.action_undo_or_go_back()
+            else:
+                self.run(text)
         except CommandError as error:
             self.prompt.show_error(error)
             return
-        if self._history[-1:] != [text]:
-            self._history.append(text)
+        if line and self._history[-1:] != [line]:
+            self._history.append(line)
         self._host.close_prompt(self.prompt)
         self._host.draw(everything=True)
 
@@ -120,7 +128,9 @@ class CommandController:
         }
         keywords = condition_keywords(run.sim)
         pending = partial(pending_words, run.sim)
-        return complete(text, self.specs, names, roles, modes, selectors, keywords, versions, switches, pending)
+        words = complete(text, self.specs, names, roles, modes, selectors, keywords, versions, switches, pending)
+        is_start_of_undo = UNDO.startswith(text.lstrip()) and text.lstrip() != UNDO
+        return [*words, UNDO] if is_start_of_undo and UNDO not in words else words
 
     def _prompt_hint(self) -> str:
         if self._run.driver.runs.refusal:

@@ -97,6 +97,7 @@ class CompareScreen(MultiRunScreen):
     def action_command(self) -> None:
         self.refuse_if_read_only()
 
+    action_list_actions = action_undo_or_go_back = action_command
     action_reset = action_vary = action_try_recommendation = action_command
 
     def action_save(self) -> None:

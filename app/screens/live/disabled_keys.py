@@ -12,6 +12,7 @@ def unavailable_actions(
     *,
     is_agent_down: bool,
     has_tutorial: bool,
+    can_undo: bool,
     has_suggestions: bool,
     has_status_event: bool,
     has_control: bool,
@@ -28,7 +29,6 @@ def unavailable_actions(
         "restart": not is_agent_down and len(down_agents(sims)) != 1,
         "heal": not any(sim.network.cuts for sim in sims) and not link_resets(sims),
         "misbehave": is_agent_down or not any(sim.scenario.misbehaviours for sim in sims),
-        "own": not any(sim.declared.user_command_specs() for sim in sims),
         "next-fault": not has_suggestions,
         "switch": len(history.tree.branches) < 2,
         "compare": len(history.tree.branches) < 2 and not has_control,
@@ -37,7 +37,8 @@ def unavailable_actions(
         "reload": not has_scenario_file,
         "cause": not has_status_event,
         **dict.fromkeys(("back", "start", "landmark-before"), not history.sim.events),
-        **dict.fromkeys(("tour.on", "tour.back", "tour.leave"), not has_tutorial),
+        "tour.back": not has_tutorial and not can_undo,
+        **dict.fromkeys(("tour.on", "tour.leave"), not has_tutorial),
     }
     unavailable = frozenset([action_id for action_id, has_no_effect in is_unavailable.items() if has_no_effect])
     return unavailable | MUTATING if runs.refusal else unavailable

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from app.guides.repairs import down_agents, link_resets
+from app.live.command_forms import CommandForm, form_with, is_keyword
 from app.screens.dialog import CommandDialog
 from app.screens.live.commands import CommandController
 from app.screens.live.dialogs.byzantine import ByzantineDialog, is_listed
-from app.screens.live.dialogs.inject import InjectDialog
+from app.screens.live.dialogs.command_form import CommandFormDialog
 from app.screens.live.dialogs.links import LinkDialog
 from app.screens.live.dialogs.partition import PartitionDialog
 from app.screens.live.filters import FilterController
@@ -78,14 +79,13 @@ class FaultController:
         return [sim.lifecycle.is_down(sim.ids[name]) for sim in self._run.sims if name in sim.ids]
 
     def heal(self) -> None:
-        """Heal the partitions. If there are none, undo the link faults."""
+        """Heal the partitions. If there are none, repair the link faults."""
         if self._host.refuse_if_read_only():
             return
         if any(sim.network.cuts for sim in self._run.sims):
             self._commands.run_and_draw("heal")
         elif resets := link_resets(self._run.sims):
-            for command in resets:
-                self._commands.run_and_draw(command)
+            self._commands.run_and_draw(*resets)
         else:
             self._host.inform("Nothing to heal: the network is not partitioned.")
 
@@ -174,22 +174,24 @@ class FaultController:
         else:
             self._commands.open_dialog(ByzantineDialog(name, current, applicable))
 
-    def open_inject_dialog(self) -> None:
-        if self._host.refuse_if_read_only():
-            return
-        scenario, sim = self._run.scenario, self._run.sim
-        if not declared_by(scenario).user_command_specs():
-            self._host.inform(f"{scenario.title} has no commands of its own. Press : for the common commands.")
-            return
-        selected = self._selection.agent_name
-        expected = self._expected_command()
-        if isinstance(expected, vocabulary.ScenarioCommand):
-            is_offered = any(spec.name == expected.name for spec in declared_by(scenario).user_command_specs())
-            self._open_prefilled(InjectDialog(scenario, sim, selected, expected) if is_offered else None)
+    def open_command_form(self, form: CommandForm) -> None:
+        """Ask for the arguments of a command, or run it at once if it has none."""
+        if all(map(is_keyword, form.args)):
+            self._commands.run_and_draw(form.command())
         else:
-            self._commands.open_dialog(InjectDialog(scenario, sim, selected))
+            self._commands.open_dialog(CommandFormDialog(form))
 
     # Tutorials
+
+    def open_expected_command(self) -> bool:
+        """Open the form of the scenario's command that the tutorial step asks for. Return False if it asks for none."""
+        expected = self._expected_command()
+        if not isinstance(expected, vocabulary.ScenarioCommand) or self._run.driver.runs.refusal:
+            return False
+        spec = self._commands.specs[expected.name]
+        is_offered = spec in declared_by(self._run.scenario).user_command_specs()
+        self._open_prefilled(CommandFormDialog(form_with(spec, expected.args)) if is_offered else None)
+        return True
 
     def _expected_line(self) -> ScheduledCommand | None:
         """Return the command that the current tutorial step asks for, with its time if it has one."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from textual.binding import Binding
@@ -17,10 +17,11 @@ from widgets.kit.glyphs import OMITTED
 from widgets.kit.text import Line, cells, clean, clip_words, line_cells
 
 RESUME = "Resume"
-UNLABELLED_FIRST = ("quit", "pause", "menu")
+SPEED = "Speed"
+UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
 BESIDE_CAPTION = ("pause", "peel", "help")
-BESIDE_PANE_KEYS = ("manual", "help", "back", "pause", "own", "command", "face", "export", "menu", "quit")
+BESIDE_PANE_KEYS = ("manual", "help", "back", "tour.back", "pause", "own", "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
 _SENTENCE_END = re.compile(r"(?<=\.) ")
 
@@ -50,8 +51,6 @@ class LiveFooter(KeyHints):
         self._pane: type[Widget] | None = None
         self._caption: Caption | None = None
         self._legend: list[Line] = []
-        self.scenario_command = ""
-        """The name of the command that the dialog for the scenario's commands opens with. It labels that key."""
 
     @property
     def has_pane_keys(self) -> bool:
@@ -63,7 +62,8 @@ class LiveFooter(KeyHints):
     ) -> None:
         """Update the label of the pause key, and dim the actions with the ids in `unavailable`.
 
-        `labels` replace those of the actions with these ids. The keys of `pane` come first.
+        `labels` replace those of the actions with these ids, and an empty one hides the key.
+        The keys of `pane` come first.
         """
         if (paused, unavailable, labels, pane) != (self._paused, self._unavailable, self._labels, self._pane):
             self._labels = labels
@@ -93,6 +93,18 @@ class LiveFooter(KeyHints):
             self._append_keys(line, width)
         else:
             self._append_caption(line, self._caption, width)
+
+    def _hints(self) -> list[Hint]:
+        """Return the hints of the keys that are not hidden. The two keys for the speed share a label."""
+        hints = {hint.action.id: hint for hint in super()._hints() if self._labels.get(hint.action.id) != ""}
+        if "slower" in hints and "faster" in hints:
+            slower, faster = hints["slower"], hints.pop("faster")
+            hints["slower"] = Hint(f"{slower.key}/{faster.key}", slower.action._replace(label=SPEED))
+        return list(hints.values())
+
+    def _append_hints(self, line: Line, hints: Iterable[Hint]) -> None:
+        for hint in hints:
+            self._append_key(line, hint, GAP_CELLS)
 
     def _append_legend(self, line: Line, width: int) -> None:
         """Append the legend, and the keys that fit at its right. Entries that do not fit are counted."""
@@ -140,7 +152,7 @@ class LiveFooter(KeyHints):
         others = [BY_ID[action_id] for action_id in BESIDE_PANE_KEYS if BY_ID[action_id] in self._actions]
         actions = [*map(self._action_of, pane_bindings(pane)), *others]
         hints = [Hint(displayed_key(self.app, action), self._with_current_label(action)) for action in actions]
-        hints = [hint for hint in hints if has_key(self.app, hint.action)]
+        hints = [hint for hint in hints if has_key(self.app, hint.action) and self._labels.get(hint.action.id) != ""]
         free = width + GAP_CELLS
         for hint in hints:
             free -= hint.width
@@ -155,6 +167,10 @@ class LiveFooter(KeyHints):
     def _append_key(self, line: Line, hint: Hint, gap: int) -> None:
         key, action = hint
         key_ink, label_ink = ("faint", "faint") if action.id in self._unavailable else ("accent!", "plain")
+        if action.label == SPEED:  # each of its two keys can be clicked
+            slower, action = displayed_key(self.app, action), BY_ID["faster"]._replace(label=SPEED)
+            line += [*clickable(BY_ID["slower"].target, [(slower, key_ink)]), ("/", "dim")]
+            key = displayed_key(self.app, action)
         target = action.target if action.id in BY_ID else key  # a pane's binding is reached by its key
         line += clickable(target, [(key, key_ink), (_padded_label(action), label_ink)])
         line.append((" " * gap, "plain"))
@@ -162,8 +178,6 @@ class LiveFooter(KeyHints):
     def _with_current_label(self, action: Action) -> Action:
         if action.id in self._labels:  # padded, so that the other keys stay in place
             return action._replace(label=self._labels[action.id].ljust(len(action.label)))
-        if action.id == "own" and self.scenario_command:
-            return action._replace(label=clean(self.scenario_command).capitalize())
         if action.id != "pause":
             return action
         return action._replace(label=RESUME if self._paused else action.label.ljust(len(RESUME)))

@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING, Any, Protocol
 if TYPE_CHECKING:
     from textual.app import App
 
+    from app.live.command_forms import CommandForm
     from app.screens.dialog import Dialog
     from app.screens.live.prompt_bar import PromptBar
     from app.screens.live.tutorial import TutorialController
+    from engine.base.commands.vocabulary import Command
 
 
 class ScreenHost(Protocol):
@@ -26,6 +28,12 @@ class ScreenHost(Protocol):
     @property
     def can_break_calls(self) -> bool:
         """Whether the key `i` adds a fault for the selected call."""
+
+    def accepts(self, command: Command) -> bool:
+        """Return False if `command` cannot be applied to the real programs of the run."""
+
+    def open_command_form(self, form: CommandForm) -> None:
+        """Ask for the arguments of a command, and run it."""
 
     def inform(self, text: str, *, title: str = "", timeout: float | None = None) -> None:
         """Replace the notifications with `text`, which stays for `timeout` seconds."""
@@ -44,6 +52,9 @@ class ScreenHost(Protocol):
 
     def open_dialog(self, dialog: Dialog) -> None:
         """Show `dialog`, and redraw when it closes."""
+
+    def action_undo_or_go_back(self) -> None:
+        """Take back the user's latest action. In a tutorial, retry the step or go to the previous one."""
 
     def export_trace(self, events: Sequence[int]) -> None:
         """Ask how to export the causal trace that consists of the events with these indices."""

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 
+from rich.highlighter import Highlighter
+from rich.text import Text
 from textual import events, on
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
@@ -17,6 +20,7 @@ from engine.base.commands.completion import last_word
 from engine.base.errors import CommandError
 
 MAX_LISTED_COMPLETIONS = 12
+_WORD = re.compile(r"\S+")
 COMPLETION_KEYS = "`tab` completes  ·  `esc` closes"
 
 Completer = Callable[[str], list[str]]
@@ -39,6 +43,18 @@ def _replace_last_word(text: str, word: str) -> str:
     return text[: len(text) - len(last_word(text))] + word
 
 
+class _ErrorMark(Highlighter):
+    """Marks the word at `column`, counted from 1, while the input still has the `rejected` text."""
+
+    def __init__(self, rejected: str, column: int) -> None:
+        self._rejected = rejected
+        self._start = column - 1
+
+    def highlight(self, text: Text) -> None:
+        if text.plain == self._rejected and (word := _WORD.match(text.plain, self._start)):
+            text.stylize("bold reverse", *word.span())
+
+
 class _PromptInput(Input):
     """An input in which tab completes, and up and down move through `history`."""
 
@@ -55,7 +71,14 @@ class _PromptInput(Input):
     def start(self, text: str) -> None:
         """Start editing `text`, at the end of the history."""
         self._history_position = len(self._history)
+        self.highlighter = None
         self._replace_text(text)
+
+    def mark_error(self, column: int | None) -> None:
+        """Mark the word at `column`, if it is known, and move the cursor to the end."""
+        self.highlighter = _ErrorMark(self.value, column) if column else None
+        self.cursor_position = len(self.value)
+        self.refresh()
 
     def _replace_text(self, text: str) -> None:
         self.value = text
@@ -168,11 +191,10 @@ class PromptBar(Vertical):
         self.remove_class("-open")
 
     def show_error(self, error: CommandError) -> None:
-        """Show `error` in place of the hint, and move the cursor to its column."""
+        """Show `error` in place of the hint, and mark its place in the text."""
         column = f"column {error.column}: " if error.column else ""
         self._show_hint(f"✗ {column}{error.message}", is_error=True)
-        if error.column:
-            self._input.cursor_position = min(error.column - 1, len(self._input.value))
+        self._input.mark_error(error.column)
 
     def _show_hint(self, text: str | Content, *, is_error: bool = False) -> None:
         hint = self.query_one(".bar-hint", Static)

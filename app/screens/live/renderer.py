@@ -26,6 +26,7 @@ from app.screens.live.playback import PlaybackController
 from app.screens.live.redraw_schedule import STATUS, due_parts, next_frame_at_max_speed
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
+from app.screens.live.undo import replay_notice
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Frame, Headline, StatusView
 from engine.views.events import with_older_key_events
@@ -193,6 +194,7 @@ class FrameRenderer:
                 mark = "" if report is None else report.mark
                 panes.header.show(status, driver.speed_label, is_paused, self._failed_agents(), mark, driver.end_label)
         panes.status_line.show_faults(status.faults)
+        panes.status_line.show_replay(replay_notice(self._host, self._run))
 
     def _failed_agents(self) -> tuple[str, ...]:
         """Return the names of the agents whose code has raised an exception, in the order of their failures."""

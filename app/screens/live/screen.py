@@ -7,9 +7,11 @@ from functools import partial
 
 from textual import events, on
 from textual.actions import SkipAction
-from textual.app import ComposeResult, SystemCommand
+from textual.app import ComposeResult
 
-from app.bindings.actions import LIVE, MUTATING, bindings
+from app.bindings.actions import LIVE, MUTATING, Action, bindings
+from app.bindings.entries import Entry
+from app.live.command_forms import CommandForm
 from app.live.driver import Driver
 from app.live.loop_activity import has_ready_callbacks
 from app.live.session import Session
@@ -18,6 +20,7 @@ from app.screens.help.scenario_sections import Topic
 from app.screens.help.screen import HelpScreen
 from app.screens.interfaces import app_services
 from app.screens.key_hints import displayed_key
+from app.screens.live.action_list import ActionListController
 from app.screens.live.alerts import RunAlerts
 from app.screens.live.call import CallScreen
 from app.screens.live.causes import CauseController
@@ -43,9 +46,11 @@ from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
 from app.screens.live.suggestion import SuggestionController
 from app.screens.live.tutorial import TutorialController, open_tutorial
+from app.screens.live.undo import undo_latest_action
 from app.screens.replay_report import ReplayReportDialog
 from app.screens.sized import SizedScreen
 from app.textual_internals import is_output_backlogged
+from engine.base.commands.vocabulary import Command
 from engine.base.errors import CommandError
 from engine.simulation import Simulation
 from engine.views.framing import Framer
@@ -83,7 +88,6 @@ class LiveScreen(SizedScreen):
         self.session = session
         self.run = run = ShownRun(driver, session, framer or Framer(driver.sim))
         self.panes = panes = LivePanes(len(run.sims), self.ACTIONS, lambda: driver.runs.next_branch)
-        panes.footer.scenario_command = next((one.name for one in run.sim.declared.user_command_specs()), "")
         if driver.runs.refusal:  # the footer keeps these keys and dims them; the help and the palette omit them
             self.ACTIONS = tuple([action for action in self.ACTIONS if action.id not in MUTATING])
         self.set_class(run.is_side_by_side, "-two")
@@ -113,6 +117,7 @@ class LiveScreen(SizedScreen):
         self.metric_detail = MetricDetailController(panes.metrics, driver)
         self.findings = FindingsController(self, run, panes.events, self.pane_layout, self.filters)
         self.lifecycle = LifecycleController(self, run)
+        self.actions = ActionListController(self, run, self.selection, self.commands, self.lifecycle)
         self.alerts = RunAlerts(self, run, app.errors)
         self.tutorial = open_tutorial(
             driver,
@@ -185,6 +190,7 @@ class LiveScreen(SizedScreen):
             self.driver.runs,
             is_agent_down=self.sim.lifecycle.is_down(self.selection.agent),
             has_tutorial=self.tutorial is not None,
+            can_undo=bool(self.driver.undo_log),
             has_suggestions=self.suggestions.is_enabled,
             has_status_event=self.renderer.headline.index > 0,
             has_control=bool(self.control.fault),
@@ -238,6 +244,12 @@ class LiveScreen(SizedScreen):
     def can_break_calls(self) -> bool:
         return False
 
+    def accepts(self, command: Command) -> bool:
+        return True
+
+    def open_command_form(self, form: CommandForm) -> None:
+        self.faults.open_command_form(form)
+
     def inform(self, text: str, *, title: str = "", timeout: float | None = None) -> None:
         self.app.clear_notifications()
         self.notify(text, title=title, timeout=timeout, markup=False)
@@ -264,9 +276,8 @@ class LiveScreen(SizedScreen):
         self.panes.selection_line.show(self.selection.summary(), unavailable)
         pane = PendingPane if self.panes.messages.pending.has_focus else None
         unavailable |= self.pending.unavailable_keys() if pane else frozenset()
-        self.panes.footer.show(
-            paused=self.driver.paused, unavailable=unavailable, labels=self.pending.key_labels(), pane=pane
-        )
+        labels = self.pending.key_labels() | ({"tour.back": ""} if self.tutorial else {})  # the panel has that key
+        self.panes.footer.show(paused=self.driver.paused, unavailable=unavailable, labels=labels, pane=pane)
         self.suggestions.draw()
 
     def open_dialog(self, dialog: Dialog) -> None:
@@ -301,13 +312,14 @@ class LiveScreen(SizedScreen):
     def save_after_error(self) -> str:
         return self.lifecycle.save_after_error()
 
-    def palette_commands(self) -> Iterator[SystemCommand]:
+    def palette_entries(self) -> Iterator[Entry]:
+        yield from [entry for entry in self.actions.entries(self._available_actions()) if entry.group]
         if self.session.differences:
             help_text = "Show how this replay differs from the recorded run"
-            yield SystemCommand("Recorded results", help_text, partial(self.call_later, self.show_differences))
+            yield Entry("Recorded results", help_text, "", self.show_differences)
         for name, preset in PRESETS.items():
-            choose = partial(self.app.call_later, self.run_action, f"layout({name!r})")
-            yield SystemCommand(f"Layout: {preset.title}", f"Show {preset.description}", choose)
+            choose = partial(self.run_action, f"layout({name!r})")
+            yield Entry(f"Layout: {preset.title}", f"Show {preset.description}", "", choose)
 
     @on(HeaderBar.ReplayMarkClicked)
     def show_differences(self) -> None:
@@ -450,11 +462,25 @@ class LiveScreen(SizedScreen):
     def action_byzantine(self) -> None:
         self.faults.open_byzantine_dialog()
 
-    def action_inject(self) -> None:
-        self.faults.open_inject_dialog()
+    def action_list_actions(self) -> None:
+        if not self.faults.open_expected_command():
+            self.actions.open(self._available_actions())
+
+    def _available_actions(self) -> list[Action]:
+        unavailable = self.unavailable_actions
+        return [action for action in self.ACTIONS if action.id not in unavailable]
 
     def action_next_fault(self) -> None:
-        self.suggestions.advance()
+        with self.driver.undo_log.one_action():
+            self.suggestions.advance()
+
+    def action_undo_or_go_back(self) -> None:
+        if self.tutorial is None:
+            undo_latest_action(self, self.run)
+            return
+        self.tutorial.go_back()
+        self.driver.undo_log.forget_after(self.driver.sim.events)
+        self.draw(everything=True)
 
     def action_command(self) -> None:
         self.commands.open_prompt()
@@ -478,7 +504,8 @@ class LiveScreen(SizedScreen):
     # Pending messages and timers
 
     def action_toggle_manual_mode(self) -> None:
-        self.pending.toggle_manual_mode()
+        with self.driver.undo_log.one_action():
+            self.pending.toggle_manual_mode()
 
     @on(NetworkPane.MessageClicked)
     def _select_clicked_message(self, event: NetworkPane.MessageClicked) -> None:
@@ -599,7 +626,7 @@ class LiveScreen(SizedScreen):
             self.causes.inspect_selection()
             return
         pane = self.panes.main_view_with_selection(call.row.key)
-        self.app.push_screen(CallScreen(pane, call, self.action_inject if self.can_break_calls else None))
+        self.app.push_screen(CallScreen(pane, call, self.action_list_actions if self.can_break_calls else None))
 
     @on(AgentsPane.Inspect)
     @on(NetworkPane.Inspect)
@@ -656,7 +683,7 @@ class LiveScreen(SizedScreen):
             self.draw(everything=True)
 
     def action_tutorial(self, command: str) -> None:
-        """Go `on` to the next step, go `back` to the previous one, or `leave` the tutorial."""
+        """Go `on` to the next step, or `leave` the tutorial."""
         if self.tutorial is None:
             self.inform("This run is not a tutorial. The Tutorials tab of the menu lists them.")
         elif command == "on" and (following := self.tutorial.next_session()):
@@ -666,10 +693,9 @@ class LiveScreen(SizedScreen):
             self.tutorial.leave()
             self.tutorial = None
             self.pane_layout.arrange()
-        elif command == "back":
-            self.tutorial.go_back()
         else:
-            self.tutorial.advance(self.commands.run_and_draw)
+            with self.driver.undo_log.one_action():
+                self.tutorial.advance(self.commands.run_and_draw)
         self.draw(everything=True)
 
     def _select_for_tutorial(self, agent: int) -> None:

@@ -9,7 +9,7 @@ from app.config.settings import Settings
 from app.screens.dialog_keys import DialogKeys
 from app.screens.form import FormRow
 from app.screens.live.footer import LiveFooter
-from tests.support.app import NARROW, open_live_screen, open_menu, press, screen_text
+from tests.support.app import NARROW, choose_action, open_live_screen, open_menu, press, screen_text
 
 pytestmark = pytest.mark.integration
 
@@ -18,10 +18,10 @@ def rows_of(dialog):
     return [[str(label.content) for label in row.query("Label")] for row in dialog.query(FormRow)]
 
 
-@pytest.mark.parametrize("key", ["i", *[pytest.param(key, marks=pytest.mark.slow) for key in "lesg"]])
+@pytest.mark.parametrize("key", ["i p u t enter", *[pytest.param(key, marks=pytest.mark.slow) for key in "lesg"]])
 async def test_each_field_is_beside_its_label_and_looks_different(key):
     async with open_live_screen(scenario="raft", size=NARROW) as (screen, pilot):
-        await press(pilot, key)
+        await press(pilot, *key.split())
         dialog = screen.app.screen
         controls = dialog.query("Input, Select")
         assert controls and len({control.region.x for control in controls}) == 1
@@ -34,13 +34,13 @@ async def test_each_field_is_beside_its_label_and_looks_different(key):
 
 async def test_a_hint_does_not_repeat_its_label():
     async with open_live_screen(scenario="pow") as (screen, pilot):
-        await press(pilot, "i")
-        assert rows_of(screen.app.screen)[1:4] == [["payer", ""], ["to", "the payee"], ["amount", ""]]
+        await choose_action(pilot, "pay")
+        assert rows_of(screen.app.screen)[:3] == [["payer", ""], ["to", "the payee"], ["amount", ""]]
 
 
 async def test_an_argument_with_choices_is_a_list_that_may_stay_empty_if_it_is_optional():
     async with open_live_screen(scenario="voting") as (screen, pilot):
-        await press(pilot, "i", "ctrl+s", "i")
+        await press(pilot, "i", *"propose", "enter", "ctrl+s", "i", *"propose", "enter")
         screen.app.screen.query_one("#argument-rule", Select).value = "borda"
         await press(pilot, "ctrl+s")
         assert [command.partition("propose")[2] for command in screen.sim.commands] == ["", " borda"]

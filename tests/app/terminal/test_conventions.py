@@ -103,7 +103,6 @@ DIALOGS = {
     "p": ("Partition the network", "3 One third", "o One-way", "what ticked agents send"),
     "l": ("Link faults", "bandwidth"),
     "b": ("Byzantine fault", "fabricator"),
-    "i": ("Scenario command", "the text of the"),
     "s": ("Save the run", "gossip-7.swarm"),
     "e": ("Export the run so far", "until"),
     "g": ("Go to a time or event", "event 0"),

@@ -260,7 +260,7 @@ async def test_the_dialogs_offer_what_either_side_can_do() -> None:
         await press(pilot, "b")
         assert "Current behaviour: silent" in screen_text(screen.app)
         await press(pilot, "escape", "i")
-        assert "pay: sign and broadcast a payment" in screen_text(screen.app)
+        assert "Sign and broadcast a payment" in screen_text(screen.app)
         await press(pilot, "escape")
         assert {"client", "c-1", "primary"} <= set(screen.commands.completions("crash "))
 

@@ -6,8 +6,7 @@ import pytest
 from textual.widgets import Input, Select
 
 from engine.views.faults import active_faults
-from scenarios.registry import find, names
-from tests.support.app import NARROW, open_live_screen, play_to, press, screen_text, settle, toasts
+from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, toasts
 
 pytestmark = pytest.mark.integration
 
@@ -46,13 +45,3 @@ async def test_restart_takes_the_only_crashed_agent_and_byzantine_refuses_one():
         screen.run_command("crash a-03,a-04")
         await press(pilot, "r")
         assert "Select one of the 2 agents that are down" in toasts(screen.app)[0]
-
-
-# Delegation has no commands, and hierarchy's only command is for runs with a fixed number of jobs.
-@pytest.mark.parametrize("name", [name for name in names() if name not in ("delegation", "hierarchy")])
-async def test_inject_works_with_enter_and_its_defaults(name):
-    async with open_live_screen(find(name).presets["demo"], scenario=name, size=NARROW) as (screen, pilot):
-        await play_to(screen, pilot, 5, everything=False)
-        await press(pilot, "i", "enter")
-        assert screen.app.screen is screen, screen_text(screen.app)
-        assert any(sim.commands for sim in screen.run.sims)

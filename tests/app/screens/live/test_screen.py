@@ -18,10 +18,11 @@ from app.config.settings import Settings
 from app.live.session import Session
 from app.screens.dialog import Dialog
 from app.screens.help.screen import HelpScreen
+from app.screens.key_hints import displayed_key
 from app.screens.live.compare import CompareScreen
 from app.screens.live.dialogs.byzantine import ByzantineDialog
+from app.screens.live.dialogs.command_form import CommandFormDialog
 from app.screens.live.dialogs.export import ExportDialog
-from app.screens.live.dialogs.inject import InjectDialog
 from app.screens.live.dialogs.links import LinkDialog
 from app.screens.live.dialogs.partition import PartitionDialog
 from app.screens.live.inspector import InspectScreen
@@ -36,6 +37,7 @@ from tests.support.app import (
     NARROW,
     WIDE,
     Clock,
+    choose_action,
     forward,
     live,
     open_application,
@@ -254,7 +256,7 @@ async def test_key_misbehave_offers_the_faults_of_the_agents_role() -> None:
 @pytest.mark.integration
 async def test_key_own() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "i", *"the owl has landed", "enter")
+        await press(pilot, "i", *"rumour", "enter", *"the owl has landed", "enter")
         assert live(screen.app) is screen
         assert commands(screen) == ['rumour a-01 "the owl has landed"']
         assert "the owl has landed" in screen.run.framer.event_lines()[-1].text
@@ -592,7 +594,7 @@ async def test_ctrl_c_says_how_to_quit() -> None:
 async def test_key_own_suggests_valid_arguments(scenario: str, command: str) -> None:
     async with open_live_screen({}, scenario=scenario) as (screen, pilot):
         screen.sim.run(until=0.5)
-        await press(pilot, "i", "ctrl+s")
+        await press(pilot, "i", *command.split()[0], "enter", "ctrl+s")
         assert not isinstance(screen.app.screen, Dialog)
         assert screen.sim.commands[-1].endswith(command)
 
@@ -757,10 +759,13 @@ async def test_an_error_keeps_the_text_and_gives_its_position() -> None:
         await press(pilot, "enter")
         assert line(screen).value == "crash a-01 now"
         assert "column 12" in hint(screen)
-        assert line(screen).cursor_position == 11
+        assert line(screen).cursor_position == len("crash a-01 now")
+        assert [piece.text for piece in line(screen).render_line(0) if piece.style.reverse][:1] == ["now"]
         assert screen.sim.commands == []
         await press(pilot, "backspace")
         assert "column" not in hint(screen)
+        await press(pilot, "enter", "ctrl+u", *"heal")
+        assert line(screen).value == "heal"
 
 
 @pytest.mark.integration
@@ -920,9 +925,9 @@ async def test_an_error_in_a_dialog_keeps_it_open() -> None:
 @pytest.mark.integration
 async def test_an_unknown_agent_is_reported_in_the_dialog() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "i")
+        await choose_action(pilot, "rumour")
         dialog = screen.app.screen
-        assert isinstance(dialog, InjectDialog)
+        assert isinstance(dialog, CommandFormDialog)
         dialog.query_one("#argument-agent", Input).value = "nobody"
         dialog.query_one("#argument-text", Input).value = "news"
         await press(pilot, "enter")
@@ -933,7 +938,8 @@ async def test_an_unknown_agent_is_reported_in_the_dialog() -> None:
 @pytest.mark.integration
 async def test_a_missing_argument_is_named() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "i", "backspace", "enter")  # the text is selected
+        await choose_action(pilot, "rumour")
+        await press(pilot, "backspace", "enter")  # the text is selected
         assert "rumour requires text" in screen_text(screen.app)
 
 
@@ -1367,9 +1373,8 @@ async def test_a_scenario_without_views_gets_default_views(
         await press(pilot, "b")
         assert toasts(screen.app) == ["Nothing but agents has no Byzantine faults. Use crash, freeze or slow."]
         await press(pilot, "i")
-        [told] = toasts(screen.app)
-        assert told.startswith("Nothing but agents has no commands of its own")
-        await press(pilot, "2", "enter")
+        assert "Freeze" in screen_text(screen.app) and "breaks the protocol" not in screen_text(screen.app)
+        await press(pilot, "escape", "2", "enter")
         assert "count" in screen_text(screen.app)
 
 
@@ -1396,9 +1401,9 @@ async def test_a_violated_invariant_is_shown_in_the_header(relay: str) -> None:
 
 
 @pytest.mark.integration
-async def test_the_inject_dialog_fits_any_arguments(relay: str) -> None:
+async def test_the_form_of_a_command_fits_any_arguments(relay: str) -> None:
     async with open_live_screen({}, scenario=relay) as (screen, pilot):
-        await press(pilot, "i")
+        await choose_action(pilot, "cheer")
         assert screen.app.screen.query_one("#argument-runner", Input).value == "r-1"
         await press(pilot, "ctrl+s")
         assert commands(screen) == ["cheer r-1"]
@@ -1413,7 +1418,8 @@ async def test_the_palette_lists_every_action() -> None:
         app = screen.app
         titles = {command.title: command.help for command in app.get_system_commands(screen)}
         for action in LIVE:
-            assert any(title.startswith(action.label) and text == action.help for title, text in titles.items())
+            assert any(title.endswith(f"  ({displayed_key(app, action)})") for title in titles), action.id
+        assert {"Freeze a-01", "Rumour", "Add an agent"} <= set(titles)
         assert not {"Quit", "Keys", "Maximize"} & set(titles)
 
 
@@ -1465,8 +1471,8 @@ async def test_a_run_that_cannot_start_is_reported_in_the_menu() -> None:
 async def test_every_dialog_fits_its_frame() -> None:
     """The buttons and the error of each dialog are visible at the smallest supported size."""
     async with open_live_screen({"agents": 40}, size=NARROW) as (screen, pilot):
-        for key in ("p", "l", "b", "i"):
-            await press(pilot, key)
+        for key in ("p", "l", "b", "i r u m enter"):
+            await press(pilot, *key.split())
             dialog = screen.app.screen
             assert isinstance(dialog, Dialog)
             box = dialog.query_one("#dialog").region

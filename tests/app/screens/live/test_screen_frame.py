@@ -19,7 +19,7 @@ from tests.support.paths import RELEASES
 
 pytestmark = pytest.mark.integration
 
-FOOTER = " space Resume  c Crash  r Restart  p Partition  h Heal  m Menu  ? Help  q Quit"
+FOOTER = " space Resume  c Crash  p Partition  i Actions  ⌫ Undo  m Menu  ? Help  q Quit"
 FOOTER_KEYS = FOOTER.strip().split("  ")
 PLACES = {
     (80, 24): {
@@ -125,7 +125,7 @@ async def test_a_tutorial_leaves_room_for_the_panes_and_the_footer(size, panes):
     async with open_live_screen({}, scenario="pbft", size=size, tutorial="crash") as (screen, pilot):
         assert len(regions(screen)) == panes
         assert all(TITLES[number] in pane_lines(screen, number)[0] for number in (AGENTS, MESSAGES, METRICS))
-        assert FOOTER.partition("Resume")[2] in screen_text(pilot.app)
+        assert "  c Crash  p Partition  i Actions  m Menu  ? Help  q Quit" in screen_text(pilot.app)
 
 
 async def test_a_terminal_with_room_for_one_pane_starts_with_the_main_view():
@@ -285,7 +285,7 @@ async def test_a_run_that_ends_during_a_partition_is_not_called_done():
 
 async def test_footer_keys_keep_their_places_and_are_dimmed_when_unavailable():
     async with open_live_screen(size=NARROW) as (screen, pilot):
-        assert (footer(screen), dimmed(screen)) == (FOOTER, {"r Restart", "h Heal"})
+        assert (footer(screen), dimmed(screen)) == (FOOTER, {"⌫ Undo"})
         await press(pilot, "c", "p", "enter")
         assert (footer(screen), dimmed(screen)) == (FOOTER, {"c Crash"})
         await press(pilot, "4", "down", "space")
@@ -293,31 +293,29 @@ async def test_footer_keys_keep_their_places_and_are_dimmed_when_unavailable():
 
 
 async def test_a_wider_footer_has_more_keys():
-    async with open_live_screen(size=(120, 40)) as (screen, _):
+    async with open_live_screen(size=(120, 40)) as (screen, pilot):
         assert footer(screen) == (
-            " space Resume  . Step  u Manual  c Crash  r Restart  p Partition  h Heal  l Links  b Byzantine"
+            " space Resume  , Back  -/+ Speed  c Crash  r Restart  p Partition  h Heal  i Actions  ⌫ Undo"
             "  m Menu  ? Help  q Quit"
         )
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize(("scenario", "label"), [("gossip", "Rumour"), ("pbft", "Pay")])
-async def test_the_key_for_the_scenarios_commands_is_named_after_the_one_that_it_opens(scenario, label):
-    async with open_live_screen(scenario=scenario, size=(160, 40)) as (screen, pilot):
-        assert f"  i {label}  " in footer(screen)
-        await press(pilot, "i")
-        assert f"{label.lower()}: " in screen_text(screen.app)
+        for key, speed in (("+", 2), ("-", 1)):
+            await pilot.click(screen.panes.footer, offset=(footer(screen).index(key), 0))
+            await settle(pilot)
+            assert screen.driver.speed == speed
+        await pilot.resize_terminal(140, 40)
+        await settle(pilot)
+        assert "  _ Slow motion  " in footer(screen)
 
 
 async def test_the_footer_shows_the_users_keys():
-    settings = Settings(keys={"crash": "f5", "heal": "alt+h"})
+    settings = Settings(keys={"crash": "f5", "own": "alt+i"})
     async with open_live_screen(size=NARROW, settings=settings) as (screen, _):
-        assert footer(screen) == " space Resume f5 Crash r Restart p Partition alt+h Heal m Menu ? Help q Quit"
+        assert footer(screen) == " space Resume  f5 Crash  p Partition  alt+i Actions  ⌫ Undo  m Menu  ? Help"
 
 
-async def test_the_narrowest_footer_keeps_every_key():
+async def test_the_narrowest_footer_keeps_the_main_keys():
     async with open_live_screen(size=(60, 18)) as (screen, _):
-        assert footer(screen) == " space c Crash r Restart p Partition h Heal m Menu ? Help q"
+        assert footer(screen) == " space Resume  c Crash  p Partition  i Actions  ? Help"
 
 
 # Side-by-side runs

@@ -133,7 +133,7 @@ async def test_an_attached_screen_shows_the_past_and_injects_a_fault(start):
     mirror.start(run, ())
     app = SwarmscopeApp(Session("watch-mcp", mirror.hello.params, 0, real_time=run))
     async with app.run_test(size=(80, 24)) as pilot:
-        await pilot.press("i")
+        await pilot.press("i", *"fault", "enter")
         await until(lambda: app.screen.query("#fault-delay"))
         await pilot.press("ctrl+s")
         await until(lambda: any("fault drop" in command for command in run.sim.commands))

@@ -1,0 +1,108 @@
+"""Commands with their arguments filled in for a run, from the commands' declarations."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import zip_longest
+from string import digits
+from typing import NamedTuple
+
+from engine.base.commands.grammar import parse
+from engine.base.commands.specs import ArgSpec, CommandSpec
+from engine.base.commands.values import quote
+from engine.base.commands.vocabulary import ScenarioCommand
+from engine.base.errors import CommandError
+from engine.declarations.params import find_spec, named_values, parameter_text
+from engine.simulation import Simulation
+
+AGENT_ARGUMENT_KINDS = ("agent", "who")
+
+
+class CommandForm(NamedTuple):
+    """The command `name`, with a text in `values` for each of its `args`. An empty text is not filled in."""
+
+    name: str
+    title: str
+    help: str
+    args: tuple[ArgSpec, ...]
+    values: tuple[str, ...]
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether each required argument has a value."""
+        return all(value or one.optional or is_keyword(one) for one, value in zip(self.args, self.values, strict=True))
+
+    def command(self) -> str:
+        """Return the text of the command. Raise CommandError if a required value is empty."""
+        words = [self.name]
+        for argument, value in zip(self.args, self.values, strict=True):
+            if is_keyword(argument):
+                words.append(argument.choices[0])
+            elif value:
+                words.append(quote(value) if argument.kind in ("word", "text") else value)
+            elif argument.optional:
+                break
+            else:
+                raise CommandError(f"{self.name} requires {argument.name}: {argument.help or argument.kind}")
+        return " ".join(words)
+
+
+def is_keyword(argument: ArgSpec) -> bool:
+    """Return whether `argument` is a fixed word, such as `for` in `spike x3 for 20s`."""
+    return len(argument.choices) == 1
+
+
+def form_with(spec: CommandSpec, values: Sequence[object]) -> CommandForm:
+    """Return the form of a scenario's command, with `values` for its first arguments."""
+    title = spec.name.replace("-", " ").replace("_", " ")
+    texts = tuple([str(value) for _, value in zip_longest(spec.args, values, fillvalue="")])
+    return CommandForm(spec.name, _capitalize(title), _capitalize(spec.help), spec.args, texts)
+
+
+def example_arguments(spec: CommandSpec) -> Sequence[object]:
+    """Return the arguments in the example of a scenario's command. A missing or invalid example has none."""
+    try:
+        example = parse(spec.example, {spec.name: spec})
+    except CommandError:
+        return ()
+    return example.command.args if example is not None and isinstance(example.command, ScenarioCommand) else ()
+
+
+def example_form(spec: CommandSpec, sim: Simulation, selected: str) -> CommandForm:
+    """Return the form of a scenario's command, with the values of its example and agents of `sim`.
+
+    The agent `selected` takes the first place whose example has its role.
+    """
+    values: list[str] = []
+    for argument, value in zip_longest(spec.args, example_arguments(spec)):
+        if argument.kind in AGENT_ARGUMENT_KINDS:
+            values.append(_agent_with_role_of(str(value), sim, selected, excluded=values))
+        else:
+            values.append("" if argument.optional or value is None else str(value))
+    return form_with(spec, values)
+
+
+def switch_form(name: str, sim: Simulation) -> CommandForm:
+    """Return the form that switches the parameter `name` of `sim`, with another choice than the current one."""
+    parameter, current = find_spec(type(sim.params), name), parameter_text(named_values(sim.current_params)[name])
+    value = next((choice for choice in parameter.choices if choice != current), current)
+    arguments = (ArgSpec("", "word", choices=(name,)), ArgSpec(name, "word", parameter.help, choices=parameter.choices))
+    others = " or ".join([choice for choice in parameter.choices if choice != current])
+    help_text = f"Change it from {current} to {others or 'another value'}"
+    return CommandForm("switch", f"Switch {name.replace('_', ' ')}", help_text, arguments, (name, value))
+
+
+def _agent_with_role_of(example: str, sim: Simulation, selected: str, excluded: Sequence[str]) -> str:
+    """Return an agent with the role of the agent `example`, preferably `selected`, or "" if there is none."""
+    agents = [sim.agent(agent) for agent in sim.present()]
+    alike = [agent for agent in agents if agent.name.rstrip(digits) == example.rstrip(digits)]  # b-1 for b-01
+    role = next((agent.role for agent in agents if agent.name == example), alike[0].role if alike else "")
+    names = [agent.name for agent in agents if (not role or agent.role == role) and agent.name not in excluded]
+    if not names:
+        return ""
+    return quote(selected if selected in names else names[0])
+
+
+def _capitalize(text: str) -> str:
+    """Return `text` with a capital first letter. Unlike `str.capitalize`, this keeps the other capitals."""
+    return text[:1].upper() + text[1:]

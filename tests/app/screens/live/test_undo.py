@@ -1,0 +1,68 @@
+"""Undo on the live screen, and the notice of a replay."""
+
+import pytest
+from textual.events import Paste
+
+from engine.base.commands.specs import CommandSpec
+from scenarios.registry import find
+from tests.support.app import NARROW, forward, open_live_screen, press, screen_text, settle, toasts, write
+
+pytestmark = pytest.mark.integration
+
+
+def status_line(screen):
+    return screen_text(screen.app).splitlines()[1]
+
+
+async def test_one_key_or_dialog_is_one_action():
+    async with open_live_screen(find("gossip").presets["demo"]) as (screen, pilot):
+        digests = []
+        for keys in (["c"], ["l", *"9ms", "tab", "5", "enter"], ["h"], ["N"], None, ["u"]):
+            digests.append(forward(screen, 20).digest)
+            if keys is None:
+                pilot.app.post_message(Paste("loss 1%\nat 99s heal\n"))
+                await settle(pilot)
+            await press(pilot, *(keys or ["ctrl+s"]))
+            assert screen.sim.digest != digests[-1]
+        for digest in reversed(digests):
+            await press(pilot, "backspace")
+            assert screen.sim.digest == digest
+        assert not screen.driver.future_commands()
+        assert toasts(pilot.app) == ["Took back “crash a-01”. Branch 6 keeps the old run."]
+        await press(pilot, "backspace")
+        assert toasts(pilot.app)[0].startswith("Nothing to undo")
+
+
+async def test_undo_can_be_typed_unless_the_scenario_has_its_own(monkeypatch):
+    async with open_live_screen() as (screen, pilot):
+        await write(pilot, "c:und")
+        await press(pilot, "tab", "enter")
+        assert screen.sim.commands == [] and not screen.commands.prompt.is_open
+        given = []
+        monkeypatch.setattr(type(screen.commands), "specs", {"undo": CommandSpec("undo")})
+        monkeypatch.setattr(screen.driver, "apply", given.append)
+        await write(pilot, ":undo")
+        await press(pilot, "enter")
+        assert [str(timed) for timed in given] == ["undo"]
+
+
+async def test_a_rewound_run_names_the_command_that_will_happen_again_and_the_key_that_drops_it():
+    async with open_live_screen(size=NARROW) as (screen, pilot):
+        forward(screen, 20)
+        await press(pilot, "c")
+        assert "Replay" not in status_line(screen)
+        await press(pilot, ",")
+        assert "Replay: crash a-01" in status_line(screen) and status_line(screen).endswith("n Drop")
+        await press(pilot, "n", "enter")
+        assert "Replay" not in status_line(screen) and forward(screen, 20).commands == []
+
+
+async def test_a_scheduled_command_is_a_replay_only_if_it_has_happened():
+    async with open_live_screen() as (screen, pilot):
+        screen.run_command("at 2s crash a-02")
+        screen.driver.go_to_time(1_000_000)
+        await press(pilot, ",")
+        assert "Replay" not in status_line(screen)
+        screen.driver.go_to_time(3_000_000)
+        await press(pilot, "home")
+        assert "Replay: crash a-02 again at 2.00s" in status_line(screen)
