@@ -193,8 +193,8 @@ def _fallback_headline(sim: Simulation, since: int, latest: NarrationLine | None
     A line from before `since` (µs) has its time. If work has been completed since then, the totals replace it.
     """
     if latest is not None and latest.time < since <= sim.series.work.done_at and (work := work_of(sim)):
-        waiting = f", {work.waiting:,} waiting" if work.waiting else ""
-        return Headline((f"{work.describe(work.done)} so far{waiting}",), "dim", QUIET)
+        unfinished = f", {work.waiting:,} unfinished" if work.waiting else ""  # queued or in progress
+        return Headline((f"{work.describe(work.done)} so far{unfinished}",), "dim", QUIET)
     if latest is not None:
         text = f"at {latest.time / SECOND:,.1f}s · {latest.text}" if latest.time < since else latest.text
         return Headline((text,), "dim", QUIET, index=latest.index)

@@ -93,7 +93,7 @@ def _order_row(sim: Simulation, order: Order) -> BoardTask:
     row = BoardTask(task.id, task.description(), state, tone=TONES[state], note=origin)
     if state != "done":
         return row
-    return replace(row, winner=order.by, winner_name=sim.name_of(order.by), note=f"at {order.price:.2f}, {origin}")
+    return replace(row, winner=order.by, winner_name=sim.name_of(order.by), note=f"price {order.price:.2f}, {origin}")
 
 
 def _held_task_row(sim: Simulation, trader: Trader, held: HeldTask) -> BoardTask:
@@ -126,7 +126,7 @@ def _record_row(sim: Simulation, manager: Manager, record: TaskRecord) -> BoardT
     winner = record.winner if state in ("awarded", "done") else -1
     notes = []
     if winner >= 0:
-        notes.append(f"at {record.price:.2f}")
+        notes.append(f"price {record.price:.2f}")
     elif state != "bidding":
         notes.append(record.why)
     if record.tries > 1:

@@ -62,13 +62,32 @@ def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
         notes[contractor] = RowNote(_refusal_text(sim, contractor, refusal.why.removeprefix("is ")))
     highest = max([bid.amount for bid in record.bids.values()], default=0.0)
     for contractor, bid in record.bids.items():
-        note = RowNote(f"{bid.amount:.2f}", "plain", bid.amount / highest if highest > 0 else 0.0)
+        share = bid.amount / highest if highest > 0 else 0.0
+        note = RowNote(_bid_text(sim, record, contractor), "plain", None if sim.params.stated.worths else share)
         if record.state in AWARDED_STATES and contractor == record.winner:
             verb = "pays" if sim.params.is_sale else "gets"
-            note = RowNote(f"{note.text} wins, {verb} {record.price:.2f}", "good", note.bar)
+            note = RowNote(f"{note.text} wins, {verb} {_amount_text(sim, record.price)}", "good", note.bar)
         notes[contractor] = note
-    notes[manager.id] = RowNote(f"announces {record.task.description()}", "accent")
+    task = record.task
+    subject = f"a {task.needs} task, size {task.size}" if task.needs else task.description()
+    notes[manager.id] = RowNote(f"announces {subject}", "accent")
     return notes
+
+
+def _bid_text(sim: Simulation, record: TaskRecord, contractor: int) -> str:
+    """Return a contractor's bid and, if the parameters state them, its value or cost."""
+    text = _amount_text(sim, record.bids[contractor].amount)
+    agent = sim.agents[contractor]
+    if not sim.params.stated.worths or not isinstance(agent, Worker):
+        return text
+    worth = _amount_text(sim, sim.params.task_cost(record.task, agent.profile))
+    return f"{text} ({'value' if sim.params.is_sale else 'cost'} {worth})"
+
+
+def _amount_text(sim: Simulation, amount: float) -> str:
+    """Format an amount in cents. Stated amounts are usually whole, and then have no decimals."""
+    text = f"{amount:.2f}"
+    return text.removesuffix(".00") if sim.params.stated.worths else text
 
 
 def _refusal_text(sim: Simulation, contractor: int, reason: str) -> str:

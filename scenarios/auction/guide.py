@@ -13,7 +13,8 @@ GUIDE = Guide(
     main_view=(
         "The timeline has a row for each manager and each contractor; concurrent tasks get extra rows. The current "
         "round is on the right: the task that the manager announced, each contractor's bid or refusal, and the "
-        "winner. Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
+        "winner. A stated value or cost follows its bid. A task needs one capability, such as `paint`. "
+        "Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
         "below the rows shows the timer that the market waits for. Zoom the view for the board, which lists tasks "
         "with their bids, progress and remaining lease.\n\n"
         "A contractor is `barred` after repeated failed awards: the manager ignores its bids for ten lease periods."
@@ -26,7 +27,7 @@ GUIDE = Guide(
         "↯": "a lease expired",
         "↶": "a task was returned or abandoned",
         "✕": "the agent is down; dots continue its row",
-        "━ ┊": "on the time axis and across the rows: a partition. A letter after each name is the agent's side",
+        "┊": "across the rows: the start and the end of a partition. A letter after each name is the agent's side",
         "☠": "after a name: the agent is Byzantine",
         "╸ ─": "below the rows: the timer that the market waits for. `━` is the time left",
         "▸ ·": "on the board: a task that is open for bids, and any other open task",

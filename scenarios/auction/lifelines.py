@@ -20,6 +20,7 @@ from scenarios.auction.participant import Worker
 
 WINDOW_US = 12 * SECOND
 MAX_CONTRACTORS = 40
+STATED_NOTE_WIDTH = 36  # for a bid, its value and the price, in place of the bar
 FRAME_ROWS = 3  # the title, the time axis and the countdown
 WORKING, DOWN, ANNOUNCED, IDLE, MANAGING, REANNOUNCED, LEASE_EXPIRED, RETURNED = range(8)
 STATES = (
@@ -70,7 +71,8 @@ def task_timeline(sim: Simulation) -> Lifelines:
         sim.now,
         WINDOW_US,
         others=tuple([(len(present) - len(shown)) * (state == IDLE) for state in range(len(STATES))]),
-        head="" if round is None else f"Bids for {round.record.task.id}",
+        head="" if round is None else f"Bids for {'item' if sim.params.is_sale else 'task'} {round.record.task.id}",
+        note_width=STATED_NOTE_WIDTH if sim.params.stated.worths else 0,
         waits=waiting.waits(sim),
         has_bars=not sim.params.is_peer_trading,
         spaced_lines=_most_lines(sim),

@@ -70,7 +70,7 @@ class AuctionMetrics(AuctionObservers):
 
     @metric(
         theory="(n−1)/(n+1) for n bidders with values uniform on [0,1], under second price or in the first-price "
-        "equilibrium: Vickrey 1961",
+        "equilibrium: Vickrey 1961. With a reserve price, the formula of Myerson 1981 replaces it",
         cumulative=True,
     )
     def revenue_mean(self, sim: Simulation) -> float | None:
@@ -107,7 +107,11 @@ class AuctionMetrics(AuctionObservers):
         """other messages per task: progress reports, leases, payments, heartbeats and replication"""
         return self._count_per_task(sim, "upkeep")
 
-    @metric(theory="√(2(n−1)/((n+1)²(n+2))) for n bidders under second price: Vickrey 1961", cumulative=True)
+    @metric(
+        theory="√(2(n−1)/((n+1)²(n+2))) for n bidders under second price: Vickrey 1961. With a reserve price, the "
+        "formula follows from Myerson 1981",
+        cumulative=True,
+    )
     def revenue_sd(self, sim: Simulation) -> float | None:
         """standard deviation of the payments"""
         paid, squares = (sim.meters.distributions.get(name) for name in ("payment", "payment squared"))

@@ -111,4 +111,5 @@ def _revenue_plot(sim: Simulation) -> Plot:
         curves.append(Curve("measured", times, tuple([mean for _, mean in points])))
         if expected := theory.expected_payment(sim):
             curves.append(Curve("theory", (times[0], times[-1]), (expected[0],) * 2, theory=True))
-    return Plot("Mean payment", "s", "payment", tuple(curves), y_range=(0.0, 1.0))
+    highest = max([sim.params.stated.largest or 1.0, *[mean for _, mean in points]])
+    return Plot("Mean payment", "s", "payment", tuple(curves), y_range=(0.0, highest))

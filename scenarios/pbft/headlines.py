@@ -62,11 +62,11 @@ def _view_change_headline(sim: Simulation, up: list[Replica]) -> Headline:
     pending = Counter([replica.view for replica in up if replica.view_pending])
     view = max(pending, key=lambda view: (pending[view], view))
     votes = votes_at_primary(sim, view)
-    brief = f"View change to {view}: {'●' * votes}{'○' * (quorum - votes)}"
+    brief = f"View change to {view}: {votes} of {quorum} votes"
     primary = sim.names[view % sim.params.replicas]
-    full = f"{brief} {votes} of {quorum} votes have reached the next primary {primary}"
+    full = f"{brief} have reached the next primary {primary}"
     if not sim.lifecycle.is_alive(view % sim.params.replicas):
-        full = f"{brief} the next primary {primary} is down"
+        full = f"View change to {view}: the next primary {primary} is down"
         brief = f"Next primary {primary} is down"
     elif view % sim.params.replicas in waiting.silent_replicas(sim):
         full = brief = f"Next primary {primary} is silent"

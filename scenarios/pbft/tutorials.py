@@ -24,7 +24,7 @@ CRASH = Experiment(
         Step(
             goal="the normal case",
             text=(
-                "The primary r0 ♛ gives each request a sequence number (seq). The replicas vote ● twice, prepare and "
+                "The primary r0 ♛ gives each request a sequence number (seq). The replicas vote ■ twice, prepare and "
                 "commit, then execute it ✓."
             ),
             when="answered 4 times",

@@ -184,11 +184,11 @@ def latency_bars(sim: Simulation) -> Bars:
     for client in waiting[:SHOWN_PENDING_REQUESTS]:
         waited = sim.now - client.sent_at
         tone: Tone = "warn" if waited > client.params.timeout_us else "accent"
-        label = f"{client.name} #{client.timestamp}"
+        label = f"{client.name} request {client.timestamp}"
         rows.append(BarRow(label, waited, f"{waited / SECOND:.2f} s …", tone=tone, grows=True))
     completed = (note for note in reversed(sim.trace.notes) if isinstance(note.data, Answered))
     for note in islice(completed, SHOWN_COMPLETED_REQUESTS):
-        label = f"{sim.names[note.agent]} #{note.data.timestamp}"
+        label = f"{sim.names[note.agent]} request {note.data.timestamp}"
         latency = note.data.waited
         rows.append(BarRow(label, latency, f"{latency / SECOND:.2f} s", tone="warn" if note.data.late else "plain"))
     total = len(waiting) + sum([client.completed for client in clients])

@@ -15,7 +15,7 @@ from scenarios.pbft.log import Slot
 from scenarios.pbft.replica import Replica
 from scenarios.pbft.versions import Versions
 
-PHASES = ("pre-prep", "prepare", "commit", "exec")
+PHASES = ("pre-prepare", "prepare", "commit", "execute")
 SHOWN_SEQUENCE_NUMBERS = 4
 
 
@@ -76,7 +76,8 @@ def _status(sim: Simulation, replica: Replica, view: int) -> str:
     if replica.view_pending and replica.mode == "silent":
         return f"→ view {replica.view}, silent"
     if replica.view_pending:
-        return f"→ view {replica.view}, {cluster.held_view_changes(replica, replica.view)} of {sim.params.quorum}"
+        votes = cluster.held_view_changes(replica, replica.view)
+        return f"→ view {replica.view}, {votes} of {sim.params.quorum} votes"
     return "" if replica.view == view else f"view {replica.view}"
 
 

@@ -258,7 +258,7 @@ class Found(Mined):
     """A miner found the first block at its height."""
 
     def get_event_text(self) -> str:
-        return "{who} mines {block} at height {height}" + (_WITHHELD if self.hidden else ", on {parent}.")
+        return "{who} mines block {block} at height {height}" + (_WITHHELD if self.hidden else ", on top of {parent}.")
 
     def get_key_event(self) -> str:
         """Return the key-event text for a public block at a round height."""
@@ -291,7 +291,7 @@ class Fork(CountedNote):
     )
 
     def get_event_text(self) -> str:
-        mined = "{who} mines {block} at height {height}"
+        mined = "{who} mines block {block} at height {height}"
         if self.hidden:
             return mined + _WITHHELD
         if self.behind:

@@ -144,7 +144,8 @@ def hash_power(sim: Simulation) -> StackedBar:
     note = f"{(sim.now - (blocks[-1].time if blocks else 0)) / SECOND:.1f} s since the last block"
     if down := [node.name for node in cluster.miners(sim) if node.power and sim.lifecycle.is_down(node.id)]:
         note += f" · {abbreviate_list(down, 3)} down"
-    return StackedBar("Hash power", tuple(segments), threshold=0.5, note=note)
+    has_attacker = any(segment.is_faulty for segment in segments)  # its segment is first, and ends before or after 50%
+    return StackedBar("Hash power", tuple(segments), threshold=0.5 if has_attacker else None, note=note)
 
 
 def interval_distribution(sim: Simulation) -> Plot:

@@ -14,20 +14,19 @@ GUIDE = Guide(
     main_view=(
         "The title compares the arrival rate with the capacity of the ready workers. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
-        "workers. A number on the line of ready workers marks a step that is smaller than a row.\n\n"
+        "workers. The axis counts tasks, and the numbers on the lines count workers.\n\n"
         "Below the chart, each worker has a timeline. Per-worker routing and teams add a tile for each worker, and "
         "the predictive policy adds its forecast."
     ),
     symbols={
-        "▁▂▃▄▅▆▇█": "in the chart: queued tasks, on the left axis",
-        "━ ┃ ┏ ┓ ┗ ┛": "ready workers, on the right axis",
+        "▁▂▃▄▅▆▇█": "in the chart: queued tasks",
+        "━ ┃ ┏ ┓ ┗ ┛": "ready workers",
         "╌ ╎": "desired workers",
         "┊ ×": "the start and end of a partition, or of a load spike with its factor",
-        "╱": "a worker is starting",
+        "◌": "a worker is starting",
         "▁ ▅": "it is idle, or busy",
         "▒": "it is draining before it is terminated",
         "?": "it is suspected",
-        "φ": "the failure detector's suspicion of a silent worker",
         "✕": "it is down; dots continue its row",
         "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
         "!": "a warning, such as tasks that wait at the clients",

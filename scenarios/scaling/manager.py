@@ -197,7 +197,7 @@ class Manager(Dispatcher):
     def describe_window(self, stabilised: StabilisedRecommendation) -> str:
         """Describe the earlier recommendation that the stabilization window applies."""
         window = format_duration(round(self.params.stabilisation * SECOND))
-        return f"the {window} stabilization window keeps {stabilised.size} from {format_duration(stabilised.made_at)}"
+        return f"{stabilised.size} was recommended within the last {window} (stabilization window)"
 
     def recommend_size(self) -> tuple[int, str]:
         """Return the policy's recommended size, before bounds and rate limits, and the reason as text."""

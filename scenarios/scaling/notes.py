@@ -101,7 +101,7 @@ class Degraded(Note):
 
     def get_event_text(self) -> str:
         backlog = f"{plural(self.waiting, 'task')} queued at the limit of {plural(self.workers, 'worker')}"
-        return f"{{who}} is saturated and sheds low-priority tasks: {backlog}."
+        return f"{{who}} is saturated and will shed low-priority tasks: {backlog}."
 
 
 class Relieved(Note):

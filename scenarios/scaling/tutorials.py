@@ -17,7 +17,7 @@ STARTUP = Experiment(
     ),
     params={**STEADY, "workers": 5, "startup": 10.0},
     script="at 20s spike x4 for 30s",
-    keys="desired workers lead ready workers by the startup time; ╱ is a starting worker",
+    keys="desired workers lead ready workers by the startup time; ◌ is a starting worker",
     speed=2.0,
     strict=True,
     steps=(
@@ -44,7 +44,7 @@ STARTUP = Experiment(
         ),
         Step(
             goal="a new worker is ready",
-            text="╱ marks a starting worker. It takes no tasks until it is ready.",
+            text="◌ marks a starting worker. It takes no tasks until it is ready.",
             when="ready",
             seen=(
                 "The queue grew to {queue}. The coordinator reacted quickly, but the first worker was ready only "
@@ -129,7 +129,7 @@ KILLED = Experiment(
     name="killed",
     title="Workers die during their tasks",
     watch=(
-        "Two of six workers are killed at 10 s, without warning. Their suspicion level φ rises, and within two seconds "
+        "Two of six workers are killed at 10 s, without warning. Their heartbeats stop, and within two seconds "
         "they get no new tasks. When their leases expire, their tasks are retried on other workers and two "
         "replacements start. No task is lost or completed twice."
     ),

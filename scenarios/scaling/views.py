@@ -25,7 +25,7 @@ from engine.base.viewdata.main_view import (
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.parts.lifelines import lifelines, with_faults
+from engine.views.parts.lifelines import Samples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
 from scenarios.scaling import cluster, metrics, waiting
 from scenarios.scaling.manager import Manager
@@ -44,7 +44,7 @@ IDLE, BUSY, STARTING, DRAINING, SUSPECTED, DOWN = range(1, 7)
 STATES = (
     LifeState("▁", "idle", "dim"),
     LifeState("▅", "busy", "accent"),
-    LifeState("╱", "starting", "warn"),
+    LifeState("◌", "starting", "warn"),
     LifeState("▒", "draining", "dim"),
     LifeState("?", "suspected", "warn"),
     LifeState("✕", "down", "bad", once=True),
@@ -53,9 +53,11 @@ STATE_OF_RECORD = {"starting": STARTING, "draining": DRAINING, "leaving": DRAINI
 
 
 def sample(sim: Simulation) -> dict[str, float]:
-    """Return the current values of the time series that are not metrics."""
+    """Return the current values of the curves that the main view draws."""
     clients = cluster.clients(sim)
     return {
+        "queue": float(cluster.count_waiting(sim)),
+        "workers_wanted": float(cluster.desired_size(sim)),
         "ready": float(len(cluster.ready_workers(sim))),
         "offered": 0.0 if clients.closed else clients.load.rate(sim.now) / sim.params.service_rate,
     }
@@ -141,11 +143,13 @@ def timelines(sim: Simulation) -> Lifelines:
     hidden_states = [current[agent] for agent in weights.keys() - set(shown)]
     labels = {agent: _row_label(sim, agent) for agent in shown}
     part = lifelines(sim, _load_title(sim), STATES, shown, TIMELINE_WINDOW_US, labels, weights)
+    samples = samples_since(sim, sim.now - TIMELINE_WINDOW_US, ("queue", "ready", "workers_wanted", "offered"))
     part = replace(
         part,
         lines=tuple([replace(line, timer=_row_timer(sim, line.id)) for line in part.lines]),
-        curves=_size_curves(sim),
-        periods=_spike_periods(sim),
+        curves=_size_curves(sim, samples),
+        unit="tasks",
+        periods=_spike_periods(sim, samples),
         others=tuple([hidden_states.count(state) for state in range(1, len(STATES) + 1)]),
         notes=tuple([(text, tone) for text, tone in _pool_warnings(sim) if tone != "dim"][:2]),
         waits=waiting.waits(sim),
@@ -199,7 +203,7 @@ def _load_title(sim: Simulation) -> str:
         return f"No arrivals, {capacity}"
     if params.loop == "closed":
         return f"{plural(params.users, 'user')}, {capacity}"
-    return f"Arrivals {_format_rate(clients.load.rate(sim.now))}/s, {capacity}"
+    return f"Arrivals {_format_rate(clients.load.rate(sim.now))} tasks/s, {capacity}"
 
 
 def _format_rate(rate: float) -> str:
@@ -218,31 +222,28 @@ def _row_label(sim: Simulation, agent: int) -> tuple[str, Tone]:
     if tone == "good" and cluster.routing(sim) == "central":  # the timeline already shows that it is busy
         text = ""
     if record.state == "suspected" or sim.health(agent) == Health.CRASHED:
-        suspicion = suspicion_level(sim, manager, record)
-        text = "silent" if suspicion is None else f"silent, φ {suspicion:.1f}"
+        text = "silent, timeout" if waiting.lease_wait(sim, manager, record) else "silent"  # before the timer's bar
     return text, "dim" if tone == "good" else tone
 
 
-def _size_curves(sim: Simulation) -> tuple[Curve, ...]:
+def _size_curves(sim: Simulation, samples: Samples) -> tuple[Curve, ...]:
     """Return the queue length and the numbers of ready and desired workers over time."""
-    times = sim.series.times
-    xs = tuple([time / SECOND for time in (*times, sim.now)])
+    xs = tuple([time / SECOND for time in (*samples.times, sim.now)])
+    queued, ready, desired = cluster.count_waiting(sim), len(cluster.ready_workers(sim)), cluster.desired_size(sim)
     series = (
-        ("queue", "queued", cluster.count_waiting(sim)),
-        ("ready", "ready", len(cluster.ready_workers(sim))),
-        ("workers_wanted", "desired", cluster.desired_size(sim)),
+        ("queue", "task queued" if queued == 1 else "tasks queued", queued),
+        ("ready", "worker ready" if ready == 1 else "workers ready", ready),
+        ("workers_wanted", "worker desired" if desired == 1 else "workers desired", desired),
     )
-    return tuple(
-        [Curve(label, xs, (*(sim.series[name] or (0.0,) * len(times)), float(last))) for name, label, last in series]
-    )
+    return tuple([Curve(label, xs, (*samples.values[name], float(last))) for name, label, last in series])
 
 
-def _spike_periods(sim: Simulation) -> tuple[Period, ...]:
+def _spike_periods(sim: Simulation, samples: Samples) -> tuple[Period, ...]:
     """Return the periods in which the load was well above the usual one."""
     usual = sim.params.arrival_rate / sim.params.service_rate
     if not usual:
         return ()
-    factors = zip(sim.series.times, [load / usual for load in sim.series["offered"]], strict=False)
+    factors = zip(samples.times, [load / usual for load in samples.values["offered"]], strict=True)
     periods = []
     for is_spike, group in groupby(factors, key=lambda point: point[1] >= SPIKE_FACTOR):
         if is_spike:

@@ -143,7 +143,7 @@ def _status_parts(task: BoardTask, room: int) -> list[Line]:
             won = next((bid for bid in offers if bid.status == "won"), None)
             parts.append([winner])
             if won is not None and won.amount is not None:
-                parts[-1].append((f" {format_amounts(task, '')[task.bids.index(won)]}", "dim"))
+                parts[-1].append((f" bid {format_amounts(task, '')[task.bids.index(won)]}", "dim"))
     elif task.lease is not None and clamp_fraction(task.lease) < _LOW_LEASE_FRACTION:
         parts.append([winner, (f" ! lease {clean(task.lease_text)}".rstrip(), "warn")])  # the progress rarely fits too
     elif task.progress is not None or task.lease is not None:

@@ -17,7 +17,7 @@ from widgets.kit.viewport import CAUSE_INK, DEFAULT_VIEWPORT, Hotspot, Picture, 
 from widgets.main_view.chain_forks import REORG, block_ink, fork_summary
 from widgets.main_view.chain_geometry import LARGE_TILE, LEFT_MARGIN, RIGHT_MARGIN, TILE_SIZES, ChainGeometry, TilePlace
 from widgets.main_view.chain_labels import draw_labels
-from widgets.main_view.chain_legend import LAGGING_TIP, STATUS_GLYPHS, checkpoint_mark, header_line
+from widgets.main_view.chain_legend import LAGGING_TIP, STATUS_GLYPHS, by_label, checkpoint_mark, header_line
 from widgets.main_view.chain_links import STRAIGHT_LINKS, draw_links
 from widgets.main_view.chain_order import OrderedTree
 from widgets.main_view.navigation import Navigator, Shown
@@ -113,15 +113,21 @@ class _Painter:
         tree, tile = self.geometry.tree, self.geometry.tile
         mark = clean(block.signs[0] if tile is LARGE_TILE else block.mark)
         is_live = tree.is_live(block)
+        if block.status == "invalid" and not is_live:  # ✕ needs a space after it
+            return fit(f"{STATUS_GLYPHS['invalid']} {mark}", tile.width)
+        if mark.isdecimal():  # a number alone would be read as the height
+            mark = by_label(mark, tile.width - (not is_live))
         edge = REORG if block.id in tree.reverted else STATUS_GLYPHS["canonical" if is_live else block.status]
         checkpoint = checkpoint_mark(self.chain, block)
         if tile.width == 1:
             return checkpoint or edge
         if is_live:
+            if checkpoint and block.mark.isdecimal() and tile is not LARGE_TILE:
+                mark = by_label(block.mark, tile.width - 1).rjust(tile.width)
             text = fit(mark, tile.width, "center")
             return checkpoint + text[1:] if checkpoint and text[0] == " " else text
         if len(mark) > tile.width - 2:
-            return fit(edge + mark if len(mark) < tile.width else mark, tile.width)
+            return fit((checkpoint or edge) + mark if len(mark) < tile.width else mark, tile.width)
         if block.id in tree.reverted:
             return edge + fit(mark, tile.width - 1, "center")
         return f"{checkpoint or edge}{fit(mark, tile.width - 2, 'center')}{edge}"

@@ -8,11 +8,12 @@ from itertools import groupby
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import Chain, ChainBlock, Reorganisation
-from widgets.kit.glyphs import CROWN, OMITTED
+from widgets.kit.glyphs import OMITTED
 from widgets.kit.text import Line, cells, clean, fit, format_count, format_seconds
 
 MAX_MARKS_WIDTH = 16  # of a list of agents
 REORG = "↶"
+LEADING = " leading"
 _MAX_BLOCK_WIDTH = 4  # of one block in a bar
 _MIN_BAR_WIDTH = 8  # of the longest bar
 _NUMBERED = re.compile(r"(\D*)(\d+)")
@@ -84,13 +85,13 @@ def fork_summary(
 
 
 def _length_bars(chain: Chain, fork: Fork, width: int, height: int) -> list[Line]:
-    """Draw a bar per branch. The leading one has the crown."""
+    """Draw a bar per branch. A word marks the leading one."""
     leader = leading_contender(chain, fork)
     lengths = [len(contender.blocks) for contender in fork.contenders]
     longest = max(lengths)
     names = [name_agents(chain, contender.marks) if contender.marks else "" for contender in fork.contenders]
     name_width = max([cells(name) for name in names]) + 1
-    room = min(width - name_width - 4 - len(str(longest)), _MAX_BLOCK_WIDTH * longest)
+    room = min(width - name_width - 2 - len(str(longest)) - len(LEADING), _MAX_BLOCK_WIDTH * longest)
     if room < _MIN_BAR_WIDTH:
         return []
     lines: list[Line] = []
@@ -100,10 +101,10 @@ def _length_bars(chain: Chain, fork: Fork, width: int, height: int) -> list[Line
         bar = _draw_branch_bar(fork.contenders[index].blocks, room / longest)
         lines.append(
             [
-                (f"{CROWN if leads else ' '} ", "warn!"),
                 (fit(names[index], name_width), ink),
                 *bar,
                 (f" +{lengths[index]}", ink),
+                (LEADING * leads, "warn!"),
             ]
         )
     return lines

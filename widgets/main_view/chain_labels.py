@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from engine.base.viewdata.main_view import ChainBlock, Tip
 from widgets.agents.summary import side_badge
-from widgets.kit.glyphs import CROWN
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean
 from widgets.main_view.chain_forks import (
+    LEADING,
     MAX_MARKS_WIDTH,
     format_marks,
     leading_contender,
@@ -88,8 +88,8 @@ def _draw_side(sheet: Sheet, geometry: ChainGeometry, band: int) -> None:
     right = sheet.width - 1
     for y in rows:
         glyph = "╮" if y == rows[0] else "╯" if y == rows[-1] else "│"
-        if len(rows) > 1 and sheet.is_free(right, y, 1):
-            sheet.put(right, y, glyph, "faint" if geometry.chain.is_healed else "dim")
+        if len(rows) > 1 and not geometry.chain.is_healed and sheet.is_free(right, y, 1):
+            sheet.put(right, y, glyph, "dim")
     label = clean(side.label)
     if label and sheet.is_free(right - len(label), rows[0], len(label)):
         sheet.put(right - len(label), rows[0], *side_badge(label, len(label)))
@@ -145,7 +145,7 @@ def _label_tip(sheet: Sheet, geometry: ChainGeometry, tip: Tip) -> None:
     used = _put_first_fitting(sheet, after, y, [*[f"{TIP} {name}" for name in names], TIP], "title!")
     contenders = [one for one in (tree.fork.contenders if tree.fork else ()) if block in one.blocks[-1:]]
     if used and tree.fork and leading_contender(geometry.chain, tree.fork) in contenders:
-        used += _put_first_fitting(sheet, after + used, y, [f" {CROWN}"], "warn!")
+        used += _put_first_fitting(sheet, after + used, y, [LEADING], "warn!")
     lengths = [len(contender.blocks) for contender in contenders]
     notes = [clean(note) for note in (tip.note, block.note) if note]
     variants = [", ".join([*[f"+{length} since the fork" for length in lengths], *notes])]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.viewdata.main_view import BlockStatus, Chain, ChainBlock
+from widgets.kit.glyphs import OMITTED
 from widgets.kit.text import Line, clean, clip_clauses, format_count, line_cells
 from widgets.main_view.chain_forks import REORG
 from widgets.main_view.chain_geometry import LEFT_MARGIN, ChainGeometry
@@ -32,6 +33,11 @@ def checkpoint_mark(chain: Chain, block: ChainBlock) -> str:
     return JUSTIFIED if block.id in chain.justified else ""
 
 
+def by_label(number: str, width: int) -> str:
+    """Return the longest text of at most `width` cells that names a block's miner by its `number`."""
+    return next((text for text in (f"by {number}", f"by{number}") if len(text) <= width), number)
+
+
 def header_line(geometry: ChainGeometry, width: int, columns_back: int) -> Line:
     """Return the title and notices at the left, and as much of the legend as fits at the right."""
     chain = geometry.chain
@@ -59,23 +65,30 @@ def _folded_text(geometry: ChainGeometry) -> str:
     return f"{format_count(len(folded))} {kind}{'s' * (len(folded) > 1)} folded"
 
 
+def _maker_entry(chain: Chain, tile_width: int) -> Line:
+    """Explain the text of a tile, with the first agent as the example."""
+    mark = clean(min([mark for tip in chain.tips for mark in tip.marks], default="1"))
+    if not mark.isdecimal():
+        return [(f" {mark} ", "dim!/reverse"), (f" block by {mark}", "dim")]
+    return [(by_label(mark, tile_width), "dim!/reverse"), (f" block by {chain.role or 'agent'} {mark}", "dim")]
+
+
 def _legend_entries(geometry: ChainGeometry) -> list[Line]:
     chain = geometry.chain
     tree = geometry.tree
     drawn = [tree.blocks[key] for key in geometry.places if key not in tree.reverted]
     present = {block.status for block in drawn if not tree.is_live(block)}
     is_tiny = geometry.tile.width == 1
-    entries: list[Line] = []
+    entries: list[Line] = [[(TIP, "title!"), (" tip", "dim")]]
     if is_tiny:
-        entries.append([(f"{STATUS_GLYPHS['canonical']} block", "dim")])
+        entries.append([(f"   {STATUS_GLYPHS['canonical']} block", "dim")])
     else:
-        entries.append([(" 1 ", "dim!/reverse"), (f" block by {chain.role or 'agent'} 1", "dim")])
-    entries.append([(f"   {TIP}", "title!"), (" tip", "dim")])
+        entries.append([("   ", "plain"), *_maker_entry(chain, geometry.tile.width)])
+    if any(geometry.columns[index].folded_count for index in geometry.column_x):
+        entries.append([(f"   {OMITTED}n{OMITTED} n blocks", "dim")])
     for status, name in _STATUS_NAMES.items():
         if status in present:
-            glyph = STATUS_GLYPHS[status]
-            sample = glyph if is_tiny else f"{glyph}1{glyph}"
-            entries.append([(f"   {sample} {name}", "dim")])
+            entries.append([(f"   {STATUS_GLYPHS[status]} {name}", "dim")])
     if tree.reverted:
         entries.append([(f"   {REORG}", "bad!"), (" reverted", "dim")])
     if chain.checkpoint_every:

@@ -62,10 +62,10 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     shown, waits, footer = _lines_and_footer(part, width, room - chart_rows, viewport, axis.start)
     rows = _line_rows(part, len(shown), axis_row + 1, room - chart_rows)
     end_row = rows[-1] + 1 if rows else axis_row + 1
-    shade_periods(sheet, part, axis, chart_rows or end_row - 1, axis_row)
+    shade_periods(sheet, part, axis, chart_rows or end_row - 1)
     if chart_rows:
         values, others = ([_sample_curve(one, axis) for one in curves] for curves in (part.curves, part.other_curves))
-        lifelines_chart.draw(sheet, part.curves, values, others, left_margin, axis_width, chart_rows)
+        lifelines_chart.draw(sheet, part.curves, values, others, left_margin, axis_width, chart_rows, part.unit)
     label_periods(sheet, part, axis, chart_rows, axis_row)
     for row in range(1, end_row):
         if row != axis_row and sheet.is_free(left_margin + axis.now, row, 1):

@@ -62,17 +62,14 @@ def draw_axis(sheet: Sheet, axis: LinearAxis, row: int) -> None:
             sheet.put(axis.left + x + 1, row, f"{label}s", "dim")
 
 
-def shade_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, axis_row: int) -> None:
-    """Tint each period in rows 1 to `rows`. The axis is heavy there too, because a curve may cover the tint."""
+def shade_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) -> None:
+    """Tint each period in rows 1 to `rows`, and mark its start and its end."""
     for period in part.periods:
         left = max(0, axis.column(period.start))
         right = min(axis.now + 1, axis.column(period.end) + 1)
         if right <= left:
             continue
         sheet.set_background(axis.left + left, 1, right - left, rows, f"{period.tone}~4")
-        for x in range(axis.left + left, axis.left + right):
-            if sheet.cells[axis_row][x] == "─":
-                sheet.put(x, axis_row, "━", period.tone)
         for x in (left, right - 1):
             for row in range(1, rows + 1):
                 sheet.put(axis.left + x, row, "┊", f"{period.tone}~2")
@@ -91,12 +88,12 @@ def label_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, ax
         free = (y for y in range(1, rows + 1) if set(sheet.cells[y][x : x + cells(label)]) <= set(" ┊█"))
         y = next(free, axis_row)
         if y == axis_row:
-            _erase_ticks(sheet, y, x, x + cells(label), period.tone)
+            _erase_ticks(sheet, y, x, x + cells(label))
         sheet.put(x, y, label, f"{period.tone}!")
 
 
-def _erase_ticks(sheet: Sheet, y: int, left: int, right: int, ink: str) -> None:
-    """Replace the ticks that touch the columns from `left` to `right` with a heavy line."""
+def _erase_ticks(sheet: Sheet, y: int, left: int, right: int) -> None:
+    """Replace the ticks that touch the columns from `left` to `right` with the plain line."""
     for tick in _TICK.finditer("".join(sheet.cells[y])):
         if tick.start() <= right and tick.end() >= left:
-            sheet.put(tick.start(), y, "━" * len(tick[0]), ink)
+            sheet.put(tick.start(), y, "─" * len(tick[0]), "faint")

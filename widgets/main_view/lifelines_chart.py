@@ -1,30 +1,30 @@
-"""The chart above lifelines: the first curve filled on the left axis, and the others as steps on the right axis."""
+"""The chart above lifelines: the first curve filled on an axis, and the others as steps that carry their values."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import groupby, pairwise
+from itertools import groupby
 from math import ceil, floor, log10
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import Curve
-from widgets.kit.area import filled_column
+from widgets.kit.area import EIGHTHS
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip, format_count
 
-LEFT_MARGIN = 6  # for the left axis
-RIGHT_MARGIN = 20  # for the right axis and the legend
-_RIGHT_AXIS_WIDTH = 5
-_MAX_ROWS_WITH_ALL_TICKS = 6
+LEFT_MARGIN = 6  # for the axis
+RIGHT_MARGIN = 22  # for the legend
+_LEGEND_GAP = 2
 _FILL_TONE = "rose"
+_FILL_INK = "rose~50"  # dark enough for the step lines to be read on it
 _LINE_STYLES = (("━┃┏┓┗┛", "accent!"), ("╌╎╭╮╰╯", "title"), ("┈┊╭╮╰╯", "dim"))  # (glyphs, ink)
 
 
 class _StepScale(NamedTuple):
-    """The right axis: `base` is the value of the lowest of `rows` rows, and each row above adds `per_row`."""
+    """The scale of the steps: `base` is the value of the lowest of `rows` rows, and each row above adds `per_row`."""
 
     base: int
-    per_row: int  # a whole number, so that the labels of the axis are exact
+    per_row: int  # a whole number, so that whole values are on their rows
     rows: int
 
     def row(self, value: float) -> int:
@@ -47,17 +47,22 @@ def draw(
     left: int,
     width: int,
     rows: int,
+    unit: str,
 ) -> None:
     """Draw the chart in rows 1 to `rows` and in `width` columns from `left` on.
 
-    `values` has the value of each curve in each column up to now. The axes also cover the values in `others`.
+    `values` has the value of each curve in each column up to now. The scales also cover the values in `others`.
+    `unit` is that of the first curve.
     """
     highest = _round_up(max([value for line in (values[0], *others[:1]) for value in line]))
     for x, value in enumerate(values[0], left):
         level = max(round(value / highest * 8 * rows), value > 0)
-        for row, (glyph, ink) in enumerate(filled_column(_FILL_TONE, rows, level)):
-            sheet.put(x, rows - row, glyph, ink)
-    _draw_left_axis(sheet, left - 1, rows, highest)
+        full_rows, eighths = divmod(level, 8)
+        for row in range(full_rows):
+            sheet.put(x, rows - row, "█", f"{_FILL_INK}/{_FILL_INK}")
+        if eighths:
+            sheet.put(x, rows - full_rows, EIGHTHS[eighths], _FILL_INK)
+    _draw_axis(sheet, left - 1, rows, highest, unit)
     legend = [("█", _FILL_TONE, curves[0])]
     lines = list(zip(curves[1:], values[1:], _LINE_STYLES, strict=False))
     if lines:
@@ -65,10 +70,10 @@ def draw(
         scale = _step_scale([value for line in covered for value in line], rows)
         for _, line, (glyphs, ink) in reversed(lines):
             _draw_steps(sheet, [scale.row(value) for value in line], left, glyphs, ink)
-        _label_flat_steps(sheet, lines[0][1], scale, left, lines[0][2][1])
-        _draw_right_axis(sheet, left + width, scale)
+        for _, line, (glyphs, ink) in lines:
+            _label_steps(sheet, line, scale, left, glyphs[0], ink)
         legend += [(glyphs[0], ink, curve) for curve, _, (glyphs, ink) in lines]
-    x = left + width + _RIGHT_AXIS_WIDTH + 1
+    x = left + width + _LEGEND_GAP
     for y, (sample, ink, curve) in enumerate(legend[:rows], 1):
         now = f"{format_count(round(curve.ys[-1]))} " if curve.ys else ""
         sheet.put(x, y, clip(f"{sample} {now}{clean(curve.label)}", sheet.width - x), ink)
@@ -84,34 +89,23 @@ def _format_tick(value: float) -> str:
     return f"{value / 1000:.3g}k" if value >= 1000 else f"{value:g}"
 
 
-def _draw_left_axis(sheet: Sheet, x: int, rows: int, highest: float) -> None:
-    tick_values = {1: highest, rows: 0.0}
-    if rows > 4 and rows % 2:
-        tick_values[(rows + 1) // 2] = highest / 2
+def _draw_axis(sheet: Sheet, x: int, rows: int, highest: float, unit: str) -> None:
+    """Draw the axis of the filled curve, with its `unit` below the highest value."""
     for y in range(1, rows + 1):
-        sheet.put(x, y, "┤" if y in tick_values else "│", "faint")
-        if y in tick_values:
-            sheet.put(0, y, _format_tick(tick_values[y]).rjust(x), _FILL_TONE)
+        sheet.put(x, y, "┤" if y in (1, rows) else "│", "faint")
+    for y, label in ((1, _format_tick(highest)), (2, clip(clean(unit), x)), (rows, "0")):
+        sheet.put(0, y, label.rjust(x), _FILL_TONE)
 
 
-def _draw_right_axis(sheet: Sheet, x: int, scale: _StepScale) -> None:
-    rows = scale.rows
-    for y in range(1, rows + 1):
-        has_tick = y == 1 or (y > 2 and (rows - y) % 2 == 0) or y == rows or rows <= _MAX_ROWS_WITH_ALL_TICKS
-        sheet.put(x, y, "├" if has_tick else "│", "faint")
-        if has_tick:
-            sheet.put(x + 1, y, _format_tick(scale.base + (rows - y) * scale.per_row), "accent")
-
-
-def _label_flat_steps(sheet: Sheet, values: list[float], scale: _StepScale, left: int, ink: str) -> None:
-    """Write the new value on a line wherever it changes by too little to reach another row."""
-    runs = [(value, len(list(run))) for value, run in groupby(values)]
+def _label_steps(sheet: Sheet, values: list[float], scale: _StepScale, left: int, glyph: str, ink: str) -> None:
+    """Write each value of a step line on it, at the first place where its horizontal `glyph` is not covered."""
     x = left
-    for (before, length), (value, room) in pairwise(runs):
+    for value, run in groupby(values):
+        length, y, label = len(list(run)), scale.row(value), _format_tick(value)
+        start = "".join(sheet.cells[y][x : x + length]).find(glyph * len(label), int(length > len(label) + 1))
+        if start >= 0 and not sheet.cells[y][x + start - 1].isdigit():
+            sheet.put(x + start, y, label, ink)
         x += length
-        label = _format_tick(value)
-        if scale.row(before) == scale.row(value) and len(label) < room:
-            sheet.put(x, scale.row(value), label, ink)
 
 
 def _draw_steps(sheet: Sheet, rows: list[int], left: int, glyphs: str, ink: str) -> None:

@@ -30,7 +30,7 @@ def draw_states(sheet: Sheet, part: Lifelines, line: Lifeline, row: int, axis: L
                 start = max(0, axis.column(span.start))
                 sheet.put(axis.left + start, row, "·" * (x + length - start), "faint")
                 if span.start >= axis.start:  # at the left edge, the glyph would date an older crash wrongly
-                    sheet.put(axis.left + start, row, state.glyph, state.tone)
+                    sheet.put(axis.left + start, row, f"{state.glyph} ", state.tone)  # ✕ is wider than a cell
             else:
                 before_start = sum(time < span.start for time in times[x : x + length])
                 sheet.put(axis.left + x + before_start, row, state.glyph * (length - before_start), state.tone)

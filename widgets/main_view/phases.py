@@ -13,7 +13,7 @@ from rich.cells import set_cell_size
 
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import PhaseCell, PhaseGrid, PhaseRow
-from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, NO, NO_DATA, NO_VOTE, OMITTED, SHADES, TONE, VOTE, YES, shade
+from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, NO, NO_DATA, OMITTED, SHADES, TONE, YES, shade
 from widgets.kit.text import (
     Line,
     append_fitting,
@@ -28,7 +28,7 @@ from widgets.kit.text import (
 )
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
 from widgets.main_view import countdown
-from widgets.main_view.phases_cells import KEPT, OTHER_VOTES, draw_shade, draw_votes, votes_width
+from widgets.main_view.phases_cells import KEPT, NO_VOTE, OTHER_VOTES, VOTE, draw_shade, draw_votes, votes_width
 from widgets.main_view.phases_layout import arrange
 from widgets.main_view.renderer import (
     Primary,
@@ -39,7 +39,7 @@ from widgets.main_view.versions import tag_ink
 
 MIN_WIDTH = 30
 _MAX_NAME_WIDTH = 12
-_MAX_PHASE_WIDTH = 8
+_MAX_PHASE_WIDTH = 11
 _MAX_ABBREVIATION = 4  # letters of a phase's name
 _MAX_REQUEST_WIDTH = 14
 _MAX_NOTE_WIDTH = 30
@@ -54,7 +54,7 @@ class _Detail(NamedTuple):
     """A level of detail of the grid."""
 
     heading_width: int  # the most cells that a phase gets for the sake of its name
-    votes: bool  # votes are shown as dots or counts, rather than as one shade per phase
+    votes: bool  # votes are shown as squares or counts, rather than as one shade per phase
 
     @property
     def separator(self) -> str:
@@ -63,6 +63,7 @@ class _Detail(NamedTuple):
 
 
 _FULL = _Detail(heading_width=_MAX_PHASE_WIDTH, votes=True)
+_SHORTENED = _Detail(heading_width=7, votes=True)  # only a compound name becomes its initials
 _ABBREVIATED = _Detail(heading_width=2, votes=True)
 _COMPACT = _Detail(heading_width=1, votes=True)
 _SHADED = _Detail(heading_width=1, votes=False)
@@ -184,6 +185,7 @@ def _plan_grid(grid: PhaseGrid, width: int, height: int) -> _Plan:
         return plan._replace(note_width=max(0, min(longest_note, width - gutter - 3)))
     for detail, reserved in (
         (_FULL, min_note_width),
+        (_SHORTENED, min_note_width),
         (_ABBREVIATED, min_note_width),
         (_COMPACT, min_note_width),
         (_SHADED, min_note_width),
@@ -301,12 +303,12 @@ def _legend(grid: PhaseGrid, detail: _Detail) -> list[Line]:
     if detail.votes and any(cell.others for cell in drawn):
         parts.append([(OTHER_VOTES, "plain"), (" for another version", "dim")])
     if detail.votes:
-        parts += [[(VOTE, "plain"), (" vote", "dim")], [(NO_VOTE, "faint"), (" missing", "dim")]]
+        parts += [[(VOTE, "good"), (" vote", "dim")], [(NO_VOTE, "dim"), (" missing", "dim")]]
     else:
         parts.append([(SHADES, "plain"), (" 0–100% of votes", "dim")])
-    parts += [[(YES, "good"), (" done", "dim")], [(NO_DATA, "dim"), (" no message", "dim")]]
     if any(row.crowned for row in grid.rows):
         parts.append([(CROWN, "warn"), (" primary", "dim")])
+    parts.append([(NO_DATA, "dim"), (" no message", "dim")])
     return [[("  ", "plain"), *part] if index else part for index, part in enumerate(parts)]
 
 
@@ -412,7 +414,7 @@ def _hidden_summary(grid: PhaseGrid, plan: _Plan, width: int) -> list[Line]:
         for health in Health
         if unhealthy[health]
     ]
-    parts = parts or [[(f" {HEALTH[Health.UP]} all up", "dim")]]
+    parts = parts or [[(" all up", "dim")]]
     start: Line = [(f"↑ {caption} " if caption else " ", "dim")]
     return [line, append_fitting(start, parts, width)]
 

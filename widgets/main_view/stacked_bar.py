@@ -110,9 +110,11 @@ def _draw_segment(sheet: Sheet, span: _Span, label: str, *, is_selected: bool) -
 def _draw_threshold(sheet: Sheet, threshold: float, left: int) -> None:
     """Mark the column in which the shares from the left add up to `threshold`."""
     x = max(left, min(sheet.width, _edge(threshold, left, sheet.width)) - 1)
-    text = f" {_percent(threshold)} "
+    text = _first_fitting(
+        [f" {_percent(threshold)} of the total ", f" {_percent(threshold)} "], max(x, sheet.width - x) // 2
+    )
+    sheet.put(x, _MARKS_ROW, f"{_THRESHOLD} ", "title!")
     sheet.put(x - len(text) if x >= len(text) else x + 1, _MARKS_ROW, text, "title!")
-    sheet.put(x, _MARKS_ROW, _THRESHOLD, "title!")
 
 
 def _draw_note(sheet: Sheet, note: str) -> None:

@@ -33,7 +33,8 @@ SEQUENCE_DIAGRAM = ChartGuide(
 BLOCK_TREE = ChartGuide(
     "Block tree",
     "Each tile is a block, labelled with its miner, and linked to its parent on the left. A fork starts a new row, "
-    "and the main chain is the brightest. Each side of a partition has its own band of rows.",
+    "and the main chain is the brightest. The `leading` branch is the longest or, with finality, the one with the "
+    "latest justified checkpoint. Each side of a partition has its own band of rows.",
     {
         "#": "a block's height",
         "━ ┳ ┃ ┣ ┗ ┻ ┛ ┏ ┓ ┫ ╋ ╺ ╸ ╻ ╹": "links from blocks to their parents",
@@ -47,7 +48,6 @@ BLOCK_TREE = ChartGuide(
         "┯": "a branch starts here, but is folded for lack of room; the header counts its blocks",
         "◀ ▲": "the nodes whose tip is this block, at the end of a branch or behind it",
         "– ×": "a range of nodes, and a count of those whose names do not fit",
-        "♛": "the longer branch of a fork; with finality, the one with the latest justified checkpoint",
         "◇ ◈ ◆": "with finality: a checkpoint, a justified one, a finalized one",
         "║": "with finality: the end of the finalized chain",
         "↶ →": "a block that a recent reorg reverted; a reorg, from the old tip to the new one",
@@ -60,7 +60,7 @@ VOTE_MATRIX = ChartGuide(
     "Each replica has a row, with the votes that it holds in each phase. The matrix stays on the oldest sequence "
     "number that most correct replicas have not executed.",
     {
-        "● ○": "a vote that the replica has, or lacks",
+        "■ □": "a vote that the replica has, or lacks",
         "A B": "a vote for one of several requests that were given the same sequence number",
         "+": "the votes that follow are for another request than the replica's own",
         "◆": "the replica keeps this prepared certificate from an earlier view",

@@ -16,6 +16,8 @@ if TYPE_CHECKING:
 
 RATE_BUCKETS = 10  # the recent window slides in this many steps
 SERIES_POINTS = 512
+TAIL_POINTS = 200  # a little more than a minute
+TAIL_INTERVAL_US = 320_000  # less than a column of a one-minute timeline in a wide terminal
 FIRST_INTERVAL_US = 10_000  # µs between samples at the start of a run
 _SUB_BUCKETS = 64  # histogram buckets per power of two, for an error below 0.8%
 _SUB_BUCKET_BITS = _SUB_BUCKETS.bit_length()
@@ -239,6 +241,9 @@ class Series:
     At 512 samples, every second one is dropped and the interval doubles. `command_marks` lists the commands of the
     run. For each sample, `states` holds one byte per agent (`Scenario.states`), `expected` the theoretical values,
     and `recent` the values over the recent window (NaN if there is none).
+
+    After `MetricSampler.keep_tail`, `tail` has the time, the states and a few values of the last minute, at a fixed
+    interval. A timeline then stays exact in a long run.
     """
 
     def __init__(self) -> None:
@@ -251,11 +256,22 @@ class Series:
         self.states: list[bytes] = []
         self.work = WorkReading()  # only the latest is kept
         self.recent: dict[str, list[float]] = {}
+        self.tail: list[tuple[int, bytes, Mapping[str, float]]] = []
 
     @property
     def next_time(self) -> int:
         """The virtual time in µs at which the next sample is due."""
         return self.times[-1] + self.interval if self.times else 0
+
+    @property
+    def next_tail_time(self) -> int:
+        """The virtual time in µs at which the next step of `tail` is due."""
+        return self.tail[-1][0] + TAIL_INTERVAL_US if self.tail else 0
+
+    def add_to_tail(self, now: int, states: bytes, sample: Mapping[str, float]) -> None:
+        """Append a step taken at `now` (µs) to `tail`, and drop the oldest one if it is full."""
+        self.tail.append((now, states, sample))
+        del self.tail[:-TAIL_POINTS]
 
     def add(
         self,

@@ -5,7 +5,7 @@ Sampling must not affect the run, so an exception in scenario code gives an empt
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import NEVER
@@ -18,6 +18,8 @@ from engine.runtime.liveness.stalls import next_reading_time, take_reading
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
+TailSample = Callable[["Simulation"], Mapping[str, float]]
+
 
 class MetricSampler:
     """Tells the event loop when to pause for a sample, and stores it in `sim.series` or `sim.meters`."""
@@ -26,11 +28,18 @@ class MetricSampler:
         self._sim = sim
         self._ratios = {spec.name: spec.recent for spec in sim.scenario.metrics if isinstance(spec.recent, Ratio)}
         self._step_end = self._reading_time = NEVER
+        self._sample_tail: TailSample | None = None
+
+    def keep_tail(self, sample: TailSample) -> None:
+        """Record the agents' states and the values of `sample`, which must be cheap, in the series' `tail` too."""
+        self._sample_tail = sample
 
     def next_time(self, until: int) -> int:
         """Return the time (µs) of the next sample, for a run that continues to `until`."""
         sim = self._sim
         sample_time = min(sim.series.next_time, sim.fault_log.next_time)
+        if self._sample_tail:
+            sample_time = min(sample_time, sim.series.next_tail_time)
         if self._ratios:  # skip the steps that leave the window before anything happens
             self._step_end = sim.meters.next_step_end(sim.now, min(until, sample_time, sim.calendar.earliest))
         self._reading_time = next_reading_time(sim)
@@ -47,6 +56,8 @@ class MetricSampler:
         if is_sample_due:
             values, recent, states = self._measure()
             sim.series.add(sim.now, values, states, self._theoretical_values(), recent)
+        if self._sample_tail and sim.series.next_tail_time <= sim.now:
+            sim.series.add_to_tail(sim.now, *self._measure_tail(self._sample_tail))
         if is_reading_due or is_sample_due or sim.fault_log.next_time <= sim.now:  # other calls depend on pauses
             sim.fault_log.update()
 
@@ -59,6 +70,15 @@ class MetricSampler:
         except SCENARIO_ERRORS as error:
             sim.sample_error = sim.sample_error or error
             return {}, {}, b""
+
+    def _measure_tail(self, sample: TailSample) -> tuple[bytes, Mapping[str, float]]:
+        """Return the agent states and the values of `sample`."""
+        sim = self._sim
+        try:
+            return sim.declared.states(sim), sample(sim)
+        except SCENARIO_ERRORS as error:
+            sim.sample_error = sim.sample_error or error
+            return b"", {}
 
     def _totals(self) -> dict[str, tuple[float, float]]:
         sim = self._sim

@@ -5,18 +5,28 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING
+from operator import itemgetter
+from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec.structs import replace
 
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, Period, StateSpan
+from engine.runtime.observers.meters import TAIL_INTERVAL_US
 from engine.views.faults import side_labels
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 _EQUAL_RUN = re.compile(rb"([^\0])\1*", re.DOTALL)  # consecutive samples with the same non-zero state
+
+
+class Samples(NamedTuple):
+    """The times (µs) of samples, oldest first, the agents' states at each, and the values of some series."""
+
+    times: list[int]
+    states: list[bytes]
+    values: dict[str, list[float]]
 
 
 def lifelines(
@@ -60,12 +70,25 @@ def with_faults(sim: Simulation, part: Lifelines) -> Lifelines:
     return replace(part, lines=tuple(lines), periods=(*part.periods, *partitions))
 
 
+def samples_since(sim: Simulation, since: int, names: Sequence[str] = ()) -> Samples:
+    """Return the finest samples from the last one before `since` (µs) on. `names` are those of series."""
+    series = sim.series
+    if series.interval > TAIL_INTERVAL_US and series.tail and series.tail[0][0] <= since:
+        steps = series.tail[bisect_right(series.tail, since, key=itemgetter(0)) - 1 :]
+        values = {name: [sample.get(name, 0.0) for _, _, sample in steps] for name in names}
+        return Samples([time for time, _, _ in steps], [states for _, states, _ in steps], values)
+    first = max(0, bisect_right(series.times, since) - 1)
+    times = series.times[first:]
+    values = {name: series.values.get(name, [])[first:] or [0.0] * len(times) for name in names}
+    return Samples(times, series.states[first:], values)
+
+
 def state_spans(sim: Simulation, agents: Sequence[int], since: int) -> dict[int, tuple[StateSpan, ...]]:
     """Return the sampled state spans of each of `agents`, from `since` (µs) until now."""
-    series, count = sim.series, len(sim.agents)
-    first = max(0, bisect_right(series.times, since) - 1)
-    times = [*series.times[first:], sim.now, sim.now]
-    rows = [*series.states[first:], sim.declared.states(sim)]
+    count = len(sim.agents)
+    sample_times, states, _ = samples_since(sim, since)
+    times = [*sample_times, sim.now, sim.now]
+    rows = [*states, sim.declared.states(sim)]
     samples = b"".join([row.ljust(count, b"\0") for row in rows])  # pad for agents that had not joined yet
     return {
         agent: tuple(

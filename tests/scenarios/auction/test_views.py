@@ -89,7 +89,7 @@ def span_labels(part: Lifelines, name: str) -> list[str]:
 
 def test_the_timeline_shows_a_task_from_announcement_to_completion() -> None:
     sim = play(0.03, seed=7)
-    assert task_timeline(sim).head == "Bids for t-01"
+    assert task_timeline(sim).head == "Bids for task t-01"
     assert {line.note for line in task_timeline(sim).lines if line.name.startswith("c-")} == {"no reply yet"}
     sim.run(until=0.09)
     bids = sim.agent(sim.ids["m-1"]).tasks["t-01"].bids
@@ -98,7 +98,7 @@ def test_the_timeline_shows_a_task_from_announcement_to_completion() -> None:
     assert task_timeline(sim).title == "Lowest bid wins; second price"
     sim.run(until=3.0)
     part = task_timeline(sim)
-    assert part.head == "Bids for t-04"
+    assert part.head == "Bids for task t-04"
     assert next(line.note for line in part.lines if line.name == "c-07") == "0.86 wins, gets 1.03"
     assert span_labels(part, "c-02") == ["idle", "t-01 ✓"]
     assert span_labels(part, "m-1") == ["managing", "◇", "◇", "◇", "◇"]
@@ -113,11 +113,20 @@ def test_the_demo_draws_the_announcement_the_bids_and_the_winner(size) -> None:
     record = sim.agent(sim.ids["m-1"]).tasks["t-15"]
     lines = ["".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).parts, *size).lines]
     rows = {line.split()[0]: line.rstrip() for line in lines if line.strip()}
-    assert rows["m-1"].endswith(f"announces {record.task.description()}")
+    assert f"announces a {record.task.needs} task" in rows["m-1"]
     for bidder, bid in record.bids.items():
         result = f" wins, gets {record.price:.2f}" * (bidder == record.winner)
         assert rows[sim.names[bidder]].endswith(f"▇ {bid.amount:.2f}{result}")
     assert (lines[3].strip(" │") == "") == (size[1] == 18), "the rows are spaced if there is room"
+
+
+def test_a_stated_value_is_beside_its_bid_and_the_price_beside_the_winner() -> None:
+    sim = play(1, mode="single-item", rule="second-price", tasks=1, stated_values="100,120", stated_bids="130,-")
+    parts = sim.scenario.stage(sim).parts
+    for size in (80, 12), (120, 18):
+        screen = "\n".join("".join(text for text, _ in line) for line in compose(parts, *size).lines)
+        assert "130 (value 100) wins, pays 120" in screen and "120 (value 120)" in screen
+    assert parts[1].y_range == (0.0, 130.0)
 
 
 @pytest.mark.integration

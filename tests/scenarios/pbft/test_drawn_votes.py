@@ -31,7 +31,7 @@ COMMANDS = (
     *["heal", "restart *"] * 3,
     *["thaw *", "loss 0%", "byzantine r* honest"],
 )
-CELL = re.compile(r"(?P<own>[●A-Z]*)(?P<missing>○*)(?P<kept>◆?)(?:\+(?P<others>[A-Z\d]+))?(?:✗(?P<false>\d*))?")
+CELL = re.compile(r"(?P<own>[■A-Z]*)(?P<missing>□*)(?P<kept>◆?)(?:\+(?P<others>[A-Z\d]+))?(?:✗(?P<false>\d*))?")
 
 
 def read_grid(lines):
@@ -99,7 +99,7 @@ def check_cells(replica, seq, cells, accepted, letters):
         return
     own = slot.pre_prepare.digest if slot.pre_prepare else None
     view = slot.view if own else max((view for view, _ in (*slot.prepares, *slot.commits)), default=0)
-    assert pre_prepare == (letters.setdefault(own, pre_prepare) if own else "○")
+    assert pre_prepare == (letters.setdefault(own, pre_prepare) if own else "□")
     kept = slot.last_prepared
     if kept is not None and not slot.prepared and own in (None, kept.digest):
         assert prepare == letters.setdefault(kept.digest, prepare[0]) * QUORUM + "◆"
@@ -146,7 +146,7 @@ def check_run(seed):
 @pytest.mark.integration
 def test_the_drawn_grid_has_the_votes_and_timers_that_each_replica_holds():
     seen = sum(map(check_run, range(4)), Counter())
-    assert all(seen[feature] for feature in ("●", "○", "A", "B", "+", "✗", "timers")), seen
+    assert all(seen[feature] for feature in ("■", "□", "A", "B", "+", "✗", "timers")), seen
 
 
 @pytest.mark.slow
@@ -197,7 +197,7 @@ def test_the_grid_shows_what_the_equivocation_tutorial_says(seed):
         cells, _ = read_grid(drawn_lines(sim, size))
         assert cells[seq, "r1"][:2] == ["A", "AAA◆"] and cells[seq, "r2"][1].startswith("AAA")
         assert cells[seq, "r3"][0] == "B"
-        assert all("○" in cells[seq, name][2] for name in ("r1", "r2", "r3"))
+        assert all("□" in cells[seq, name][2] for name in ("r1", "r2", "r3"))
 
 
 @pytest.mark.integration

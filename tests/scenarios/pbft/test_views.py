@@ -116,7 +116,7 @@ def test_zooming_adds_the_committed_chain(script: str, size: tuple[int, int], ha
     picture = compose(view.zoomed().parts, *size)
     lines = ["".join(text for text, _ in line) for line in picture.lines]
     assert "Committed chain" in lines[0].partition(" │ ")[2]
-    assert any("pre-prep prepare commit exec" in line for line in lines)
+    assert any("pre-prepare prepare commit execute" in line for line in lines)
     assert any("Sequence diagram" in line for line in lines) is has_diagram
     assert {"r0", "r1", "r2", "r3"} <= {line.split()[0] for line in lines[:12] if line.strip()}
 
@@ -185,7 +185,7 @@ def test_the_diagram_shows_a_partitions_sides_and_start() -> None:
 def test_pending_requests_come_before_completed_ones() -> None:
     sim = play(4.9, 7, "at 3s crash r0", requests=40)
     waiting, *rest = pbft_views.latency_bars(sim).rows
-    assert waiting.name == "c-1 #6" and waiting.text.endswith(" s …")
+    assert waiting.name == "c-1 request 6" and waiting.text.endswith(" s …")
     assert waiting.value == max([row.value for row in rest] + [waiting.value])
     assert [row.grows for row in (waiting, *rest)] == [True] * 2 + [False] * 8
 
@@ -550,9 +550,7 @@ def test_a_view_change_to_a_crashed_primary_has_no_votes() -> None:
     while not (banner := pbft_views.vote_matrix(sim).banner):
         assert sim.step()
     assert banner == "view 0 → 1: its primary r1 is down"
-    assert (
-        next(sim.scenario.headlines(sim)).texts[0].startswith("View change to 1: ○○○○○ the next primary r1 is down · ")
-    )
+    assert next(sim.scenario.headlines(sim)).texts[0].startswith("View change to 1: the next primary r1 is down · ")
 
 
 @pytest.mark.parametrize("word", ["waited", "wait", "waits"])

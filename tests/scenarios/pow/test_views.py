@@ -210,12 +210,14 @@ def test_the_interval_distribution_is_shown_until_a_block_is_stale() -> None:
     race = views.hash_power(sim)
     assert race.note == "10.9 s since the last block"
     assert [(segment.name, segment.value) for segment in race.segments] == [(f"miner-{n}", 1 / 8) for n in range(1, 9)]
-    assert race.threshold == 0.5
+    assert race.threshold is None
     sim.apply("crash miner-2")
     sim.apply("partition miner-1,miner-3 | *")
     race = views.hash_power(sim)
     assert race.note.endswith("miner-2 down")
     assert [(segment.value, segment.side) for segment in race.segments] == [(1 / 7, side) for side in "AABBBBB"]
+    sim.apply("byzantine miner-1 selfish")
+    assert views.hash_power(sim).threshold == 0.5
 
 
 @pytest.mark.integration

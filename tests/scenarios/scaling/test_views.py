@@ -17,9 +17,10 @@ from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.summaries import Summary
 from scenarios.launch import launch
-from scenarios.scaling import views
+from scenarios.scaling import cluster, views
 from scenarios.scaling.messages import Submit
 from scenarios.scaling.scenario import Scaling
+from tests.support.demos import recorded_demo
 
 pytestmark = pytest.mark.usefixtures("few_samples")
 
@@ -176,7 +177,7 @@ def test_a_held_pool_names_the_recommendation_that_applies() -> None:
     )
     [held] = [note.data for note in sim.trace.notes if note.kind == "held" and note.data["at"] == 6][:1]
     assert held["recommended"] < 6 and held["made"] == 0
-    assert "the 300s stabilization window keeps 6 from 0s" in held["why"]
+    assert "6 was recommended within the last 300s (stabilization window)" in held["why"]
     [scaled] = [note for note in sim.trace.notes if note.kind in ("grows", "shrinks")]
     assert scaled.data["before"] == 6
     assert f"keeps {scaled.data['wanted']} from " in scaled.data["why"]
@@ -235,7 +236,7 @@ def test_new_workers_become_ready_after_the_spike() -> None:
     assert rush.start < starting.start < rush.end < starting.end
     waiting, ready, wanted = part.curves
     assert max(waiting.ys) > 30 and wanted.ys[-1] >= ready.ys[-1] > 5
-    assert part.title == "Arrivals 3/s, capacity 8/s"
+    assert part.title == "Arrivals 3 tasks/s, capacity 8/s"
 
 
 @pytest.mark.integration
@@ -501,5 +502,23 @@ def test_the_metric_that_includes_start_up_is_not_labelled_like_the_reported_uti
 def test_agents_that_are_down_add_no_load_no_capacity_and_no_warning() -> None:
     part = views.timelines(run(30, "at 25s crash *", continuous=True, arrival_rate=9, max_workers=4))
     assert part.title == "No arrivals, capacity 0/s"
-    assert next(curve.ys[-1] for curve in part.curves if curve.label == "ready") == 0
+    assert next(curve.ys[-1] for curve in part.curves if curve.label == "workers ready") == 0
     assert not [text for text, _ in part.notes if "saturated" in text or "limit" in text]
+
+
+@pytest.mark.integration
+def test_the_last_minute_of_a_long_run_is_as_exact_as_the_first():
+    [sim] = recorded_demo("scaling", 5)
+    sim.run(until=160)
+    observed = []
+    for step in range(1, 186):
+        sim.run(until=160 + step * 0.32)
+        observed.append((sim.now, views.states(sim), cluster.count_waiting(sim)))
+    assert sim.series.interval > 1_000_000
+    part = views.timelines(sim)
+    queue = dict(zip(part.curves[0].xs, part.curves[0].ys, strict=True))
+    assert [queue[time / 1_000_000] for time, _, _ in observed] == [queued for _, _, queued in observed]
+    for line in part.lines:
+        for time, states, _ in observed[:-1]:
+            drawn = [span.state + 1 for span in line.stretches if span.start <= time < span.end]
+            assert drawn == [state for state in states[line.id : line.id + 1] if state]

@@ -126,7 +126,7 @@ def test_an_old_open_task_stays_visible() -> None:
     lines = drawn(Board("Tasks", (*map(done, range(60, 40, -1)), AWARDED), 40), 60)
     assert lines[0] == "Tasks   1 open, 20 closed, 40 total   bids: the lowest wins"
     assert lines[-3:] == [
-        "✓ task-49  done     drill             c-4 2.5  in 1.2s",
+        "✓ task-49  done     drill             c-4 bid 2.5  in 1.2s",
         "· task-32  awarded  paint, size 2     c-3 ! lease 0.9s",
         "⋯ 8 more, all closed",
     ]

@@ -55,42 +55,42 @@ def test_a_chain_without_forks_is_a_row_of_tiles_with_its_tip() -> None:
     view = chain(main(4), tips={"m3": (0, 1, 2)})
     assert texts(view)[1:4] == [
         "  #0    #1    #2    #3",
-        "   1  ━━ 1  ━━ 1  ━━ 1   ◀ agents 1–3",
+        "  by 1━━by 1━━by 1━━by 1 ◀ agents 1–3",
         "  m0    m1    m2    m3",
     ]
-    assert inks(view, " 1  ") == {"@0~1!/reverse"}
+    assert inks(view, "by 1") == {"@0~1!/reverse"}
 
 
 def test_a_branch_starts_at_its_fork_and_both_tips_show_their_length() -> None:
     view = chain(main(5), line("m1", 2, "s2 s3", "stale", 3), tips={"m4": (0, 1), "s3": (3,)})
     assert texts(view)[2:7] == [
-        "   1  ━━ 1  ┳━ 1  ━━ 1  ━━ 1   ◀ agents 1,2 ♛",
+        "  by 1━━by 1┳━by 1━━by 1━━by 1 ◀ agents 1,2 leading",
         "  m0    m1  ┃ m2    m3    m4     +3 since the fork",
         "            ┃",
-        "            ┗━ 4  ━━ 4   ◀ agent 4",
+        "            ┗━by 4━━by 4 ◀ agent 4",
         "              s2    s3     +2 since the fork",
     ]
 
 
-def test_an_abandoned_branch_has_outlined_tiles() -> None:
+def test_an_abandoned_branch_has_shaded_tiles() -> None:
     view = chain(main(5), line("m1", 2, "s2 s3", "stale", 3), tips={"m4": (0, 1, 3)})
-    assert row_of(view, "░").endswith("┗━░4 ░━━░4 ░")
-    assert inks(view, "░4 ░━") == set()
-    assert inks(view, "░4 ░") == {"@3~2"}
+    assert row_of(view, "░").endswith("┗━░by4━━░by4")
+    assert inks(view, "░by4━") == set()
+    assert inks(view, "░by4") == {"@3~2"}
 
 
 def test_a_later_fork_is_nearer_to_the_chain_so_that_no_link_crosses_it() -> None:
     view = chain(main(5), line("m0", 1, "a1 a2 a3", "stale", 1), line("m1", 2, "b2", "stale", 2))
     assert texts(view)[2:9:3] == [
-        "   1  ┳━ 1  ┳━ 1  ━━ 1  ━━ 1",
-        "      ┃     ┗━░3 ░",
-        "      ┗━░2 ░━━░2 ░━━░2 ░",
+        "  by 1┳━by 1┳━by 1━━by 1━━by 1",
+        "      ┃     ┗━░by3",
+        "      ┗━░by2━━░by2━━░by2",
     ]
 
 
 def test_a_branch_may_leave_another_branch() -> None:
     view = chain(main(5), line("m0", 1, "a1 a2", "stale", 1), line("a1", 2, "b2", "stale", 2))
-    assert texts(view)[5:9:3] == ["      ┗━░2 ░┳━░2 ░", "            ┗━░3 ░"]
+    assert texts(view)[5:9:3] == ["      ┗━░by2┳━░by2", "            ┗━░by3"]
 
 
 def test_a_lane_is_reused_after_its_branch_ends() -> None:
@@ -105,7 +105,7 @@ def test_a_change_of_the_lead_moves_the_highlight_and_not_the_rows() -> None:
 
     before, after = race("canonical", "stale", "b2"), race("stale", "canonical", "b2 b3 b4")
     assert rows(before).items() <= rows(after).items()
-    assert "◀ agent 2 ♛" in row_of(before, "♛") and "◀ agent 3 ♛" in row_of(after, "♛")
+    assert "◀ agent 2 leading" in row_of(before, "leading") and "◀ agent 3 leading" in row_of(after, "leading")
     assert inks(before, "a3") == {"plain/@1~1"} and inks(after, "a3") == {"dim/@1~3"}
 
 
@@ -128,16 +128,16 @@ def test_an_attackers_branch_stays_below_when_it_is_published() -> None:
 
 def test_a_withheld_branch_is_dotted_and_has_a_note() -> None:
     view = chain(main(4), line("m2", 3, "h3 h4", "hidden", 2), tips={"h4": (2,)}, hidden_note="1 ahead")
-    assert row_of(view, "▒").strip() == "┗┅▒3 ▒┅┅▒3 ▒ ◀ agent 3 ♛"
+    assert row_of(view, "▒").strip() == "┗┅▒by3┅┅▒by3 ◀ agent 3 leading"
     assert texts(view)[0].startswith("chain  ▒ 1 ahead")
-    assert inks(view, "▒3 ▒") == {"warn!"}
+    assert inks(view, "▒by3") == {"warn!"}
 
 
 @pytest.mark.parametrize(("status", "edge"), [("stale", "░"), ("hidden", "▒"), ("invalid", "✕"), ("orphan", "◌")])
 def test_each_block_status_has_its_own_glyph(status: BlockStatus, edge: str) -> None:
     view = chain(main(3), line("m1", 2, "x", status, 4))
-    assert f"{edge}5 {edge}" in row_of(view, edge)
-    assert f"{edge}1{edge} " in texts(view)[0]
+    assert row_of(view, edge).endswith("✕ 5" if status == "invalid" else f"{edge}by5")
+    assert f"   {edge} " in texts(view)[0]
     assert edge in row_of(view, edge, Viewport(zoom=0))
 
 
@@ -153,13 +153,13 @@ def test_a_lagging_agent_is_named_below_its_block() -> None:
 
 def test_agents_at_the_base_of_a_withheld_branch_are_named_at_the_canonical_tip() -> None:
     view = chain(main(4), line("m3", 4, "h4 h5", "hidden", 2), tips={"m3": (0, 1), "h5": (2,)})
-    assert texts(view)[2] == "   1  ━━ 1  ━━ 1  ━━ 1  ┓ ◀ agents 1,2"
+    assert texts(view)[2] == "  by 1━━by 1━━by 1━━by 1┓ ◀ agents 1,2"
     assert row_of(view, "◀ agent 3")
 
 
 def test_final_blocks_have_a_double_line() -> None:
     shown = texts(chain(main(4), final=2))
-    assert shown[2] == "   1  ══ 1  ══ 1  ━━ 1"
+    assert shown[2] == "  by 1══by 1══by 1━━by 1"
     assert "final up to 2" in shown[0]
 
 
@@ -188,7 +188,7 @@ def test_a_link_that_would_cross_a_branch_names_the_parent_instead() -> None:
         sides=sides((0,), (1,), (2,)),
     )
     assert [drawn(view).side_beside(key) for key in ("a5", "b5", "c5")] == ["A", "B", "C"]
-    assert "on m4⋯━ 3" in row_of(view, "◀ agent 3")
+    assert "on m4⋯━by 3" in row_of(view, "◀ agent 3")
 
 
 def test_the_fork_and_both_tips_stay_in_view_during_a_long_partition() -> None:
@@ -207,9 +207,10 @@ def test_the_fork_and_both_tips_stay_in_view_during_a_long_partition() -> None:
 
 def test_old_heights_without_forks_are_folded() -> None:
     view = chain(main(1000), line("m499", 500, "x", "stale", 1))
-    assert "━⋯498⋯━━ 1  ┳━ 1  ━━⋯492⋯━" in row_of(view, " 1  ")
+    assert "━⋯498⋯━━by 1┳━by 1━━⋯492⋯━" in row_of(view, "by 1")
+    assert "⋯n⋯ n blocks" in texts(view)[0]
     assert "999" in row_of(view, "500")
-    assert "░2 ░" in row_of(view, "░")
+    assert "░by2" in row_of(view, "░")
 
 
 def test_nothing_folds_where_everything_fits() -> None:
@@ -236,7 +237,7 @@ def test_a_selected_block_is_always_visible() -> None:
     viewport = Viewport(selected="m500")
     items = [item for item in draw(view, 100, 20, viewport).items if item.key == "m500"]
     assert [item.width for item in items] == [4, 4]  # one for each line of the tile
-    assert "▐ 1  ▌" in row_of(view, "▐", viewport)
+    assert "▐by 1▌" in row_of(view, "▐", viewport)
     assert inks(view, "m500", viewport) == {"plain/chosen~1"}
     assert {"m498", "m499", "m501"} <= {item.key for item in draw(view, 100, 20, viewport).items}
 
@@ -258,14 +259,14 @@ def test_arrows_go_to_parents_children_and_siblings() -> None:
 def test_reverted_blocks_are_marked_while_their_reorg_is_recent() -> None:
     reorgs = reorganised("a2", "m3", 1, 5)
     view = chain(main(4), line("m1", 2, "a2", "stale", 1), reorganisations=reorgs)
-    assert inks(view, "↶ 2 ") == {"plain!/bad~2"}
-    assert inks(replace(view, reorganisations=(replace(reorgs[0], age=3),)), "░2 ░") == {"@1~2"}
+    assert inks(view, "↶by2") == {"plain!/bad~2"}
+    assert inks(replace(view, reorganisations=(replace(reorgs[0], age=3),)), "░by2") == {"@1~2"}
 
 
 # Labels
 
 
-def test_the_longer_branch_has_the_crown() -> None:
+def test_the_longer_branch_is_called_leading() -> None:
     view = chain(
         main(2),
         line("m1", 2, "a2 a3 a4"),
@@ -274,13 +275,13 @@ def test_the_longer_branch_has_the_crown() -> None:
         tips={"a4": (0, 1, 2), "c3": (3, 4)},
     )
     shown = texts(view)
-    index = next(index for index, row in enumerate(shown) if row.startswith("  ♛"))
+    index = next(index for index, row in enumerate(shown) if row.startswith("  agents"))
     assert shown[index : index + 2] == [
-        "  ♛ agents 1–3  1   1   1   +3",
-        "    agents 4,5  4   5   +2",
+        "  agents 1–3  1   1   1   +3 leading",
+        "  agents 4,5  4   5   +2",
     ]
     even = chain(main(3), line("m1", 2, "b2", "stale", 3), tips={"m2": (0,), "b2": (3,)})
-    assert not any("♛" in row for row in texts(even))
+    assert not any("leading" in row for row in texts(even))
 
 
 def test_a_recent_reorg_is_labelled_at_the_old_tip() -> None:
@@ -290,7 +291,7 @@ def test_a_recent_reorg_is_labelled_at_the_old_tip() -> None:
         tips={"m4": (0, 5, 6)},
         reorganisations=reorganised("a3", "m4", 2, 5, 6),
     )
-    assert row_of(view, "↶").endswith("↶ 2 ━━↶ 2  reorg on agents 6,7: 2 blocks reverted")
+    assert row_of(view, "↶").endswith("↶by2━━↶by2 reorg on agents 6,7: 2 blocks reverted")
     assert "".join(texts(view)).count("2 blocks reverted") == 1
     old = replace(view, reorganisations=(replace(view.reorganisations[0], age=5),))
     assert not [row for row in texts(old) if "↶" in row]
@@ -302,7 +303,7 @@ def test_a_narrow_reorg_line_keeps_the_number_of_reverted_blocks() -> None:
     assert reorg_lines == [
         "12.0 s ↶ reorg on agents 6,7, a3 → m4: 2 blocks reverted",
         "12.0 s ↶ reorg on agents 6,7: 2 blocks reverted",
-        "12.0 s ↶ 2 blocks reverted",
+        "12.0 s ↶by2blocks reverted",
     ]
 
 
@@ -312,7 +313,7 @@ def test_stale_branches_that_do_not_fit_are_folded_and_counted() -> None:
     tree = drawn(view, 100, 7)
     assert {"m5", "b9"} <= set(tree.tiles)
     assert f"┯ {len(view.blocks) - len(tree.tiles)} stale blocks folded" in tree.rows[0]
-    assert tree.rows[2].startswith("   1  ┯━ 1  ┳━ 1")
+    assert tree.rows[2].startswith("  by 1┯━by 1┳━by 1")
 
 
 def test_numbered_agents_are_named_by_their_role() -> None:

@@ -57,7 +57,7 @@ def test_the_legend_omits_states_that_are_too_old_or_too_short_to_be_drawn() -> 
 
 def test_a_crash_is_marked_once_at_its_start() -> None:
     line = row_of(drawn(view(Lifeline(0, "w-1", spans((0, 5, BUSY), (5, 10, DOWN)))), width=54), "w-1")
-    assert line == "w-1 " + 25 * "▅" + "✕" + 24 * "·"
+    assert line == "w-1 " + 25 * "▅" + "✕ " + 23 * "·"
 
 
 def test_a_row_is_blank_before_an_agent_joins_and_after_it_leaves() -> None:
@@ -102,14 +102,14 @@ def test_the_curves_share_the_time_axis_of_the_lifelines() -> None:
     assert rows[1].index("twice the load") == left + 1
 
 
-def test_the_chart_has_an_axis_for_the_fill_and_one_for_the_lines() -> None:
+def test_the_chart_has_an_axis_for_the_fill_and_the_lines_carry_their_values() -> None:
     curves = Curve("queued", (0.0, 5.0), (0.0, 35.0)), Curve("workers", (0.0, 5.0), (2.0, 6.0))
-    rows = text_lines(drawn(view(curves=curves), 63, 14))
+    rows = text_lines(drawn(view(curves=curves, unit="tasks"), 63, 14))
     chart = rows[1 : next(index for index, row in enumerate(rows) if "┴0s" in row)]
     assert (chart[0].split("┤")[0].strip(), chart[-1].split("┤")[0].strip()) == ("40", "0")
     levels = [len(chart) - 1 - index for index, row in enumerate(chart) if "━━━" in row]
     assert levels == [6, 2]
-    assert "├7" in chart[-8] and "├2" in chart[-3]
+    assert chart[1].startswith("tasks│") and "┏6━" in chart[-7] and "━2━" in chart[-3]
 
 
 def test_a_queue_that_stays_near_its_peak_does_not_hide_the_highest_line() -> None:
@@ -256,10 +256,10 @@ def test_hidden_agents_are_counted_even_without_a_current_state() -> None:
     assert text_lines(drawn(view(*lines), height=4))[-1] == "⋯ 3 more: 1 busy"
 
 
-def test_a_period_is_marked_on_the_axis_where_the_curve_covers_it() -> None:
+def test_a_period_keeps_its_label_where_the_curve_covers_it() -> None:
     curves, periods = (Curve("waiting", (0.0,), (9.0,)),), (Period(SECOND, 4 * SECOND, "a rush"),)
     shown = text_lines(drawn(view(curves=curves, periods=periods), width=54, height=16))
-    assert next(row for row in shown if "┴0s" in row).count("━") == 9
+    assert "a rush" in shown[1] and "━" not in next(row for row in shown if "┴0s" in row)
 
 
 def test_marks_cover_neither_one_another_nor_a_crash() -> None:

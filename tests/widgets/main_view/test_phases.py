@@ -43,7 +43,7 @@ def grid(*rows: PhaseRow, banner: str = "", tone: Tone = "warn") -> PhaseGrid:
 
 
 FOUR = grid(row(0, 6, 2), row(1, 4, 0), row(2, 6, -1), row(3, -1, -1, health=Health.CRASHED))
-LEGEND = "● vote  ○ missing  ✓ done  · no message"
+LEGEND = "■ vote  □ missing  ♛ primary  · no message"
 
 
 def large_grid(replicas: int, requests: int = 3) -> PhaseGrid:
@@ -60,12 +60,12 @@ def drawn(part: PhaseGrid, width: int = 80, height: int = 9) -> list[str]:
 
 def test_each_replica_has_its_votes_for_each_phase_of_each_request() -> None:
     assert drawn(FOUR) == [
-        f"view 0   {LEGEND}  ♛ primary",
+        f"view 0   {LEGEND}",
         "      seq 7              │ seq 8",
         "      pre prep comm exec │ pre prep comm exec",
-        "r0 ♛  ●   ●●●  ●●●  ✓    │ ●   ●●○  ○○○  ○",
-        "r1    ●   ●●●  ●○○  ○    │ ●   ○○○  ○○○  ○",
-        "r2    ●   ●●●  ●●●  ✓    │ ·   ·    ·    ·",
+        "r0 ♛  ■   ■■■  ■■■  ✓    │ ■   ■■□  □□□  □",
+        "r1    ■   ■■■  ■□□  □    │ ■   □□□  □□□  □",
+        "r2    ■   ■■■  ■■■  ✓    │ ·   ·    ·    ·",
         "r3 ✕  ·   ·    ·    ·    │ ·   ·    ·    ·",
     ]
 
@@ -75,16 +75,15 @@ def test_replicas_have_their_own_colour_and_health_is_a_glyph() -> None:
     assert inks_of(picture, "r2") == {"@2"}
     assert inks_of(picture, "♛") == {"warn"}
     assert inks_of(picture, "✕") == {"bad"}
-    assert inks_of(picture, "●●●") == {"good"}
-    assert inks_of(picture, "●●") == {"plain"}
+    assert inks_of(picture, "■■■") == inks_of(picture, "■■") == {"good"}
 
 
 def test_votes_for_a_large_quorum_are_counts() -> None:
     lines = drawn(grid(row(0, 12, need=67), row(1, 100, need=67), row(2, 134, need=67)))
     assert lines[3:] == [
-        "r0 ♛ ●   12/67 0/67  ○",
-        "r1   ●   67✓   33/67 ○",
-        "r2   ●   67✓   67✓   ✓",
+        "r0 ♛ ■   12/67 0/67  □",
+        "r1   ■   67✓   33/67 □",
+        "r2   ■   67✓   67✓   ✓",
     ]
 
 
@@ -94,7 +93,7 @@ def test_wrong_votes_are_marked() -> None:
     picture = phases.draw(part, 80, 20)
     assert "✗ false vote" in text_lines(picture)[0]
     assert text_lines(phases.draw(part, 28, 4))[0] == "replicas   ✗ false vote"
-    assert text_lines(picture)[3] == "r0 ☠ ●   ●○○✗ ●●○✗12 ○✗"
+    assert text_lines(picture)[3] == "r0 ☠ ■   ■□□✗ ■■□✗12 □✗"
     assert inks_of(picture, "✗12") == {"bad"}
 
 
@@ -129,10 +128,10 @@ def test_thirty_columns_and_five_lines_show_four_replicas() -> None:
     part = grid(*(row(index, 2, 1, 4, note="view 1") for index in range(4)))
     assert drawn(part, 30, 5) == [
         "     seq 9",
-        "r0 ♛ ●  ●●● ●○○ ○   view 1",
-        "r1   ●  ●●● ●○○ ○   view 1",
-        "r2   ●  ●●● ●○○ ○   view 1",
-        "r3   ●  ●●● ●○○ ○   view 1",
+        "r0 ♛ ■  ■■■ ■□□ □   view 1",
+        "r1   ■  ■■■ ■□□ □   view 1",
+        "r2   ■  ■■■ ■□□ □   view 1",
+        "r3   ■  ■■■ ■□□ □   view 1",
     ]
 
 
@@ -140,10 +139,10 @@ def test_shades_replace_votes_that_do_not_fit() -> None:
     part = grid(*(row(index, 201 + 60 * index, need=201, note="waits for a new view") for index in range(5)))
     lines = drawn(part, 30, 12)
     assert lines[-5:] == [
-        "r0 ♛ ✓ ✓ ○ ○  waits for a new…",
-        "r1   ✓ ✓ ░ ○  waits for a new…",
-        "r2   ✓ ✓ ▒ ○  waits for a new…",
-        "r3   ✓ ✓ ▓ ○  waits for a new…",
+        "r0 ♛ ✓ ✓ □ □  waits for a new…",
+        "r1   ✓ ✓ ░ □  waits for a new…",
+        "r2   ✓ ✓ ▒ □  waits for a new…",
+        "r3   ✓ ✓ ▓ □  waits for a new…",
         "r4   ✓ ✓ ✓ ✓  waits for a new…",
     ]
     assert "·░▒▓█ 0–100% of votes" in lines[1]
@@ -154,7 +153,7 @@ def test_many_replicas_are_counted_below_the_first_ones() -> None:
     assert [line.split()[0] for line in lines[3:-2]] == [f"r{index}" for index in range(7)]
     assert lines[-2].startswith("⋯ 294 more 294 294")
     assert lines[-2].endswith("have finished the phase")
-    assert lines[-1].strip() == "● all up"
+    assert lines[-1].strip() == "all up"
 
 
 def test_hidden_replicas_are_counted_by_finished_phase() -> None:
@@ -186,7 +185,7 @@ def test_grids_without_replicas_requests_or_phases_are_drawn() -> None:
     assert drawn(PhaseGrid("PBFT", PHASES, (), FOUR.rows), 30, 10) == ["PBFT", "r0 ♛", "r1", "r2", "r3 ✕"]
     assert drawn(PhaseGrid("", (), ("seq 7",), FOUR.rows))[-1] == "r3 ✕"
     short = PhaseGrid("", PHASES, ("seq 7", "seq 8"), (PhaseRow(0, "r0", Health.UP, False, "", ((PhaseCell(1, 1),),)),))
-    assert drawn(short)[-1].split() == ["r0", "●", "·", "·", "·", "│", "·", "·", "·", "·"]
+    assert drawn(short)[-1].split() == ["r0", "■", "·", "·", "·", "│", "·", "·", "·", "·"]
 
 
 def test_the_natural_width_shows_everything() -> None:

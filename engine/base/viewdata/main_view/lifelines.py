@@ -65,7 +65,7 @@ class Period(Struct, frozen=True):
 class Lifelines(MainViewPart, frozen=True):
     """The states of agents over the last `window` µs, below curves on the same time axis.
 
-    The first curve is filled and has its own scale. The others share a second scale.
+    The first curve is filled, and has an axis. The others are step lines that carry their values.
     """
 
     title: str
@@ -83,6 +83,7 @@ class Lifelines(MainViewPart, frozen=True):
     has_bars: bool = False  # whether the notes column keeps room for bars
     spaced_lines: int = 0  # the most lines that it can have. If that many fit, blank rows separate them
     other_curves: tuple[Curve, ...] = ()  # not drawn, but covered by the axes; set when two runs are compared
+    unit: str = ""  # of the first curve, such as "tasks"; up to five cells
 
     def with_axes_of(self, other: Self) -> Self:
         return replace(self, other_curves=other.curves)
