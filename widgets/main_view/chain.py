@@ -113,7 +113,7 @@ class _Painter:
         tree, tile = self.geometry.tree, self.geometry.tile
         mark = clean(block.signs[0] if tile is LARGE_TILE else block.mark)
         is_live = tree.is_live(block)
-        if block.status == "invalid" and not is_live:  # ✕ needs a space after it
+        if block.status == "invalid" and not is_live and tile.width > 1:  # ✕ needs a space after it
             return fit(f"{STATUS_GLYPHS['invalid']} {mark}", tile.width)
         if mark.isdecimal():  # a number alone would be read as the height
             mark = by_label(mark, tile.width - (not is_live))

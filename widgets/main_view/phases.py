@@ -40,6 +40,7 @@ from widgets.main_view.versions import tag_ink
 MIN_WIDTH = 30
 _MAX_NAME_WIDTH = 12
 _MAX_PHASE_WIDTH = 11
+_SHORT_PHASE_WIDTH = 8  # a name is still readable if it is cut to this
 _MAX_ABBREVIATION = 4  # letters of a phase's name
 _MAX_REQUEST_WIDTH = 14
 _MAX_NOTE_WIDTH = 30
@@ -63,7 +64,7 @@ class _Detail(NamedTuple):
 
 
 _FULL = _Detail(heading_width=_MAX_PHASE_WIDTH, votes=True)
-_SHORTENED = _Detail(heading_width=7, votes=True)  # only a compound name becomes its initials
+_SHORTENED = _Detail(heading_width=_SHORT_PHASE_WIDTH, votes=True)
 _ABBREVIATED = _Detail(heading_width=2, votes=True)
 _COMPACT = _Detail(heading_width=1, votes=True)
 _SHADED = _Detail(heading_width=1, votes=False)
@@ -336,7 +337,9 @@ def _phase_headings(grid: PhaseGrid, plan: _Plan) -> Line:
 
 
 def _abbreviate(heading: str, width: int) -> str:
-    """Return `heading` in `width` cells. A compound that does not fit becomes its initials, as in "pp"."""
+    """Return `heading` in `width` cells. In a narrow column, a compound becomes its initials, as in "pp"."""
+    if width >= _SHORT_PHASE_WIDTH:
+        return set_cell_size(heading, width)
     if cells(heading) > width and "-" in heading:
         heading = "".join([word[:1] for word in heading.split("-")])
     return set_cell_size(heading if cells(heading) <= width else heading[:_MAX_ABBREVIATION], width)

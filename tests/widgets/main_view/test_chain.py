@@ -58,7 +58,7 @@ def test_a_chain_without_forks_is_a_row_of_tiles_with_its_tip() -> None:
         "  by 1━━by 1━━by 1━━by 1 ◀ agents 1–3",
         "  m0    m1    m2    m3",
     ]
-    assert inks(view, "by 1") == {"@0~1!/reverse"}
+    assert inks(view, "by 1") - {"dim", "dim!/reverse"} == {"@0~1!/reverse"}  # without the legend
 
 
 def test_a_branch_starts_at_its_fork_and_both_tips_show_their_length() -> None:

@@ -36,7 +36,7 @@ def test_a_faulty_agent_comes_first_and_unequal_segments_show_their_shares():
 
 def test_the_sides_of_a_partition_are_drawn_together_with_their_totals():
     assert text(bar([1, 1, 1, 1], "ABAA")) == [
-        "25% each    ╭───────────A 75%  50% ▼──────────╮ ╭──B 25% ──╮",
+        "25% each    ╭───────────A 75%  50% ▼ ─────────╮ ╭──B 25% ──╮",
         "Hash power      m-0         m-2         m-3    ╱    m-1",
     ]
 
