@@ -93,6 +93,7 @@ def _result_data(recording: Recording, sim: Simulation, findings: Sequence[Findi
 
 
 def _format_result(recording: Recording, label: str, sim: Simulation, findings: Sequence[Finding], costs: Costs) -> str:
+    from app.control_run.verdicts import NO_WORK
     from app.real_programs.recordings.coverage import describe_coverage
     from app.reports.formatting import format_table
     from engine.base.duration import brief_duration
@@ -106,7 +107,8 @@ def _format_result(recording: Recording, label: str, sim: Simulation, findings: 
     rows = [(f"{finding.time:.3f}s", finding.kind, finding.message) for finding in findings]
     data = _result_data(recording, sim, findings, costs)
     failures = format_table(_failure_rows(data))
-    verdicts = [(f"{one['time']:.3f}s", one["text"]) for period in costs for one in period["verdicts"]]
+    shown = [one for period in costs for one in period["verdicts"] if one["unknown"] != NO_WORK]
+    verdicts = [(f"{one['time']:.3f}s", one["text"]) for one in shown]
     unseen = format_table([("! warning", f"{one['text']}. {one['remedy']}.") for one in data.get("blind_spots", ())])
     coverage = describe_coverage(recording, sim)
     sections = title, failures, format_table(verdicts, right=[0]), coverage, unseen, format_table(rows, right=[0])

@@ -14,7 +14,7 @@ from collections.abc import Sequence
 
 from app.rewinding.branches import UNKNOWN, Input
 from app.rewinding.history import History
-from engine.base.commands.vocabulary import ScheduledCommand
+from engine.base.commands.vocabulary import Restart, ScheduledCommand, Thaw
 from engine.base.duration import NEVER
 from engine.base.errors import StateError
 from engine.base.garbage_collection import gc_paused
@@ -72,7 +72,19 @@ class ControlRun:
             error = self._history.sim.failures[-1].error
         if error:
             return f"the run without the fault failed: {error}"
-        return TOO_LARGE if self._is_too_large else ""
+        return TOO_LARGE if self._is_too_large else self._refusal()
+
+    def _refusal(self) -> str:
+        """Return a clause about the first shared command that the control has refused; empty if there is none."""
+        history = self._history
+        if history is None:
+            return ""
+        for position in sorted(history.refused_inputs):
+            command = history.branch.given[position].timed.command
+            is_needless = isinstance(command, Restart | Thaw)  # the control's agents are up already
+            if position < history.applied_input_count and not is_needless:
+                return f"the run without the fault refused “{command}”"
+        return ""
 
     def seek(self, moment: SharedMoment, events: int, commands: Sequence[SharedCommand], deadline: float) -> bool:
         """Move to the `moment` at which the run has had `events` events and the shared `commands`.

@@ -6,11 +6,12 @@ control has none counts.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
 from engine.base.duration import NEVER, SECOND
-from engine.base.plural import plural
+from engine.base.plural import plural, plural_noun
 from engine.base.viewdata.formatting import format_metric
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod
 from engine.runtime.observers.totals import RunTotals
@@ -19,8 +20,13 @@ Kind = Literal["violation", "fraud", "exception", "stall", "failed work", "less 
 
 MIN_DELAY_RATIO = 1.25  # a smaller difference between two means is usually luck
 MIN_BACKLOG_RATIO, MIN_BACKLOG = 2, 10  # queues vary more than means do
+MIN_DEVIATIONS = 2  # standard deviations by which a count of routine harm must exceed that of the control
+MIN_LATE_HARM = 2  # a healthy run can have one in progress at any moment, such as a fork
 MIN_NAMED_SPAN_RATIO = 1.25
 WHOLE_SECONDS_FROM = 3
+
+NO_WORK = "this scenario does not measure its work"
+"""The reason for an unknown cost that only the JSON output reports, because it says nothing about the fault."""
 
 
 class Effect(NamedTuple):
@@ -49,6 +55,8 @@ class Verdict(NamedTuple):
     """The µs after the repair within which a stalled run completed work again."""
     compared_for: int | None = None
     """The µs from the first fault on over which the work was compared, if a reader could assume a longer time."""
+    no_less_work: str = ""
+    """The claim that stands in for the effects if there are none, such as `no fewer tasks completed`."""
 
 
 class Pair(NamedTuple):
@@ -123,14 +131,18 @@ class _Comparison:
             has_stall = any(effect.kind == "stall" for effect in effects)
             return verdict._replace(effects=effects, resumed_after=self._resumption(run.totals) if has_stall else None)
         if run.totals.work is None:
-            return verdict._replace(unknown="this scenario does not measure its work")
-        return verdict._replace(remark=_limit_of_comparison(run.totals, control))
+            return verdict._replace(unknown=NO_WORK)
+        work = run.totals.work
+        return verdict._replace(
+            no_less_work=f"no fewer {plural_noun(work.noun)} {work.verb}",
+            remark=_limit_of_comparison(run.totals, control),
+        )
 
     def _harms(self, run: RunTotals, control: RunTotals, kind: Kind) -> Iterator[Effect]:
         """Yield the frauds, or the failed work, of which the run has more than the control.
 
-        Harm after the repair could be luck. It counts if healthy runs have none of its kind, or if it originates
-        before the repair.
+        Harm that healthy runs have too could be luck. It counts only well beyond chance, and after the repair only if
+        it originates before it.
         """
         assert self._at_repair is not None
         repaired = self._period.repaired if self.has_passed_repair else NEVER
@@ -142,17 +154,17 @@ class _Comparison:
             if harm.is_fraud != (kind == "fraud"):
                 continue
             key, subject = (harm.noun, harm.verb), f"{harm.noun} {harm.verb}"
-            is_normal = key in in_control or key in self._routine_harms
+            is_normal = key in in_control or key in self._routine_harms or harm.origins is not None
             count = own_at_repair[key] - normal_at_repair[key] if is_normal else own[key] - normal[key]
-            if count > 0:
-                usual = normal_at_repair[key] - before[key] if is_normal else 0
+            usual = normal_at_repair[key] - before[key] if is_normal else 0
+            if count > 0 and (not is_normal or _is_beyond_chance(usual + count, usual)):
                 if usual > 0:
                     suffix = f" instead of {usual:,}"
                 else:
                     suffix = " so far" if not is_normal and not harm.is_fraud and own[key] > own_at_repair[key] else ""
                 yield Effect(kind, subject, f"{plural(count + max(usual, 0), harm.noun)} {harm.verb}{suffix}", count)
             late = own[key] - own_at_repair[key]
-            if is_normal and harm.origins is not None and late > normal[key] - normal_at_repair[key]:
+            if harm.origins is not None and late - (normal[key] - normal_at_repair[key]) >= MIN_LATE_HARM:
                 yield Effect(kind, f"late {subject}", f"{plural(late, harm.noun)} {harm.verb} after the repair", late)
 
     def _stall(self, run: Assessment, control: RunTotals) -> Iterator[Effect]:
@@ -191,6 +203,11 @@ class _Comparison:
                 )
                 return
         yield from _backlog(run, control)
+
+
+def _is_beyond_chance(own: int, normal: int) -> bool:
+    """Return whether the count `own` is well above `normal`, if both count independent random events."""
+    return own - normal > MIN_DEVIATIONS * math.sqrt(max(0, own + normal))
 
 
 def _span_to_name(period: FaultPeriod, now: int) -> int | None:

@@ -61,7 +61,7 @@ def link_resets(runs: Sequence[Simulation]) -> list[str]:
         for name in LINK_COMMANDS:
             configured = getattr(network.configured, name)
             has_overrides = any(getattr(link, name) is not None for link in network.links.values())
-            if has_overrides or getattr(network.default_link, name) != configured:
+            if has_overrides or not network.is_as_configured(name, getattr(network.default_link, name)):
                 commands.append("latency default" if name == "latency" else link_command(name, configured))
     return list(dict.fromkeys(commands))
 

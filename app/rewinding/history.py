@@ -8,7 +8,6 @@ from __future__ import annotations
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 
 from msgspec.structs import replace
 
@@ -73,6 +72,8 @@ class History:
         self._given = 0  # the number of the branch's inputs applied so far
         self.raised: BaseException | None = None
         """The first exception that the scenario's `key_event` raised."""
+        self.refused_inputs: set[int] = set()
+        """The positions in `Branch.given` at which a replay has refused an input, on any branch."""
         self._lookback: History | None = None
         self.tree = BranchTree(sim.declared.external_commands) if tree is None else tree
         self.branch = self.tree.branches[1]
@@ -186,12 +187,14 @@ class History:
         """Apply the input `entry` at its original point."""
         sim = self._sim
         events = sim.events
-        with suppress(CommandError):  # The Events pane reports the refusal.
+        try:
             if entry.is_for_later or sim.now >= entry.now:
                 sim.apply(entry.timed)
             else:  # it precedes the other events of its time
                 sim.schedule(entry.timed, at=entry.now)
                 sim.run_to(entry.now, 1)
+        except CommandError:  # The Events pane reports the refusal.
+            self.refused_inputs.add(self._given)
         if entry.events == UNKNOWN or not entry.has_time:
             self.branch.given[self._given] = Input(events, sim.now, entry.timed)
         self._given += 1

@@ -19,7 +19,7 @@ from engine.declarations.envelope import Envelope
 from engine.runtime.events import IN_FLIGHT, TARGET, TIME, Event, Kind
 from engine.runtime.topology.connectivity import Cut
 from engine.runtime.topology.from_file import FileTopology
-from engine.runtime.topology.latency import SLICES, FileLatency, LinkLatency, from_model, quantiles
+from engine.runtime.topology.latency import SLICES, FileLatency, LinkLatency, constant_at_median, from_model, quantiles
 
 if TYPE_CHECKING:
     from engine.runtime.context import Context
@@ -110,6 +110,14 @@ class Network:
     def delivered(self) -> int:
         """Messages handed to agents so far."""
         return self._sim.calendar.index - self.not_delivered
+
+    def is_as_configured(self, name: str, value: Any) -> bool:
+        """Return whether `value` is what the parameters set for the `Link` attribute `name`.
+
+        The parameter `latency` is a median, so a constant latency of that length counts too.
+        """
+        configured = getattr(self.configured, name)
+        return bool(value == configured or (name == "latency" and value == constant_at_median(configured)))
 
     def configure_latency(self, latency: LinkLatency, local_agents: Iterable[int]) -> None:
         """Replace the latency that the parameters set. Call this only from `Scenario.begin`.

@@ -80,7 +80,8 @@ def side_labels(sim: Simulation) -> dict[int, str]:
 def agent_marks(sim: Simulation) -> dict[int, str]:
     """Return glyphs for the faults that an agent's health does not show: degraded outgoing links and clock skew."""
     network = sim.network
-    degraded = sim.present() if network.default_link != network.configured else [pair[0] for pair in network.links]
+    is_normal = all(network.is_as_configured(name, getattr(network.default_link, name)) for name in _LINK_COMMANDS)
+    degraded = [pair[0] for pair in network.links] if is_normal else sim.present()
     marks = dict.fromkeys(degraded, LINK_GLYPH)
     for agent in sim.agents:
         if agent.ctx.ahead or agent.ctx.drift:
@@ -165,7 +166,7 @@ def _link_faults(sim: Simulation) -> Iterator[ActiveFault]:
     for name, command in _LINK_COMMANDS.items():
         default = getattr(network.default_link, name)
         overrides = [value for link in network.links.values() if (value := getattr(link, name)) is not None]
-        texts = [] if default == getattr(network.configured, name) else [str(command(default))]
+        texts = [] if network.is_as_configured(name, default) else [str(command(default))]
         if overrides:
             setting = str(command(overrides[0])) if len(set(overrides)) == 1 else f"custom {name}"
             texts.append(f"{setting} on {plural(len(overrides), 'link')}")

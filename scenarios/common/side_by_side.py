@@ -66,15 +66,9 @@ def runs_for_command(command: c.Command, runs: Sequence[Simulation]) -> Sequence
     If none does, return all of them, so that they report the error. A message number refers to the first run, whose
     messages are shown.
     """
-    if len(runs) == 1 or _has_message_number(command):
+    if len(runs) == 1 or c.message_number(command) is not None:
         return runs[:1]
     return [run for run in runs if _supports(run, command)] or runs
-
-
-def _has_message_number(command: c.Command) -> bool:
-    if isinstance(command, c.Hold | c.Unhold):
-        return isinstance(command.target, int)
-    return isinstance(command, c.DropMessage | c.DeliverMessage | c.DuplicateMessage | c.EditMessage)
 
 
 def _supports(run: Simulation, command: c.Command) -> bool:

@@ -30,8 +30,8 @@ def measure_work(sim: Simulation) -> Work:
     is_spreading = informed and (params.protocol == "anti-entropy" or cluster.is_spreading(sim))
     waiting = cluster.live_count(sim) - informed if is_spreading else 0
     falsified = sim.meters.value("falsified deliveries")
-    done, harms = sim.meters.value("deliveries") - falsified, (Harm("update", "falsified", falsified, is_fraud=True),)
-    return Work("update", "delivered", done, waiting, LONGEST_EXPONENTIAL * params.interval, harms)
+    done, harms = sim.meters.value("deliveries") - falsified, (Harm("delivery", "falsified", falsified, is_fraud=True),)
+    return Work("delivery", "made", done, waiting, LONGEST_EXPONENTIAL * params.interval, harms)
 
 
 class GossipInvariants(Scenario):

@@ -11,13 +11,15 @@ from msgspec.structs import replace
 from app.bindings.actions import BY_ID
 from app.control_run.controls import ControlRuns, has_control_runs
 from app.control_run.frames import heading_of, with_current_control
-from app.control_run.wording import describe, describe_at_several_lengths, list_faults, tone_of
+from app.control_run.verdicts import NO_WORK, Verdict
+from app.control_run.wording import describe_at_several_lengths, describe_for_events, list_faults, tone_of
 from app.live.driver import SLICE
 from app.screens.key_hints import displayed_key
 from app.screens.live.host import ScreenHost
 from app.screens.live.shown_run import ShownRun
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Frame, Headline, NarrationLine
+from engine.runtime.observers.fault_log import FaultPeriod
 from engine.views.headline import FAILED, NOW
 
 VERDICT_DISPLAY_TIME_S = 10.0  # real seconds in the status line; half as long once another fault follows
@@ -66,10 +68,10 @@ class ControlRunController:
 
     def _verdict_lines(self, controls: ControlRuns) -> Iterator[NarrationLine]:
         for period in self._run.sim.fault_log.periods[-MAX_LISTED_PERIODS:]:
-            for verdict in controls.verdicts(period):
+            for verdict in _shown_verdicts(controls, period):
                 fault_event = period.events + 1  # the line opens it
                 yield NarrationLine(
-                    verdict.time, f"{describe(verdict)}.", tone_of(verdict), fault_event, is_summary=True
+                    verdict.time, f"{describe_for_events(verdict)}.", tone_of(verdict), fault_event, is_summary=True
                 )
 
     def _verdict_headline(self, controls: ControlRuns, other: Headline) -> Headline | None:
@@ -77,7 +79,7 @@ class ControlRunController:
         sim = self._run.sim
         display_time = VERDICT_DISPLAY_TIME_S * (self._run.driver.speed or sim.declared.default_speed) * SECOND
         for period in reversed(sim.fault_log.periods[-2:]):
-            verdicts = controls.verdicts(period)
+            verdicts = _shown_verdicts(controls, period)
             if verdicts and (verdict := verdicts[-1]).is_repaired:
                 is_urgent = other.index > verdict.events and (other.rank == NOW or other.rank >= FAILED)
                 if is_urgent or other.invariant or sim.now - verdict.time > display_time:
@@ -102,3 +104,7 @@ class ControlRunController:
         while self.controls is not None and self.controls.has_work:
             if not self.controls.work(FINISH_SLICE_S):
                 on_progress(self.controls.latest_time)
+
+
+def _shown_verdicts(controls: ControlRuns, period: FaultPeriod) -> list[Verdict]:
+    return [verdict for verdict in controls.verdicts(period) if verdict.unknown != NO_WORK]

@@ -37,12 +37,8 @@ BUILTIN: tuple[Usage, ...] = (
     Usage("heal", "heal", "remove every partition", "heal"),
     Usage("cancel", "cancel", "cancel all scheduled commands and waiting steps", "cancel"),
     Usage("reseed", "reseed N", "restart the random streams; each N gives a different continuation", "reseed 7"),
-    Usage(
-        "stop",
-        "stop when CONDITION|never",
-        "set a breakpoint, or clear all; breakpoints do not change the run",
-        "stop when r2 crashed",
-    ),
+    Usage("stop", "stop when CONDITION", "set a breakpoint; it does not change the run", "stop when r2 crashed"),
+    Usage("stop", "stop never", "clear all breakpoints", "stop never"),
     Usage(
         "latency",
         "latency TIME|TIME..TIME|lognormal TIME SIGMA|default [WHO >|- WHO]",

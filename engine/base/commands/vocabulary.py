@@ -420,7 +420,7 @@ Step: TypeAlias = MessageStep | Fire | When
 """The commands that wait, and so delay the untimed lines below them in a script."""
 
 SchedulingChoice: TypeAlias = Hold | Unhold | Fire | DeliverMatching
-"""The commands that choose the order of events. They are not faults."""
+"""The commands that choose the order of events. They are not faults, unless they have a message number."""
 
 
 # --- a scenario's own commands --------------------------------------------------------------------
@@ -510,6 +510,13 @@ KINDS: tuple[type[Struct], ...] = get_args(Command)
 def is_external(command: Command, external_names: Container[str]) -> bool:
     """Return whether `command` is one of a scenario's `external_commands`."""
     return isinstance(command, ScenarioCommand) and command.name in external_names
+
+
+def message_number(command: Command) -> int | None:
+    """Return the number of the message that `command` names, or None if it names none by number."""
+    if isinstance(command, Hold | Unhold):
+        return command.target if isinstance(command.target, int) else None
+    return command.message if isinstance(command, _OnMessage | EditMessage) else None
 
 
 class ScriptLocation(NamedTuple):

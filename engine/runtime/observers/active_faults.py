@@ -3,29 +3,29 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from engine.base.commands import vocabulary as c
 from engine.base.tone import Health
 from engine.runtime.execution.executor import HONEST
-from engine.runtime.network import Link
+from engine.runtime.network import Link, Network
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-NEVER_FAULTS = c.Join | c.Upgrade | c.Switch | c.Reseed | c.SchedulingChoice
-"""A control run gets these too."""
-BRIEF_FAULTS = (c.Leave, c.DropMessage, c.DeliverMessage, c.DuplicateMessage, c.EditMessage)
-"""These leave nothing to repair."""
+NORMAL_SLOWNESS = 1000
+NEVER_FAULTS = c.Join | c.Upgrade | c.Switch | c.Reseed
+"""These can change the active faults, as an upgrade does when it stops an agent, but a control run gets them too."""
 
 
 def built_in_faults(sim: Simulation) -> Iterator[Hashable]:
     """Yield a value for each active fault of the network or an agent. It holds the fault's setting and value."""
     network = sim.network
-    yield from network.cuts
+    for position in range(len(network.cuts)):  # not the `Cut`, which changes when an agent joins
+        yield "partition", len(network.outages), position
     yield from map(str, sim.lifecycle.crash_points.waiting)
     for pair, link in ((None, network.default_link), *network.links.items()):
-        yield from [(pair, *setting) for setting in _faulty_settings(link, network.configured)]
+        yield from [(pair, *setting) for setting in _faulty_settings(network, link)]
     for agent in map(sim.agents.__getitem__, sim.present()):
         if (health := sim.lifecycle.health[agent.id]) in (Health.CRASHED, Health.FROZEN):
             yield agent.id, health
@@ -37,12 +37,55 @@ def built_in_faults(sim: Simulation) -> Iterator[Hashable]:
             yield agent.id, "skew"
 
 
-def _faulty_settings(link: Link, configured: Link) -> Iterator[tuple[str, str]]:
-    """Yield the name and the value of each setting that differs from the parameters. Less loss is not a fault."""
+def _faulty_settings(network: Network, link: Link) -> Iterator[tuple[str, str]]:
+    """Yield the name and the value of each setting of `link` that is a fault."""
     for name in Link.__struct_fields__:
-        value, normal = getattr(link, name), getattr(configured, name)
-        if value is not None and (value > normal if name == "loss" else value != normal):
+        if _is_faulty_setting(network, name, value := getattr(link, name)):
             yield name, repr(value)
+
+
+def _is_faulty_setting(network: Network, name: str, value: Any) -> bool:
+    """Return whether `value` differs from the parameters. Less loss is not a fault."""
+    if value is None or network.is_as_configured(name, value):
+        return False
+    return name != "loss" or value > network.configured.loss
+
+
+def link_setting(command: c.Command) -> tuple[str, Any] | None:
+    """Return the `Link` attribute that `command` sets, and its value. Return None for any other command."""
+    match command:
+        case c.SetLatency(latency):
+            return "latency", latency
+        case c.SetBandwidth(rate):
+            return "bandwidth", rate or 0
+        case c.SetLoss() | c.SetDuplicate() | c.SetReorder():
+            return command.verb, command.probability
+    return None
+
+
+def asks_for_fault(sim: Simulation, command: c.Command) -> bool:
+    """Return whether `command` asks for a fault that lasts until a repair, even if that fault is active already."""
+    match command:
+        case c.Crash() | c.Freeze() | c.Partition() | c.OneWay():
+            return True
+        case c.CrashAt(point=point):
+            return bool(point)
+        case c.Slow(factor=factor):
+            return factor != NORMAL_SLOWNESS
+        case c.Skew(offset=offset, rate=rate):
+            return bool(offset or rate)
+        case c.Byzantine(mode=mode):
+            return mode != HONEST
+    setting = link_setting(command)
+    return setting is not None and _is_faulty_setting(sim.network, *setting)
+
+
+def is_brief_fault(command: c.Command) -> bool:
+    """Return whether `command` is a fault that leaves nothing to repair.
+
+    Every command with a message number is one, because a control run numbers its messages differently.
+    """
+    return isinstance(command, c.Leave) or c.message_number(command) is not None
 
 
 def is_offered_as_fault(sim: Simulation, command: c.Command) -> bool:
@@ -51,6 +94,3 @@ def is_offered_as_fault(sim: Simulation, command: c.Command) -> bool:
     if guide is None or not isinstance(command, c.ScenarioCommand):
         return False
     return any("\n" not in fault.command and fault.command.split()[:1] == [command.name] for fault in guide.faults)
-
-
-NORMAL_SLOWNESS = 1000

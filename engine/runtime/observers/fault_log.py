@@ -13,7 +13,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from engine.base.commands import vocabulary as c
 from engine.base.duration import NEVER
 from engine.runtime.events import KIND, NUMBER, TIME, Kind
-from engine.runtime.observers.active_faults import BRIEF_FAULTS, NEVER_FAULTS, built_in_faults, is_offered_as_fault
+from engine.runtime.observers.active_faults import (
+    NEVER_FAULTS,
+    asks_for_fault,
+    built_in_faults,
+    is_brief_fault,
+    is_offered_as_fault,
+    link_setting,
+)
 from engine.runtime.observers.totals import RunTotals, totals_of
 
 if TYPE_CHECKING:
@@ -79,8 +86,9 @@ class FaultPeriod(NamedTuple):
 class FaultPeriodLog:
     """The `periods` of one run, oldest first, and the shared `commands` since the first. Only the last can be open.
 
-    A command is a fault if it adds an active fault, so `kill 2`, which crashes agents, needs no declaration. A command
-    that disturbs the run in another way, such as `spike`, calls `start_fault`.
+    Every command is a fault, a repair or shared. A scenario's command is a fault if it adds an active fault, so
+    `kill 2`, which crashes agents, needs no declaration. One that disturbs the run in another way, such as `spike`,
+    calls `start_fault`. A repair is shared too if it also changes something that the control has.
     """
 
     def __init__(self, sim: Simulation) -> None:
@@ -146,28 +154,39 @@ class FaultPeriodLog:
         yield
         after = self.active_faults()
         repaired = before - after
+        if self._ends_hold_by_number(command):
+            return
         if self._is_fault(command, has_added_fault=not after <= before):
             if period is None or period.repair is not None or before <= self._part_of_setup:
                 self._end_period(moment, sim.events - 1, totals)
                 self.periods.append(FaultPeriod((), sim.events - 1, moment, totals))
                 self._part_of_setup, self._due = before, sim.now + sim.meters.window
             self._change_period(faults=(*self.periods[-1].faults, str(command)))
-        elif isinstance(command, NEVER_FAULTS):
+        elif isinstance(command, NEVER_FAULTS) or repaired <= self._part_of_setup:
             self._share(moment, command)
-        elif not repaired <= self._part_of_setup:
+        else:
             self._look_for_repair(moment.rank, is_partly_repaired=True)
-        elif repaired or isinstance(command, c.ScenarioCommand):
-            self._share(moment, command)
+            if repaired & self._part_of_setup or self._leaves_other_setting(command):
+                self._share(moment, command)
+
+    def _ends_hold_by_number(self, command: c.Command) -> bool:
+        """Return whether `command` repairs a hold by number, which the control of the latest period does not have."""
+        if not isinstance(command, c.Unhold) or not isinstance(command.target, int) or not self.periods:
+            return False
+        return str(c.Hold(command.target)) in self.periods[-1].faults
+
+    def _leaves_other_setting(self, command: c.Command) -> bool:
+        """Return whether `command` gives links another setting than the parameters do, such as less loss."""
+        name, value = link_setting(command) or ("", None)
+        return value is not None and value != getattr(self._sim.network.configured, name)
 
     def _is_fault(self, command: c.Command, *, has_added_fault: bool) -> bool:
         """Return whether `command`, which has just run, is a fault. One that is over at once gets a window."""
-        if self._has_started_fault:
+        if self._has_started_fault or asks_for_fault(self._sim, command):
             return True
-        if isinstance(command, c.Skew):  # ending a drift leaves an offset, which is not a new fault
-            return bool(command.offset or command.rate)
-        if has_added_fault:
-            return not isinstance(command, NEVER_FAULTS)
-        if isinstance(command, BRIEF_FAULTS) or is_offered_as_fault(self._sim, command):
+        if has_added_fault and isinstance(command, c.ScenarioCommand):
+            return True
+        if is_brief_fault(command) or is_offered_as_fault(self._sim, command):
             self.start_fault(_BRIEF, 0)
         return self._has_started_fault
 

@@ -82,3 +82,15 @@ def from_model(model: str, typical: int) -> Latency:
     if model == "uniform":
         return Uniform(typical // 2, typical + typical // 2)
     return LogNormal(typical, LOGNORMAL_SIGMA) if model == "lognormal" else Constant(typical)
+
+
+def constant_at_median(distribution: LinkLatency) -> Constant | None:
+    """Return the constant latency with the median of a distribution that `from_model` returns, or else None."""
+    match distribution:
+        case Constant():
+            return distribution
+        case Uniform(low, high):
+            return Constant((low + high + 1) // 2)
+        case LogNormal(median):
+            return Constant(median)
+    return None

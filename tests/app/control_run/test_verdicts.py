@@ -7,12 +7,14 @@ import pytest
 from app.control_run.controls import ControlRuns
 from app.control_run.report import fault_costs
 from app.control_run.verdicts import Effect, Verdict
-from app.control_run.wording import describe, describe_at_several_lengths
+from app.control_run.wording import describe, describe_at_several_lengths, describe_for_events, list_faults
 from app.guides.walkthrough import Walkthrough
 from app.live.driver import Driver
 from engine.base.duration import SECOND
+from engine.base.errors import CommandError
 from engine.declarations.work import work_of
 from scenarios.guides import guide_of
+from swarmscope import Agent, Role, Scenario, command
 from tests.app.control_run.support import history_of, verdicts_of
 
 
@@ -27,7 +29,7 @@ def done(name, seed, script, seconds):
 def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
     outage = "at 2s crash r1,r2; at 6s restart *"
     missing = done("pbft", 1, "", 6) - done("pbft", 1, outage, 6)
-    cost = f"Cost of “crash r1,r2”: stalled for 4 s; {missing} requests fewer than without the fault"
+    cost = f"Cost of “crash r1,r2”: stalled for 4 s; {missing} requests fewer"
     so_far, at_repair, resumed = verdicts_of("pbft", 1, outage, 16)
     assert (so_far["time"], so_far["text"].partition(":")[0]) == (5, "Cost of “crash r1,r2” so far")
     assert (at_repair["time"], at_repair["text"]) == (6, cost)
@@ -42,7 +44,7 @@ def test_a_violation_comes_first_and_falsified_updates_are_not_work():
 def test_a_violation_that_the_control_has_too_is_not_charged():
     script = "at 1s byzantine a-05 liar; at 8s byzantine a-05 honest; at 20s slow a-01 1.1x; at 20.1s slow a-01 1x"
     assert verdicts_of("gossip", 2, script, 21)[-1]["text"] == (
-        "Cost of “slow a-01 1.1x”: no effect so far; one-text-per-version is violated without this fault too"
+        "Cost of “slow a-01 1.1x”: no fewer deliveries made; one-text-per-version is violated without this fault too"
     )
 
 
@@ -62,7 +64,7 @@ def test_more_work_than_the_control_is_no_cost():
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_later_luck_in_mining_is_not_charged_to_a_brief_crash(seed):
     (verdict,) = verdicts_of("pow", seed, "at 34s crash miner-3; at 35s restart miner-3", 200)
-    assert (verdict["time"], verdict["text"]) == (35, "Cost of “crash miner-3”: no effect so far")
+    assert (verdict["time"], verdict["text"]) == (35, "Cost of “crash miner-3”: no fewer blocks added to the chain")
 
 
 @pytest.mark.integration
@@ -77,12 +79,12 @@ def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
 
 def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
     verdicts = verdicts_of("auction", 4, "at 14s crash c-03; at 15s restart c-03", 28)
-    assert [one["text"].partition(": ")[2] for one in verdicts] == ["no effect so far", "1 lease lost so far"]
+    assert [one["text"].partition(": ")[2] for one in verdicts] == ["no fewer tasks completed", "1 lease lost so far"]
 
 
 def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
     assert re.fullmatch(
-        r"Cost of “leave r1,r2”: stalled for 12 s so far; \d+ requests fewer in the first 3 s than without the fault",
+        r"Cost of “leave r1,r2”: stalled for 12 s so far; \d+ requests fewer in the first 3 s",
         verdicts_of("pbft", 3, "at 2s leave r1,r2", 14)[-1]["text"],
     )
 
@@ -90,7 +92,7 @@ def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
 def test_a_fault_that_is_over_at_once_names_the_time_of_its_count():
     fault = "at 5s leave 5 of worker"
     missing = done("workflow", 1, "", 15) - done("workflow", 1, fault, 15)
-    assert f": {missing} tasks fewer in the first 10 s than" in verdicts_of("workflow", 1, fault, 20)[0]["text"]
+    assert f": {missing} tasks fewer in the first 10 s" in verdicts_of("workflow", 1, fault, 20)[0]["text"]
 
 
 def test_an_overload_costs_its_backlog():
@@ -121,7 +123,7 @@ def test_the_control_omits_every_edited_message():
 def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
     script = "at 2s slow r3 1.01x; at 2.1s hold request; at 4s fire c-1; at 8s slow r3 1x"
     assert done("pbft", 1, script, 8) < done("pbft", 1, "", 8) - 10
-    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "Cost of “slow r3 1.01x”: no effect so far"
+    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "Cost of “slow r3 1.01x”: no fewer requests committed"
 
 
 @pytest.mark.parametrize(
@@ -142,11 +144,69 @@ def test_names_are_shortened_first_and_the_worst_effect_goes_last():
     verdict = Verdict(0, 0, ("crash r1", "loss 5%", "crash r1"), True, effects)
     assert describe(verdict).startswith("Cost of “crash r1” (2 times) and “loss 5%”: stalled for 4 s; 11 requests")
     assert describe_at_several_lengths(verdict)[1:] == (
-        "Cost of 3 faults: stalled for 4 s; 11 requests fewer than without the fault",
         "Cost of 3 faults: stalled for 4 s; 11 requests fewer",
         "Cost of 3 faults: stalled for 4 s",
         "Cost: stalled for 4 s",
     )
+
+
+@pytest.mark.parametrize(
+    ("fault", "name"),
+    [
+        ("partition a-01,a-02,a-03,a-04 | a-05,a-06,a-09,a-10,a-11", "“partition a-01…a-04 | a-05,a-06,a-09…a-11”"),
+        ("crash r1,r2,c-3,r3", "“crash r1,r2,c-3,r3”"),
+        ("crash 1,2,3", "“crash 1,2,3”"),
+    ],
+)
+def test_consecutive_agents_are_named_as_a_range(fault, name):
+    assert list_faults([fault]) == name
+
+
+def test_events_has_no_long_list_of_names_before_the_cost():
+    odd = ",".join(f"a-{number:02}" for number in range(1, 30, 2))
+    verdict = Verdict(0, 0, (f"partition {odd} | *",), True, (Effect("stall", "", "stalled for 4 s"),))
+    assert describe_for_events(verdict) == "Cost of “partition”: stalled for 4 s"
+
+
+def test_gossip_is_charged_deliveries():
+    script = "at 8s crash a-0[1-8]; at 20s restart *"
+    missing = done("gossip", 811, "", 20) - done("gossip", 811, script, 20)
+    assert f" {missing} deliveries fewer" in verdicts_of("gossip", 811, script, 20)[-1]["text"]
+
+
+@pytest.mark.integration
+def test_reverted_blocks_within_chance_are_not_charged():
+    verdicts = verdicts_of("pow", 815, "at 50s loss 2%; at 150s loss 0%", 150)
+    assert verdicts
+    assert not any("reverted" in verdict["text"] for verdict in verdicts)
+
+
+@pytest.mark.integration
+def test_a_hold_by_number_is_charged_itself():
+    verdict = verdicts_of("pbft", 7, "at 1s crash r3; at 3060ms hold m399; at 6s restart r3", 6.01)[-1]
+    assert verdict["text"].startswith("Cost of “crash r3” and “hold m399”")
+
+
+def test_the_cost_does_not_depend_on_the_order_of_a_fault_and_a_shared_command():
+    first, second = (
+        verdicts_of("pbft", 7, f"at 1s {one}; at 1s {other}; at 5s restart *", 5.01, {"requests": 0, "loss": 0.3})[-1]
+        for one, other in (("crash r1,r2", "loss 0%"), ("loss 0%", "crash r1,r2"))
+    )
+    assert first == second
+
+
+def test_the_cost_is_unknown_if_the_control_refuses_a_shared_command():
+    class Plant(Scenario):
+        name, title, roles = "plant", "Plant", (Role("m{}", Agent, 2),)
+
+        @command("salvage")
+        def salvage(self, sim):
+            """take the parts of a crashed machine"""
+            if len(sim.alive(Agent)) == 2:
+                raise CommandError("no machine has crashed")
+
+    verdict = verdicts_of(Plant, 1, "at 1s crash m1; at 2s salvage; at 3s restart m1", 3, {})[-1]
+    assert verdict["unknown"] == "the run without the fault refused “salvage”"
 
 
 WORST_EFFECTS = {

@@ -125,7 +125,7 @@ async def test_the_status_line_gives_the_verdict_at_the_repair_and_keeps_it_for_
             (line,) = (await frame_at(screen, pilot, seconds)).status_line
             assert (cost in line) == is_shown, line
         events = " ".join(screen.panes.events._list.full_text.split())
-        assert f"Cost of “crash r1,r2”: {cost} than without the fault." in events
+        assert f"Cost of “crash r1,r2”: {cost}." in events
 
 
 async def test_a_verdict_leaves_the_status_line_once_a_later_fault_has_lasted_a_window():

@@ -2,11 +2,18 @@
 
 import pytest
 
+from engine.base.commands import vocabulary as c
+from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
+from engine.runtime.events import NUMBER
+from engine.runtime.execution.matching import pending_messages
 from engine.runtime.observers.fault_log import SharedMoment
+from engine.views.faults import active_faults, agent_marks
 from scenarios.launch import launch
+from scenarios.registry import find
 from swarmscope import Agent, FaultToTry, Guide, Role, Scenario, command
+from tests.support.crash_points import Payments
 
 SMALL = {"agents": 6}
 
@@ -95,7 +102,7 @@ def test_a_scenario_command_is_shared_unless_it_is_a_fault():
     )
     log = log_after(script, 2, "scaling", {})
     assert [period.faults for period in log.periods] == [("kill 1", "spike x2 for 1s")]
-    assert [str(shared.command) for shared in log.commands] == ["policy fixed", "reseed 4"]
+    assert [str(shared.command) for shared in log.commands] == ["policy fixed", "reseed 4", "heal", "cancel"]
 
 
 @pytest.mark.parametrize(
@@ -162,3 +169,82 @@ def test_a_refused_command_is_not_logged_and_a_checkpoint_restores_the_log():
 def test_a_clock_drift_is_a_fault_that_lasts_without_an_offset():
     log = log_after("at 0s skew a-01 +5%", 11, params={"agents": 2})
     assert (log.periods[0].faults, log.periods[0].repair) == (("skew a-01 +5%",), None)
+
+
+# Each command follows `crash s1`, and the commands before its last semicolon. The parameters ask for a loss of 10%.
+FAULTS = [
+    "crash s2", "freeze s2", "leave s2", "partition s2 | *", "partition s2 > *", "latency 1s",
+    "loss 20%", "duplicate 5%", "reorder 5%", "bandwidth 1MB/s", "skew s2 +1s", "slow s2 2x", "byzantine s2 forgets-vote",
+    "drop MESSAGE", "deliver MESSAGE", "duplicate MESSAGE", "edit MESSAGE term=9", "hold MESSAGE",
+    "hold *; unhold MESSAGE", "drop *", "duplicate *", "edit * term=9", 'when "time > 0s" crash s2',
+    "slow s2 2x; slow s2 2x", "loss 20%; loss 20% s2 > s3", "partition s2 | *; partition s2 | *",
+]  # fmt: skip
+REPAIRS = [
+    "restart s1", "freeze s2; thaw s2", "partition s2 | *; heal", "latency 1s; latency default", "loss 20%; loss 10%",
+    "slow s2 2x; slow s2 1x", "hold MESSAGE; unhold MESSAGE",
+]  # fmt: skip
+SHARED = [
+    "join", "reseed 3", "hold *", "hold timers", "unhold", "fire s2", "deliver *", "add-server", "heal", "cancel",
+    "slow s2 1x", "loss 0%", "loss 0% s2 > s3", "latency 50ms", "partition s2 | *; add-server",
+    "loss 20%; loss 0%", "latency 1s; latency 50ms",
+]  # fmt: skip
+UNLOGGED = [c.Stop]  # it is not an event
+TESTED_BELOW = [c.CrashAt, c.Upgrade, c.Switch]
+
+
+def run_for_classifying():
+    sim = launch("raft", {"loss": 0.1, "latency": 0.05}, 1, record=True)
+    sim.run(until=1)
+    sim.apply("crash s1")
+    while not pending_messages(sim):
+        sim.step()
+    return sim
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("lines", "expected"), [(FAULTS, "fault"), (REPAIRS, "repair"), (SHARED, "shared")])
+def test_every_command_is_a_fault_a_repair_or_shared(lines, expected):
+    sim = run_for_classifying()
+    log, start, message = sim.fault_log, sim.checkpoint(), f"m{pending_messages(sim)[0][NUMBER]}"
+    for line in lines:
+        sim.restore(start)
+        *earlier, last = line.replace("MESSAGE", message).split("; ")
+        for text in earlier:
+            sim.apply(text)
+        faults, shared, executed = len(log.periods[-1].faults), len(log.commands), len(sim.commands)
+        sim.apply(last)
+        assert len(sim.commands) == executed + 1, line
+        counts = len(log.periods[-1].faults) - faults, len(log.commands) - shared
+        assert {(1, 0): "fault", (0, 0): "repair", (0, 1): "shared"}[counts] == expected, line
+
+
+def test_the_classified_commands_cover_every_kind():
+    specs = {spec.name: spec for spec in find("raft").commands}
+    lines = [line.replace("MESSAGE", "m1").split("; ")[-1] for line in (*FAULTS, *REPAIRS, *SHARED)]
+    assert {*(type(parse(line, specs).command) for line in lines), *UNLOGGED, *TESTED_BELOW} == set(c.KINDS)
+
+
+@pytest.mark.parametrize("repair", ["cancel", "crash payer at never"])
+def test_a_crash_that_waits_for_its_point_is_a_fault_with_a_repair(repair):
+    log = log_after(f"at 1ms crash payer at recovering; at 2ms {repair}", 0.003, Payments, {})
+    (period,) = log.periods
+    assert (period.faults, period.repaired, log.commands) == (("crash payer at recovering",), 2000, [])
+
+
+@pytest.mark.parametrize("line", ["upgrade a-02 2", "switch mode pull"])
+def test_an_upgrade_and_a_switch_are_shared(line):
+    assert [str(one.command) for one in log_after(f"at 1s crash a-01; at 2s {line}", 3).commands] == [line]
+
+
+def test_the_repair_of_a_fault_that_a_parameter_asks_for_is_shared():
+    script = "at 1s byzantine miner-1 selfish; at 2s byzantine * honest"
+    log = log_after(script, 3, "pow", {"attacker": "selfish"})
+    assert (log.periods[0].repaired, [str(one.command) for one in log.commands]) == (2 * SECOND, ["byzantine * honest"])
+
+
+def test_the_median_of_the_parameters_repairs_the_latency():
+    sim = launch("gossip", SMALL, 1, "at 1s latency 900ms\nat 2s latency 50ms", record=True)
+    sim.run(until=3)
+    (period,) = sim.fault_log.periods
+    assert (period.faults, period.repaired) == (("latency 900ms",), 2 * SECOND)
+    assert (agent_marks(sim), list(active_faults(sim))) == ({}, [])
