@@ -52,12 +52,17 @@ def test_completed_work_is_compared_only_up_to_the_repair():
 
 @pytest.mark.parametrize(
     ("healthy", "in_control", "charged"),
-    [(0, 0, 5), (1, 0, 2), (0, 1, 2)],
+    [(0, 0, 9), (1, 0, 6), (0, 1, 6)],
     ids=["unusual", "routine before the first fault", "in the control too"],
 )
 def test_harm_after_the_repair_counts_only_if_healthy_runs_have_none(healthy, in_control, charged):
-    sides = (totals(expired=2), NOTHING), (totals(expired=5), totals(expired=in_control))
+    sides = (totals(expired=6), NOTHING), (totals(expired=9), totals(expired=in_control))
     assert effects(*sides, healthy=totals(expired=healthy)) == [("failed work", charged)]
+
+
+@pytest.mark.parametrize(("own", "in_control", "charged"), [(5, 3, 0), (10, 3, 0), (11, 3, 8), (1, 0, 1)])
+def test_harm_that_the_control_has_too_counts_only_well_beyond_chance(own, in_control, charged):
+    assert dict(effects((totals(expired=own), totals(expired=in_control)))).get("failed work", 0) == charged
 
 
 def test_a_stall_counts_from_the_first_fault_and_only_beyond_that_of_the_control():

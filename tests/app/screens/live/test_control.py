@@ -272,6 +272,9 @@ async def test_d_offers_the_control_among_the_branches():
 async def test_a_users_scenario_needs_no_declaration(tmp_path):
     async with counter(tmp_path) as (screen, pilot):
         assert (await frame_at(screen, pilot, 3)).rows["ticks"][:2] == ("10", "30")
+        await frame_at(screen, pilot, 30)
+        assert screen.sim.fault_log.periods[0].assessments
+        assert "Cost" not in screen.panes.events._list.full_text + screen_text(screen.app)  # it measures no work
 
 
 @pytest.mark.parametrize("where", ["handler", "metric"])
