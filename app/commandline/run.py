@@ -118,7 +118,7 @@ def run(
         scenario_class, tutorial = trial.exercise.kind, trial.exercise.tutorial
         scenario = scenario_class.name if is_exercise_file(scenario) else scenario
         params = {name: str(value) for name, value in tutorial.params.items()}
-        seed, commands = tutorial.seed, trial.script
+        seed, commands = tutorial.seed, None
         if until is None and events is None:
             until, events = trial.sim.now, trial.sim.events  # the last step can end after the scenario has finished
             reason = "the last step is complete"
@@ -152,6 +152,8 @@ def run(
                 if narrators:
                     narrators[index].print_intro()
                 advance = narrators[index].advance if narrators else sim.advance
+                if trial:
+                    advance = trial.replaying(sim, advance)
                 if is_interrupted := _run(sim, until, events, observers, refused if is_comparison else None, advance):
                     break
             if not is_interrupted:

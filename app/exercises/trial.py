@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections import deque
+from collections.abc import Callable, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
@@ -15,7 +16,7 @@ from app.live.tutorials.headless import start_headless
 from app.live.tutorials.placeholders import fill_condition, measure
 from app.live.tutorials.runner import TutorialRunner
 from app.live.tutorials.watcher import StepResult
-from engine.base.commands.vocabulary import ScheduledCommand
+from app.rewinding.executed import executed_commands
 from engine.base.errors import CommandError, abbreviate
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Step
@@ -43,10 +44,23 @@ class Trial(NamedTuple):
     steps: list[PlayedStep]
     sim: Simulation
 
-    @property
-    def script(self) -> list[ScheduledCommand]:
-        """The script that repeats the run."""
-        return read_script("\n".join(self.sim.commands), self.exercise.kind)
+    def replaying(self, sim: Simulation, advance: Callable[[int], bool]) -> Callable[[int], bool]:
+        """Return a function like `advance`, which runs the new simulation `sim`, that also repeats this run in it.
+
+        As in the replay of a recording, each command is given only after the one before it has run.
+        """
+        remaining = deque(executed_commands(self.sim))
+
+        def advance_with_commands(events: int) -> bool:
+            while remaining and events:
+                if not sim.pending:
+                    sim.schedule(remaining.popleft())
+                if not advance(1):
+                    return False
+                events -= 1
+            return not events or advance(events)
+
+        return advance_with_commands
 
     @property
     def answers(self) -> list[tuple[str, str]]:

@@ -8,8 +8,11 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+import time
+from collections import deque
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from contextlib import suppress
+from itertools import pairwise
 from typing import Any, NamedTuple, TextIO
 
 from msgspec.structs import replace
@@ -19,24 +22,27 @@ from app.exercises.syntax import EXERCISE_FILE, FIRST_LINE
 from app.exercises.trial import play_exercise
 from app.export.request import ExportError, ExportRequest
 from app.export.time_span import Progress, TimeSpan
+from app.rewinding.branches import Input
+from app.rewinding.executed import cancel_positions, executed_commands, without_commands
+from app.rewinding.history import History
 from engine.base.commands import vocabulary as c
 from engine.base.commands.grammar import sequence_lines
 from engine.base.commands.values import MessagePattern
-from engine.base.duration import format_duration
+from engine.base.duration import NEVER, format_duration
 from engine.base.errors import CommandError, ParameterError, SwarmscopeError
 from engine.base.plural import plural
 from engine.declarations.params import all_file_parameters, named_values, parameter_text, read_params, specs
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import KIND, MESSAGE, NUMBER, SOURCE, TARGET, TIME, Kind
 from engine.runtime.execution.matching import pattern_of_message, pending_messages
+from engine.runtime.observers.active_faults import built_in_faults
 from engine.simulation import Simulation
-from scenarios.launch import launch, read_script
+from scenarios.launch import launch
 from scenarios.registry import REAL_TIME_SCENARIOS
 
 MAX_EVENTS = 100_000
 MAX_TRIAL_EVENTS = 300_000  # of all runs that try to simplify a single command
 
-_NUMBERED = c.DropMessage | c.DeliverMessage | c.DuplicateMessage | c.EditMessage
 _PLACEHOLDERS = """\
 # text: Say what is about to happen.
 # question: Ask for a prediction.
@@ -48,18 +54,21 @@ Script = list[c.ScheduledCommand]
 
 
 class _Executed(NamedTuple):
-    """An executed command: its exact line, its time (µs), and the command with its message named by kind and agent."""
+    """An executed command: its time (µs), and the command with its message named by kind and agent."""
 
-    timed: c.ScheduledCommand
     now: int
     named: c.Command
 
 
 class _Outcome(NamedTuple):
-    """The parts in which equal runs agree: the events other than commands, and the faults of single messages."""
+    """The parts in which equal runs agree."""
 
     events: list[tuple[int, ...]]
+    """The events other than commands."""
     message_faults: list[str]
+    commands: int
+    """The number of executed commands other than `cancel`."""
+    final_faults: frozenset[Hashable]
 
 
 def write_exercise(file: TextIO, span: TimeSpan, request: ExportRequest, progress: Progress) -> str:
@@ -80,9 +89,9 @@ def write_exercise(file: TextIO, span: TimeSpan, request: ExportRequest, progres
     if len(text.encode()) > EXERCISE_FILE.max_bytes:
         raise ExportError(f"{len(script):,} commands do not fit into an exercise; choose an earlier end")
     file.write(text)
-    numbered = sum(_message_number(timed.command) is not None for timed in script)
+    numbered = sum(c.message_number(timed.command) is not None for timed in script)
     caveat = f"; message numbers remain in {plural(numbered, 'command')}" if numbered else ""
-    return f"an exercise with {plural(len(script), 'command')}; {run.compare_file(text, request.out)}{caveat}"
+    return f"an exercise with {plural(len(script), 'command')}; {run.compare_file(text, request.out, script)}{caveat}"
 
 
 class _Run:
@@ -91,73 +100,99 @@ class _Run:
     def __init__(self, sim: Simulation) -> None:
         self.kind, self.seed = type(sim.scenario), sim.seed
         self.params = _changed_params(sim.scenario)
-        self.events = sim.events
+        self._recorded = sim
         self._trial_events = 0
-        exact = read_script("\n".join(sim.commands), self.kind)
-        self._outcome = self._outcome_of(self._start(exact))
-        self._executed = list(self._name_messages(exact))
+        self._exact = executed_commands(sim)
+        self._executed: list[_Executed] = []
+        self._outcome = self._read_recorded_run()
 
-    @property
-    def end_condition(self) -> str:
-        """The condition that ends the step where the run ends. A time is easier to read, if it names one event."""
+    def end_condition(self, script: Script) -> str:
+        """Return the condition that ends the run of `script` where this run ends. A time suits other seeds too."""
         times = [event[0] for event in self._outcome.events[-2:]]
-        is_unique = len(set(times)) == 2 and all(one.now < times[-1] for one in self._executed)
-        return f"time >= {format_duration(times[-1])}" if is_unique else f"events >= {self.events}"
+        if len(set(times)) == 2 and all(one.now < times[-1] for one in self._executed):
+            return f"time >= {format_duration(times[-1])}"
+        if times and not self._recorded.calendar and self._recorded.over:  # it has reached any later time
+            return f"time > {format_duration(times[-1])}"
+        return f"events >= {self._event_count(script)}"
 
-    def _start(self, script: Script) -> Simulation:
-        return launch(self.kind, self.params, self.seed, script)
+    def _event_count(self, script: Script) -> int:
+        """Return the number of events in which `script` repeats this run. Each command that it omits was one."""
+        return self._recorded.events - (len(self._exact) - len(script))
 
-    def _name_messages(self, exact: Script) -> Iterator[_Executed]:
-        sim = self._start(exact)
-        for index, timed in enumerate(exact):
-            number = _message_number(timed.command)
-            named = timed.command
-            while len(sim.commands) <= index:
-                pending = () if number is None else pending_messages(sim)
-                message = next((event for event in pending if event[NUMBER] == number), None)
-                named = (
-                    timed.command if message is None else _with_pattern(timed.command, pattern_of_message(sim, message))
-                )
-                if not sim.step():
-                    break
-            yield _Executed(timed, sim.now, named)
+    def _start_replay(self, executed: Script) -> History:
+        """Return a new run that gets the `executed` commands as the replay of a recording does."""
+        history = History(launch(self.kind, self.params, self.seed), time.perf_counter)
+        history.branch.given.extend(map(Input.from_recording, executed))
+        return history
 
-    def _outcome_of(self, sim: Simulation) -> _Outcome:
-        """Run `sim` to the end of this run. Raises CommandError."""
-        outcome = _Outcome([], [])
-        while sim.events < self.events and sim.step():
-            event = sim.trace.ring.at(sim.events)
-            assert event is not None
-            if event[KIND] != Kind.COMMAND:
-                outcome.events.append((event[TIME], event[NUMBER], event[SOURCE], event[TARGET], event[KIND]))
-            elif isinstance(event[MESSAGE], c.DropMessage | c.DuplicateMessage | c.EditMessage):
-                outcome.message_faults.append(str(event[MESSAGE]))
-        self._trial_events += sim.events
+    def _read_recorded_run(self) -> _Outcome:
+        """Replay this run, fill `_executed`, and return the outcome. Raise ExportError if the replay differs."""
+        history = self._start_replay(self._exact)
+        sim = history.sim
+
+        def step() -> bool:
+            position = len(sim.commands)
+            named = _with_named_message(sim, self._exact[position].command) if position < len(self._exact) else None
+            has_moved = history.advance(NEVER, 1) > 0
+            if named is not None and len(sim.commands) > position:
+                self._executed.append(_Executed(sim.now, named))
+            return has_moved
+
+        outcome = _outcome_of(sim, self._recorded.events, step)
+        if sim.digest != self._recorded.digest:
+            raise ExportError("the run's parameters and commands do not repeat it; share the recording instead")
         return outcome
 
     def _repeats(self, script: Script) -> bool:
-        """Return whether `script`, given as the commands of an exercise's step, repeats the run."""
-        sim = self._start([])
-        try:
-            for timed in sequence_lines(script):
+        """Return whether `script`, given as the commands of an exercise's steps, repeats the run."""
+        sim = launch(self.kind, self.params, self.seed)
+        steps = deque(_split_into_steps(script))
+
+        def step() -> bool:
+            if not steps or sim.pending or sim.holds.has_release_due:
+                return sim.step()
+            for timed in sequence_lines(steps.popleft()):
                 sim.apply(timed)
-            return self._outcome_of(sim) == self._outcome and not sim.pending
+            return True
+
+        try:
+            return _outcome_of(sim, self._event_count(script), step) == self._outcome and not sim.pending
         except CommandError:
             return False
+        finally:
+            self._trial_events += sim.events
 
     def simplified_script(self, progress: Progress) -> Script:
-        """Return the commands with as few message numbers, times and event numbers as repeat the run."""
+        """Return the commands with as few cancels, message numbers, times and event numbers as repeat the run."""
         changes: Sequence[Callable[[c.ScheduledCommand, _Executed], c.ScheduledCommand]] = (
             lambda line, executed: replace(line, command=executed.named),
             lambda line, executed: replace(line, at=None, after=None),
             lambda line, executed: line if line.after is None else replace(line, at=executed.now, after=None),
         )
-        script = [executed.timed for executed in self._executed]
+        omitted = self._needless_cancels()
+        script = without_commands(self._exact, omitted)
+        kept = [executed for position, executed in enumerate(self._executed) if position not in omitted]
         for number, change in enumerate(changes):
             progress(number / len(changes), "simplifying the commands")
-            changed = [change(line, executed) for line, executed in zip(script, self._executed, strict=True)]
-            script = self._adopt(script, changed)
+            script = self._adopt(script, list(map(change, script, kept)))
         return script
+
+    def _needless_cancels(self) -> list[int]:
+        """Return the positions of the cancels without which the run stays the same.
+
+        The others end the wait for a crash point, or shift the random choices of later commands.
+        """
+        cancels, needless = cancel_positions(self._exact), []
+        if not cancels or self._repeats(without_commands(self._exact, cancels)):
+            return cancels
+        for position in cancels:
+            if self._may_try_more and self._repeats(without_commands(self._exact, [*needless, position])):
+                needless.append(position)
+        return needless
+
+    @property
+    def _may_try_more(self) -> bool:
+        return self._trial_events < MAX_TRIAL_EVENTS
 
     def _adopt(self, script: Script, changed: Script) -> Script:
         """Return `script` with those lines of `changed` that leave the run the same."""
@@ -165,20 +200,46 @@ class _Run:
             return changed
         for index, line in enumerate(changed):
             candidate = [*script[:index], line, *script[index + 1 :]]
-            if line != script[index] and self._trial_events < MAX_TRIAL_EVENTS and self._repeats(candidate):
+            if line != script[index] and self._may_try_more and self._repeats(candidate):
                 script = candidate
         return script
 
-    def compare_file(self, text: str, source: str) -> str:
-        """Play the exercise `text` as a student would, and say whether it repeats the run."""
+    def compare_file(self, text: str, source: str, script: Script) -> str:
+        """Play the exercise `text`, which has the commands `script`, and say whether it repeats the recorded run."""
         try:
-            trial = play_exercise(parse_exercise(text, source, self.kind))
+            played = play_exercise(parse_exercise(text, source, self.kind)).sim
         except SwarmscopeError as error:
             return f"it does NOT repeat this run: {error}"
-        # The step ends later than the run if the last command has released a message or a timer.
-        if trial.sim.events < self.events or self._outcome_of(self._start(trial.script)) != self._outcome:
+        history, events = self._start_replay(executed_commands(played)), self._event_count(script)
+        outcome = _outcome_of(history.sim, events, lambda: history.advance(NEVER, 1) > 0)
+        # The last step ends later than the run if the last command has released a message or a timer.
+        if played.events < events or outcome != self._outcome:
             return "it does NOT repeat this run, because its events differ; share the recording instead"
         return "it was played, and repeats this run"
+
+
+def _outcome_of(sim: Simulation, last_event: int, step: Callable[[], bool]) -> _Outcome:
+    """Call `step` until `sim` reaches `last_event` or `step` returns False, and return the outcome."""
+    events: list[tuple[int, ...]] = []
+    message_faults, commands, read = [], 0, 0
+    while sim.events < last_event and step():
+        for index in range(read + 1, sim.events + 1):
+            event = sim.trace.ring.at(index)
+            if event is None:  # one step of the exercise gave more commands than the trace keeps
+                continue
+            if event[KIND] != Kind.COMMAND:
+                events.append((event[TIME], event[NUMBER], event[SOURCE], event[TARGET], event[KIND]))
+            elif isinstance(event[MESSAGE], c.DropMessage | c.DuplicateMessage | c.EditMessage):
+                message_faults.append(str(event[MESSAGE]))
+            commands += event[KIND] == Kind.COMMAND and not isinstance(event[MESSAGE], c.Cancel)
+        read = sim.events
+    return _Outcome(events, message_faults, commands, frozenset(built_in_faults(sim)))
+
+
+def _split_into_steps(script: Script) -> list[Script]:
+    """Return the commands of each step. A `cancel` ends its step, because it would remove the lines below it."""
+    bounds = [0, *(position + 1 for position in cancel_positions(script[:-1])), len(script)]
+    return [script[start:end] for start, end in pairwise(bounds)]
 
 
 def _changed_params(scenario: Scenario) -> Mapping[str, Any]:
@@ -191,10 +252,13 @@ def _changed_params(scenario: Scenario) -> Mapping[str, Any]:
     return values
 
 
-def _message_number(command: c.Command) -> int | None:
-    if isinstance(command, c.Hold | c.Unhold):
-        return command.target if isinstance(command.target, int) else None
-    return command.message if isinstance(command, _NUMBERED) else None
+def _with_named_message(sim: Simulation, command: c.Command) -> c.Command:
+    """Return `command` with the message of its number named by kind and agent, if that is pending in `sim`."""
+    number = c.message_number(command)
+    for message in () if number is None else pending_messages(sim):
+        if message[NUMBER] == number:
+            return _with_pattern(command, pattern_of_message(sim, message))
+    return command
 
 
 def _with_pattern(command: c.Command, pattern: MessagePattern) -> c.Command:
@@ -219,6 +283,9 @@ def _format_exercise(run: _Run, script: Script) -> str:
     params = [f"{name}={_quote_value(parameter_text(value))}" for name, value in run.params.items()]
     lines = [FIRST_LINE, f"title: {run.kind.title}", f"scenario: {run.kind.name}"]
     lines += [f"parameters: {' '.join(params)}"] if params else []
-    lines += [f"seed: {run.seed}", "", "step: Watch the run", _PLACEHOLDERS, *map(str, script)]
-    lines += [f"until: {run.end_condition}", "# explanation: Say what happened, and why."]
+    first, *others = _split_into_steps(script)
+    lines += [f"seed: {run.seed}", "", "step: Watch the run", _PLACEHOLDERS, *map(str, first)]
+    for commands in others:
+        lines += ["", "step: Keep watching", *map(str, commands)]
+    lines += [f"until: {run.end_condition(script)}", "# explanation: Say what happened, and why."]
     return "\n".join(lines) + "\n"

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from app.live.comparison import TwoBranches
 from app.live.driver import Driver
 from app.live.session import Session
+from app.rewinding.executed import cancel_positions, without_commands
 from app.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import brief_duration
@@ -36,12 +37,15 @@ class TimedCommand(NamedTuple):
 
 
 def timed_commands(history: History) -> list[TimedCommand]:
-    """Return all commands of the current branch, including future ones."""
+    """Return the commands of the current branch as a script, including future ones."""
     branch = history.branch
     history.end_mark(branch)  # records the commands that are pending at the end of the branch
     kind = type(history.sim.scenario)
     commands = read_script("\n".join(branch.executed), kind)
-    return [TimedCommand(timed, _execution_time(history, timed)) for timed in (*commands, *branch.pending)]
+    cancels = cancel_positions(commands)  # what they cancelled is not in the list
+    commands += branch.pending
+    moments = [_execution_time(history, timed) for position, timed in enumerate(commands) if position not in cancels]
+    return list(map(TimedCommand, without_commands(commands, cancels), moments))
 
 
 def _execution_time(history: History, timed: ScheduledCommand) -> int:

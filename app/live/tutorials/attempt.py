@@ -275,7 +275,8 @@ class Attempt:
     def _check(self) -> bool:
         """Complete the step if its condition holds. Return True if it does, or if it cannot be evaluated."""
         try:
-            if not self._watcher.check() or self._has_commands_to_run:
+            has_ended = self._strict and not _can_continue(self._watcher.sim)
+            if not self._watcher.check(has_ended=has_ended) or self._has_commands_to_run:
                 return False
         except SwarmscopeError as error:
             self.error = str(error)

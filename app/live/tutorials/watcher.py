@@ -66,13 +66,17 @@ class StepWatcher:
             counter.count = 0
             counter.last = None
 
-    def check(self) -> bool:
-        """Count the notes since the last call, and return whether the step's condition holds."""
+    def check(self, *, has_ended: bool = False) -> bool:
+        """Count the notes since the last call, and return whether the step's condition holds.
+
+        A run that `has_ended` has reached any later time.
+        """
         self.next_event = self.sim.events + 1
         if self._counters:
             for sim in self._counted_until:
                 self._count_notes(sim)
-        return self._condition is None or self._condition.holds(self.sim)
+        condition = self._condition
+        return condition is None or condition.holds(self.sim) or (has_ended and condition.holds_eventually(self.sim))
 
     def _count_notes(self, sim: Simulation) -> None:
         counted = self._counted_until[sim]

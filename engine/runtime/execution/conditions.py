@@ -60,6 +60,10 @@ class Condition:
         """Return whether the condition is true in `sim` now."""
         raise NotImplementedError
 
+    def holds_eventually(self, sim: Simulation) -> bool:
+        """Return whether the condition is true in `sim` once enough time has passed without an event."""
+        return self.holds(sim)
+
     def progress(self, sim: Simulation) -> Progress:
         """Return how close `sim` is to satisfying the condition."""
         return Progress(int(self.holds(sim)), 1)
@@ -81,6 +85,9 @@ class _AndOr(Condition):
     def holds(self, sim: Simulation) -> bool:
         return self._test([part.holds(sim) for part in self._parts])
 
+    def holds_eventually(self, sim: Simulation) -> bool:
+        return self._test([part.holds_eventually(sim) for part in self._parts])
+
     def progress(self, sim: Simulation) -> Progress:
         """Return the progress of the first operand that is still false."""
         return next((part.progress(sim) for part in self._parts if not part.holds(sim)), Progress(1, 1))
@@ -96,6 +103,9 @@ class _Not(Condition):
 
     def holds(self, sim: Simulation) -> bool:
         return not self._part.holds(sim)
+
+    def holds_eventually(self, sim: Simulation) -> bool:
+        return not self._part.holds_eventually(sim)
 
     def leaf_conditions(self) -> Iterator[Condition]:
         yield from self._part.leaf_conditions()
@@ -118,6 +128,9 @@ class _MetricComparison(Condition):
 
 
 class _TimeComparison(_MetricComparison):
+    def holds_eventually(self, sim: Simulation) -> bool:
+        return self._test in (">", ">=", "!=")
+
     def change_times(self) -> tuple[int, ...]:
         time = round(min(self._value * SECOND, NEVER)) if self._value > 0 else 0
         return time, time + 1

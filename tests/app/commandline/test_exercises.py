@@ -176,3 +176,18 @@ def test_a_run_continues_to_the_last_step_after_the_scenario_has_finished(tmp_pa
     assert main(["replay", recording, "--verify", "--tutorial", str(path)]) == 0
     out, err = capsys.readouterr()
     assert "the last step is complete" in out and "1 of 1 steps completed" in out and not err
+
+
+def test_run_gives_the_commands_that_follow_a_cancel(tmp_path, capsys):
+    steps = "step: Cancel\ncancel\nstep: Crash\ncrash r1\nuntil: time > 0.1s\n"
+    path = write_exercise(tmp_path, steps)
+    result = json.loads(command_output(capsys, "run", path, "--json"))
+    assert result["commands"] == ["at event 0 cancel", "at event 1 crash r1"]
+    assert result["digest"] == json.loads(command_output(capsys, "check", path, "--json"))["digest"]
+
+
+def test_a_run_that_has_ended_has_reached_any_later_time(tmp_path, capsys):
+    path = write_exercise(tmp_path, "step: Watch\nuntil: time >= 50s and committed = 1\n")
+    assert "1 step completed" in command_output(capsys, "check", path)
+    path = write_exercise(tmp_path, "step: Watch\nuntil: time >= 50s and committed = 2\n")
+    assert main(["check", path]) == 2

@@ -4,6 +4,7 @@ import io
 import time
 
 import pytest
+from msgspec.structs import replace
 
 from app.exercises.reader import parse_exercise
 from app.exercises.trial import play_exercise
@@ -69,6 +70,36 @@ def test_a_run_can_end_before_its_fired_timer_is_handled():
     sim.run(until=0.01)
     sim.apply("fire s1 election")
     assert export(sim)[1].endswith("it was played, and repeats this run")
+
+
+def test_a_cancel_is_left_out_and_the_later_commands_stay():
+    sim = launch("raft", {}, 1)
+    for line in ("drop request-vote", "cancel", "crash s1"):
+        sim.apply(line)
+        sim.step()
+    commands, summary, trial = export(sim)
+    assert [line.split()[-2:] for line in commands] == [["crash", "s1"]] and summary.endswith("repeats this run")
+    assert trial.sim.events == sim.events - 1 and trial.sim.lifecycle.is_down(sim.ids["s1"])
+
+
+def test_a_cancel_that_changes_a_later_random_choice_ends_its_step():
+    sim = launch("gossip", {"agents": 30}, 1)
+    for line in ("cancel", "crash 5"):
+        sim.run(events=40)
+        sim.apply(line)
+    _, summary, trial = export(sim)
+    assert [step.command.split()[-1] for step in trial.exercise.tutorial.steps] == ["cancel", "5"]
+    assert summary.endswith("repeats this run") and trial.sim.lifecycle.health == sim.lifecycle.health
+
+
+@pytest.mark.parametrize("params", [{}, {"latency_model": "constant"}], ids=["one last event", "several at once"])
+def test_the_exercise_of_a_finished_run_works_with_other_seeds(params):
+    sim = launch("pbft", ONE_REQUEST | params, 1, "at 0s loss 1%")
+    sim.run()
+    exercise = export(sim)[2].exercise
+    assert exercise.tutorial.steps[0].when.startswith("time >")
+    trials = [play_exercise(exercise._replace(tutorial=replace(exercise.tutorial, seed=seed))) for seed in range(5)]
+    assert {trial.sim.metrics()["committed"] for trial in trials} == {1}
 
 
 def test_the_summary_says_if_the_file_gives_another_run(monkeypatch):

@@ -134,3 +134,14 @@ async def test_a_parameter_that_the_topology_file_sets_is_not_offered(tmp_path) 
         await press(pilot, "V")
         assert "The topology file sets agents" in screen_text(pilot.app)
         assert pilot.app.screen.query("#field-fanout") and not pilot.app.screen.query("#field-agents")
+
+
+def test_a_cancel_does_not_remove_the_later_commands_of_a_variation() -> None:
+    driver = Driver(launch("gossip", SESSION.params, 7, record=True), paused=True, clock=Clock())
+    for text in ("at 9s crash a-02", "cancel", "crash a-05"):
+        driver.apply(command(text))
+        driver.step()
+    _, both = start_variation(driver, vary_parameter(SESSION, timed_commands(driver.history), "seed", "8"))
+    for history in both.histories:
+        history.go_to_time(10 * SECOND)
+        assert [line.split()[-1] for line in history.sim.commands] == ["a-05"]

@@ -173,8 +173,8 @@ def test_a_clock_drift_is_a_fault_that_lasts_without_an_offset():
 
 # Each command follows `crash s1`, and the commands before its last semicolon. The parameters ask for a loss of 10%.
 FAULTS = [
-    "crash s2", "freeze s2", "leave s2", "partition s2 | *", "partition s2 > *", "latency 1s",
-    "loss 20%", "duplicate 5%", "reorder 5%", "bandwidth 1MB/s", "skew s2 +1s", "slow s2 2x", "byzantine s2 forgets-vote",
+    "crash s2", "freeze s2", "leave s2", "partition s2 | *", "partition s2 > *", "latency 1s", "loss 20%",
+    "duplicate 5%", "reorder 5%", "bandwidth 1MB/s", "skew s2 +1s", "slow s2 2x", "byzantine s2 forgets-vote",
     "drop MESSAGE", "deliver MESSAGE", "duplicate MESSAGE", "edit MESSAGE term=9", "hold MESSAGE",
     "hold *; unhold MESSAGE", "drop *", "duplicate *", "edit * term=9", 'when "time > 0s" crash s2',
     "slow s2 2x; slow s2 2x", "loss 20%; loss 20% s2 > s3", "partition s2 | *; partition s2 | *",
