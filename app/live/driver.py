@@ -448,6 +448,7 @@ class Driver:
         """
         steps, branch, position = self.undo_log.take_back()
         self._start_seek(branch, position.events, position.now, resumes=self._is_playing)
+        self._notify_observers()
         return steps
 
     def _start_seek(self, branch: Branch | None, index: int, now: int, *, resumes: bool = False) -> None:

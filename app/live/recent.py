@@ -16,7 +16,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from app.live.session import Session
-from app.recordings.format import RECORDING_FILE
+from app.recordings.format import RECORDING_FILE, split_branch_suffix, with_branch_suffix
 from app.storage.files import FileError, remove_file
 from app.storage.state import StateFile, state_directory
 from scenarios.inputs.text import MEGABYTE, read_text
@@ -45,6 +45,13 @@ class RecentRun(Struct, frozen=True):
     """The scenario's first metric, such as `coverage 48%`."""
     about: str = ""
     """The run's duration and its numbers of branches and commands."""
+    branch: int = 1
+    """The branch of `file` that the user was on."""
+
+    @property
+    def file_with_branch(self) -> str:
+        """The name that opens the recording on the user's branch."""
+        return with_branch_suffix(self.file, self.branch)
 
     @property
     def inputs(self) -> tuple[Any, ...]:
@@ -78,8 +85,9 @@ def _autosaved_runs() -> list[RecentRun]:
 
 
 def remember_run(session: Session, title: str, file: str = "", figure: str = "", about: str = "") -> None:
-    """Put a run first in the list. A recording that is replayed keeps its description."""
-    new = _make_recent_run(session, title, os.path.realpath(file) if file else "", figure, about)
+    """Put a run first in the list. A recording that is replayed keeps its description. `FILE#2` names a branch."""
+    file, branch = split_branch_suffix(file)
+    new = replace(_make_recent_run(session, title, file and os.path.realpath(file), figure, about), branch=branch)
 
     def put_first(previous: list[RecentRun]) -> list[RecentRun]:
         run = new

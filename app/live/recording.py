@@ -9,6 +9,7 @@ from tempfile import gettempdir
 from app.exercises.names import is_exercise_file
 from app.live.driver import Driver
 from app.live.session import Session
+from app.recordings.format import with_branch_suffix
 from app.recordings.header import RecordingHeader
 from app.recordings.recorder import Recorder
 from app.storage.files import FileError, unused_file_name
@@ -37,6 +38,10 @@ class LiveRecording:
     @property
     def is_active(self) -> bool:
         return self._recorder is not None
+
+    def with_current_branch(self, file: str) -> str:
+        """Return the name that opens the current branch of `file`, a recording of this run."""
+        return with_branch_suffix(file, self._driver.history.branch.number)
 
     def unused_file_name(self, folder: str = "") -> str:
         """Return a name in `folder` for a new recording of this run."""

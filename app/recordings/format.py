@@ -88,6 +88,11 @@ def remove_executed(pending: list[ScheduledCommand], executed: str) -> None:
         del pending[index]
 
 
+def with_branch_suffix(file: str, branch: int) -> str:
+    """Return the name that opens `branch` of the recording `file`: `FILE#2`, or only the file for the first."""
+    return file if branch == 1 else f"{file}#{branch}"
+
+
 def split_branch_suffix(name: str) -> tuple[str, int]:
     """Split `FILE#2` into the file and the branch number, which is 1 by default."""
     file, mark, number = name.rpartition("#")

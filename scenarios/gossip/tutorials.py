@@ -59,12 +59,12 @@ FIRST = Experiment(
     name="first",
     title="Your first five minutes",
     watch=(
-        "Watch a rumour reach every agent, and learn the controls. Step forward and back, crash an agent, start a "
-        "second rumour, and see the crashed agent catch up after a restart."
+        "Watch a rumour reach every agent, and learn the controls. Step back, crash an agent from the list of "
+        "actions, start a second rumour, and see the agent catch up after a restart."
     ),
     params={"agents": 40},
     script="at 5s crash a-01\nat 6s rumour a-02 the bridge is closed\nat 12s restart a-01",
-    keys="space pauses, . runs one event, and , undoes it",
+    keys="space pauses, i lists the actions, and backspace takes one back",
     strict=True,
     steps=(
         Step(
@@ -92,10 +92,14 @@ FIRST = Experiment(
         ),
         Step(
             goal="crash an agent",
-            text="a-01 is selected, in yellow. Crash it.",
+            text="a-01 is selected, in yellow. Open the list of actions, and choose Crash. The list shows each key.",
             when="crash",
-            seen="{who} is down. Its peers are not notified. They get no answer, and pick another peer next time.",
+            seen=(
+                "{who} is down. Its peers get no answer, and pick another next time. Outside a tutorial, backspace "
+                "undoes a fault."
+            ),
             command="crash a-01",
+            keys="own",
             look="messages",
         ),
         Step(
@@ -119,13 +123,14 @@ FIRST = Experiment(
         ),
         Step(
             goal="restart a-01",
-            text="a-01 is selected again. It missed the rumour. Restart it.",
+            text="a-01 is selected again. It missed the rumour. The list of actions starts with its repair: Restart.",
             when="all-know-again",
             seen="{who} caught up {took} after its restart, through an ordinary exchange with a peer.",
             command="restart a-01",
+            keys="own",
         ),
     ),
-    then="The Tutorials tab of the menu lists the whole course.",
+    then="To try undo, leave the tutorial and press backspace. The menu's Tutorials tab lists the whole course.",
 )
 
 PARTITION = Experiment(

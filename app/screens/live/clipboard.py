@@ -68,6 +68,8 @@ class ClipboardController:
         command = play_command(session.scenario, session.params, sim.seed)
         if sim.user_commands:
             command += f", with {plural(len(sim.user_commands), 'command')} given"
+        if len(self._run.history.tree.branches) > 1:
+            command += f", on branch {self._run.history.branch.number}"
         return f"({command}, at {format_seconds(sim.now, 3)}s, after event {format_count(sim.events)})"
 
     def paste(self, text: str) -> None:

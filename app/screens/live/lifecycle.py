@@ -50,15 +50,19 @@ class LifecycleController:
         """Send the run so far to the browser, as a recording named `file`. Raises FileError."""
         self.recording.open_recorder(file).finish()
         send_download(self._host.app, file)
-        how = "by dropping it on this page" if IS_BROWSER else f"with: swarmscope replay {shell_quote(file)}"
+        how = "by dropping it on this page" if IS_BROWSER else f"with: {self._replay_command(file)}"
         self._host.inform(f"Downloading {file}. Replay it {how}")
 
     def save(self, file: str) -> None:
         """Record the run so far in `file`, and keep the file up to date. Raises FileError."""
         self.autosave.save_as(file)
-        app_services(self._host.app).add_recent_run(self._run.session, self._run.scenario.title, file)
-        command = f"swarmscope replay {shell_quote(file)}"
+        name = self.recording.with_current_branch(file)
+        app_services(self._host.app).add_recent_run(self._run.session, self._run.scenario.title, name)
+        command = self._replay_command(file)
         self._host.inform(f"Saved as {file}. The file is updated as the run continues. Replay it with: {command}")
+
+    def _replay_command(self, file: str) -> str:
+        return f"swarmscope replay {shell_quote(self.recording.with_current_branch(file))}"
 
     def save_after_error(self) -> str:
         """Make sure that the run is recorded after an internal error. Return the file, unless the user chose it."""

@@ -151,10 +151,10 @@ class SavedRunLauncher(Launcher):
         if overrides != UNCHANGED:
             return session
         if self.run.file:
-            return open_replay_session(self.run.file, self.scenario)
+            return open_replay_session(self.run.file_with_branch, self.scenario)
         return replace(session, script=tuple(read_script("\n".join(self.run.script), self.kind)))
 
     def command(self, overrides: Overrides) -> str:
         if self.run.file and overrides == UNCHANGED:
-            return f"{PROGRAM} replay {shell_quote(self.run.file)}"
+            return f"{PROGRAM} replay {shell_quote(self.run.file_with_branch)}"
         return play_command(self.scenario, self.params(overrides), self.seed(overrides))

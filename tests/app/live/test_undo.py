@@ -4,9 +4,12 @@ import random
 
 import pytest
 
+from app.live.autosave import Autosave
 from app.live.launch import start_session
+from app.live.recent import recent_runs
 from app.live.recording import LiveRecording
 from app.live.session import Session
+from app.screens.menu.launchers import UNCHANGED, SavedRunLauncher
 from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
@@ -99,3 +102,20 @@ def test_random_actions_rewinds_and_undos(name, seed, tmp_path, run_cli):
             expected.append(before)
     recording.end()
     run_cli(f"replay {recording.file} --verify")
+
+
+def test_saved_runs_open_and_name_the_branch_of_an_undo():
+    session = Session("gossip", SMALL, 7, paused=True)
+    driver = open_driver(session)
+    autosave = Autosave(driver, session, LiveRecording(driver, session, pytest.fail))
+    driver.observers.append(autosave.start_if_changed)
+    give(driver, "crash a-02")
+    driver.undo()
+    assert [run.branch for run in recent_runs()] == [2]
+    autosave.close()
+    [run] = recent_runs()
+    launcher = SavedRunLauncher(run)
+    assert "branch 2 of 2" in run.about and ".swarm#2" in launcher.command(UNCHANGED)
+    reopened = open_driver(launcher.session(UNCHANGED))
+    reopened.go_to_time(SECOND)
+    assert reopened.sim.events and reopened.sim.commands == []

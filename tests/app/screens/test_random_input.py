@@ -1,4 +1,4 @@
-"""Seeded random keys, clicks and resizes never cause an internal error."""
+"""Seeded random keys, clicks and resizes never cause an internal error, and undo takes back any action."""
 
 import random
 
@@ -9,8 +9,8 @@ from app.bindings.actions import COMPARE_ONLY, LIVE, MENU
 from app.bindings.pane_keys import pane_keys
 from app.live.driver import Driver
 from app.screens.live.screen import LiveScreen
-from scenarios.registry import names
-from tests.support.app import NARROW, WIDE, forward, mouse, open_live_screen, open_menu, send, settle
+from scenarios.registry import find, names
+from tests.support.app import NARROW, WIDE, forward, mouse, open_live_screen, open_menu, press, send, settle
 
 STEPS = 40
 ALWAYS_TESTED = ("gossip", "auction", "pow", "pbft", "raft", "finality")
@@ -83,6 +83,53 @@ async def check_random_input(pilot, seed):
 async def test_random_input_in_a_run(scenario):
     async with open_live_screen(scenario=scenario) as (_, pilot):
         await check_random_input(pilot, scenario)
+
+
+async def random_action(pilot, rng):
+    """Press a fault key or choose a fault, a repair or a command from the list, and accept its dialog."""
+    key = rng.choice("crphlNuiiiiii")
+    await press(pilot, key)
+    if key == "i":
+        listed = [entry for entry in pilot.app.screen.entries if entry.group not in ("", "Controls")]
+        await press(pilot, *["down"] * rng.randrange(len(listed)), "enter")
+    for closing_key in ("enter", "escape"):
+        if pilot.app.screen.is_modal:
+            await press(pilot, closing_key)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    "scenario", ["pbft", *[pytest.param(name, marks=pytest.mark.slow) for name in ("scaling", "pow", "finality")]]
+)
+async def test_undo_among_random_keys_leaves_the_run_as_it_was_before_each_action(scenario, run_cli):
+    rng = random.Random(scenario)
+    async with open_live_screen(find(scenario).presets["demo"], scenario=scenario) as (screen, pilot):
+
+        def state():
+            return screen.driver.sim.now, screen.driver.sim.digest, screen.driver.future_commands()
+
+        def input_count():
+            trees = [history.tree for history in screen.driver.runs.histories]
+            return sum(len(branch.given) for tree in trees for branch in tree.branches.values())
+
+        screen.lifecycle.recording.start("run.swarm")
+        before_actions, undos = [], 0
+        for move in [*rng.choices(["action", "undo", ",", "["], weights=[6, 2, 1, 1], k=10), *["undo"] * 10]:
+            if move == "action":
+                forward(screen, rng.choice([0, 1, 60]))
+                screen.driver.runs.follow()
+                before, count = state(), input_count()
+                await random_action(pilot, rng)
+                if input_count() != count:
+                    before_actions.append(before)
+            elif move != "undo":
+                await press(pilot, move)
+            elif before_actions:
+                await press(pilot, "backspace")
+                assert state() == before_actions.pop()
+                undos += 1
+        assert undos > 2 and not screen.driver.undo_log
+    run_cli("replay run.swarm --verify")
 
 
 @pytest.mark.integration

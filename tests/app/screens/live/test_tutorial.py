@@ -253,12 +253,14 @@ async def test_the_first_tutorial_survives_rewinding_the_event_that_completed_a_
         runner = screen.tutorial.runner
         screen.driver.go_to_time(10_000_000)
         screen.draw()
-        await press(pilot, "space", ",", "space", "c", "space", "i", "enter", "space", "1", "T")
+        await press(pilot, "space", ",", "space", "i", "enter", "space", "i", "enter", "space", "1", "T")
         await until_paused(screen, pilot)
         assert runner.number == 4 and runner.attempt.result.correct_answer == 0
-        await press(pilot, "space", "r", "T")
+        await press(pilot, "space", "i", "enter", "T")
         await until_paused(screen, pilot)
         assert runner.has_reached_end
+        await press(pilot, "E", "backspace")
+        assert screen.sim.lifecycle.is_down(0)
 
 
 @pytest.mark.integration
