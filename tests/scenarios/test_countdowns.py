@@ -136,8 +136,8 @@ def test_scalings_chart_shows_the_step_from_three_workers_to_four(height, until)
     sim.run(until=until)
     assert [size for size, _ in groupby(sim.series["ready"])][:2] == [3, 4]
     chart = drawn_lines(sim, (118, height))[1:]
-    first = next(line[8:] for line in chart if line[8] == "━")
-    assert first.lstrip("━")[0] in "┛4"
+    first = next(line[7:] for line in chart if line[7:9] == "━3")
+    assert first.lstrip("━3")[0] in "┛4"
 
 
 async def test_scaling_starts_with_a_worker_selected():

@@ -116,8 +116,8 @@ def test_zooming_adds_the_committed_chain(script: str, size: tuple[int, int], ha
     picture = compose(view.zoomed().parts, *size)
     lines = ["".join(text for text, _ in line) for line in picture.lines]
     assert "Committed chain" in lines[0].partition(" │ ")[2]
-    first_phase = "pre-prepare" if size[0] >= 78 else "pre-prep(are)?"
-    assert any(re.search(f"{first_phase} prepare commit execute", line) for line in lines)
+    cut = "" if has_diagram else "?"  # a small pane may cut the names beside the chain
+    assert any(re.search(f"pre-prep(are){cut} prepare commit exec(ute){cut}", line) for line in lines)
     assert any("Sequence diagram" in line for line in lines) is has_diagram
     assert {"r0", "r1", "r2", "r3"} <= {line.split()[0] for line in lines[:12] if line.strip()}
 
