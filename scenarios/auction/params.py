@@ -124,7 +124,7 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
         Ignored("shade", unless={"bids": "shaded"}, commands=("bidding",)),
         Ignored("increment", unless={"rule": "english"}),
         Ignored("tasks", when={"continuous": True}),
-        Ignored("stated_values", unless={"mode": "single-item"}),
+        Ignored("reserve", "stated_values", unless={"mode": "single-item"}),
         Ignored("stated_costs", when={"mode": "single-item"}),
         Ignored("stated_bids", when={"mode": "neighbours"}),
     )

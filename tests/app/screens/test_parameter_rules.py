@@ -28,6 +28,7 @@ def test_the_seed_and_the_size_come_first(name, size):
         ("pow", "degree", {"topology": "small-world"}),
         ("gossip", "k", {"protocol": "rumour"}),
         ("auction", "increment", {"rule": "english"}),
+        ("auction", "reserve", {"mode": "single-item"}),
         ("scaling", "budget", {"policy": "budget"}),
     ],
 )
