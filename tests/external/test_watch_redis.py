@@ -208,7 +208,8 @@ async def test_groups_beyond_the_limit_are_reported_once(server, capsys):
         server.client.xgroup_create("q", f"g{number:02}", mkstream=True)
     async with watch(server.url) as run:
         await until(lambda: calls_by_command(server.client).get("xpending", 0) >= 60)
-    assert capsys.readouterr().err.count("only the first 20 groups of q") == 1
+    assert capsys.readouterr().err.count("Only the first 20 groups of q") == 1
+    assert [spot["kind"] for spot in run.sim.result_tables()["blind_spots"]] == ["skipped-groups"]
     assert sum("first 20 groups" in command for command in run.sim.commands) == 1
 
 

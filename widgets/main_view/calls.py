@@ -66,7 +66,7 @@ class _Columns(NamedTuple):
 
 def draw(calls: CallList, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the newest rows, or those around the selected one, between a heading and a footer."""
-    notes = _note_lines(calls, width) if height >= 8 else []
+    notes = _note_lines(calls, width, height // 2) if height >= 8 else []
     if not calls.rows:
         return Picture([*_placeholder(calls, width), *notes][:height], [])
     window = CallWindow(calls, viewport)
@@ -161,11 +161,19 @@ def _placeholder(calls: CallList, width: int) -> list[Line]:
     return [[(part, "dim")] for text in texts for part in wrap(clean(text), width)]
 
 
-def _note_lines(calls: CallList, width: int) -> list[Line]:
+def _note_lines(calls: CallList, width: int, max_lines: int) -> list[Line]:
+    """Return the wrapped notes. If they need more than `max_lines`, each gets an equal share, and is cut."""
     notes = list(calls.notes)
     if len(notes) > _MAX_NOTES:
         notes[_MAX_NOTES - 1 :] = [(f"and {len(notes) - _MAX_NOTES + 1:,} more", "dim")]
-    return [clip_line([(clean(text), tone)], width) for text, tone in notes]
+    wrapped = [(wrap(clean(text), width), tone) for text, tone in notes]
+    kept = max_lines if sum(len(texts) for texts, _ in wrapped) <= max_lines else max_lines // len(notes)
+    return [
+        clip_line([(text, tone)], width)
+        for texts, tone in wrapped
+        for text in (*texts[: kept - 1], " ".join(texts[kept - 1 :]))
+        if text
+    ]
 
 
 def _footer(calls: CallList, window: CallWindow, rows: Sequence[CallRow], axis: CallAxis, width: int) -> Line:

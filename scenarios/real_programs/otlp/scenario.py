@@ -116,8 +116,8 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         if span.replaces:
             _withdraw_failure(sim, span_key(span.trace, span.replaces))
         if span.is_first_failure:
-            receiver.add_problem("error", f"{span.name} failed: {span.error}", span.key)
-            sim.note(receiver.id, SpanFailed(span.name, span.error, span.key))
+            receiver.add_problem("error", f"{span.title} failed: {span.error}", span.key)
+            sim.note(receiver.id, SpanFailed(span.title, span.error, span.key))
         if span.is_repeat:
             self.repeats(sim, span.key, span_key(span.trace, span.repeats), span.tool)
 

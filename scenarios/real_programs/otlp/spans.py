@@ -66,6 +66,11 @@ class Span(Struct, frozen=True, omit_defaults=True):
         return span_key(self.trace, self.id)
 
     @property
+    def title(self) -> str:
+        """Its name, or its tool if the name does not say that, like that of a class which wraps all tools."""
+        return self.name if self.tool in self.name else self.tool
+
+    @property
     def is_first_failure(self) -> bool:
         """Whether a failure began in this span."""
         return bool(self.error) and not self.cause

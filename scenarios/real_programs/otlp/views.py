@@ -51,6 +51,7 @@ def main_view(sim: Simulation) -> StageView:
         "No spans yet. Start your program with these variables:",
         f"OTEL_EXPORTER_OTLP_ENDPOINT={receiver_of(sim).endpoint.removesuffix('/v1/traces')}",
         "OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf",
+        "OTEL_SERVICE_NAME=my-agents",
     )
     spans = sim.calls.view(
         sim.now,

@@ -30,7 +30,7 @@ from scenarios.real_programs.proxy.notes import (
 )
 from scenarios.real_programs.proxy.params import ProxyParams
 from scenarios.real_programs.proxy.retries import MIN_CLIENT_TIMEOUT, RetryableCalls
-from scenarios.real_programs.proxy.tasks import FAILED_STATES, Task
+from scenarios.real_programs.proxy.tasks import FAILED_STATES, RUNNING_STATES, Task
 
 K = TypeVar("K")
 V = TypeVar("V")
@@ -119,7 +119,10 @@ class Endpoint(RestorableAgent):
             self.abandon(message.cancels, CANCELLED)
         if message.answers in self.enclosing:
             self._restart_timeout(self.enclosing.pop(message.answers), is_running=is_running)
-        if message.answers in self.first_attempts_received:
+        if message.task_state and message.is_inconclusive:
+            for work in self.works.values():
+                work.withdraw(message.task)
+        elif message.answers in self.first_attempts_received:
             self._confirm_execution(message)
         if message.kind != "request" or message.is_subscription:
             return Packet.of(message)
@@ -252,7 +255,10 @@ class Endpoint(RestorableAgent):
                 self._clear_deadline(reply.answers)  # a stream may be silent for any time
             return
         self.forget(reply.answers)
-        self._settle(call, is_known=is_genuine and not reply.is_inconclusive, is_failure=reply.is_failure)
+        if self._starts_running_task(reply):  # `_follow_task` settles the call when it learns the outcome
+            self.retryable.add(call.fingerprint, call.started)
+        else:
+            self._settle(call, is_known=is_genuine and not reply.is_inconclusive, is_failure=reply.is_failure)
         if reply.questions is not None:
             first = self.rounds.get(reply.answers, reply.answers)
             _remember(self.first_rounds, first, call.started - call.earlier_rounds)
@@ -261,6 +267,12 @@ class Endpoint(RestorableAgent):
         if is_error and (task := self.tasks.get(call.task)) and task.call == reply.answers:
             task.is_failure_counted = True
         self._note_answer(call, reply.name, is_failure=is_error)
+
+    def _starts_running_task(self, reply: Message) -> bool:
+        """Return whether `reply` says that its call has started a task on which the server is still working."""
+        task = self.tasks.get(reply.task)
+        is_start = task is None or (task.call == reply.answers and task.is_running)
+        return is_start and bool(reply.task) and not reply.is_failure and reply.task_state in RUNNING_STATES
 
     def _settle(self, call: Call, *, is_known: bool, is_failure: bool) -> None:
         """Record the outcome of `call`. If the caller knows it, the same request is new work and not a repetition."""
@@ -301,16 +313,22 @@ class Endpoint(RestorableAgent):
             return
         task.state = message.task_state
         self.ctx.note(TaskChanged(task.call, task.state, message))
+        if task.state in INTERRUPTED_STATES and task.call not in self.calls:
+            self._settle_task(task, is_known=True)
         if not task.has_ended:
             return
         if (start := self.calls.get(task.call)) and start.interruption:  # the client has polled instead of resuming
             self.forget(task.call)
-        if not task.is_failure_counted:
-            self.first_attempts.pop(task.attempt, None)
-            self.retryable.remove(task.attempt)
+        self._settle_task(task, is_known=not message.is_inconclusive)
         if task.state in FAILED_STATES and not task.is_failure_counted:
             self.retryable.add(task.attempt, self.ctx.true_time)
             self.ctx.note(TaskFailed(task.subject, task.call, task.state, message.reason))
+
+    def _settle_task(self, task: Task, *, is_known: bool) -> None:
+        """Record that the client knows the outcome of `task`, so that the same request is new work."""
+        if is_known and not task.is_failure_counted:
+            self.first_attempts.pop(task.attempt, None)
+            self.retryable.remove(task.attempt)
 
     def _restart_timeout(self, number: int, *, is_running: bool) -> None:
         call = self.calls.get(number)

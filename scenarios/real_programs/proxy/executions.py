@@ -43,6 +43,10 @@ class Work(Struct):
         self.unconfirmed.remove(finding)
         return replace(finding, is_certain=True)
 
+    def withdraw(self, task: str) -> None:
+        """Stop counting `task` as an execution, because it has failed with a timeout."""
+        self.done = [execution for execution in self.done if execution != task]
+
     def _reason(self, request: Message) -> str:
         if request.number == self.latest:
             return "as a duplicate"

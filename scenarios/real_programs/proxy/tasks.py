@@ -7,6 +7,7 @@ from msgspec import Struct
 from engine.protocols.wire.a2a import INTERRUPTED_STATES, TERMINAL_STATES
 
 FAILED_STATES = ("failed", "rejected")
+RUNNING_STATES = ("submitted", "working", "created", "in-progress")  # the last two are those of ACP
 
 
 class Task(Struct):

@@ -10,6 +10,7 @@ from msgspec import Struct
 from engine.base.bounded import Recent
 from engine.base.duration import SECOND, brief_duration
 from engine.simulation import Simulation
+from scenarios.real_programs.blind_spots import BlindSpot, Watcher
 from scenarios.real_programs.observed import Participant
 from scenarios.real_programs.redis_streams.notes import Stuck, WorkerStarts
 from scenarios.real_programs.redis_streams.params import RedisParams
@@ -50,16 +51,18 @@ class PendingEntry(Struct):
     is_stuck: bool = False
 
 
-class Server(Participant):
+class Server(Watcher, Participant):
     snapshot_types: ClassVar[Mapping[str, Any]] = {
         "streams": dict[str, StreamInfo],
         "pending": dict[PendingKey, PendingEntry],
         "is_connected": bool,
+        "blind_spots": list[BlindSpot],
         "_entries": dict[tuple[str, str], KnownEntry],
     }
     durable = tuple(snapshot_types)
 
     def __init__(self, params: RedisParams) -> None:
+        super().__init__()
         self.streams: dict[str, StreamInfo] = {}
         self.pending: dict[PendingKey, PendingEntry] = {}
         self.is_connected = False

@@ -86,7 +86,8 @@ class TrimmedPending(AnomalyNote):
     def get_event_text(self) -> str:
         return (
             f"Trimming removed {plural(self.count, 'entry')} of {{stream}} that the group {{group}} had not "
-            "acknowledged at the previous poll. Such an entry cannot be reclaimed, so its work may be lost."
+            "acknowledged at the previous poll. That is harmless if a worker trims what it has just acknowledged. "
+            "Otherwise the entry cannot be reclaimed, so its work is possibly lost."
         )
 
 

@@ -13,6 +13,7 @@ from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import arg, command, hears, one_of
 from engine.simulation import Simulation
+from scenarios.real_programs.blind_spots import BlindSpotReporting
 from scenarios.real_programs.observed import Arrived, Participant, participant
 from scenarios.real_programs.redis_streams import views
 from scenarios.real_programs.redis_streams.agents import (
@@ -49,7 +50,7 @@ _GROUP = arg("word", "the consumer group")
 _ENTRY = arg("word", "the entry's id")
 
 
-class WatchRedis(RedisMetrics):
+class WatchRedis(BlindSpotReporting, RedisMetrics):
     """The streams, consumer groups and pending entries of a real Redis server."""
 
     name = "watch-redis"
@@ -69,6 +70,7 @@ class WatchRedis(RedisMetrics):
         "removed",
         "unknown",
         "exits",
+        "unseen",
     }
     anomaly_types = (RemovedUnread, Stuck, TrimmedPending)
     columns = views.COLUMNS

@@ -15,6 +15,7 @@ from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
+from scenarios.real_programs.blind_spots import blind_spot_notes, blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.redis_streams.agents import (
     GroupInfo,
@@ -69,7 +70,8 @@ def main_view(sim: Simulation) -> StageView:
         owned[*key[:2], pending.consumer].append((key, pending))
     roots = tuple([_stream_node(sim, name, info, owned) for name, info in server.streams.items()])
     tree = Tree("Stream, group, consumer", roots, ("backlog", "pending", "longest idle"))
-    return StageView(title, (tree, spacetime(sim, window=DIAGRAM_WINDOW)))
+    warnings = [Words("", tuple(notes))] if (notes := blind_spot_notes(sim)) else []
+    return StageView(title, (tree, spacetime(sim, window=DIAGRAM_WINDOW), *warnings))
 
 
 def _stream_node(
@@ -165,7 +167,7 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
 # Results
 
 
-def result_tables(sim: Simulation) -> dict[str, list[dict[str, Any]]]:
+def result_tables(sim: Simulation) -> dict[str, Sequence[Mapping[str, Any]]]:
     server = server_of(sim)
     return {
         "streams": [{"stream": stream, "length": info.length} for stream, info in server.streams.items()],
@@ -187,6 +189,7 @@ def result_tables(sim: Simulation) -> dict[str, list[dict[str, Any]]]:
             }
             for (stream, group, entry), pending in server.pending.items()
         ],
+        **blind_spot_records(sim),
     }
 
 
@@ -207,4 +210,5 @@ def result_rows(sim: Simulation) -> dict[str, Sequence[Sequence[str]]]:
             for name, group in info.groups.items()
         ],
         "pending": entries,
+        **blind_spot_rows(sim),
     }

@@ -49,6 +49,8 @@ class _Context(NamedTuple):
     agent: str = ""  # the innermost one, even if a tool lies between
     scope: str = ""  # that agent's, for its hand-offs
     graph: str = ""  # the key of the span of a graph, inside one of its nodes and until the next call
+    step: int | None = None  # the number of that node's step
+    agent_step: int | None = None  # the number of the step in which `agent` runs
     via: str = ""  # the key of a span that hands off to the agents inside it, until the next call
 
 
@@ -132,23 +134,27 @@ class CallAssembler:
         """Return the context of the children of `span`, and the commands that start its call if it is one."""
         traits = self._traits.pop(span.key, _PLAIN)
         if traits.is_step and not parent.graph:
-            parent = self._in_graph(span, parent)
+            parent = self._in_graph(span, parent._replace(step=traits.step))
         inherited = parent._replace(
             service=span.service,
             graph=span.key if traits.is_graph else parent.graph,
             via=span.key if traits.hand_off == "inside" else parent.via,
         )
         if traits.hand_off == "next" and parent.agent and not span.error:
-            self._hand_offs.announce(parent.scope, Sender(parent.agent, parent.call, via=span.key))
+            self._hand_offs.announce(
+                parent.scope, Sender(parent.agent, parent.call, via=span.key, step=parent.agent_step)
+            )
         caller, callee = _parties(span, self._agent_of(span, traits, parent), parent)
         if callee is None:
             return inherited, []
         # A model runs no code of the user's, but some frameworks nest tool calls in the request to it.
         owner = caller if callee.role == "model" else callee
-        context = inherited._replace(owner=owner, callee=callee, call=span.key, usage=None, graph="", via="")
+        context = inherited._replace(owner=owner, callee=callee, call=span.key, usage=None, graph="", step=None, via="")
         sender = None
         if callee.role == "agent":
-            context = context._replace(agent=callee.name, scope=inherited.graph or span.parent_key)
+            context = context._replace(
+                agent=callee.name, scope=inherited.graph or span.parent_key, agent_step=inherited.step
+            )
             sender = self._sender_of(span, callee.name, traits, inherited)
         if sender is None or sender.agent == callee.name:
             return context, [ScenarioCommand("call", (span.key, parent.call, *caller, *callee, span.name))]
@@ -158,9 +164,16 @@ class CallAssembler:
     def _in_graph(self, step: Span, context: _Context) -> _Context:
         """Return the context of a `step`. It continues the work of the previous agent, unless it has its own."""
         graph = step.parent_key
-        if previous := self._hand_offs.step_before(graph, step.start):
+        if previous := self._hand_offs.step_before(graph, step.start, context.step):
             owner = _Party("agent", previous.agent)
-            context = context._replace(owner=owner, callee=owner, call=previous.call, agent=previous.agent, scope=graph)
+            context = context._replace(
+                owner=owner,
+                callee=owner,
+                call=previous.call,
+                agent=previous.agent,
+                scope=graph,
+                agent_step=context.step,
+            )
         return context._replace(graph=graph)
 
     def _agent_of(self, span: Span, traits: Traits, parent: _Context) -> str:
@@ -202,12 +215,14 @@ class CallAssembler:
         """Return the agent that has handed off to `agent`, if one has. `context` is that around its `span`."""
         if context.via and context.agent:
             return Sender(context.agent, context.call, via=context.via)
-        sender = self._hand_offs.take(context.graph or span.parent_key)
+        sender = self._hand_offs.take(context.graph or span.parent_key, context.step)
         if context.graph:
-            sender = sender or self._hand_offs.step_before(context.graph, span.start)
-            self._hand_offs.add_step(context.graph, Sender(agent, span.key, span.start + span.duration))
+            sender = sender or self._hand_offs.step_before(context.graph, span.start, context.step)
+            self._hand_offs.add_step(
+                context.graph, Sender(agent, span.key, span.start + span.duration, step=context.step)
+            )
         if sender is None and context.owner.role == "agent":  # the receiver may run inside the sender
-            sender = self._hand_offs.take(context.scope)
+            sender = self._hand_offs.take(context.scope, context.step if context.scope == context.graph else None)
         if traits.sender and (sender is None or sender.agent != traits.sender):
             return Sender(traits.sender, context.call)
         return sender

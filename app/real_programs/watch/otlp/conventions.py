@@ -37,6 +37,7 @@ class Traits(NamedTuple):
     hand_off: Literal["", "next", "inside"] = ""  # to the next agent that runs, or to the agents inside the span
     sender: str = ""  # the agent that has handed off to the span's agent
     is_step: bool = False  # whether it runs a node of a graph
+    step: int | None = None  # the number of that node's step; nodes with the same number are parallel
     is_graph: bool = False  # whether each agent inside it passes control to the next one
 
 

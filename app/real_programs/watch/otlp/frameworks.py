@@ -17,17 +17,13 @@ _INTERNAL = Callee(is_internal=True)
 
 _LANGGRAPH_MODEL_NODES = ("agent", "model")  # inside one agent
 _ADK_ARGUMENTS = "gcp.vertex.agent.tool_call_args"  # in version 1 of its schema
+_ADK_RESPONSE = "gcp.vertex.agent.tool_response"
 _ARGUMENT_REMEDIES = {
-    "gcp.vertex.agent.tool_response": "Set ADK_CAPTURE_MESSAGE_CONTENT_IN_SPANS=true",
     "logfire.msg": "Set include_content=True in pydantic-ai's InstrumentationSettings",
-    "openinference.span.kind": (
-        "Unset OPENINFERENCE_HIDE_INPUTS, and in the OpenAI Agents SDK set trace_include_sensitive_data=True"
-    ),
+    "openinference.span.kind": "Unset OPENINFERENCE_HIDE_INPUTS",
 }
 """How to export the arguments of tool calls, by an attribute that identifies the instrumentation."""
-_DEFAULT_ARGUMENT_REMEDY = (
-    "Turn on content capture. For Google ADK, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=SPAN_ONLY"
-)
+_DEFAULT_ARGUMENT_REMEDY = "Make the instrumentation set gen_ai.tool.call.arguments, if it can capture content"
 
 
 def read_span(name: str, attributes: Attributes) -> Callee:
@@ -41,16 +37,27 @@ def with_standard_names(attributes: Attributes) -> Attributes:
     standard = dict(attributes)
     if standard.get("gen_ai.tool.call.id") == "<not specified>":  # ADK, after an exception
         del standard["gen_ai.tool.call.id"]
-    if _ADK_ARGUMENTS in standard and standard.get("gcp.vertex.agent.tool_response") != "{}":  # which hides both
+    if _ADK_ARGUMENTS in standard and standard.get(_ADK_RESPONSE) != "{}":  # which hides both
         standard.setdefault("gen_ai.tool.call.arguments", standard[_ADK_ARGUMENTS])
     if "logfire.msg" in standard and "tool_arguments" in standard:  # version 2 of pydantic-ai's instrumentation
         standard.setdefault("gen_ai.tool.call.arguments", standard["tool_arguments"])
     return standard
 
 
-def argument_remedy(attributes: Attributes) -> str:
-    """Return how to make the instrumentation of a tool call export its arguments."""
+def argument_remedy(attributes: Attributes, library: str) -> str:
+    """Return how to make the instrumentation of a tool call export its arguments. `library` is its scope's name."""
+    if _ADK_RESPONSE in attributes:  # version 1 of its schema has its own variable
+        return "Set ADK_CAPTURE_MESSAGE_CONTENT_IN_SPANS=true"
+    if _is_from_adk(attributes, library):
+        return "Set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=SPAN_ONLY for Google ADK"
+    if library == "openinference.instrumentation.openai_agents":
+        return "Unset OPENINFERENCE_HIDE_INPUTS, and in the OpenAI Agents SDK set trace_include_sensitive_data=True"
     return next((text for name, text in _ARGUMENT_REMEDIES.items() if name in attributes), _DEFAULT_ARGUMENT_REMEDY)
+
+
+def _is_from_adk(attributes: Attributes, library: str) -> bool:
+    has_own_id = str(attributes.get("gen_ai.tool.call.id")).startswith("adk-")
+    return has_own_id or any(name.startswith("gcp.vertex.agent") for name in (library, *attributes))
 
 
 def without_traceback(error: str) -> str:
@@ -70,12 +77,13 @@ def _langgraph(name: str, attributes: Attributes, callee: Callee) -> Callee | No
         return Callee(agent, model=callee.model)
     if not (callee.is_internal or callee.agent):  # a retriever, for example
         return callee
-    is_step = name == node
+    is_step, number = name == node, metadata.get("langgraph_step")
+    traits = Traits("node", is_step=is_step, step=number if is_step and isinstance(number, int) else None)
     if agent:
-        return Callee(agent, is_internal=True, traits=Traits("call" if name == agent else "label", is_step=is_step))
+        return Callee(agent, is_internal=True, traits=traits._replace(agent="call" if name == agent else "label"))
     if is_step:
         node = "" if name in _LANGGRAPH_MODEL_NODES else name
-        return Callee(node, is_internal=True, traits=Traits("node", is_step=True))
+        return Callee(node, is_internal=True, traits=traits)
     return _INTERNAL if name == "LangGraph" else Callee(is_internal=True, traits=Traits("loop"))  # the default name
 
 

@@ -72,6 +72,7 @@ class OtlpSource(ObservingSource):
         super().on_tick()
 
     def on_finish(self) -> None:
+        self.observe(self._repeats.commands(is_final=True))
         self.observe(self._assembler.commands(NEVER))  # no missing parent can arrive any more
         for spot in self._census.blind_spots():
             self.report_blind_spot(spot)
@@ -102,13 +103,13 @@ class OtlpSource(ObservingSource):
     async def _submit_spans(self, export: ExportTraceServiceRequest) -> int:
         """Submit the spans of `export`, and return the number of invalid ones."""
         rejected = 0
-        children_first = sorted(spans_in(export), key=lambda pair: pair[1].end_time_unix_nano)
-        for number, (service, raw) in enumerate(children_first, 1):
+        children_first = sorted(spans_in(export), key=lambda item: item[2].end_time_unix_nano)
+        for number, (service, library, raw) in enumerate(children_first, 1):
             if not self._run.is_live:
                 break
             if not has_valid_ids(raw):
                 rejected += 1
-            elif converted := self._converter.convert(service, raw, is_brief=self.budget.is_tight):
+            elif converted := self._converter.convert(service, raw, library=library, is_brief=self.budget.is_tight):
                 self._submit_span(converted)
             if number % SPANS_PER_TURN == 0:
                 await asyncio.sleep(0)

@@ -33,13 +33,13 @@ MAX_REMEMBERED = 100_000  # spans, to recognize those that arrive twice
 INVALID_IDS = f"a span needs a trace id of {TRACE_ID_BYTES} bytes and a span id of {SPAN_ID_BYTES} bytes"
 
 
-def spans_in(request: ExportTraceServiceRequest) -> Iterator[tuple[str, trace_pb2.Span]]:
-    """Yield each span of `request` with the name of its service."""
+def spans_in(request: ExportTraceServiceRequest) -> Iterator[tuple[str, str, trace_pb2.Span]]:
+    """Yield each span of `request`, after the names of its service and of the library that made it."""
     for resource in request.resource_spans:
         service = _attributes(resource.resource.attributes).get("service.name") or "unknown_service"
         for scope in resource.scope_spans:
             for span in scope.spans:
-                yield str(service), span
+                yield str(service), scope.scope.name, span
 
 
 def has_valid_ids(span: trace_pb2.Span) -> bool:
@@ -64,7 +64,9 @@ class SpanConverter:
         self._redactor = redactor
         self._seen: Recent[str, None] = Recent(MAX_REMEMBERED)
 
-    def convert(self, service: str, span: trace_pb2.Span, *, is_brief: bool = False) -> Converted | None:
+    def convert(
+        self, service: str, span: trace_pb2.Span, *, library: str = "", is_brief: bool = False
+    ) -> Converted | None:
         """Return the converted `span`, or None if it has arrived before, as after an exporter's retry.
 
         With `is_brief`, all attributes go into attachments.
@@ -91,7 +93,7 @@ class SpanConverter:
             tool=self._label(tool),
             model=self._label(model),
             is_internal=is_internal,
-            error=self._label(_error(span, attributes), MAX_VALUE_CHARS),
+            error=clean(self._redactor.log_text(_error(span, attributes), MAX_VALUE_CHARS)).strip(),
             tokens=tokens_of(attributes) if model else 0,
             events=tuple([self._event(event, event_body, is_brief=is_brief) for event, event_body in events]),
         )
@@ -103,14 +105,14 @@ class SpanConverter:
                 bodies[converted.event_key(position)] = event_body
         tool_call = ToolCall.of(span.kind, tool, standard) if tool else None
         traits = traits._replace(sender=traits.sender and self._label(traits.sender))
-        return Converted(converted, bodies, tool_call, traits, missing_arguments(converted, standard))
+        return Converted(converted, bodies, tool_call, traits, missing_arguments(converted, standard, library))
 
     def _event(self, event: trace_pb2.Span.Event, body: Body, *, is_brief: bool) -> SpanEvent:
         name = self._label(event.name) or "event"
         return SpanEvent(name, event.time_unix_nano // 1000, **_attribute_fields(body, is_brief=is_brief))
 
-    def _label(self, text: str, limit: int = MAX_NAME_CHARS) -> str:
-        return clean(self._redactor.text(text, limit)).strip()
+    def _label(self, text: str) -> str:
+        return clean(self._redactor.text(text, MAX_NAME_CHARS)).strip()
 
     def _body(self, attributes: Mapping[str, Any]) -> Body:
         """Return the redacted attributes, the main ones first."""

@@ -43,7 +43,7 @@ class Fingerprinter:
         sender = client, as_object(params.get("_meta")).get(CLIENT_INFO_KEY)
         if summary.message_id:
             message = as_object((params or as_object(value)).get("message"))
-            content = [message.get("parts", message.get("content")), message.get("taskId")]
+            content = [message.get("parts", message.get("content")), message.get("taskId"), message.get("contextId")]
             return Fingerprints(self.hash(summary.message_id, sender), work=self.hash(content, sender))
         if summary.tool:
             call = self.hash(summary.tool, params.get("arguments") or {}, sender)

@@ -241,7 +241,7 @@ class Observer:
             is_untimed=summary.kind == "request" and summary.method in UNTIMED_METHODS,
             is_last=is_reply and summary.ends_stream,
             is_failure=summary.failed,
-            is_inconclusive=outcomes.reports_timeout(summary),
+            is_inconclusive=outcomes.reports_timeout(summary, value),
         )
         observed = Observed(sender, message, summary, body, client)
         self.has_equal_clients |= is_from_client and not message.caller and self._callers.is_shared(client)

@@ -3,23 +3,23 @@
 from __future__ import annotations
 
 import json
-import re
 from http import HTTPStatus
 from typing import Any
 
+from app.real_programs.watch.timeouts import is_timeout
 from engine.base.errors import abbreviate
 from engine.base.viewdata.short_forms import short_form
 from engine.protocols.wire import WireSummary
 from engine.protocols.wire.fields import JsonObject, as_id, as_object
 from scenarios.real_programs.proxy.summaries import first_text
+from scenarios.real_programs.proxy.tasks import FAILED_STATES
 
 INCONCLUSIVE_STATUSES = (HTTPStatus.BAD_GATEWAY, HTTPStatus.GATEWAY_TIMEOUT, 520, 524)
 """A gateway has lost contact with the server (RFC 9110, 15.6.3 and 15.6.5). The last two are Cloudflare's."""
 UNREADABLE_REQUEST = (-32700, -32600)  # these errors may have no id (JSON-RPC 2.0, section 5)
+REFUSALS = (*UNREADABLE_REQUEST, -32601, -32602)  # the method has not run (JSON-RPC 2.0, section 5.1)
 UNKNOWN_TASK = -32602  # MCP 2025-11-25, Tasks, Protocol Errors
 MAX_ID_CHARS = 60
-
-_TIMEOUT = re.compile(r"timed out|timeout|deadline exceeded", re.IGNORECASE)
 
 
 def task_state(summary: WireSummary, value: Any) -> str:
@@ -27,7 +27,7 @@ def task_state(summary: WireSummary, value: Any) -> str:
     if summary.kind == "request" or not summary.task_id:
         return ""
     if summary.method == "tasks/result":  # it returns what the call itself would have returned
-        is_about_request = summary.kind == "error" and (summary.error_code == UNKNOWN_TASK or reports_timeout(summary))
+        is_about_request = summary.error_code == UNKNOWN_TASK or _is_timeout_error(summary)
         return "" if is_about_request else "failed" if summary.failed else "completed"
     has_tool_error = as_object(_payload(value).get("result")).get("isError") is True
     return "failed" if summary.task_state == "completed" and has_tool_error else summary.task_state
@@ -41,6 +41,10 @@ def is_final(event: Any) -> bool:
 
 def failure_reason(value: Any) -> str:
     """Return the text with which the message `value` explains that a task has failed."""
+    return short_form(_failure_text(value))
+
+
+def _failure_text(value: Any) -> str:
     payload = _payload(value)
     task = as_object(payload.get("task") or payload.get("statusUpdate")) or payload
     error = as_object(task.get("error") or as_object(value).get("error"))
@@ -50,12 +54,19 @@ def failure_reason(value: Any) -> str:
         first_text(task.get("result") or task.get("content")),
         task.get("statusMessage"),
     )
-    return short_form(next((text for text in texts if isinstance(text, str) and text), ""))
+    return next((text for text in texts if isinstance(text, str) and text), "")
 
 
-def reports_timeout(summary: WireSummary) -> bool:
-    """Return whether a reply is an error that says that the server, or a gateway, has stopped waiting."""
-    return summary.kind == "error" and bool(_TIMEOUT.search(summary.detail))
+def reports_timeout(summary: WireSummary, value: Any) -> bool:
+    """Return whether the message `value` is an error, a tool error or a failed task that reports a timeout."""
+    if summary.kind == "error":
+        return _is_timeout_error(summary)
+    has_failed = summary.failed or task_state(summary, value) in FAILED_STATES
+    return has_failed and is_timeout(_failure_text(value))
+
+
+def _is_timeout_error(summary: WireSummary) -> bool:
+    return summary.kind == "error" and summary.error_code not in REFUSALS and is_timeout(summary.detail)
 
 
 def id_violation(reply: Any, request: WireSummary | None) -> str:

@@ -17,6 +17,7 @@ prose.py        recognizes an error message or a description after a secret name
 schemas.py      recognizes the JSON Schema of a secret parameter
 words.py        tells words from generated values after a secret name
 generated.py    finds generated words in logs, where no name marks them
+error_texts.py  recognizes the parts of a message that explain a failure, which are redacted like logs
 headers.py      decides which values of HTTP headers may be shown
 binary.py       describes binary content by its type and size
 formats.py      finds credentials by their format

@@ -8,6 +8,7 @@ from itertools import chain, pairwise
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from app.real_programs.watch.redaction.binary import binary_members, describe_data_url
+from app.real_programs.watch.redaction.error_texts import error_members
 from app.real_programs.watch.redaction.known import KnownSecrets
 from app.real_programs.watch.redaction.names import NAME_LISTS, match_login
 from app.real_programs.watch.redaction.schemas import SCHEMA_MAPS, holds_value, is_schema
@@ -78,13 +79,11 @@ class JsonCopy:
         if text.startswith("data:"):
             text = describe_data_url(text) or text
         limit = int(min(self._bounds.text_chars, max(self._chars_left, MIN_TEXT_CHARS)))
-        if self._is_in_error:
-            shown = self._redactor.log_text(text, limit)
-        elif self._contexts is None or name not in _STREAMED_MEMBERS:
-            shown = self._redactor.text(text, limit)
+        if self._contexts is None or name not in _STREAMED_MEMBERS:
+            shown = (self._redactor.log_text if self._is_in_error else self._redactor.text)(text, limit)
         else:
-            context = self._contexts.get(self._artifact, "")
-            shown, self._contexts[self._artifact] = self._redactor.chunk(context, text, limit)
+            redact = self._redactor.log_chunk if self._is_in_error else self._redactor.chunk
+            shown, self._contexts[self._artifact] = redact(self._contexts.get(self._artifact, ""), text, limit)
         self.is_cut |= shown.endswith(CUT) and max(len(text), len(shown)) >= limit
         self._chars_left -= len(shown)
         return shown
@@ -117,6 +116,7 @@ class JsonCopy:
         if isinstance(artifact := members.get("artifactId"), str):
             self._artifact = artifact
         replacements = binary_members(members) | self._table_members(members)
+        errors = error_members(members, parent, is_top=depth == 1)
         was_in_error = self._is_in_error
         copy: dict[str, Any] = {}
         for name, item in members.items():
@@ -126,7 +126,7 @@ class JsonCopy:
                 shown = self._redacted(item)
             else:
                 keyword = "" if name in schemas and parent in SCHEMA_MAPS else name  # a parameter may have any name
-                self._is_in_error = was_in_error or _is_error(members, name)
+                self._is_in_error = was_in_error or name in errors
                 shown = self.of(replacements.get(name, item), keyword, depth, is_secret_schema=name in schemas)
                 self._is_in_error = was_in_error
             shown_name = self._redactor.text(name)
@@ -165,8 +165,3 @@ class JsonCopy:
         self._values_left -= 1
         self._chars_left -= 1
         return None if item is None else REDACTED
-
-
-def _is_error(members: dict[str, Any], name: str) -> bool:
-    """Return whether the member `name` is the error of a JSON-RPC reply, or part of an MCP result with `isError`."""
-    return members.get("isError") is True or (name == "error" and ("jsonrpc" in members or "id" in members))

@@ -181,9 +181,14 @@ class StreamReader:
             pipeline.xrevrange(key, format_id(last_id), f"({format_id(previous)}", MAX_NEW_ENTRIES)
         replies = iter(await pipeline.execute())
         groups = {name: _with_details(group, next(replies), next(replies)) for name, group in stream.groups.items()}
-        later_first_id = _stream_snapshot(next(replies), ()).first_id
+        later = _stream_snapshot(next(replies), ())
         entries = {parse_id(entry): fields for entry, fields in reversed(next(replies, []))}
-        return stream._replace(groups=groups, new_entries=entries, later_first_id=later_first_id)
+        return stream._replace(
+            groups=groups,
+            new_entries=entries,
+            later_first_id=later.first_id,
+            later_max_deleted=later.max_deleted or (0, 0),
+        )
 
 
 def _remaining(entries: Sequence[Any], low: EntryId, high: EntryId) -> Remaining:
@@ -224,6 +229,7 @@ def _with_details(group: GroupSnapshot, consumers: Sequence[Any], pending: Seque
     busiest = sorted(consumers, key=lambda consumer: -consumer["pending"])[:MAX_CONSUMERS]
     return group._replace(
         consumers=dict(sorted([(consumer["name"], consumer["pending"]) for consumer in busiest])),
+        skipped_consumers=len(consumers) - len(busiest),
         pending={
             parse_id(one["message_id"]): LastDelivery(
                 one["consumer"], one["times_delivered"], one["time_since_delivered"]

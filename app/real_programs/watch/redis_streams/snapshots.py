@@ -24,6 +24,7 @@ class GroupSnapshot(NamedTuple):
     pending: dict[EntryId, LastDelivery]  # in ascending order; read after `last_delivered`
     reported_lag: int | None = None  # by XINFO GROUPS, which can be wrong
     entries_read: int | None = None  # None before Redis 7, and if Redis does not know
+    skipped_consumers: int = 0  # beyond the limit, and so missing from `consumers`
 
 
 class Remaining(NamedTuple):
@@ -45,6 +46,7 @@ class StreamSnapshot(NamedTuple):
     remaining: Remaining | None = None  # only after XDEL has left a new gap
     skipped_groups: int = 0  # beyond the limit, and so missing from `groups`
     later_first_id: EntryId = (0, 0)  # `first_id` after the pending lists were read
+    later_max_deleted: EntryId = (0, 0)  # `max_deleted` at that moment
 
     def lacks(self, entry: EntryId) -> bool:
         """Return whether `entry` is known to have been removed before the groups were read."""
@@ -62,7 +64,11 @@ class StreamSnapshot(NamedTuple):
 
     def was_trimmed(self, entry: EntryId) -> bool:
         """Return whether trimming, and not XDEL, removed `entry` before the pending lists were read."""
-        return self.max_deleted is not None and self.max_deleted < entry < max(self.first_id, self.later_first_id)
+        if self.max_deleted is None:
+            return False
+        return self.max_deleted < entry < self.first_id or (
+            max(self.max_deleted, self.later_max_deleted) < entry < self.later_first_id
+        )
 
 
 def parse_id(text: bytes) -> EntryId:

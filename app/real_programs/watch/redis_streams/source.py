@@ -11,13 +11,8 @@ from app.real_programs.realtime.run import RealTimeRun
 from app.real_programs.watch.observing import ObservingSource
 from app.real_programs.watch.redaction import Redactor
 from app.real_programs.watch.redis_streams.changes import ChangeTracker
-from app.real_programs.watch.redis_streams.reader import (
-    FIRST_SCAN_STEPS,
-    MAX_GROUPS,
-    MAX_STREAMS,
-    SCAN_COUNT,
-    StreamReader,
-)
+from app.real_programs.watch.redis_streams.limits import SKIPPED_STREAMS, UNFINISHED_SEARCH, exceeded_limits
+from app.real_programs.watch.redis_streams.reader import FIRST_SCAN_STEPS, SCAN_COUNT, StreamReader
 from app.real_programs.watch.redis_streams.workers import WorkerProcesses
 from engine.base.commands.vocabulary import Command, Crash, Freeze, Restart, ScenarioCommand, Thaw
 from engine.base.errors import CommandError, SwarmscopeError
@@ -62,7 +57,6 @@ class RedisSource(ObservingSource):
         self._reader = StreamReader(url, keys)
         self._changes = ChangeTracker(redactor)
         self._is_connected = False
-        self._reported_limits: set[str] = set()
         self._was_scanning = False
         self._polling: asyncio.Task[None] | None = None
         self._workers: WorkerProcesses
@@ -93,6 +87,11 @@ class RedisSource(ObservingSource):
         if self._polling is not None and self._polling.done():
             self._polling.result()  # raises an unexpected error, which ends the run
         super().on_tick()
+
+    def on_finish(self) -> None:
+        if self._was_scanning:
+            self.report_blind_spot(UNFINISHED_SEARCH)
+        super().on_finish()
 
     def on_note(self, note: Noted) -> None:
         super().on_note(note)
@@ -142,18 +141,10 @@ class RedisSource(ObservingSource):
             self.report_problem("the search for streams is complete")
         self._was_scanning = self._reader.is_scanning
         if self._reader.has_skipped_streams:
-            self._report_limit(f"only {MAX_STREAMS} streams are watched; choose them with --stream")
+            self.report_blind_spot(SKIPPED_STREAMS)
         for key, stream in snapshots.items():
-            if stream.skipped_groups:
-                self._report_limit(
-                    f"only the first {MAX_GROUPS} groups of {self._changes.name(key)} by name are watched; "
-                    "the metrics and invariants omit the others"
-                )
-
-    def _report_limit(self, problem: str) -> None:
-        if problem not in self._reported_limits:
-            self._reported_limits.add(problem)
-            self.report_problem(problem)
+            for spot in exceeded_limits(self._changes.name(key), stream):
+                self.report_blind_spot(spot)
 
     def _describe(self, error: BaseException) -> str:
         return self._redactor.text(self._reader.describe_error(error))

@@ -30,12 +30,14 @@ def read(name):
     return head, spans
 
 
-async def replay(batches):
+async def replay(batches, library=""):
     resource = {"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]}
     source = OtlpSource(Redactor(), 0, "127.0.0.1", (), 60 * SECOND)
     async with served("watch-otlp", {}, source) as run, aiohttp.ClientSession(raise_for_status=True) as session:
         for spans in batches:
-            export = {"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": spans}]}]}
+            export = {
+                "resourceSpans": [{"resource": resource, "scopeSpans": [{"scope": {"name": library}, "spans": spans}]}]
+            }
             await session.post(receiver_of(run.sim).endpoint, json=export)
         run.finish()
     return run.sim
@@ -50,7 +52,8 @@ def calls_of(sim, role):
 @pytest.mark.parametrize("name", SETUPS)
 async def test_a_capture_agrees_with_the_record_of_its_program(name, order):
     head, spans = read(name)
-    record, sim = head["record"], await replay(ORDERS[order](spans))
+    library = "gcp.vertex.agent" if name.startswith("adk") else ""  # the captures omit the scope
+    record, sim = head["record"], await replay(ORDERS[order](spans), library)
     metrics, tables = sim.metrics(), sim.result_tables()
     assert [agent.name for agent in sim.agents if agent.role == "agent"] == record["agents"]
     assert calls_of(sim, "agent") == Counter([("external", "triage"), *map(tuple, record["hand_offs"])])
@@ -85,3 +88,26 @@ async def test_the_list_folds_internal_spans_until_their_agent_is_expanded():
 def test_the_manual_names_the_captured_versions(name):
     manual = (ROOT / "docs" / "watch-otlp.md").read_text(encoding="utf-8")
     assert all(f"`{package}` {version}" in manual for package, version in read(name)[0]["versions"].items())
+
+
+def raw_span(number, name, attributes, **fields):
+    pairs = [{"key": key, "value": {"stringValue": value}} for key, value in attributes.items()]
+    return {"traceId": "1" * 32, "spanId": f"{number:016}", "name": name, "attributes": pairs, **fields}
+
+
+@pytest.mark.parametrize(("library", "names_adk"), [("strands.telemetry.tracer", False), ("gcp.vertex.agent", True)])
+async def test_blind_spots_name_missing_models_and_only_the_framework_in_use(library, names_adk):
+    agent = raw_span(1, "a", {"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "a"})
+    tool = raw_span(2, "execute_tool charge", {"gen_ai.operation.name": "execute_tool"}, parentSpanId=agent["spanId"])
+    arguments, models = (await replay([[tool, agent]], library)).result_tables()["blind_spots"]
+    assert (arguments["kind"], models["kind"]) == ("no-arguments", "no-models")
+    assert ("ADK" in arguments["remedy"]) == names_adk
+
+
+async def test_a_failure_names_its_tool_and_hides_generated_words():
+    reason = "login rejected using Zq8Lw3Xn5Vb1Mc7T"
+    event = {"name": "exception", "attributes": [{"key": "exception.message", "value": {"stringValue": reason}}]}
+    attributes = {"openinference.span.kind": "TOOL", "tool.name": "charge"}
+    sim = await replay([[raw_span(1, "SimpleTool", attributes, status={"code": 2, "message": reason}, events=[event])]])
+    assert [finding.message for finding in sim.findings()] == ["charge failed: login rejected using [redacted]."]
+    assert "Zq8Lw3" not in "".join(sim.commands)

@@ -82,3 +82,32 @@ PLAIN_NODES = lang("check", "CHAIN", "check"), thinking("a"), thinking("b"), too
 )
 def test_the_calls_of_a_program(root, expected):
     assert calls(root) == expected.split()
+
+
+def calls_of_steps(*nodes):
+    """Return the calls of a graph's agents. A node is (name, step), and starts after the previous one has ended."""
+    sim, assembler = new_sim("watch-otlp"), CallAssembler(1)
+
+    def add(key, parent, start, duration, name, kind, **metadata):
+        attributes = {KIND: kind, "metadata": json.dumps({"ls_integration": "langgraph", **metadata})}
+        *callee, traits = read_span(name, attributes)
+        assembler.add(Span("t", key, name, "app", start, duration, parent, *callee), 0, traits)
+
+    for number, (name, step) in enumerate(nodes, 1):
+        place = {"langgraph_node": name, "langgraph_step": step}
+        add(f"m{number}", str(number), 10 * number + 1, 2, "m", "LLM", **place)
+        add(str(number), "root", 10 * number, 5, name, "CHAIN", **place)
+    add("root", "", 0, 10_000, "LangGraph", "CHAIN")
+    feed(sim, assembler.commands(0))
+    rows = sim.result_tables()["calls"]
+    return {f"{row['caller']}>{row['callee']}": row["calls"] for row in rows if row["role"] == "agent"}
+
+
+def test_nodes_of_one_step_are_parallel_even_if_they_run_in_turn():
+    nodes = ("planner", 1), ("flights", 2), ("weather", 2), ("report", 3)
+    expected = ["external>planner", "planner>flights", "planner>weather", "weather>report"]
+    assert calls_of_steps(*nodes) == dict.fromkeys(expected, 1)
+
+
+def test_every_worker_of_a_step_is_a_call():
+    assert calls_of_steps(("planner", 1), *[("worker", 2)] * 50) == {"external>planner": 1, "planner>worker": 50}

@@ -3,6 +3,7 @@
 from itertools import permutations
 
 import pytest
+from msgspec.structs import replace
 
 from app.real_programs.watch.otlp.repeats import RepeatFinder, ToolCall
 from scenarios.real_programs.otlp.spans import Span
@@ -46,24 +47,51 @@ def test_a_span_does_not_repeat_its_ancestor(spans, repeats):
         for one in order:
             finder.add(one, CALL if one.tool else None)
             commands += finder.commands()
-        assert len(commands) == repeats, [one.id for one in order]
+        assert len(commands + finder.commands(is_final=True)) == repeats, [one.id for one in order]
+
+
+def model(name, parent, start, end):
+    return Span("t", name, name, "app", start, end - start, parent, model="small")
+
+
+def failed(one):
+    return replace(one, error="down")
+
+
+FIRST, SECOND = span("a", "x", 2, 3, "pay"), span("b", "y", 8, 9, "pay")
+AGENTS = span("x", "r", 1, 4), span("y", "r", 5, 10)
 
 
 @pytest.mark.parametrize(
-    ("tool", "error", "second_trace", "repeats"),
+    ("spans", "repeats"),
     [
-        ("pay", "", "t", 1),
-        ("get_order", "", "t", 0),
-        ("shop.orderLookup", "", "t", 0),
-        ("get_or_create_order", "", "t", 1),
-        ("get_order", "down", "t", 1),
-        ("pay", "", "u", 0),
-        ("pay", "card declined", "u", 0),
-        ("pay", "ReadTimeout", "u", 1),
+        pytest.param([FIRST, AGENTS[0], model("m", "y", 6, 7), SECOND, AGENTS[1]], 0, id="a model decides"),
+        pytest.param([FIRST, AGENTS[0], SECOND, model("y", "r", 5, 10)], 0, id="a call inside the model's span"),
+        pytest.param(
+            [FIRST, AGENTS[0], model("m", "y", 6, 7), SECOND, AGENTS[1], failed(span("r", "", 0, 11))],
+            0,
+            id="a failure around both calls",
+        ),
+        pytest.param([FIRST, AGENTS[0], SECOND, AGENTS[1]], 1, id="no model"),
+        pytest.param([model("m", "a", 2, 3), FIRST, AGENTS[0], SECOND, AGENTS[1]], 1, id="the tool's own model"),
+        pytest.param([failed(FIRST), AGENTS[0], model("m", "y", 6, 7), SECOND, AGENTS[1]], 1, id="a failed call"),
+        pytest.param([FIRST, model("m", "y", 6, 7), SECOND, AGENTS[1], failed(AGENTS[0])], 1, id="a failed agent"),
+        pytest.param([FIRST, SECOND], 1, id="parents that never arrive"),
     ],
 )
-def test_the_first_outcome_decides_about_reads_and_other_traces(tool, error, second_trace, repeats):
+def test_a_repetition_is_intended_if_a_model_saw_the_first_call_succeed(spans, repeats):
+    finder, commands = RepeatFinder(), []
+    for one in spans:
+        finder.add(one, CALL if one.tool else None)
+        commands += finder.commands()
+    assert len(commands + finder.commands(is_final=True)) == repeats
+
+
+@pytest.mark.parametrize(
+    ("error", "repeats"), [("", 0), ("card declined", 0), ("timeout must be an integer", 0), ("ReadTimeout", 1)]
+)
+def test_another_trace_repeats_a_call_only_after_an_unknown_outcome(error, repeats):
     finder = RepeatFinder()
-    finder.add(Span("t", "a", "a", "app", 1, 1, tool=tool, error=error), CALL)
-    finder.add(Span(second_trace, "b", "b", "app", 5, 1, tool=tool), CALL)
+    finder.add(Span("t", "a", "a", "app", 1, 1, tool="pay", error=error), CALL)
+    finder.add(Span("u", "b", "b", "app", 5, 1, tool="pay"), CALL)
     assert len(finder.commands()) == repeats

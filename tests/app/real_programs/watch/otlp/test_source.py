@@ -119,7 +119,8 @@ def tool(call_id="", arguments=""):
     ("first", "second", "has_new_turn", "repeats"),
     [
         (tool("call_0", "1"), tool("call_0", "2"), False, 0),
-        (tool("call_0", "1"), tool("call_1", "1"), True, 1),
+        (tool("call_0", "1"), tool("call_1", "1"), False, 1),
+        (tool("call_0", "1"), tool("call_1", "1"), True, 0),
         (tool("call_0"), tool("call_0"), False, 1),
         (tool("call_0"), tool("call_0"), True, 0),
         (tool("call_Zq81x7Kd02mPv5Lr"), tool("call_Zq81x7Kd02mPv5Lr", "1"), True, 1),

@@ -241,3 +241,60 @@ async def test_over_http_a_reply_to_a_notification_or_with_another_id_is_named()
         await post(tool_call(1), result(2))
         await post(tool_call(3), [result("3")])
     assert anomalies(sim) == ["invalid-reply"] * 3 and "A notification gets no reply" in sim.findings()[0].message
+
+
+def repetitions(sim):
+    texts = [finding.message for finding in sim.findings() if "ran twice" in finding.message]
+    return ["certainly" if "certainly" in text else "possibly" for text in texts]
+
+
+def poll(number, state, reason=""):
+    status = {"state": f"TASK_STATE_{state}", "message": {"parts": [{"text": reason}]}}
+    return request(number, "GetTask", id="t1"), result(number, id="t1", status=status)
+
+
+@pytest.mark.parametrize(
+    ("polls", "context", "expected"),
+    [
+        pytest.param([], "a", ["certainly"], id="still working"),
+        pytest.param([poll(2, "WORKING")], "a", ["certainly"], id="polled and still working"),
+        pytest.param([], "b", [], id="another conversation"),
+        pytest.param([poll(2, "COMPLETED")], "a", [], id="completed"),
+        pytest.param([poll(2, "INPUT_REQUIRED")], "a", [], id="waits for input"),
+        pytest.param([poll(2, "FAILED", "card declined")], "a", [], id="failed"),
+        pytest.param([poll(2, "FAILED", "the bank timed out")], "a", ["possibly"], id="failed with a timeout"),
+    ],
+)
+async def test_a_message_repeats_work_until_the_outcome_of_its_task_is_known(polls, context, expected):
+    async with scripted() as (post, sim):
+        await post(send(1, contextId="a"), task(1, "WORKING"))
+        for exchange in polls:
+            await post(*exchange)
+        await post(send(3, contextId=context), task(3, "COMPLETED", "t2"))
+    assert repetitions(sim) == expected
+
+
+def tool_error(text):
+    return result(1, isError=True, content=[{"type": "text", "text": text}])
+
+
+@pytest.mark.parametrize(
+    ("first_reply", "expected"),
+    [
+        (tool_error("the gateway timed out"), ["possibly"]),
+        (tool_error("Error executing tool charge: ReadTimeout"), ["possibly"]),
+        (tool_error("1 validation error for chargeArguments: timeout"), []),
+        (tool_error("disk full"), []),
+        (result(1, content=[{"type": "text", "text": "the old gateway timed out"}]), []),
+        ({"id": 1, "error": {"code": -32602, "message": "bad timeout"}}, []),
+        ({"id": 1, "error": {"code": -32000, "message": "timeout must be an integer"}}, []),
+        ({"id": 1, "error": {"code": -32001, "message": "Request timeout"}}, ["possibly"]),
+        (result(1, task={"taskId": "t", "status": "working"}), ["certainly"]),
+    ],
+)
+async def test_a_tool_call_repeats_work_only_after_an_unknown_outcome(first_reply, expected):
+    async with Conversation() as talk:
+        talk.say("client", tool_call(1))
+        talk.say("server", first_reply)
+        talk.call(2, "done")
+    assert repetitions(talk.sim) == expected

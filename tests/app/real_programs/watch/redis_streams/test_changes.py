@@ -104,6 +104,11 @@ def test_removed_entries_are_told_from_acknowledged_ones(mirror, polls, acknowle
         pytest.param(TRIMMED, ["trimmed-pending"], id="trimmed"),
         pytest.param({"later_first_id": (3, 0), "max_deleted": (0, 0)}, ["trimmed-pending"], id="during the poll"),
         pytest.param({"first_id": (3, 0), "max_deleted": (2, 0)}, [], id="deleted"),
+        pytest.param(
+            {"later_first_id": (3, 0), "max_deleted": (0, 0), "later_max_deleted": (2, 0)},
+            [],
+            id="deleted during the poll",
+        ),
     ],
 )
 def test_an_entry_that_leaves_the_stream_and_the_pending_list_at_once_is_unknown(mirror, stream, findings):
