@@ -39,3 +39,9 @@ def test_a_long_list_follows_its_newest_call_without_reading_the_others():
     picture = draw(CallList(rows, 2_000_000), 80, 5, Viewport())
     assert [item.key for item in picture.items] == ["a", "b", "c"]
     assert text_lines(picture)[-1].startswith("50,003 calls")
+
+
+def test_a_long_warning_wraps_so_that_its_remedy_is_shown():
+    warning = "! " + "Something is missing. " * 6 + "Set the variable"
+    lines = text_lines(draw(CallList(ROWS, 2_000_000, ((warning, "warn"),)), 60, 10, Viewport()))
+    assert len(lines) == 10 and warning in " ".join(" ".join(lines).split())
