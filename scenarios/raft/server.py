@@ -151,13 +151,18 @@ class Server(ServerState):
         self.count_votes()
 
     def count_votes(self) -> None:
-        """Win the election or pre-vote with a quorum. Return to follower once a quorum is out of reach."""
+        """Win the election or pre-vote with a quorum. End a pre-vote once a quorum is out of reach, as etcd does.
+
+        Refusals do not end an election (Figure 2), because they can answer the requests of an earlier term.
+        """
         if self.members.is_quorum(self.votes):
             if self.raft_state == "pre-candidate":
                 self.start_election()
             else:
                 self.become_leader()
-        elif not self.members.is_quorum({*self.members.servers} - self.rejections):
+        elif self.raft_state == "pre-candidate" and not self.members.is_quorum(
+            {*self.members.servers} - self.rejections
+        ):
             self.raft_state = "follower"
 
     def become_leader(self) -> None:

@@ -160,7 +160,7 @@ def _vote_counts(sim: Simulation, server: Server) -> tuple[int, int, int]:
     """Return the votes granted, rejected and needed; all 0 unless the server is a candidate or pre-candidate."""
     if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_alive(server.id):
         return 0, 0, 0
-    return len(server.votes), len(server.rejections), majority(len(server.members.voters))
+    return len(server.votes), len(server.rejections - server.votes), majority(len(server.members.voters))
 
 
 def _membership_change(sim: Simulation, leader: Server | None) -> str:

@@ -384,9 +384,9 @@ def test_the_sequence_diagram_labels_each_message_kind() -> None:
 
 def test_a_partitioned_leaders_dropped_messages_are_shown() -> None:
     sim = launch("raft", {"rate": 20}, 1, "at 1s partition leader | *")
-    sim.run(until=4)
-    lines = compose(main_view(sim).parts, 198, 36).lines
-    assert "✕" in "".join(text for line in lines for text, _ in line)
+    sim.run(until=1.5)
+    text = "".join(text for line in compose(main_view(sim).parts, 198, 36).lines for text, _ in line)
+    assert "╭✕" in text or "╰✕" in text
 
 
 def test_a_lane_still_shows_that_its_server_was_down() -> None:
@@ -414,3 +414,17 @@ def test_a_fully_compacted_log_is_labelled() -> None:
     sim.run(until=2)
     lines = compose(sim.scenario.stage(sim).parts, 80, 20).lines
     assert "".join(text for line in lines for text, _ in line).count("◂ snapshot up to 1") == 5
+
+
+def test_refusals_of_an_earlier_election_do_not_end_a_candidacy() -> None:
+    script = ["hold *", "hold timers", "fire s1 election", "fire s1 election", "fire s2,s3 election"]
+    script += ["deliver request-vote s2,s3 > s1", "deliver request-vote-reply s1 > s2,s3"]
+    script += ["deliver request-vote s1 > s2,s3", "deliver request-vote-reply s2,s3 > s1"]
+    sim = launch("raft", {"servers": 3, "rate": 0}, 1, "\n".join(script))
+    sim.run(until=0)
+    candidate = sim.agents[0]
+    assert (candidate.raft_state, len(candidate.rejections)) == ("candidate", 2)
+    sim.apply("deliver request-vote s1 > s2,s3")
+    sim.apply("then deliver request-vote-reply s2,s3 > s1")
+    sim.run(until=0)
+    assert (candidate.raft_state, candidate.term) == ("leader", 2)
