@@ -17,7 +17,7 @@ GUIDE = Guide(
     symbols={
         "·": "no reply",
         "◐": "promised",
-        "✕": "rejected",
+        "✕": "rejected with a Nack, which an acceptor also sends unasked when it promises a higher ballot",
         "■": "accepted",
         "★": "accepted as part of a quorum",
         "○": "accepted another value",

@@ -84,7 +84,8 @@ class Prepare(BallotMessage):
         SLOT,
         Field("allLaterSlots", "the promise is to cover every later slot too (Multi-Paxos)", "onwards", optional=True),
         rule="If a higher ballot has been promised, reply with a Nack. Otherwise promise to accept no lower "
-        "ballot, and report the highest proposal accepted so far (phase 1b).",
+        "ballot, and report the highest proposal accepted so far (phase 1b). Also send a Nack to the proposer "
+        "of the ballot that was promised before.",
     )
 
 

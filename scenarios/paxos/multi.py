@@ -75,6 +75,12 @@ class MultiProposer(Proposer):
         if self.phase == IDLE:
             self.reset_backoff()
 
+    def catch_up(self) -> None:
+        """Count a slot as stalled only if it was already open at the previous catch-up."""
+        super().catch_up()
+        if self.first_unchosen > self.highest_slot:
+            self.stalled_slot = 0
+
     def yield_to_rival(self, rival: int) -> None:
         """Accept `rival` as the leader, and forward the waiting values to it."""
         self.phase = IDLE

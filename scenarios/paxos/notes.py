@@ -26,6 +26,14 @@ class Begins(BallotNote):
         return "{who} sends prepare with ballot {ballot}:{who} for slot {slot}."
 
 
+class Queued(Note):
+    """A proposer cannot propose the value of a `propose` command yet."""
+
+    value: str
+    until: str
+    event_text = "{who} queues “{value}” until {until}."
+
+
 class Leads(Note):
     """A proposer completes phase 1 for all future slots."""
 

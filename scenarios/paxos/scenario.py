@@ -40,13 +40,14 @@ from scenarios.paxos.learner import Learner
 from scenarios.paxos.messages import NO_OP, Chosen, Missing, Truncated, Value
 from scenarios.paxos.multi import MultiProposer
 from scenarios.paxos.params import PaxosParams
-from scenarios.paxos.proposer import MAX_BACKOFF_DOUBLINGS, Proposer
+from scenarios.paxos.proposer import IDLE, MAX_BACKOFF_DOUBLINGS, PREPARING, PROPOSING, Proposer
 from scenarios.paxos.protocol import PROFILE, PROTOCOL
 from scenarios.paxos.quorums import CHECKED_SLOTS, proves_value_chosen, value_of
 from scenarios.paxos.tutorials import EXPERIMENTS
 
 PROPOSER_CLASSES = {"basic": Proposer, "multi": MultiProposer, "flexible": MultiProposer, "fast": FastProposer}
 MAX_VALUE_CHARS = 40
+_WAITS_FOR = {IDLE: "its backoff ends", PREPARING: "phase 1 is complete", PROPOSING: "its ballot ends"}
 OVERDUE_TIMEOUTS = 10  # A value is overdue after the longest backoff and this many quorum timeouts.
 
 
@@ -168,7 +169,15 @@ class Paxos(Scenario):
             raise CommandError(f"{agent.name} cannot propose: it is down; restart it first")
         if len(value) > MAX_VALUE_CHARS:
             raise CommandError(f"a value has at most {MAX_VALUE_CHARS} characters; this one has {len(value)}")
+        round_before = agent.round
         agent.submit(value)
+        own_values = list(agent.waiting.values())
+        if own_values[-1] not in agent.new_values():
+            return
+        if len(own_values) > 1 and not sim.params.has_stable_leader:
+            sim.note(proposer, notes.Queued(value, f"“{own_values[-2].text}” is chosen"))
+        elif agent.round == round_before:
+            sim.note(proposer, notes.Queued(value, _WAITS_FOR[agent.phase]))
 
     # Observers
 

@@ -88,7 +88,7 @@ def sequence_diagram(sim: Simulation) -> SpaceTime:
 
 def ballot_table(sim: Simulation) -> Polls:
     """Build a table with a row for each recent ballot and a column for each acceptor."""
-    cells, accepted_values = _recent_replies(sim)
+    cells, accepted_values, preempted = _recent_replies(sim)
     acceptors = [agent for agent in sim.agents if isinstance(agent, Acceptor)]
     latest_round = {(slot, owner): round for slot, round, owner in sorted(cells)}
     chosen: dict[int, str] = {}
@@ -98,7 +98,7 @@ def ballot_table(sim: Simulation) -> Polls:
         values = accepted_values.get(key, {})
         value = mode(reversed(values.values())) if values else ""
         dissenters = {acceptor: OTHER_VALUE for acceptor, other in values.items() if other != value}
-        row = _ballot_row(sim, key, cells[key] | dissenters, value, acceptors)
+        row = _ballot_row(sim, key, cells[key] | dissenters, value, acceptors, Ballot(round, owner) in preempted)
         if row.tone == "good" and chosen.setdefault(slot, value) != value:  # Agreement is violated.
             row = replace(row, words=f"! “{value}” too", tone="bad")
         elif row.tone in ("plain", "dim") and round < latest_round[slot, owner]:
@@ -109,12 +109,20 @@ def ballot_table(sim: Simulation) -> Polls:
     return Polls("", tuple([acceptor.name for acceptor in acceptors]), tuple(rows), legend)
 
 
-def _recent_replies(sim: Simulation) -> tuple[dict[BallotKey, dict[int, int]], dict[BallotKey, dict[int, str]]]:
-    """Return, by ballot and acceptor, the cell to draw and the accepted value, which can differ in a fast ballot."""
+def _recent_replies(
+    sim: Simulation,
+) -> tuple[dict[BallotKey, dict[int, int]], dict[BallotKey, dict[int, str]], set[Ballot]]:
+    """Return, by ballot and acceptor, the cell to draw and the accepted value, which can differ in a fast ballot.
+
+    Also return the ballots that their proposers have abandoned for a higher one.
+    """
+    preempted: set[Ballot] = set()
     cells: dict[BallotKey, dict[int, int]] = {}
     values: dict[BallotKey, dict[int, str]] = {}
     for noted in reversed(sim.trace.notes):
         note = noted.data
+        if isinstance(note, notes.Preempted):
+            preempted.add(Ballot(note.ballot, noted.agent))
         if not isinstance(note, (notes.Promised, notes.Votes, notes.Refuses)):
             continue
         key = note.slot, note.ballot, note.owner
@@ -124,7 +132,7 @@ def _recent_replies(sim: Simulation) -> tuple[dict[BallotKey, dict[int, int]], d
         row[noted.agent] = max(row.get(noted.agent, NO_REPLY), _CELL_OF_NOTE[type(note)])
         if isinstance(note, notes.Votes):
             values.setdefault(key, {})[noted.agent] = note.value
-    return cells, values
+    return cells, values, preempted
 
 
 def _ballot_name(sim: Simulation, ballot: Ballot) -> str:
@@ -133,7 +141,12 @@ def _ballot_name(sim: Simulation, ballot: Ballot) -> str:
 
 
 def _ballot_row(
-    sim: Simulation, key: BallotKey, cells: dict[int, int], value: str, acceptors: Sequence[Acceptor]
+    sim: Simulation,
+    key: BallotKey,
+    cells: dict[int, int],
+    value: str,
+    acceptors: Sequence[Acceptor],
+    is_preempted: bool,
 ) -> Poll:
     slot, round, owner = key
     params = sim.params
@@ -146,7 +159,7 @@ def _ballot_row(
         cells = {acceptor: CHOSEN if cell == ACCEPTED else cell for acceptor, cell in cells.items()}
     elif counts[OTHER_VALUE]:
         outcome, tone = "values collide", "warn"
-    elif counts[REJECTED]:
+    elif is_preempted:
         outcome, tone = "preempted", "bad"
     elif any(proposer.has_learned(slot) for proposer in proposers if isinstance(proposer, Learner)):
         outcome, tone = "not needed", "dim"
