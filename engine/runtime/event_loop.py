@@ -153,7 +153,10 @@ class EventLoop:
             if not holds.is_active:
                 return self._process_events(until, last_index, should_stop)
             calendar.current[calendar.position] = holds.intercept(calendar.current[calendar.position])
-            if self._process_events(until, calendar.index + 1, should_stop):
+            is_stopped = self._process_events(until, calendar.index + 1, should_stop)
+            if holds.released:
+                holds.fire_restarted_timers()
+            if is_stopped:
                 return True
         return False
 

@@ -186,6 +186,7 @@ class CommandRunner:
                 raise self._refusal(timed, error) from None
             if is_users and (effect := describe_effect(timed.command)):
                 sim.note(None, "command-effect", {"text": effect})
+            sim.holds.fire_restarted_timers()
         self._loop.digest.add_command(sim.now, command_text if command is timed.command else str(command))
         if digest_before:
             sim.numbered_commands.append((len(sim.commands), index - 1, sim.now, digest_before))

@@ -16,7 +16,7 @@ from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.declarations.labels import fold_name
 from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, SOURCE, TARGET, TIME, Event, Kind
-from engine.runtime.execution.matching import ARRIVING, has_kind, has_timer_name
+from engine.runtime.execution.matching import ARRIVING, has_kind, has_timer_name, matching_timers, pattern_of_timer
 from engine.runtime.trace.ring import CAPACITY
 
 if TYPE_CHECKING:
@@ -69,10 +69,10 @@ class HoldRule(Struct):
 
 
 class Release(NamedTuple):
-    """A pending event that no rule may hold: the time (µs) at which it is `due`, and whether it is a fired timer."""
+    """A pending event that no rule may hold: when it is `due` (µs), and the event if it is a `fired` timer."""
 
     due: int
-    is_fired: bool = False
+    fired: Event | None = None
 
 
 class Holds:
@@ -157,7 +157,7 @@ class Holds:
         if self.released and event[TIME] > sim.now:  # forget the released timers that were cancelled
             self.released = {key: one for key, one in self.released.items() if one.due >= event[TIME]}
         release = self.released.pop(number, None)
-        if release is not None and release.is_fired:
+        if release is not None and release.fired is not None:
             self.fired_event = sim.events + 1
         can_be_held = release is None and (event[KIND] in ARRIVING or event[KIND] == Kind.TIMER)
         rule = self._deciding_rule(event) if can_be_held and sim.network.is_agent(event[TARGET]) else None
@@ -195,7 +195,7 @@ class Holds:
         elif sim.network.blocks(event[SOURCE], event[TARGET]):
             moved = (*moved[:KIND], int(Kind.CUT), *moved[MESSAGE:])
         sim.calendar.add(moved)
-        self.released[event[NUMBER]] = Release(due, is_fired)
+        self.released[event[NUMBER]] = Release(due, moved if is_fired else None)
 
     def fire(self, timer: Event) -> None:
         """Make `timer` expire now. Unless it is work, its agent's monotonic clock advances to its deadline."""
@@ -204,6 +204,22 @@ class Holds:
             ctx.skip_to_deadline(timer)
             self._record_timer_change(timer, "fired early", self._sim.now)
         self.release(timer, is_fired=True)
+
+    def fire_restarted_timers(self) -> None:
+        """Fire again each fired timer that the latest event restarted before it expired. Warn of a cancelled one."""
+        sim = self._sim
+        for timer in [release.fired for release in self.released.values() if release.fired is not None]:
+            running = sim.lifecycle.contexts[timer[TARGET]].timers.get(timer[MESSAGE])
+            if running is not None and running[NUMBER] == timer[NUMBER]:
+                continue
+            del self.released[timer[NUMBER]]
+            pattern = pattern_of_timer(sim, timer)
+            restarted = [one for one in matching_timers(sim, pattern) if one[NUMBER] > timer[NUMBER]]
+            if restarted:
+                self.fire(restarted[0])
+            else:
+                text = f"{pattern.who}'s timer “{pattern.name}” was cancelled before it could expire"
+                sim.note(None, "command-warning", {"text": text})
 
     def discard_timer(self, timer: Event) -> bool:
         """Forget a `timer` that its agent has cancelled. Return False if it was not held."""

@@ -207,3 +207,29 @@ def test_firing_work_does_not_advance_the_clock() -> None:
     ctx.work("a", S)
     sim.holds.fire(ctx.timers["a"])
     assert (ctx.steady, sim.holds.clock_hint) == (0, "")
+
+
+@pytest.mark.parametrize("mining", ["real", "sampled"])
+def test_a_fired_timer_that_its_agent_restarts_first_still_expires(mining):
+    params = {"miners": 2, "transactions": 0, "attacker": "selfish", "mining": mining}
+    sim = launch("pow", params, 1, "hold timers\nfire miner-2 find\nfire miner-2 find")
+    sim.run(until=0)
+    assert sim.meters.value("mined") == 2
+
+
+def test_a_fired_timer_that_a_command_restarts_still_expires():
+    sim = launch("pow", {"miners": 2, "transactions": 0}, 1, "hold timers")
+    sim.run(until=0)
+    sim.apply("fire miner-2 find")
+    sim.apply("reseed 5")
+    sim.run(until=0)
+    assert sim.meters.value("mined") == 1
+
+
+def test_a_fired_timer_that_is_cancelled_is_reported():
+    sim = launch("raft", {"rate": 0}, 1, "hold timers")
+    sim.run(until=0)
+    sim.apply("fire s1 election")
+    sim.apply("crash s1")
+    warnings = [note.data["text"] for note in sim.trace.notes if note.kind == "command-warning"]
+    assert warnings == ["s1's timer “election” was cancelled before it could expire"]
