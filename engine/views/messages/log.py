@@ -30,7 +30,7 @@ class LogLines(Sequence[LogLine]):
 
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
-        self._raw = sim.trace.raw_entries()
+        self._raw = [entry for entry in sim.trace.raw_entries() if not repeats_command(entry[2])]
 
     def __len__(self) -> int:
         return len(self._raw)
@@ -48,12 +48,17 @@ class LogLines(Sequence[LogLine]):
         return log_line(self._sim, self._sim.trace.describe_item(entry[0], entry[2]))
 
 
+def repeats_command(entry: Event | Noted) -> bool:
+    """Return whether `entry` is the sentence about a command for the Events pane. The command has a row of its own."""
+    return type(entry) is Noted and entry.kind == "command-effect"
+
+
 def log_line(sim: Simulation, event: TraceEvent) -> LogLine:
     """Return the log line for `event`."""
     line = LogLine(
         index=event.index,
         time=event.time,
-        kind=event.kind,
+        kind=engine_label(event.kind),
         agent=event.agent,
         peer=event.peer if event.peer_id != event.agent_id else "",
         summary="",
@@ -70,6 +75,11 @@ def log_line(sim: Simulation, event: TraceEvent) -> LogLine:
         fields = note_fields(event.message, ValueFormatter.for_agent(sim, event.agent_id))
         return replace(line, kind="note", summary=event_label(event), fields=fields, message_kind=event.kind)
     return replace(line, summary=format_event(sim, event))
+
+
+def engine_label(kind: str) -> str:
+    """Return the word that heads the row of an event or note of this `kind`."""
+    return "warning" if kind == "command-warning" else kind
 
 
 def _tone(event: TraceEvent) -> Tone:

@@ -8,15 +8,16 @@ from heapq import nsmallest
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from engine.base.commands.vocabulary import Command, DeliverMatching, DeliverMessage
 from engine.base.duration import NEVER
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import SequenceArrow, SequenceItem, SequenceLane, SequenceMark, SequenceView
 from engine.base.viewdata.passages import Fate
 from engine.declarations.labels import label_of
-from engine.runtime.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, Event, Kind
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.runtime.trace.ring import CAPACITY
 from engine.runtime.trace.trace import Noted, Trace, TraceEvent, event_label
-from engine.views.messages.log import format_event
+from engine.views.messages.log import engine_label, format_event, repeats_command
 from engine.views.summaries import Summary
 
 if TYPE_CHECKING:
@@ -149,7 +150,7 @@ def _sequence_mark(sim: Simulation, event: TraceEvent, serial: int = 0) -> Seque
         time=event.time,
         agent=EVERYONE if is_global else event.agent_id,
         who=event.agent,
-        kind=event_label(event),
+        kind=engine_label(event_label(event)),
         text=format_event(sim, event),
         cause=event.cause,
         tone=tone,
@@ -182,7 +183,7 @@ def _latest_entries(sim: Simulation, lanes: frozenset[int], chosen: frozenset[in
         if target in lanes:
             shown = target in chosen or source in lanes or event[KIND] in _MARKS
         else:
-            shown = source in chosen or event[KIND] == Kind.COMMAND
+            shown = source in chosen or (event[KIND] == Kind.COMMAND and not _delivers_now(event[MESSAGE]))
         if shown:
             entries.append((index, 0, event))
             if len(entries) == ITEMS:
@@ -191,10 +192,15 @@ def _latest_entries(sim: Simulation, lanes: frozenset[int], chosen: frozenset[in
     for note in reversed(trace.notes):
         if note.index < first:
             break
-        if note.agent in lanes or note.agent == NOBODY:
+        if (note.agent in lanes or note.agent == NOBODY) and not repeats_command(note):
             entries.append((note.index, note.serial, note))
     entries.sort(key=_trace_order)
     return [(index, entry) for index, _, entry in entries[-ITEMS:]]
+
+
+def _delivers_now(command: Command) -> bool:
+    """Return whether `command` delivers a message at once. It needs no row, since the message has its arrow."""
+    return isinstance(command, (DeliverMatching, DeliverMessage)) and not command.delay
 
 
 def _trace_order(item: tuple[int, int, Event | Noted]) -> tuple[int, int]:
