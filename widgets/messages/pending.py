@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
+from textual.actions import SkipAction
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
@@ -34,6 +35,7 @@ class PendingPane(LineList):
             ("o", "open", "Show the details of the message, or inspect the timer's agent"),
         )
     ]
+    BINDINGS.append(Binding("end", "select_last", "Last", show=False, id="pending.last", tooltip="Go to the last row"))
 
     class Requested(Message):
         """Posted when a key or a double click asks for the action `verb` on the selected item."""
@@ -139,6 +141,12 @@ class PendingPane(LineList):
         label = clip(label, room)
         line += [(label, "plain" if item.is_timer else "accent"), (fit(fields, room - cells(label)), "dim")]
         return [*line, (state, "warn" if is_marked else "dim")]
+
+    def action_select_last(self) -> None:
+        """Select the last row. On that row, pass the key on, so that it still goes to the latest event."""
+        if not self.rows or self.cursor == self.rows - 1:
+            raise SkipAction
+        self.action_last()
 
     def action_request(self, verb: str) -> None:
         self.post_message(self.Requested(verb))

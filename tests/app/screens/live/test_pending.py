@@ -129,3 +129,15 @@ async def test_enter_fires_no_timeout_while_messages_wait_and_the_export_is_an_e
         assert [text.split()[0] for text in given(screen)[2:]] == ["fire", *["deliver"] * 7]
         await press(pilot, "e")
         assert "Exercise: commands" in screen_text(pilot.app)
+
+
+@pytest.mark.integration
+async def test_end_selects_the_last_row_and_then_goes_to_the_latest_event() -> None:
+    async with open_live_screen(MINERS, scenario="pow", size=(80, 24)) as (screen, pilot):
+        await press(pilot, "u", "enter")
+        latest = screen.sim.events
+        await press(pilot, "comma", "ctrl+home", "end")
+        assert screen.panes.messages.pending.cursor == len(rows(screen)) - 1 > 0
+        assert screen.sim.events < latest
+        await press(pilot, "end")
+        assert screen.sim.events == latest
