@@ -34,7 +34,7 @@ def search(entries: Iterable[Entry], query: str) -> list[Entry]:
     scored = [([_score(entry, word) for word in wanted], entry) for entry in entries]
     most = max([sum(map(bool, scores)) for scores, _ in scored], default=0)
     found = [(sum(scores), entry) for scores, entry in scored if most and sum(map(bool, scores)) == most]
-    return [entry for _, entry in sorted(found, key=lambda one: (not one[1].group, -one[0]))]
+    return [entry for _, entry in sorted(found, key=lambda one: (-one[0], not one[1].group))]
 
 
 def _score(entry: Entry, word: str) -> int:

@@ -23,6 +23,8 @@ class AppServices(Protocol):
     """The commands typed in any run, oldest first."""
     key_overrides: dict[str, str]
     """The comma-separated keys of each action that the user's settings change, by action id."""
+    is_plain: bool
+    """Whether the terminal shows only ASCII characters."""
     site: str
     """The address of the static site that links point to, or "" if it is not set."""
     errors: ErrorLog

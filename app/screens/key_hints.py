@@ -112,5 +112,6 @@ def displayed_key(app: App[Any], action: Action) -> str:
     """
     keys = app_services(app).key_overrides.get(action.id)
     if keys is None:
-        return action.display or action.key.split(",")[0]
+        key = action.display or action.key.split(",")[0]
+        return "bksp" if key == "⌫" and app_services(app).is_plain else key  # its ASCII form, <, is another key
     return app.get_key_display(Binding(keys.split(",")[0] or PALETTE_KEY, ""))

@@ -347,7 +347,7 @@ async def test_the_footer_offers_only_the_keys_that_work(server, workers, expect
     async with app.run_test(size=(200, 40)):
         await until(lambda: run.sim.commands and "Quit" in screen_text(app))
         footer = screen_text(app).splitlines()[-1]
-        labels = ("Crash", "Restart", "Partition", "Heal", "Links", "Byzantine", "Scenario command", "Reset", "Stderr")
+        labels = ("Crash", "Restart", "Partition", "Heal", "Links", "Byzantine", "Reset", "Stderr")
         assert [label for label in labels if label in footer] == expected
         assert ("crash" in app.screen.unavailable_actions) == (not workers)
         app.screen.selection.mark_agent(run.sim.ids["producer"])

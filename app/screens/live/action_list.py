@@ -43,12 +43,14 @@ class _Wording(NamedTuple):
 _CONTROLS = {
     "slower": _Wording("Slower", "Halve the speed of the run", "slow down reduce decrease speed"),
     "faster": _Wording("Faster", "Double the speed of the run", "speed up increase quicker"),
-    "slow-motion": _Wording("Slow motion", "A message takes about a second; again to end it", "down speed"),
+    "slow-motion": _Wording(
+        "Slow motion", "Start or end the speed at which a message takes about a second", "down speed"
+    ),
     "back": _Wording("Back one event", "Pause and rewind by one event", "go step previous"),
     "landmark-before": _Wording("Back to a key event", "Rewind to the previous key event, such as a fault", "go"),
     "go": _Wording("Go to a time", "Rewind or skip ahead to any moment", "back jump seek forward"),
     "tour.back": _Wording("Undo", "Take back your latest action", "fault crash revert cancel mistake"),
-    "manual": _Wording("Manual mode", "Deliver or drop each message yourself; again to end it", "hold hand edit"),
+    "manual": _Wording("Manual mode", "Start or end the mode in which you deliver each message", "hold hand edit"),
     "stderr": _Wording("Standard error", "Show what the selected program has printed", "stderr log output"),
 }
 _REPAIR_HELP = {
@@ -141,9 +143,12 @@ class ActionListController:
         yield self._keyed(
             "crash", group, _Wording(f"Crash {name}", "Stop it; only its durable state survives", "agent kill fail")
         )
+        freeze = _Wording(f"Freeze {name}", "Suspend it without losing its state", "agent sleep hang")
         if sim.lifecycle.is_up(agent):
-            freeze = _Wording(f"Freeze {name}", "Suspend it without losing its state", "agent sleep hang")
             yield from self._command(f"freeze {who}", group, freeze)
+        elif (other := next(filter(sim.lifecycle.is_up, sim.present()), None)) is not None:
+            form = CommandForm("freeze", "Freeze another agent", freeze.help, (WHO,), (quote(sim.names[other]),))
+            yield from self._form(form, "", freeze.keywords)
         if not sim.lifecycle.is_down(agent):
             factor = ArgSpec("factor", "factor", "how many times slower; 1x is normal")
             slow = CommandForm(
@@ -203,7 +208,7 @@ class ActionListController:
             if action_id != "tour.back" or self._host.tutorial is None:
                 yield self._keyed(action_id, CONTROLS, wording)
         if self._lifecycle.can_change_parameters:
-            help_text = "Start again: number of agents, seed, load, …"
+            help_text = "Start again with more agents, another seed or another load"
             keywords = "new run settings size restart start again more agents seed"
             yield Entry(
                 "Change parameters", help_text, CONTROLS, self._lifecycle.open_parameters_dialog, None, keywords

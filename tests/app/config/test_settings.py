@@ -195,7 +195,7 @@ def test_keeping_a_default_key_displaces_nothing(write: Write) -> None:
 async def test_a_displaced_action_leaves_the_footer_and_stays_in_the_palette(write: Write) -> None:
     async with open_live_screen(settings=read(write, "[keys]\nrestart = 'c'")) as (screen, pilot):
         assert "c Crash" not in screen_text(screen.app)
-        [crash] = [one for one in screen.app.get_system_commands(screen) if one.title == BY_ID["crash"].label]
+        [crash] = [one for one in screen.app.get_system_commands(screen) if one.title == "Crash a-01"]
         crash.callback()
         await settle(pilot)
         await press(pilot, "c")

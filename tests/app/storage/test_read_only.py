@@ -34,7 +34,7 @@ async def test_each_key_that_would_change_the_run_is_refused_with_the_same_messa
     async with read_only_run() as (screen, pilot):
         forward(screen, 20)
         digest = screen.sim.digest
-        for id in sorted(MUTATING):
+        for id in [*sorted(MUTATING), "tour.back"]:
             pilot.app.clear_notifications()
             await press(pilot, BY_ID[id].key)
             assert toasts(pilot.app) == [READ_ONLY_MESSAGE], id
@@ -64,7 +64,7 @@ async def test_a_read_only_run_can_be_rewound_and_dims_the_keys_it_refuses() -> 
         forward(screen, 20)
         await press(pilot, "comma")
         assert screen.sim.events == 19
-        assert dimmed(screen) == {"u Manual", "c Crash", "r Restart", "p Partition", "h Heal", "l Links", "b Byzantine"}
+        assert dimmed(screen) == {"c Crash", "r Restart", "p Partition", "h Heal", "⌫ Undo"}
         assert screen.driver.frame == 0.1
 
 

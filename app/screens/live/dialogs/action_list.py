@@ -21,6 +21,7 @@ from app.screens.key_hints import displayed_key, has_key
 from widgets.kit.text import cells, clean, clip
 
 MAX_TITLE_CELLS = 28
+FRAME_ROWS = 3  # the borders and the input
 PLACEHOLDER = "Type to search, for example: slower, back, freeze, add"
 NOTHING_FOUND = "No action matches. Try another word."
 
@@ -53,6 +54,7 @@ class ActionListDialog(Dialog):
 
     def on_mount(self) -> None:
         self._show("")
+        self.query_one("#dialog").styles.height = len(self._rows) + FRAME_ROWS  # a search does not move the box
         self.watch(self._options, "scroll_y", self._count_entries_below)
         self.screen_layout_refresh_signal.subscribe(self, lambda _: self._count_entries_below())
 

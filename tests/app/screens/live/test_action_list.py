@@ -59,6 +59,8 @@ async def test_ordinary_words_find_the_right_entry_first():
         "load": "Spike",
         "raise the load": "Spike",
         "start again with 40 agents": "Change parameters",
+        "freeze": "Freeze another agent",
+        "pause": "Pause",
         "save": "Save",
     }
     async with open_live_screen(find("scaling").presets["demo"], scenario="scaling") as (screen, pilot):

@@ -229,11 +229,15 @@ async def test_fault_keys_are_not_offered_and_say_that_they_need_a_proxy():
         await until(lambda: run.sim.commands)
         await post(run, export(span(1), span(2, 1, {"gen_ai.tool.name": "[bold]x\x1b"})))
         footer = screen_text(app).splitlines()[-1]
-        assert "Why" in footer and not any(
+        assert "Actions" in footer and not any(
             label in footer for label in ("Crash", "Restart", "Partition", "Heal", "Stderr")
         )
-        for key in "crphlbi":
+        for key in "crphlb":
             app.clear_notifications()
             await pilot.press(key)
             await until(lambda: any("need a proxy" in notice.message for notice in app._notifications))
+        await pilot.press("backspace")
+        await until(lambda: any("Cannot undo" in notice.message for notice in app._notifications))
+        offered = {entry.title.split()[0] for entry in app.screen.palette_entries()}
+        assert "Inspect" in offered and not offered & {"Crash", "Freeze", "Make", "Add", "Undo", "Change"}
     assert not app.errors and run.error is None and not run.sim.user_commands
