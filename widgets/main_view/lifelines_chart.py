@@ -77,6 +77,7 @@ def draw(
     for y, (sample, ink, curve) in enumerate(legend[:rows], 1):
         now = f"{format_count(round(curve.ys[-1]))} " if curve.ys else ""
         sheet.put(x, y, clip(f"{sample} {now}{clean(curve.label)}", sheet.width - x), ink)
+    sheet.put(x, 1, "█", _FILL_INK)
 
 
 def _round_up(value: float) -> float:

@@ -56,6 +56,7 @@ def draw(sheet: Sheet, part: Spread, viewport: Viewport, *, shows_total: bool) -
     """
     ring = arrange(part.members, sheet.width, sheet.height)
     selected = next((member for member in part.members if member.name == viewport.selected), None)
+    shows_steps = bool(viewport.causes or (selected and viewport.selected_here))
     informed = {hearing.agent for hearing in part.hearings}
     if ring.wall is not None:
         for y in range(sheet.height):
@@ -65,12 +66,12 @@ def draw(sheet: Sheet, part: Spread, viewport: Viewport, *, shows_total: bool) -
         sheet.put(x - ring.inwards(members[0].agent), y, " ", "dim")  # a blank with an ink keeps the lines away
         if glyph == LOST:
             sheet.put(x + 1, y, " ", ink)
-        sheet.put(x, y, glyph, CAUSE_INK if selected in members else ink)
+        sheet.put(x, y, glyph, CAUSE_INK if shows_steps and selected in members else ink)
     _draw_names(sheet, ring, selected)
     if shows_total or ring.wall is not None:
         _draw_counts(sheet, ring, part.members, informed)
     agents = [Hotspot(y, x, 1, members[0].name) for (x, y), members in ring.marks.items()]
-    if viewport.causes or (selected and viewport.selected_here):
+    if shows_steps:
         draw_steps(sheet, ring, [step for step in _steps(part, viewport) if step.target in ring.placement.positions])
         return agents
     return agents + draw_messages(sheet, part, ring, viewport)
