@@ -74,7 +74,7 @@ class BranchesFramer(RunsFramer):
         columns = self._column_order(view.columns, [(one, other) for _, one, other in pairs])
         numbers = [name.removeprefix("branch ") for name in (self.names[self.shown], self.names[1 - self.shown])]
         heads = [
-            replace(view.columns[index], title=f"{view.columns[index].title} {number}")
+            replace(view.columns[index], title=f"{view.columns[index].title} {number}", is_pinned=False)
             for index in columns
             for number in numbers
         ]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from bisect import bisect_left
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -12,11 +11,11 @@ from msgspec.structs import replace
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.note_glyphs import GLYPHS
-from engine.base.viewdata.panes import MetricView, Trend
+from engine.base.viewdata.panes import MetricView
 from engine.declarations.authoring.overrides import declared_by
 from engine.declarations.decorators import MetricSpec
 from engine.declarations.recent import recent_value
-from engine.declarations.theory import HARMLESS, Theory
+from engine.declarations.theory import Theory
 
 if TYPE_CHECKING:
     from engine.runtime.observers.meters import Series
@@ -86,7 +85,7 @@ def _message_counts(sim: Simulation) -> tuple[MetricView, ...]:
     return tuple(
         [
             MetricView(
-                f"messages_{fate}", f"msgs {fate}", format_metric(sim.messages[fate]), help=help, cumulative=True
+                f"messages_{fate}", f"messages {fate}", format_metric(sim.messages[fate]), help=help, cumulative=True
             )
             for fate, help in MESSAGE_COUNTS.items()
         ]
@@ -107,9 +106,6 @@ class _RowBuilder:
         count = max(TREND_POINTS // 2, min(len(series.times), span // series.interval))
         stride = max(1, count // TREND_POINTS)
         self._trend = slice(max(0, len(series.times) - count) // stride * stride, None, stride)
-        times = series.times[self._trend]
-        faults = [mark.time for mark in series.command_marks if mark.verb not in HARMLESS]
-        self._faults = tuple(sorted({bisect_left(times, time) for time in faults} - {0}))
 
     def row(self, spec: MetricSpec, value: Any, samples: Sequence[float], *, is_recent: bool = False) -> MetricView:
         """Return the row of a metric that has `value` after `samples`."""
@@ -119,7 +115,7 @@ class _RowBuilder:
             view,
             window=self._window if is_recent else 0,
             cumulative=spec.cumulative and not is_recent,
-            trend=Trend((*samples[self._trend], latest), self._faults) if samples else None,
+            trend=(*samples[self._trend], latest) if samples else None,
         )
 
 

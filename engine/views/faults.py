@@ -78,11 +78,13 @@ def side_labels(sim: Simulation) -> dict[int, str]:
 
 
 def agent_marks(sim: Simulation) -> dict[int, str]:
-    """Return glyphs for the faults that an agent's health does not show: degraded outgoing links and clock skew."""
-    network = sim.network
-    is_normal = all(network.is_as_configured(name, getattr(network.default_link, name)) for name in _LINK_COMMANDS)
-    degraded = [pair[0] for pair in network.links] if is_normal else sim.present()
-    marks = dict.fromkeys(degraded, LINK_GLYPH)
+    """Return glyphs for the faults that an agent's health does not show: degraded links and clock skew.
+
+    A link marks the end that has more degraded links, or else its sender. A fault of the whole network marks no agent.
+    """
+    links = sim.network.links
+    counts = Counter([agent for pair in links for agent in pair])
+    marks = {max(pair, key=counts.__getitem__): LINK_GLYPH for pair in links}
     for agent in sim.agents:
         if agent.ctx.ahead or agent.ctx.drift:
             marks[agent.id] = marks.get(agent.id, "") + CLOCK_GLYPH

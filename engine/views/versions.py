@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 MIXED_VERSIONS_RANK = 28  # below recent key events and the headlines of faults
-VERSION_COLUMN = Column("protocol_version", "ver", "right", 3, "the protocol version that it runs", is_pinned=True)
+VERSION_COLUMN = Column("protocol_version", "version", "left", 3, "the protocol version that it runs", is_pinned=True)
 
 
 def with_version_column(sim: Simulation, view: AgentsView) -> AgentsView:

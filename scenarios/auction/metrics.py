@@ -40,7 +40,7 @@ class AuctionMetrics(AuctionObservers):
         "utilisation": "utilization",
         "leases_lost": "leases lost",
         "bids_per_task": "bids/task",
-        "messages_per_task": "msgs/task",
+        "messages_per_task": "messages/task",
         "takeovers": "takeovers",
         "tasks_announced": "announced",
         "tasks_refused": "refused",

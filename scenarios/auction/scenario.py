@@ -88,18 +88,12 @@ class Auction(AuctionMetrics, AuctionInvariants):
         "works": "working",
     }
     columns = (
-        Column(
-            "works",
-            "tasks",
-            "left",
-            11,
-            "its running tasks; for a manager, the number of open tasks",
-            is_secondary=True,
-        ),
+        Column("works", "work", "left", 7, "its running tasks, or witness if it only votes", is_pinned=True),
         Column("bids", "bids", "right", 4, "open bids", is_secondary=True),
         Column("done", "done", "right", 4, "completed tasks", is_secondary=True),
-        Column("profit", "profit", "right", 7, "payments minus costs", is_secondary=True),
+        Column("profit", "profit", "right", 6, "payments minus costs"),
         Column("trust", "trust", "right", 5, "the lowest trust that any manager has in it", is_secondary=True),
+        Column("open", "open", "right", 4, "a manager's open tasks", is_secondary=True),
     )
     params: AuctionParams
 

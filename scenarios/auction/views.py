@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
+from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import Curve, Plot, StageView
@@ -25,7 +26,7 @@ from scenarios.auction.trader import Trader
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
-    cells: tuple[object, ...] = ("",) * 5
+    cells: tuple[object, ...] = ("witness", *[""] * 5)
     load = None
     state = "voting"
     if isinstance(agent, Manager):
@@ -37,7 +38,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
             state = "standing by"
         done = len([1 for record in agent.tasks.values() if record.state == "done"])
         done += agent.discarded.get("done", 0)
-        cells = f"{len(agent.open)} open", "", done, "", ""
+        cells = "", "", done, "", "", len(agent.open)
     elif isinstance(agent, Worker):
         is_up = sim.lifecycle.is_alive(agent.id)
         trust = 1.0
@@ -56,9 +57,9 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         state = "working" if names else state
         if sim.params.capacity > 1 and not sim.params.is_sale:  # with one slot, the load repeats the state
             load = min(1.0, len(names) / sim.params.capacity)
-        works = " ".join(names[:2]) + (" …" if len(names) > 2 else "")
+        works = plural(len(names), "task") if len(names) > 1 else "".join(names)
         distrust = "" if trust >= 1.0 else f"{100 * trust:.0f}%"
-        cells = works, bids or "", agent.delivered_count, format_decimal(agent.profit, 2), distrust
+        cells = works, bids or "", agent.delivered_count, format_decimal(agent.profit, 2), distrust, ""
     row = row_of(sim, agent, state, *cells, tone=TONES.get(state, "dim"), load=load)
     return replace(row, is_first=isinstance(agent, Manager))
 

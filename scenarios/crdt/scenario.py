@@ -55,7 +55,7 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     hunt_variations = ("type", "sync", "topology=mesh,star")
     columns = (
         Column("updates", "updates", "right", 7, "updates that the replica has"),
-        Column("lacks", "lacks", "right", 5, "updates that have not reached it"),
+        Column("lacks", "missing", "right", 5, "updates that have not reached it", is_pinned=True),
     )
     message_kinds = (
         MessageKind("state", "■", "blue"),

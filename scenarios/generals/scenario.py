@@ -9,6 +9,7 @@ from engine.base.duration import seconds
 from engine.base.plural import abbreviate_list
 from engine.base.streams import Stream
 from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
 from engine.declarations.decorators import Role, Title, arg, command, hears, liveness, metric, safety
 from engine.declarations.partitions import ProposedPartition, first_half
 from engine.declarations.scenario import Scenario
@@ -65,6 +66,7 @@ class Generals(Scenario):
     preview_at = 0.3
     roles = (Role("g{}", General, "generals", digits=0, first=COMMANDER),)
     titles = (Title("commander", "the general that gives the order", lambda sim, agent: agent.id == COMMANDER),)
+    columns = (Column("received", "received", "right", 8, "orders that it has received on time", is_pinned=True),)
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     key_event_labels: ClassVar[Mapping[str, str]] = {

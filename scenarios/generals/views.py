@@ -252,7 +252,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         state = "commands"
     else:
         state = "undecided" if agent.campaign.number else "observer"
-    return row_of(sim, agent, state, tone=ORDER_CELLS[decision].tone)
+    received = "" if agent.id == COMMANDER else sum(map(len, agent.campaign.received.values()))
+    return row_of(sim, agent, state, received, tone=ORDER_CELLS[decision].tone)
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

@@ -102,7 +102,7 @@ class GossipMetrics(GossipObservers):
         "time_to_all": "time to all",
         "rounds_to_all": "rounds to all",
         "redundant_share": "redundant",
-        "messages_per_agent": "msgs/agent",
+        "messages_per_agent": "messages/agent",
         "updates_per_agent": "updates/agent",
         "last_informed_cycle": "last cycle",
     }

@@ -185,12 +185,13 @@ class Gossip(GossipMetrics, GossipInvariants):
         "lost interest": "removed",
     }
     columns = (
-        Column("facts", "updates", "right", 7, "number of updates stored, one per key", is_secondary=True),
-        Column("hot", "hot", "right", 4, "hot rumours that it is spreading", is_secondary=True),
-        Column("heard", "recv at", "right", 7, "when it received the latest update", is_secondary=True),
+        Column("facts", "updates", "right", 7, "number of updates stored, one per key"),
+        Column("hot", "hot", "right", 3, "hot rumours that it is spreading", is_secondary=True),
+        Column("heard", "received at", "right", 7, "when it received the latest update", is_secondary=True),
         Column("known", "peers", "right", 5, "agents in its partial view", is_secondary=True),
-        Column("doubts", "avoid", "right", 6, "number of agents that distrust and avoid it", is_secondary=True),
+        Column("doubts", "avoided by", "right", 6, "number of agents that distrust and avoid it", is_secondary=True),
         Column("offers", "offers", "left", 8, "the capability that it advertises", is_secondary=True),
+        Column("version", "update", "left", 6, "its version of the update that the views follow", is_pinned=True),
     )
     agent_row = staticmethod(views.agent_row)
     node_style = staticmethod(views.node_style)

@@ -74,6 +74,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         len(agent.view),
         (sim.params.trust and cluster.count_agents_distrusting(sim, agent.id)) or "",
         agent.capability,
+        _held_version(sim, agent),
         tone=node_style(sim, agent)[0],
     )
     if len(tally_of(sim).tracked) < 2:
@@ -81,6 +82,15 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     # A script selects the same agents whichever update the views follow.
     latest = _state(sim, agent, propagation.latest_update(sim), propagation.latest_receipts(sim))
     return replace(row, selector_state=latest)
+
+
+def _held_version(sim: Simulation, agent: Gossiper) -> str:
+    """Return the agent's version of the followed update, or "" if it has none or there can be only one."""
+    update = propagation.followed_update(sim)
+    if update is None or not (update.version > 1 or sim.params.update_interval):
+        return ""
+    held = agent.facts.get(update.key)
+    return "" if held is None or isinstance(held, DeathCertificate) else f"has v{held.version}"
 
 
 def _state(sim: Simulation, agent: Gossiper, update: Version | None, receipts: Receipts) -> str:

@@ -9,7 +9,7 @@ from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ParameterError
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import MessageKind, StageView
-from engine.base.viewdata.panes import Column
+from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Title, arg, command, counter, hears, metric, sees
 from engine.declarations.partitions import ProposedPartition, first_half, running
@@ -17,6 +17,7 @@ from engine.declarations.recent import Ratio
 from engine.declarations.theory import Theory, broken_premise
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.views.main_metrics import without_makespan
 from scenarios.common import busy_time
 from scenarios.common.tasks import read_tasks
 from scenarios.hierarchy import notes, theory, views
@@ -75,14 +76,14 @@ class Hierarchy(HierarchyInvariants):
     hunt_variations = ("span=2,3", "depth=1,2", "subtasks=1,3", "parallel_share=0.9,1")
     experiments = EXPERIMENTS
     columns = (
-        Column("tasks", "tasks", "right", 6, "finished tasks, and all tasks of its order"),
+        Column("tasks", "tasks", "right", 6, "finished tasks, and all tasks of its order", is_pinned=True),
         Column("lead", "lead", "left", 7, "the agent that it reports to"),
         Column("team", "team", "right", 4, "members that report to it"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "speedup": "speedup",
         "makespan": "makespan",
-        "work_messages": "work msgs",
+        "work_messages": "work messages",
         "utilisation": "utilization",
         "reassigned": "reassigned",
         "done": "done",
@@ -252,6 +253,10 @@ class Hierarchy(HierarchyInvariants):
         root = root_of(sim)
         tasks = root.job.tasks.values() if root.job else ()
         return sim.meters.value("late") + sum(task.is_late(sim.now) and task.id not in root.values for task in tasks)
+
+    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+        """Return the rows of the metrics that apply to this run."""
+        return without_makespan(super().metric_views(sim), is_endless=self.is_endless)
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         disturbance = broken_premise(sim.disturbed)

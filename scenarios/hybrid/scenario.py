@@ -84,7 +84,7 @@ class Hybrid(ProofOfWork):
     metric_labels: ClassVar[Mapping[str, str]] = {
         "finalised_height": "finalized",
         "justified_height": "justified",
-        "finality_delay": "finality lag",
+        "finality_delay": "mean lag",
         "height": "height",
         "conflicting": "conflicts",
         "slashable": "slashable",

@@ -36,7 +36,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Isolate an agent",
             command="partition a2 | *",
-            effect="a2 and the others learn different facts, so `agreement` falls.",
+            effect="a2 and the others learn different facts, so their agreement falls.",
             stops="agreement = 100%",
             then=FaultToTry(
                 title="Heal",

@@ -68,7 +68,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     hunt_variations = ("joins", "agents=2,4", "trust=1")
     columns = (
         Column("impact", "impact", "right", 6, "tasks and dependents that would fail with this agent"),
-        Column("facts", "facts", "right", 5, "facts in the agent's graph, stated and inferred"),
+        Column("facts", "facts", "right", 5, "facts in the agent's graph, stated and inferred", is_pinned=True),
         Column("trust", "trust", "right", 5, "the trust that all agents have in this one"),
     )
     message_kinds = (MessageKind("deltas", "■", "good"), MessageKind("digest", "·", "dim", quiet=True))

@@ -81,7 +81,8 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     hunt_variations = ("detector", "suspicion=0,1", "indirect=0,1", "targets", "monitors=0,1")
     columns = (
         Column("service", "service", "left", 8, "the services that a member advertises, or that a client uses"),
-        Column("incarnation", "inc", "right", 4, "the member's incarnation number"),
+        Column("incarnation", "incarnation", "right", 4, "the member's incarnation number"),
+        Column("live", "sees", "right", 4, "members that it has not declared dead, with itself", is_pinned=True),
     )
     message_kinds = (
         MessageKind("ping", "○", "blue"),
@@ -101,7 +102,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
         "served": "served",
         "failed_requests": "failed",
         "suspicions": "suspicions",
-        "messages_per_member_per_period": "msgs/period",
+        "messages_per_member_per_period": "messages/period",
         "predictions": "predictions",
         "predictions_correct": "correct",
         "refutations": "refutations",

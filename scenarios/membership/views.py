@@ -188,9 +188,11 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Member):
         state = "draining" if agent.is_draining else "serving"
         tone: Tone = "warn" if agent.is_draining else "plain"
-        return row_of(sim, agent, state, ",".join(agent.advertised), agent.incarnation, tone=tone)
+        live = f"{agent.view.size - len(agent.view.dead)} alive"
+        return row_of(sim, agent, state, ",".join(agent.advertised), agent.incarnation, live, tone=tone)
     assert isinstance(agent, Client)
-    return row_of(sim, agent, "routing" if agent.usable_instances() else "searching", agent.service, "", tone="accent")
+    state = "routing" if agent.usable_instances() else "searching"
+    return row_of(sim, agent, state, agent.service, "", "", tone="accent")
 
 
 def headlines(sim: Simulation) -> Iterator[Headline]:

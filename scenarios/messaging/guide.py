@@ -30,7 +30,7 @@ GUIDE = Guide(
         FaultToTry(
             title="Lose messages",
             command="loss 50%",
-            effect="Senders retry. A lost ack makes the receiver see a message twice, so `duplicates` rises.",
+            effect="Senders retry. A lost ack makes the receiver see a message twice, so duplicates increase.",
             causes="retried and duplicate 8 times",
         ),
         FaultToTry(

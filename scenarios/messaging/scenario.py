@@ -60,9 +60,9 @@ class Messaging(MessagingInvariants):
     )
     columns = (
         Column("begun", "sent", "right", 6, "messages that it has created"),
-        Column("open", "open", "right", 5, "unacked messages; for a broker, also its queued tasks"),
-        Column("had", "recv", "right", 5, "distinct messages that it has received"),
-        Column("dead", "dead", "right", 5, "messages that it has dead-lettered"),
+        Column("open", "unacked", "right", 5, "unacked messages; for a broker, also its queued tasks", is_pinned=True),
+        Column("had", "received", "right", 5, "distinct messages that it has received"),
+        Column("dead", "dead letters", "right", 5, "messages that it has dead-lettered"),
     )
     key_event_labels: ClassVar[Mapping[str, str]] = {
         "ran-again": "task repeated",

@@ -64,7 +64,7 @@ class Negotiation(NegotiationInvariants):
     titles = (Title("deadlocked", "the processes in a deadlock", lambda sim, agent: agent.id in views.deadlocked(sim)),)
     columns = (
         Column("held", "holds", "left", 14, "the amounts that it has been granted"),
-        Column("pending", "wants", "left", 8, "the request for which it waits"),
+        Column("pending", "wants", "left", 8, "the request for which it waits", is_pinned=True),
     )
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS

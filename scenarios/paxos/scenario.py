@@ -100,7 +100,14 @@ class Paxos(Scenario):
     unsafe = ("leave", "unsafe=yes")
     experiments = EXPERIMENTS
     columns = (
-        Column("ballot", "ballot", "right", 8, "a proposer's ballot, or an acceptor's promise in its newest slot"),
+        Column(
+            "ballot",
+            "ballot",
+            "right",
+            8,
+            "a proposer's ballot, or an acceptor's promise in its newest slot",
+            is_pinned=True,
+        ),
         Column("knows", "known", "right", 5, "slots whose chosen value it has learned"),
         Column("votes", "votes", "right", 5, "slots in which it has accepted a value"),
         Column("waits", "queue", "right", 5, "its values that are not chosen yet"),
@@ -129,7 +136,7 @@ class Paxos(Scenario):
         "preempted": "preempted",
         "rounds_per_decision": "ballots/value",
         "commit_latency_p50": "latency p50",
-        "messages_per_decision": "msgs/value",
+        "messages_per_decision": "messages/value",
         "delays_per_decision": "delays/value",
         "commit_latency_p95": "latency p95",
         "collisions": "collisions",

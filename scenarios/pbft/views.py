@@ -27,13 +27,14 @@ SHOWN_PENDING_REQUESTS = 4  # in the latency chart
 SHOWN_COMPLETED_REQUESTS = 8
 
 COLUMNS = (
-    Column("view", "view", "right", 4, "current view; → while a view change to it is pending", is_secondary=True),
-    Column("executed", "exec", "right", 4, "last executed sequence number; for a client, completed requests"),
-    Column("stable", "stable", "right", 6, "last stable checkpoint", is_secondary=True),
+    Column("view", "view", "right", 4, "current view; → while a view change to it is pending"),
+    Column("executed", "executed", "right", 4, "last executed sequence number", is_pinned=True),
+    Column("stable", "checkpoint", "right", 6, "last stable checkpoint", is_secondary=True),
     Column("log", "log", "right", 4, "sequence numbers in the log", is_secondary=True),
     Column("waits", "queue", "right", 5, "pending requests", is_secondary=True),
     Column("head", "head", "left", 4, "last executed block", is_secondary=True),
     Column("answer", "result", "left", 7, "result of the client's last request", is_secondary=True),
+    Column("completed", "completed", "right", 4, "the client's completed requests", is_secondary=True),
 )
 MESSAGE_KINDS = (
     MessageKind("request", "◇", "plain"),
@@ -76,7 +77,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     view = f"→{agent.view}" if agent.view_pending else agent.view
     head = short_digest(agent.head)[:LABEL_DIGITS] if agent.last_executed else ""
     queue = len(agent.pending_requests) or ""
-    cells = view, agent.last_executed, agent.last_stable, len(agent.log), queue, head, ""
+    cells = view, agent.last_executed, agent.last_stable, len(agent.log), queue, head, "", ""
     return row_of(sim, agent, state, *cells, tone=tone)
 
 
@@ -88,7 +89,8 @@ def _client_row(sim: Simulation, client: Client) -> AgentRow:
         state = f"waited {brief_duration(waited)}"
         tone = "warn" if waited > client.params.max_latency_us else "accent"
     result = client.last_result.partition(":")[0]
-    return row_of(sim, client, state, "", client.completed, "", "", len(client.backlog) or "", "", result, tone=tone)
+    cells = "", "", "", "", len(client.backlog) or "", "", result, client.completed
+    return row_of(sim, client, state, *cells, tone=tone)
 
 
 def _replica_state(replica: Replica) -> tuple[str, Tone]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND, seconds
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
@@ -51,16 +53,16 @@ class PowMetrics(Scenario):
         "height": "height",
         "tx_confirmed": "confirmed",
         "stale_rate": "stale rate",
-        "mean_block_interval": "interval",
+        "mean_block_interval": "block time",
         "attacker_revenue": "attacker",
         "double_spends_won": "frauds",
         "difficulty": "difficulty",
         "reorgs": "reorgs",
         "tx_pending": "unconfirmed",
-        "propagation_p50": "prop. p50",
+        "propagation_p50": "propagation p50",
         "blocks_mined": "blocks mined",
         "max_reorg_depth": "deepest reorg",
-        "propagation_p90": "prop. p90",
+        "propagation_p90": "propagation p90",
         "heights_forked": "forked",
         "revenue_share": "of main chain",
         "double_spends_tried": "double spends",
@@ -270,7 +272,8 @@ class PowMetrics(Scenario):
             "double_spends_won": params.attacker == "double-spend" or rows["double_spends_tried"].value != "0",
             "difficulty": params.retarget > 0,
         }
-        return with_secondary(rows.values(), [name for name in applies if not applies[name]])
+        with_luck = [replace(row, luck="mining") for row in rows.values()]
+        return with_secondary(with_luck, [name for name in applies if not applies[name]])
 
 
 def _count_reverted_blocks(sim: Simulation, node: Miner, depth: int) -> None:

@@ -45,12 +45,12 @@ CDF_BLOCKS = 500  # recent blocks in the distribution of block intervals
 CDF_RANGE_INTERVALS = 5  # the width of its x axis, in mean intervals
 
 COLUMNS = (
-    Column("share", "share", "right", 6, "share of the hash power", is_secondary=True),
-    Column("tip", "tip", "left", 10, "id and height of the node's tip", is_secondary=True),
-    Column("mined", "mined", "right", 5, "valid blocks mined", is_secondary=True),
-    Column("revenue", "earns", "right", 5, "share of the canonical blocks", is_secondary=True),
+    Column("share", "hash power", "right", 6, "share of the hash power", is_secondary=True),
+    Column("tip", "tip", "left", 8, "height and id of the node's tip", is_pinned=True),
+    Column("mined", "mined", "right", 5, "valid blocks mined"),
+    Column("revenue", "revenue", "right", 5, "share of the canonical blocks", is_secondary=True),
     Column("reorgs", "reorgs", "right", 6, "recent reorgs, up to 8", is_secondary=True),
-    Column("pool", "pool", "right", 5, "transactions in the mempool", is_secondary=True),
+    Column("pool", "mempool", "right", 5, "transactions in the mempool", is_secondary=True),
 )
 MESSAGE_KINDS = (
     MessageKind("inv", "·", "dim", quiet=True),
@@ -80,7 +80,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         agent,
         state,
         f"{100 * share:.3g}%",
-        f"{short_id(tip.id)}·{tip.height}" if tip.id else "",
+        f"#{tip.height} {short_id(tip.id)}" if tip.id else "genesis",
         cluster.mined_count(sim, agent),
         f"{100 * revenue:.0f}%",
         len(agent.reorgs) or "",

@@ -74,7 +74,11 @@ class QuorumStore(QuorumInvariants):
     default_speed = 0.5
     rate_window = 5.0
     preview_at = 6.0
-    columns = (Column("activity", "activity", "left", 14, "a client's last result, or the hints that a node keeps"),)
+    columns = (
+        Column(
+            "activity", "activity", "left", 14, "a client's last result, or the hints that a node keeps", is_pinned=True
+        ),
+    )
     misbehaviours = MISBEHAVIOURS
     experiments = EXPERIMENTS
     hunt_params: ClassVar[Mapping[str, Any]] = {

@@ -61,11 +61,11 @@ class Raft(StoreScenario):
     roles = (Role("s{}", Server, "servers"), Role("c-{}", Client, "clients"))
     titles = (Title("leader", "the leader with the highest term", lambda sim, agent: current_leader(sim) is agent),)
     columns = (
-        Column("term", "term", "right", 5, "current term"),
-        Column("log", "log", "right", 6, "index of the last log entry"),
-        Column("commit", "commit", "right", 6, "commit index"),
-        Column("vote", "vote", "left", 5, "the candidate it voted for in this term"),
-        Column("asked", "reqs", "right", 6, "requests that the client has issued"),
+        Column("term", "term", "right", 4, "current term"),
+        Column("log", "log", "right", 3, "index of the last log entry"),
+        Column("commit", "commit", "right", 6, "commit index", is_pinned=True),
+        Column("vote", "vote", "left", 4, "the candidate it voted for in this term"),
+        Column("asked", "requests", "right", 6, "requests that the client has issued"),
     )
     key_event_labels: ClassVar[Mapping[str, str]] = {
         "elected": "leader elected",
@@ -107,7 +107,7 @@ class Raft(StoreScenario):
         "election_time_p50": "election p50",
         "election_time_p95": "election p95",
         "commit_latency_p95": "latency p95",
-        "messages_per_commit": "msgs/commit",
+        "messages_per_commit": "messages/commit",
         "reads_stale": "stale reads",
         "log_length": "log length",
         "snapshots_sent": "snapshots",

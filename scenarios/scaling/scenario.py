@@ -111,12 +111,15 @@ class Scaling(ScalingInvariants):
     hunt_params: ClassVar[Mapping[str, Any]] = {"horizon": 10.0}
     experiments = EXPERIMENTS
     columns = (
-        Column("tasks", "tasks", "right", 5, "assigned or open tasks", is_secondary=True),
+        Column("tasks", "tasks", "right", 5, "assigned or open tasks"),
         Column("done", "done", "right", 6, "tasks done", is_secondary=True),
-        Column("busy", "busy", "right", 5, "reported utilization", is_secondary=True),
-        Column("suspicion", "susp", "right", 6, "suspicion level: φ, or the share of the timeout", is_secondary=True),
+        Column("busy", "busy", "right", 4, "reported utilization", is_secondary=True),
+        Column(
+            "suspicion", "suspicion", "right", 6, "suspicion level: φ, or the share of the timeout", is_secondary=True
+        ),
         Column("pace", "pace", "right", 6, "recent task duration relative to the expected one", is_secondary=True),
         Column("team", "team", "left", 7, "the lead of its team", is_secondary=True),
+        Column("detector", "detector", "left", 9, "whether its manager has noticed that it stopped", is_pinned=True),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "done": "done",

@@ -87,13 +87,13 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Worker):
         return _worker_row(sim, agent)
     if not isinstance(agent, Manager):
-        return replace(row_of(sim, agent, "", *[""] * 6, tone="accent"), is_first=True)
+        return replace(row_of(sim, agent, "", *[""] * 7, tone="accent"), is_first=True)
     waiting = cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.waiting  # a lead shows its team's
     queue = f"{waiting} queued" if waiting else "no queue"
     state = "saturated" if agent.degraded else queue
     done = metrics.count_done(sim) if agent.id == COORDINATOR else 0
     tone: Tone = "warn" if agent.degraded else "accent"
-    return replace(row_of(sim, agent, state, len(agent.open), done or "", *[""] * 4, tone=tone), is_first=True)
+    return replace(row_of(sim, agent, state, len(agent.open), done or "", *[""] * 5, tone=tone), is_first=True)
 
 
 def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:
@@ -111,8 +111,18 @@ def _worker_row(sim: Simulation, worker: Worker) -> AgentRow:
         if record.pace != 1000:
             pace = f"{format_decimal(record.pace / 1000)}x"
     team = sim.names[worker.manager] if sim.params.lead_count else ""
-    row = row_of(sim, worker, status.text, len(worker.held), worker.done, busy, suspicion, pace, team, tone=status.tone)
-    return replace(row, health=status.health, load=load)
+    cells = len(worker.held), worker.done, busy, suspicion, pace, team, _detection(sim, worker)
+    return replace(row_of(sim, worker, status.text, *cells, tone=status.tone), health=status.health, load=load)
+
+
+def _detection(sim: Simulation, worker: Worker) -> str:
+    """Return what the manager believes about a worker that is down or frozen. A running worker's state says that."""
+    if sim.health(worker.id) not in (Health.CRASHED, Health.FAILED, Health.FROZEN):
+        return ""
+    entry = cluster.find_record(sim, worker.id)
+    if entry is None:
+        return "declared dead"
+    return "suspected" if entry[1].state == "suspected" else "undetected"
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

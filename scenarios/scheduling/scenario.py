@@ -11,7 +11,7 @@ from engine.base.duration import SECOND
 from engine.base.errors import CommandError, ParameterError
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import MessageKind, StageView
-from engine.base.viewdata.panes import AgentRow, Column
+from engine.base.viewdata.panes import AgentRow, Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import arg, command, counter, hears, metric, sees
 from engine.declarations.partitions import ProposedPartition, first_half, running
@@ -19,6 +19,7 @@ from engine.declarations.recent import Ratio
 from engine.declarations.theory import Theory, broken_premise
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.views.main_metrics import without_makespan
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task, read_tasks
 from scenarios.scheduling import details, gantt, metrics, notes, theory, views
@@ -76,7 +77,7 @@ class Scheduling(SchedulingInvariants):
         Column("busy", "busy", "right", 4, "share of the time that it has been busy"),
         Column("speed", "speed", "right", 5, "work per second"),
         Column("price", "price", "right", 5, "cost of a busy second"),
-        Column("capabilities", "has", "left", 8, "its capabilities"),
+        Column("capabilities", "capabilities", "left", 8, "its capabilities"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "done": "done",
@@ -87,7 +88,7 @@ class Scheduling(SchedulingInvariants):
         "rebalanced": "rebalanced",
         "max_response": "max response",
         "stolen": "stolen",
-        "work_messages": "work msgs",
+        "work_messages": "work messages",
     }
     message_kinds = (
         MessageKind("assign", "◇", "blue"),
@@ -272,6 +273,10 @@ class Scheduling(SchedulingInvariants):
     @cached_property
     def _predictions(self) -> dict[str, Theory]:
         return theory.predictions(self.params, self.fleet.specs(self.params.workers), self.file_tasks)
+
+    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+        """Return the rows of the metrics that apply to this run."""
+        return without_makespan(super().metric_views(sim), is_endless=self.is_endless)
 
     def theories(self, sim: Simulation, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
         if disturbance := broken_premise(sim.disturbed):

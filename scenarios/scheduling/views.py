@@ -66,7 +66,7 @@ def agent_row(sim: Simulation, agent: Agent, fleet: Fleet) -> AgentRow:
     state, tone = worker_status(sim, agent)
     busy = min(1.0, metrics.busy_time_of(sim, agent.id) / max(1, metrics.elapsed(sim)))
     cells = f"{busy:.0%}", f"{spec.speed:g}", f"{spec.price:g}", "+".join(spec.capabilities)
-    return row_of(sim, agent, state, *cells, tone=tone, load=busy)
+    return row_of(sim, agent, state, *cells, tone=tone)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

@@ -80,8 +80,8 @@ class Streams(StreamsMetrics, StreamsInvariants):
     )
     titles = (Title("leader", "the broker that leads partition t0-0", _leads_first_partition),)
     columns = (
-        Column("partitions", "parts", "right", 5, "partitions that a broker leads or a consumer holds"),
-        Column("lag", "lag", "right", 5, "uncommitted records in the consumer's partitions"),
+        Column("partitions", "partitions", "right", 5, "partitions that a broker leads or a consumer holds"),
+        Column("lag", "lag", "right", 5, "uncommitted records in the consumer's partitions", is_pinned=True),
         Column("schema", "schema", "right", 6, "version of the schema that it writes, reads or last registered"),
     )
     misbehaviours = MISBEHAVIOURS

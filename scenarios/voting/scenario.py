@@ -71,7 +71,7 @@ class Voting(VotingInvariants):
     }
     hunt_variations = ("rule", "culture=spatial,single-peaked,mallows", "quorum=0,1", "delegation=0,1", "strategic=0.6")
     columns = (
-        Column("prefers", "prefers", "left", 9, "the voter's true ranking"),
+        Column("prefers", "prefers", "left", 9, "the voter's true ranking, unless its ballot is the same"),
         Column("votes", "votes", "right", 5),
     )
     message_kinds = (MessageKind("proposal", "◇"), MessageKind("ballot", "■", "good"), MessageKind("result", "◆"))

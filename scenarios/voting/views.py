@@ -92,7 +92,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     state = "deciding" if agent.proposal.poll else "waiting"
     if ballot := agent.ballot:
         state = format_ranking(ballot.ranking) if ballot.delegate == agent.id else f"→ {sim.name_of(ballot.delegate)}"
-    return row_of(sim, agent, state, format_ranking(agent.preference or ()), poll.roll.get(agent.id, 0))
+    preference = format_ranking(agent.preference or ())
+    return row_of(sim, agent, state, "" if preference == state else preference, poll.roll.get(agent.id, 0))
 
 
 def describe_outcome(sim: Simulation) -> str:

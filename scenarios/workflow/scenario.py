@@ -8,12 +8,13 @@ from typing import Any, ClassVar
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import MessageKind
-from engine.base.viewdata.panes import Column
+from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, Title, counter, hears, metric
 from engine.declarations.partitions import ProposedPartition, first_half, running
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.views.main_metrics import without_makespan
 from scenarios.common.outcomes import list_outcomes
 from scenarios.workflow import coverage, details, notes, report, theory, views
 from scenarios.workflow.cluster import orchestrator_of
@@ -69,7 +70,7 @@ class Workflow(WorkflowCommands):
     unsafe = (*WorkflowCommands.unsafe, "redefine data=generated")
     experiments = EXPERIMENTS
     columns = (
-        Column("execution", "for", "left", 6, "the execution that its task belongs to"),
+        Column("execution", "execution", "left", 6, "the execution that its task belongs to"),
         Column("done", "done", "right", 5, "tasks completed"),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
@@ -114,6 +115,10 @@ class Workflow(WorkflowCommands):
     @property
     def is_endless(self) -> bool:
         return not self.params.executions
+
+    def metric_views(self, sim: Simulation) -> tuple[MetricView, ...]:
+        """Return the rows of the metrics that apply to this run."""
+        return without_makespan(super().metric_views(sim), is_endless=self.is_endless)
 
     def finished(self, sim: Simulation) -> str:
         orchestrator = orchestrator_of(sim)

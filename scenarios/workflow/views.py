@@ -17,7 +17,7 @@ from scenarios.workflow import details
 from scenarios.workflow.cluster import orchestrator_of
 from scenarios.workflow.graph import state_graph
 from scenarios.workflow.messages import ORCHESTRATOR, SERVICE
-from scenarios.workflow.worker import WORK, Worker
+from scenarios.workflow.worker import Worker
 
 MAIN_VIEW_HEIGHT = at_least(13)  # three rows of states
 OUTAGE_RANK = 45
@@ -43,16 +43,12 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if not isinstance(agent, Worker):
         return row_of(sim, agent, plural(sim.meters.value("effect-applied"), "effect"), "", "", tone="accent")
     if orchestrator.is_declared_dead(agent.id) and sim.events:
-        return row_of(sim, agent, "declared dead", "", done, tone="warn", load=0.0)
+        return row_of(sim, agent, "declared dead", "", done, tone="warn")
     if agent.assignment is None:
         is_voting = bool(agent.ctx.works)
-        return row_of(
-            sim, agent, "voting" if is_voting else "idle", "", done, tone="plain" if is_voting else "dim", load=0.0
-        )
+        return row_of(sim, agent, "voting" if is_voting else "idle", "", done, tone="plain" if is_voting else "dim")
     task = agent.assignment.task
-    is_working = WORK in agent.ctx.works and agent.task_time > 0
-    progress = 1 - agent.ctx.remaining_work(WORK) / agent.task_time if is_working else 0.0
-    return row_of(sim, agent, task.state, f"e-{task.execution}", done, load=progress)
+    return row_of(sim, agent, task.state, f"e-{task.execution}", done)
 
 
 def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:

@@ -17,9 +17,9 @@ from tests.support.app import open_live_screen, screen_text, settle, within
 from tests.support.demos import partition_command
 
 STOPS = 5
-_SPARKLINE = r"[ ▁-▆─╎▐│]*$"
-_ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far| Σ)? +(?P<value>[-–\d]\S*)")
-_ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)?│ *(?P<control>[-–=…?\d]\S*)")
+_SPARKLINE = r"[ ▁-▆▐]*$"
+_ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-\d]\S*)")
+_ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)?│ *(?P<control>no data|n/a|same|[-…?\d]\S*)")
 
 
 class Row(NamedTuple):
@@ -31,7 +31,7 @@ class Row(NamedTuple):
 
     @property
     def number(self):
-        """The value as a number, or None for a dash. A percentage is a share of 1."""
+        """The value as a number, or None if there is no data. A percentage is a share of 1."""
         digits = re.match(r"-?[\d,]+(\.\d+)?(e-\d+)?", self.value)
         return digits and float(digits[0].replace(",", "")) / (100 if self.value.endswith("%") else 1)
 
@@ -52,7 +52,7 @@ class Drawn(NamedTuple):
 
     @property
     def rows(self):
-        """The rows of the Metrics pane that have a number or a dash, by label."""
+        """The rows of the Metrics pane that have a number or no data, by label."""
         texts = [re.sub(_SPARKLINE, "", line).lstrip("│ ").removesuffix(" tx") for line in self.metrics[1:]]
         found = filter(None, map((_ROW_WITH_CONTROL if self.has_control else _ROW).fullmatch, texts))
         return {

@@ -8,13 +8,16 @@ from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
-from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow, AgentsView
+from widgets.agents.legend import OTHER, agent_glyph, draw_legend
+from widgets.agents.status import draw_status
 from widgets.agents.summary import side_badge, summarize
 from widgets.kit.cached_drawing import CachedDrawing
-from widgets.kit.glyphs import CURSOR, HEALTH, HEALTH_TONE, NODE
+from widgets.kit.glyphs import CURSOR
 from widgets.kit.line_list import LineList
-from widgets.kit.text import Line, clean, fit_line
+from widgets.kit.text import Line, clean, fit_line, line_cells
+
+MIN_HEIGHT_FOR_TWO_LEGEND_LINES = 5
 
 
 class GridLine(NamedTuple):
@@ -25,7 +28,7 @@ class GridLine(NamedTuple):
 
 
 class AgentGrid(CachedDrawing, can_focus=True):
-    """Lines of glyphs, a summary of the lines that do not fit, and the selected agent's name and state."""
+    """Lines of glyphs, a summary of those that do not fit, a legend, and the selected agent's name and state."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("left", "step(-1)", "Previous", show=False, id="agents.left", tooltip="Select the previous agent"),
@@ -72,21 +75,25 @@ class AgentGrid(CachedDrawing, can_focus=True):
     # Drawing
 
     def lay_out(self, width: int, height: int) -> list[Line]:
-        """Return the lines around the selected agent, and below them that agent's details."""
-        self._fill_grid(width, height - 1)
+        """Return the lines around the selected agent, and below them the legend and that agent's details."""
+        legend_height = 1 + (height >= MIN_HEIGHT_FOR_TWO_LEGEND_LINES)
+        self._fill_grid(width, height - 1 - legend_height)
         if not self._grid:
             return []
-        overflows = len(self._grid) > height - 1
-        self._visible_lines = max(1, height - 1 - overflows)
+        legend_height = max(legend_height, height - 1 - len(self._grid))
+        legend, explained = draw_legend(self._view.rows, width, legend_height)
+        room = height - 1 - len(legend)
+        overflows = len(self._grid) > room
+        self._visible_lines = max(1, room - overflows)
         y, x = self._selected_position()
         self._top = max(0, y - self._visible_lines + 1, min(self._top, y, len(self._grid) - self._visible_lines))
         end = self._top + self._visible_lines
-        lines = [self._draw_glyphs(line) for line in self._grid[self._top : end]]
+        lines = [self._draw_glyphs(line, explained) for line in self._grid[self._top : end]]
         lines += [[] for _ in range(self._visible_lines - len(lines))]
         if overflows:
             hidden = [row for line in self._grid[: self._top] + self._grid[end:] for row in line.rows]
-            lines.append(summarize(hidden, self._view.sides, width))
-        return [*lines, self._draw_details(self._grid[y].rows[x], width)]
+            lines.append(summarize(hidden, width))
+        return [*lines, *legend, self._draw_details(self._grid[y].rows[x], width)]
 
     def _fill_grid(self, width: int, height: int) -> None:
         """Break each side into lines, with a space between glyphs if all of them still fit."""
@@ -117,11 +124,12 @@ class AgentGrid(CachedDrawing, can_focus=True):
         )
         return next(positions, (0, 0))
 
-    def _draw_glyphs(self, grid_line: GridLine) -> Line:
+    def _draw_glyphs(self, grid_line: GridLine, explained: set[tuple[str, str]]) -> Line:
         line: Line = [(" ", "plain"), side_badge(grid_line.side, self._label_width)]
         line.append((" " * (self._first_cell_column - 1 - self._label_width), "plain"))
         for row in grid_line.rows:
-            glyph, ink = _agent_glyph(row)
+            own = agent_glyph(row)
+            glyph, ink = own if own in explained else OTHER
             if row.id == self.selected_id:
                 line += [(CURSOR * (self._pitch - 1), "chosen!"), (glyph, "chosen!/reverse")]
             else:
@@ -129,15 +137,9 @@ class AgentGrid(CachedDrawing, can_focus=True):
         return line
 
     def _draw_details(self, row: AgentRow, width: int) -> Line:
-        glyph, ink = _agent_glyph(row)
-        marks = self._view.marks.get(row.id, "")
-        line: Line = [
-            (CURSOR, "chosen!"),
-            (f"{glyph} ", ink),
-            (f"{clean(row.name)} ", f"@{row.id}"),
-            (f"{marks} " if marks else "", "warn"),
-            (clean(row.state), ink),
-        ]
+        line: Line = [(CURSOR, "chosen!"), (f"{clean(row.name)} ", f"@{row.id}")]
+        room = max(0, width - 1 - line_cells(line))
+        line += draw_status(row, self._view.marks.get(row.id, ""), "", room, is_value_first=False)
         return [(text, f"{name}/cursor") for text, name in fit_line(line, width - 1)]
 
     # Keys and mouse
@@ -208,10 +210,3 @@ class AgentGrid(CachedDrawing, can_focus=True):
         """Select the agent below."""
         event.stop()
         self._move_lines(1)
-
-
-def _agent_glyph(row: AgentRow) -> tuple[str, str]:
-    """Return the glyph and ink of an agent: those of its fault, or else those of its state."""
-    if row.health == Health.UP:
-        return NODE[row.tone], row.tone
-    return HEALTH[row.health], f"{HEALTH_TONE[row.health]}!"

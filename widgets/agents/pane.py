@@ -9,6 +9,7 @@ from textual.message import Message
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentsView
 from widgets.agents.grid import AgentGrid
+from widgets.agents.summary import side_legend
 from widgets.agents.table import AgentsTable
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
@@ -125,10 +126,12 @@ class AgentsPane(Pane):
     def _update_title(self) -> None:
         total = len(self._view.rows)
         up = total - sum([row.health in NOT_RUNNING for row in self._view.rows])
-        if total:
-            self.set_corner(f"{format_count(up)}/{format_count(total)} up", f"{format_count(up)} up")
+        counts = (f"{format_count(up)}/{format_count(total)} up", f"{format_count(up)} up") if total else ("",)
+        has_titles = self._body is self._table and self._table.header
+        if not has_titles and (sides := side_legend(self._view.sides)):
+            self.set_corner(f"{sides[0]} · {counts[0]}", *sides)
         else:
-            self.corner = ""
+            self.set_corner(*counts)
         self.filter_summary = f"/{self._filter}  {total - self.match_count} of {total} hidden" if self._filter else ""
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import product
 
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow
+from widgets.agents.status import FAULTS
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE
-from widgets.kit.text import Line, clean, format_count, line_cells
+from widgets.kit.text import Line, append_fitting, clean, format_count, line_cells
 
 SIDE_TONES = ("warn", "blue", "violet", "rose")
-SEVERITY = (Health.CRASHED, Health.FAILED, Health.BYZANTINE, Health.FROZEN, Health.SLOW)
-MAX_NAMED = 3  # faulty agents of one kind, or sides
+MAX_NAMED = 3  # faulty agents of one kind
 
 
 def side_badge(side: str, width: int) -> tuple[str, str]:
@@ -22,33 +23,52 @@ def side_badge(side: str, width: int) -> tuple[str, str]:
     return side.ljust(width), f"{SIDE_TONES[(ord(side[-1]) - ord('A')) % len(SIDE_TONES)]}!/reverse"
 
 
-def summarize(hidden: Sequence[AgentRow], sides: Mapping[int, str], width: int) -> Line:
-    """Return a line that counts the `hidden` agents and lists their faults and partition sides.
+def side_legend(sides: Mapping[int, str]) -> tuple[str, ...]:
+    """Return what the side labels mean, at two lengths, or nothing without a partition."""
+    labels = sorted(set(sides.values()), key=lambda label: (len(label), label))
+    if not labels:
+        return ()
+    if len(labels) <= 2:
+        return f"sides {' and '.join(labels)}", f"side {'/'.join(labels)}"
+    return f"sides {labels[0]} to {labels[-1]}", f"side {labels[0]}-{labels[-1]}"
 
-    The line is shortened to fit `width` cells. Faults are removed last.
+
+def summarize(hidden: Sequence[AgentRow], width: int) -> Line:
+    """Return a line that counts the `hidden` agents, and lists their faults and then their notable states.
+
+    The line is shortened to fit `width` cells. The most severe fault is removed last.
     """
     not_up = [row for row in hidden if row.health is not Health.UP]
-    faulty = {health: rows for health in SEVERITY if (rows := [row for row in not_up if row.health == health])}
-    labels = sorted({sides[row.id] for row in hidden if row.id in sides}) if sides else []
-    badges: Line = [piece for label in labels[:MAX_NAMED] for piece in ((" ", "plain"), side_badge(label, len(label)))]
-    if len(labels) > MAX_NAMED:
-        badges.append(("…", "dim"))
+    faulty = {health: rows for health in FAULTS if (rows := [row for row in not_up if row.health == health])}
     more = f" +{format_count(len(hidden))}"
-    prefixes = [f"{more} more", more] if not_up else [f"{more} more running", f"{more} up"]
-    for fault_form, shown_badges, prefix in product(("names", "words", "counts"), (badges, []), prefixes):
-        faults = [_describe_fault(health, rows, fault_form) for health, rows in faulty.items()]
-        line: Line = [(prefix, "dim"), *shown_badges, *faults]
-        if line_cells(line) <= width:
-            break
-    return line
+    for with_names, start in product((True, False), (f"{more} more", more)):
+        faults = [_describe_fault(health, rows, with_names=with_names) for health, rows in faulty.items()]
+        if line_cells(line := [(start, "dim"), *faults]) <= width:
+            return append_fitting(line, _count_states(hidden), width)
+    return append_fitting([(more, "dim"), *faults[:1]], [[fault] for fault in faults[1:]], width)
 
 
-def _describe_fault(health: Health, rows: Sequence[AgentRow], form: str) -> tuple[str, str]:
-    """Return the text and ink for the agents with one kind of fault. `form` is "names", "words" or "counts"."""
-    if form == "counts":
-        text = format_count(len(rows))
-    elif form == "names" and len(rows) <= MAX_NAMED:
-        text = " " + ", ".join([clean(row.name) for row in rows])
-    else:
-        text = f" {format_count(len(rows))} {'Byzantine' if health == Health.BYZANTINE else health}"
-    return f" {HEALTH[health]}{text}", f"{HEALTH_TONE[health]}!"
+def _describe_fault(health: Health, rows: Sequence[AgentRow], *, with_names: bool) -> tuple[str, str]:
+    """Return the text and ink for the agents with one kind of fault."""
+    ink = f"{HEALTH_TONE[health]}!"
+    if not with_names or len(rows) > MAX_NAMED:
+        return f", {format_count(len(rows))} {FAULTS[health]}", ink
+    names = ", ".join([clean(row.name) for row in rows])
+    return f" {HEALTH[health]} {names}" if health == Health.CRASHED else f", {names} {FAULTS[health]}", ink
+
+
+def _count_states(rows: Sequence[AgentRow]) -> list[Line]:
+    """Return how many agents have each state that is a warning, and the state that most of them have.
+
+    A state with a number in it, such as `runs t14`, is not counted.
+    """
+    counts = Counter([(row.state, row.tone in ("warn", "bad")) for row in rows if row.health is Health.UP])
+    listed = [
+        (not is_warning, -count, clean(state))
+        for (state, is_warning), count in counts.items()
+        if (is_warning or 2 * count > len(rows)) and state.replace(" ", "").replace("-", "").isalpha()
+    ]
+    return [
+        [(f" {state}" if -count == len(rows) else f", {format_count(-count)} {state}", "dim")]
+        for _, count, state in sorted(listed)
+    ]

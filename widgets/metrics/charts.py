@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-from math import isfinite, nan
+from math import isfinite
 from typing import ClassVar, NamedTuple
 
+from msgspec.structs import replace
 from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
 from engine.base.tone import Tone
-from engine.base.viewdata.formatting import NO_VALUE, WHOLE_RUN
+from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
-from widgets.kit.area import THEORY_TOLERANCE, Area
 from widgets.kit.cached_drawing import CachedDrawing
-from widgets.kit.glyphs import CURSOR, DIFFERS, THEORY_LINE
-from widgets.kit.numerals import NUMERALS, large_number
-from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, clip_lines, clip_words, fit, fit_line, wrap
+from widgets.kit.text import Line, cells, clean, clip_lines, wrap
 from widgets.kit.throttle import LayoutThrottle
+from widgets.metrics.chart import draw_chart
+from widgets.metrics.legend import draw_legend
+from widgets.metrics.values import full_label
 
 # Chart sizes include a title of two lines and the gaps beside and below the chart.
 MIN_CHART_WIDTH = 18
@@ -26,12 +26,9 @@ MIN_CHART_HEIGHT = 6
 PREFERRED_CHART_WIDTH = 36
 PREFERRED_CHART_HEIGHT = 9
 MIN_VISIBLE_CHARTS = 6  # charts shrink below the preferred size until this many fit
-MIN_PANE_HEIGHT = 5  # a title, three lines of chart and the description
+MIN_PANE_HEIGHT = 5  # a title, three lines of chart and the legend
 PREFERRED_ASPECT = 3.5  # columns per line
-MAX_SYMBOL_LENGTH = 2  # a unit this short, such as s or /s, always follows its value
 TYPICAL_VALUE_WIDTH = 8
-WHOLE_RUN_SIGN = "Σ"  # where `so far` does not fit
-SMALL_FRACTION = 0.1  # a percentage that stays below this is scaled to its maximum, not to 100%
 TONES: tuple[Tone, ...] = ("accent", "blue", "violet", "rose")
 """The chart colours. They have no meaning, and a metric keeps its colour when the order changes."""
 
@@ -81,110 +78,8 @@ def is_empty(metric: MetricView) -> bool:
     return metric.value == NO_VALUE and not metric.series
 
 
-def unit_of(metric: MetricView) -> str:
-    """Return the metric's unit, or "" while it has no value."""
-    return clean(metric.unit) if {metric.value, metric.rival} - {NO_VALUE, ""} else ""
-
-
-def full_label(metric: MetricView) -> str:
-    """Return the metric's label, and `so far` if its value covers the whole run."""
-    return f"{clean(metric.label)} {WHOLE_RUN}" if metric.cumulative else clean(metric.label)
-
-
-def control_line(metric: MetricView) -> tuple[float, ...]:
-    """Return the samples of the run without the fault, with NaN wherever they equal the run's own."""
-    pairs = zip(metric.control_series, metric.series, strict=False)
-    return tuple([nan if control == own else control for control, own in pairs])
-
-
-def draw_chart(
-    metric: MetricView, tone: Tone, width: int, height: int, title_height: int = 1, cursor_ink: str = ""
-) -> list[Line]:
-    """Return a chart below a title of `title_height` lines (1 or 2).
-
-    If `cursor_ink` is given, the first column shows the selection cursor in that ink.
-    """
-    sheet = Sheet(width, height - title_height)
-    title = [fit_line(line, width) for line in _title_lines(metric, width, title_height, cursor_ink)]
-    if not metric.series:
-        _draw_value(sheet, clean(metric.value))
-        return title + sheet.lines()
-    area = Area(sheet, 1, *_value_range(metric))
-    area.shade_tolerance(metric.theory_series)
-    area.fill(metric.series, tone)
-    area.dot(metric.theory_series, "plain")
-    area.dot(metric.rival_series, "warn!", 1)
-    area.line(control_line(metric))
-    area.mark(metric.marks, metric.span)
-    return title + sheet.lines()
-
-
-def _draw_value(sheet: Sheet, value: str) -> None:
-    """Draw the value of a metric that has no time series, in large digits if it is a number that fits."""
-    digits = value.removesuffix("%")
-    rows = large_number(digits) if digits and set(digits) <= NUMERALS.keys() else ()
-    if not rows or len(rows) > sheet.height or len(rows[0]) >= sheet.width:
-        sheet.put(1, sheet.height - 1, "·" * (sheet.width - 1), "faint")
-        if value != NO_VALUE and cells(value) == len(value):
-            sheet.put(1, (sheet.height - 1) // 2, fit(value, sheet.width - 1, "center"), "title!")
-        return
-    for y, row in enumerate(rows, (sheet.height - len(rows) + 1) // 2):
-        sheet.put((sheet.width - len(row) + 1) // 2, y, row, "dim")
-
-
-def _value_range(metric: MetricView) -> tuple[float, float]:
-    """Return the range of the vertical axis. It includes zero, and a percentage normally ends at 100%."""
-    expected = [value * (1 + THEORY_TOLERANCE) for value in metric.theory_series]
-    values = [
-        value for value in (*metric.series, *metric.rival_series, *metric.control_series, *expected) if isfinite(value)
-    ]
-    low, high = min(0.0, *values, 0.0), max(0.0, *values, 0.0)
-    return low, 1.0 if metric.is_share and high > SMALL_FRACTION else high
-
-
-def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: str) -> list[Line]:
-    """Return the metric's label and, right-aligned in the last line, its reference and actual values."""
-    label = full_label(metric)
-    value = clean(metric.value)
-    unit = unit_of(metric) if metric.rival or metric.value != NO_VALUE else ""
-    above, *more = wrap(label, width - 1) if title_height > 1 else ("", label)
-    name = " ".join(more)
-    if metric.rival and metric.rival != metric.value:
-        value = f"{value} {DIFFERS} {clean(metric.rival)}"
-    if 0 < len(unit) <= MAX_SYMBOL_LENGTH:
-        value = f"{value} {unit}"
-        unit = ""
-    room = width - 1 - cells(value) - (cells(name) + 2 if name else 0)
-    reference = next((text for text in _reference_texts(metric) if cells(text) <= room), "")
-    if unit and cells(f"{reference} {unit}") <= room:
-        value = f"{value} {unit}"
-    mark, ink = (CURSOR, cursor_ink) if cursor_ink else (" ", "plain")
-    free = width - 1 - cells(reference) - cells(value)
-    if cells(name) >= free and name.endswith(WHOLE_RUN):
-        name = name.removesuffix(WHOLE_RUN) + WHOLE_RUN_SIGN
-    front, _, end = name.rpartition(" ")
-    if front and cells(name) >= free > cells(end) + 2:  # keep the last word, such as p50 or p99
-        name = f"{(clip_words if above else clip)(front, free - cells(end) - 2)} {end}"
-    own, other = (value, "title"), (reference, "dim")
-    values = (own, other) if _differs_from_control(metric) else (other, own)
-    last: Line = [(fit(name, free - 1) + " " if name else " " * free, ink), *values]
-    return [[(mark, ink), (above, ink)], [(" ", ink), *last]] if title_height > 1 else [[(mark, ink), *last]]
-
-
-def _differs_from_control(metric: MetricView) -> bool:
-    return metric.control not in ("", metric.value)
-
-
-def _reference_texts(metric: MetricView) -> tuple[str, ...]:
-    """Return the long and the short form of the value without the fault if it differs, or else of the theory."""
-    if _differs_from_control(metric):
-        return f" ({metric.control_heading.label} {clean(metric.control)})", f" ({clean(metric.control)})"
-    theory = "" if metric.rival else clean(metric.theory)
-    return (f"theory {theory}  ", f"{THEORY_LINE} {theory}  ") if theory else ()
-
-
 class MetricCharts(CachedDrawing, can_focus=True):
-    """A scrolling grid of charts, above the description of the selected metric."""
+    """A scrolling grid of charts, above their legend. With the focus, the selected metric is described instead."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("up,k", "move(0, -1)", "Up", show=False, id="figures.up", tooltip="Select the chart above"),
@@ -234,11 +129,11 @@ class MetricCharts(CachedDrawing, can_focus=True):
     # Drawing
 
     def lay_out(self, width: int, height: int) -> list[Line]:
-        """Return as many charts as fit, and the description."""
+        """Return as many charts as fit, and the lines below them."""
         if not self._order:
             return [[(" No metrics.", "dim")], *([] for _ in range(height - 1))]
-        description = self._description_lines(width - 2, 1 if height < PREFERRED_CHART_HEIGHT else 2)
-        room = max(1, height - len(description))
+        below, explained = self._lines_below(width, height)
+        room = max(1, height - len(below))
         self._grid = grid = choose_grid(self._wanted_chart_count(), width, room)
         selected = self._selected_index()
         row = selected // grid.columns
@@ -260,16 +155,24 @@ class MetricCharts(CachedDrawing, can_focus=True):
         lines: list[Line] = [[] for _ in range(height)]
         for index, (metric, tone) in enumerate(shown):
             top = index // grid.columns * pitch_y
-            cursor_ink = ""
-            if first + index == selected:
-                cursor_ink = "chosen!" if self.has_focus else "title"
+            cursor_ink = "chosen!" if first + index == selected and self.has_focus else ""
+            if any(glyph not in explained for _, glyph, _ in metric.marks):
+                metric = replace(metric, marks=tuple([mark for mark in metric.marks if mark[1] in explained]))
             for y, line in enumerate(
                 self._cached_chart(metric, tone, pitch_x - 1, pitch_y - 1, title_height, cursor_ink), top
             ):
                 lines[y] += [*line, (" ", "plain")]
-        for y, text in enumerate(description, room):
-            lines[y] = [(" " + text, "dim")]
+        lines[room:] = below[: height - room]
         return lines
+
+    def _lines_below(self, width: int, height: int) -> tuple[list[Line], set[str]]:
+        """Return the legend or the description, and the marks that the legend explains."""
+        spare = (height + 1) % MIN_CHART_HEIGHT  # more lines would take a row of charts
+        count = 1 if height < PREFERRED_CHART_HEIGHT or spare == 1 else 2
+        legend, explained = draw_legend([metric for metric, _ in self._order], width, count)
+        if not self.has_focus:
+            return legend, explained
+        return [[(f" {text}", "dim")] for text in self._description_lines(width - 2, count)], explained
 
     def _cached_chart(
         self, metric: MetricView, tone: Tone, width: int, height: int, title_height: int, cursor_ink: str
@@ -341,5 +244,5 @@ class MetricCharts(CachedDrawing, can_focus=True):
         self.action_move(0, -1)
 
     def watch_has_focus(self, _has_focus: bool) -> None:
-        """Redraw the cursor, which is brighter with the focus."""
+        """Show the cursor and the description only with the focus."""
         self.redraw_changed()

@@ -18,7 +18,9 @@ from widgets.kit.glyphs import THEORY_LINE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, fit, format_count, line_cells, wrap
 from widgets.main_view.plot import labels, ticks
-from widgets.metrics.charts import SMALL_FRACTION, WHOLE_RUN_SIGN, control_line, draw_chart
+from widgets.metrics.chart import SMALL_FRACTION, control_line, draw_chart
+from widgets.metrics.legend import CONTROL_LINE, MARK_LABELS, OTHER_RUN
+from widgets.metrics.values import unit_of, value_forms
 
 FOOTER_HEIGHT = 2  # the time axis and the legend
 MIN_CHART_HEIGHT = 5
@@ -27,21 +29,6 @@ THUMBNAIL_HEIGHT = 7
 MIN_THUMBNAIL_WIDTH = 26
 MEDIAN = "⠒"
 THIS_RUN = "█"
-OTHER_RUN = "⠂"
-CONTROL_LINE = "─"
-MARK_LABELS = {
-    "✕": "crash",
-    "●": "restart",
-    "◐": "slow or frozen",
-    "◌": "join",
-    "▽": "leave",
-    "☠": "Byzantine fault",
-    "◷": "clock skew",
-    "╱": "partition",
-    "✓": "heal",
-    "≈": "link change",
-}
-"""The legend text of each mark on the chart. Any other mark is one of the scenario's own commands."""
 
 
 class DetailLayout(NamedTuple):
@@ -191,7 +178,7 @@ def _description_lines(metric: MetricView, width: int) -> tuple[str, ...]:
 
 
 def _title(metric: MetricView) -> str:
-    return f" {clean(metric.label)}  {clean(metric.value)} {clean(metric.unit)}".rstrip()
+    return f" {clean(metric.label)}  {value_forms(metric.value)[0]} {unit_of(metric)}".rstrip()
 
 
 def _format_value(metric: MetricView, value: float) -> str:
@@ -234,7 +221,7 @@ def _legend(layout: DetailLayout, time: int | None) -> Line:
         label = metric.control_heading.label
         parts.append((CONTROL_LINE, "dim", f"{label}: same" if control == own else f"{label} {control}", "plain"))
     if metric.whole_run and not (has_cursor or metric.rival):
-        parts.append((WHOLE_RUN_SIGN, "dim", f"whole run {metric.whole_run}", "plain"))
+        parts.append(("·", "dim", f"whole run {metric.whole_run}", "plain"))
     if metric.rival_series:
         rival = value_at_cursor(metric.rival_series, metric.span) if has_cursor else clean(metric.rival)
         parts.append((OTHER_RUN, "warn!", f"other run {rival}", "plain"))

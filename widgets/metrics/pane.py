@@ -17,7 +17,7 @@ from widgets.metrics.table import MetricTable
 
 TABLE, CHARTS = VIEWS = ("table", "charts")
 MAX_MAIN_METRICS = 6
-ROOMY_WIDTH, ROOMY_HEIGHT = 60, 14  # from this size on, the main metrics fit as charts
+ROOMY_WIDTH, ROOMY_HEIGHT = 60, 12  # from this size on, the main metrics fit as charts
 
 
 def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> tuple[MetricView, ...]:
@@ -37,7 +37,7 @@ class MetricsPane(Pane):
     """
 
     PANE_TITLE: ClassVar[str] = "Metrics"
-    CORNER_MIN_WIDTH: ClassVar[int] = 12
+    CORNER_MIN_WIDTH: ClassVar[int] = 24
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("v", "next_view", "View", show=False, id="metrics.face", tooltip="Switch between table and charts"),
     ]
@@ -186,19 +186,23 @@ class MetricsPane(Pane):
         else:
             periods = {metric.period for metric in self._listed if metric.window}
             period = periods.pop() if len(periods) == 1 else ""  # the help names the windows of several sides
+            if self.table.display and not self.table.marks_totals(self.size.width):
+                period = ""  # it would seem to apply to every row
             has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
             more = f"`{self.zoom_key}` shows more" if has_more else ""
-            usual = " · ".join(filter(None, (period, more))), more or period, period.removeprefix("last ")
+            usual = " · ".join(filter(None, (period, more))), more or period, period
             self.set_hint(*self._control_hints(period), *usual)
 
     def _control_hints(self, period: str) -> list[str]:
-        """Return what the table's header says about the control run, for the charts, the longest first."""
-        if not (self.charts.display and self._metrics and self._metrics[0].control):
+        """Return the key that compares the runs, and for the charts what the table's header says, the longest first."""
+        if not (self._metrics and self._metrics[0].control):
             return []
         heading = self._metrics[0].control_heading
         key = f"`{heading.key}` compare" if heading.key else ""
         notes = heading.problem or [f"{heading.label} {faults.replace('`', '')}" for faults in heading.omits] or [""]
-        return [" · ".join(filter(None, (note, *rest))) for rest in ((key, period), (key,), ()) for note in notes]
+        if not self.charts.display:
+            return [" · ".join(filter(None, (period, key))), key] if key else []
+        return [" · ".join(filter(None, (note, *rest))) for rest in ((period, key), (key,), ()) for note in notes]
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:
         """Report the metric that was selected in the table."""

@@ -5,27 +5,29 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, ClassVar, NamedTuple
 
-from engine.base.viewdata.formatting import NO_FAULT, PENDING, UNKNOWN, WHOLE_RUN
-from engine.base.viewdata.panes import ControlHeading, MetricView, Trend
-from widgets.kit.clickable import hint_line
-from widgets.kit.digits import with_fewer_digits
+from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, PENDING, UNKNOWN, WHOLE_RUN
+from engine.base.viewdata.panes import ControlHeading, MetricView
 from widgets.kit.glyphs import CURSOR, DIFFERS, EQUAL
 from widgets.kit.line_list import LineList
 from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, fit_line, line_cells, wrap
-from widgets.metrics.charts import MAX_SYMBOL_LENGTH, WHOLE_RUN_SIGN, full_label, unit_of
+from widgets.metrics.legend import luck_caveat
 from widgets.metrics.sparkline import sparkline, two_sparklines
+from widgets.metrics.values import MAX_SYMBOL_LENGTH, full_label, long_unit, value_forms, with_unit
 
 THEORY = " theory "
 DIVIDER = "│"  # between the run's value and the value without the fault
+SAME = "same"  # instead of a value without the fault that equals the run's
 MIN_TEXT_WIDTH = 14  # cells for a label and its value
 MIN_LABEL_WIDTH = 6
 VALUE_WIDTH = 5  # beside the longest label
+TOTAL_WIDTH = 3  # beside the longest label with `so far`
+MIN_VALUE_WIDTH = 2
+MIN_ROWS = 3  # that remain when rows with long labels are left out
 COLUMN_STEP = 7  # the widths of the other columns are multiples of this
 MAX_VALUE_WIDTH = 16
 MAX_UNIT_WIDTH = 14
 MIN_THEORY_WIDTH = 5
 MIN_SPARKLINE_WIDTH = 4
-SHORTEST_SPARKLINE_WIDTH = 2  # in a row that shortens its sparkline to keep its whole label
 PREFERRED_SPARKLINE_WIDTH = 8
 MAX_SPARKLINE_WIDTH = 36
 COMPARISON_SIGN_WIDTH = 3  # cells for the sign between the values of two runs
@@ -47,20 +49,22 @@ class Widths(NamedTuple):
     theory: int = 0
     whole_run: int = 0
     control: int = 0
-    short_text: int = 0  # what `text` needs with a sign instead of `so far`
-    total_mark: str = WHOLE_RUN  # follows the label of each whole-run value
+    short_text: int = 0  # what `text` needs without `so far`
+    marks_totals: bool = True  # whether `so far` follows the label of each whole-run value
 
 
 class MetricTable(LineList):
     """A table of metrics. With the focus, its last lines describe the selected metric."""
 
     ROWS_OPEN: ClassVar[bool] = False
+    TRACK: ClassVar[str] = " "  # a line would look like the divider between the values
 
     def __init__(self) -> None:
         super().__init__(has_cursor=False)
         self.pinned: tuple[str, ...] = ()
         """The names of the metrics to list before the others. The first one is marked."""
-        self._metrics: tuple[MetricView, ...] = ()
+        self._given: tuple[MetricView, ...] = ()
+        self._metrics: tuple[MetricView, ...] = ()  # those that have a row
         self._widths = Widths()
         self._footer_lines: list[Line] = []
 
@@ -69,11 +73,13 @@ class MetricTable(LineList):
         if self.pinned:
             ranks = {name: rank for rank, name in enumerate(self.pinned)}
             metrics = tuple(sorted(metrics, key=lambda metric: ranks.get(metric.name, len(ranks))))
-        self._metrics = metrics
-        self.rows = len(metrics)
-        if self.cursor is None and metrics:
-            self.cursor = 0
+        self._given = metrics
         self._update()
+
+    def marks_totals(self, width: int) -> bool:
+        """Return whether a table of `width` cells tells the whole-run values from the recent ones."""
+        has_totals = any(metric.cumulative for metric in self._given)
+        return not has_totals or fit_columns(needed_columns(self._given), width - 2).marks_totals
 
     @property
     def selected_metric(self) -> str:
@@ -101,7 +107,8 @@ class MetricTable(LineList):
         self._update()
 
     def _update(self) -> None:
-        self._widths = fit_columns(needed_columns(self._metrics), self.size.width - 2)
+        self._widths = fit_columns(needed_columns(self._given), self.size.width - 2)
+        self._list_metrics()
         header = 1 if self._widths.control else 0
         lines = self._draw_footer_lines(header)
         if (header, len(lines)) != (self.header, self.footer):
@@ -112,14 +119,25 @@ class MetricTable(LineList):
         self._footer_lines = lines
         self.rows_changed()
 
+    def _list_metrics(self) -> None:
+        """Leave out the metrics whose labels have no room beside the control's values, and keep the selection."""
+        selected, metrics = self.selected_metric, self._given
+        if self._widths.control:
+            room = self._widths.text - 1 - MIN_VALUE_WIDTH
+            fitting = tuple([one for one in metrics if cells(clean(one.label)) <= room or one.name in self.pinned])
+            metrics = fitting if len(fitting) >= MIN_ROWS else metrics
+        self._metrics = metrics
+        self.rows = len(metrics)
+        if metrics:
+            position = min(self.cursor or 0, self.rows - 1)
+            names = [metric.name for metric in metrics] if self.has_cursor else []
+            self.cursor = names.index(selected) if selected in names else position
+
     def _draw_footer_lines(self, header: int) -> list[Line]:
         width, height = self.size
         if not self.has_cursor or self.cursor is None or self.cursor >= self.rows:
-            if header and header + self.rows < height:  # a spare row takes the hint that the header has no room for
-                heading = self._metrics[0].control_heading
-                hint = _compare_hint(heading)
-                return [hint] if line_cells(hint) >= _control_titles(heading, self._widths)[0] else []
-            return []
+            caveat = luck_caveat(self._metrics) if header else ()
+            return [[(f" {_first_that_fits(caveat, width - 1)}", "dim")]] if caveat and height > 2 else []
         text = wrap(clean(self._metrics[self.cursor].description), max(10, width - 2))
         max_lines = max(1, height // 4, height - header - self.rows)
         return [[(f" {line}", "dim")] for line in clip_lines(text, max_lines, width - 2)]
@@ -128,13 +146,11 @@ class MetricTable(LineList):
         return self._footer_lines, self._widths, [metric.control_heading for metric in self._metrics[:1]]
 
     def draw_header(self, y: int, width: int) -> Line:
-        """Return the titles of the two columns of values, after the key that compares the runs if there is room."""
+        """Return the titles of the two columns of values."""
         heading = self._metrics[0].control_heading
         if heading.problem:
             return [(f" {_first_that_fits(heading.problem, width - 1)}", "warn")]
-        gap, titles = _control_titles(heading, self._widths)
-        hint = _compare_hint(heading)
-        return [*fit_line(hint if line_cells(hint) < gap else [], gap), *titles]
+        return _control_titles(heading, self._widths)
 
     def placeholder(self) -> str:
         return "No metrics."
@@ -150,33 +166,34 @@ class MetricTable(LineList):
             widths = widths._replace(text=widths.text + widths.control)
         else:
             whole = widths.text + (widths.sparkline and widths.sparkline + 1)
-            label, value = _label_and_value(metric, whole, widths.total_mark)
-            values = [(value, "title")]
+            label, value = _label_and_value(metric, whole, marks_totals=widths.marks_totals)
+            values = [(value, _value_ink(metric))]
+        spark = self._draw_sparkline(metric)
         missing = line_cells(label) + 1 + line_cells(values) - widths.text
-        if missing > 0:  # the row takes the cells from its own sparkline
-            rest = widths.sparkline - missing
-            rest = rest if rest >= SHORTEST_SPARKLINE_WIDTH else -1
-            widths = widths._replace(text=widths.text + widths.sparkline - rest, sparkline=max(0, rest))
+        if missing > 0 and spark:  # the row takes the cells from the start of its own sparkline
+            taken = missing if widths.sparkline - missing >= MIN_SPARKLINE_WIDTH - 1 else widths.sparkline + 1
+            spark = _without_start(spark, taken)
+            widths = widths._replace(text=widths.text + taken)
         mark = CURSOR if metric.name in self.pinned[:1] and not self.has_cursor else " "
         line: Line = [(mark, "plain"), *fit_line(label, widths.text - line_cells(values)), *values]
         if widths.rival:
             line += _format_other_run_value(metric, widths.rival)
         if widths.unit:
-            line.append((f" {fit(_long_unit(metric), widths.unit)}", "dim"))
-        if widths.sparkline:
-            line.append((" ", "plain"))
-            if metric.rival_series and widths.rival:
-                line += two_sparklines(metric.series, metric.rival_series, metric.theory_series, widths.sparkline)
-            else:
-                trend = metric.trend or Trend(metric.series)
-                is_count = metric.cumulative and all(value % 1 == 0 for value in trend.points)
-                line += sparkline(trend.points, widths.sparkline, trend.faults, is_count=is_count)
+            line.append((f" {fit(long_unit(metric), widths.unit)}", "dim"))
+        if spark:
+            line += [(" ", "plain"), *spark]
         if widths.whole_run:
-            whole_run = _format_value(metric, metric.whole_run)
+            whole_run = "" if metric.whole_run == NO_VALUE else with_unit(metric, metric.whole_run)
             line.append((fit(f" {WHOLE_RUN} {whole_run}" if whole_run else "", widths.whole_run), "dim"))
         if widths.theory and metric.theory:
             line.append((THEORY + fit(clean(metric.theory), widths.theory), "dim"))
         return line
+
+    def _draw_sparkline(self, metric: MetricView) -> Line:
+        width = self._widths.sparkline
+        if width and metric.rival_series and self._widths.rival:
+            return two_sparklines(metric.series, metric.rival_series, metric.theory_series, width)
+        return sparkline(metric.trend or metric.series, width) if width else []
 
     def draw_footer(self, y: int, width: int) -> Line:
         """Return a line of the description."""
@@ -194,11 +211,11 @@ def needed_columns(metrics: tuple[MetricView, ...]) -> Widths:
         return min(limit, -(-max(map(cells, texts), default=0) // COLUMN_STEP) * COLUMN_STEP)
 
     has_whole_run = any(metric.whole_run and not metric.rival for metric in metrics)
-    text = max([cells(full_label(metric)) + 1 + VALUE_WIDTH for metric in metrics], default=0)
+    short_text = max([cells(clean(metric.label)) + 1 + VALUE_WIDTH for metric in metrics], default=0)
     return Widths(
-        text=text,
-        short_text=max([cells(_short_label(metric)) + 1 + VALUE_WIDTH for metric in metrics], default=0),
-        rival=widest([_format_value(metric, metric.rival) for metric in metrics], MAX_VALUE_WIDTH),
+        text=max([short_text, *[cells(full_label(metric)) + 1 + TOTAL_WIDTH for metric in metrics]]),
+        short_text=short_text,
+        rival=widest([with_unit(metric, metric.rival) for metric in metrics], MAX_VALUE_WIDTH),
         unit=widest([clean(metric.unit) for metric in metrics if len(metric.unit) > MAX_SYMBOL_LENGTH], MAX_UNIT_WIDTH),
         theory=widest([clean(metric.theory) for metric in metrics], MAX_SPARKLINE_WIDTH),
         whole_run=has_whole_run * (len(WHOLE_RUN) + 2 + COLUMN_STEP),
@@ -210,8 +227,8 @@ def fit_columns(needed: Widths, width: int) -> Widths:
     """Divide `width` cells among the columns.
 
     In order of priority: the value and the start of the label, the value in the other run or the control, a short
-    sparkline, the rest of the label, a longer sparkline, the unit, the theoretical value, the whole-run value, and the
-    full sparkline.
+    sparkline, the rest of the label, `so far`, a longer sparkline, the unit, the theoretical value, the whole-run
+    value, and the full sparkline.
     """
     text = min(needed.text, MIN_TEXT_WIDTH, width)
     rest = width - text
@@ -228,74 +245,72 @@ def fit_columns(needed: Widths, width: int) -> Widths:
         text += reserve_column(min(needed.text - text, rest), 0)
     is_narrow = needed.short_text + needed.control > width
     control = reserve_column(min(needed.control, NARROW_CONTROL_WIDTH) if is_narrow else needed.control, 0)
-    if control:  # the two values are more useful than a sparkline, and a sparkline more than `so far`
+    if control:  # the two values are more useful than a sparkline
         text += reserve_column(max(0, min(needed.short_text - text, rest)), 0)
     spark = reserve_column(MIN_SPARKLINE_WIDTH, 1)
-    if control and spark:
-        spark += reserve_column(min(PREFERRED_SPARKLINE_WIDTH - spark, rest), 0)
-    text += reserve_column(min(needed.text - text, rest), 0)
+    text += reserve_column(max(0, min(needed.short_text - text, rest)), 0)
+    text += reserve_column(needed.text - text, 0)
     spark += reserve_column(min(PREFERRED_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
     unit = reserve_column(needed.unit, 1)
     room = max(MIN_THEORY_WIDTH, min(rest - len(THEORY), max(MAX_VALUE_WIDTH, width // 4)))
     theory = reserve_column(min(needed.theory, room), len(THEORY))
     whole_run = reserve_column(needed.whole_run, 0)
     spark += reserve_column(min(MAX_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
-    total_mark = WHOLE_RUN if text >= needed.text else WHOLE_RUN_SIGN
     if control and not spark:
         text += rest
-    return Widths(text, rival, unit, spark, theory, whole_run, control, total_mark=total_mark)
+    return Widths(text, rival, unit, spark, theory, whole_run, control, marks_totals=text >= needed.text)
 
 
-def _control_titles(heading: ControlHeading, widths: Widths) -> tuple[int, Line]:
-    """Return the free cells before the titles of the two columns of values, and the titles."""
+def _control_titles(heading: ControlHeading, widths: Widths) -> Line:
+    """Return the titles of the two columns of values."""
     names = [*[f"{faults}: with" for faults in heading.omits], "last: with"] if heading.omits else ["now"]
     divider, room = (DIVIDER, "faint"), widths.text
     if widths.control < CONTROL_WIDTH:  # the titles are wider than the columns, so they form a legend
         divider, room = ("/", "dim"), widths.text + widths.control - 1 - cells(heading.label)
-    name = _first_that_fits(names, room)
-    return 1 + room - cells(name), [(name, "dim"), divider, (heading.label, "dim")]
+    return [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (heading.label, "dim")]
 
 
-def _compare_hint(heading: ControlHeading) -> Line:
-    return [(" ", "plain"), *hint_line(f"`{heading.key}` compare")] if heading.key else []
+def _without_start(line: Line, count: int) -> Line:
+    """Return `line` without its first `count` characters."""
+    return [(character, ink) for text, ink in line for character in text][count:]
 
 
 def _first_that_fits(texts: Sequence[str], width: int) -> str:
     return next((text for text in map(clean, texts) if cells(text) <= width), clip(texts[-1], width))
 
 
-def _label_and_value(metric: MetricView, width: int, total_mark: str) -> tuple[Line, str]:
+def _label_and_value(metric: MetricView, width: int, *, marks_totals: bool) -> tuple[Line, str]:
     """Return a row's label and its value in at most `width` cells. The value loses digits before the label is cut."""
-    name, mark = clean(metric.label), f" {total_mark}" if metric.cumulative else ""
+    name, mark = clean(metric.label), f" {WHOLE_RUN}" if metric.cumulative and marks_totals else ""
+    numbers = value_forms(metric.value)
+    if cells(name + mark + numbers[-1]) >= width:
+        mark = ""
     room = width - 1 - len(mark)
-    numbers = with_fewer_digits(metric.value)
-    values = [_format_value(metric, value) for value in numbers]
+    values = [with_unit(metric, value) for value in numbers]
     if metric.control:  # its column takes the cells that a long row could borrow from the sparkline
-        values.append(clean(numbers[-1]))
+        values.append(numbers[-1])
     value = next((value for value in values if cells(name + value) <= room), values[-1])
     value = clip(value, min(MAX_VALUE_WIDTH, room - min(cells(name), MIN_LABEL_WIDTH)))
     return [(_clip_label(name, room - cells(value)), "plain"), (mark, "dim")], value
 
 
 def _label_and_both_values(metric: MetricView, widths: Widths) -> tuple[Line, Line]:
-    """Return a row's label, its value and the value without the fault. Only a value that differs is highlighted."""
+    """Return a row's label, its value and the value without the fault. Values that differ are bold."""
     differs = metric.control not in ("", PENDING, UNKNOWN, metric.value)
-    controls = [EQUAL] if metric.control == metric.value else with_fewer_digits(metric.control)
+    controls = [SAME] if metric.control == metric.value else value_forms(metric.control)
     if widths.control >= CONTROL_WIDTH:
-        controls = [_format_value(metric, value) for value in controls]
-    label, value = _label_and_value(metric, widths.text, widths.total_mark)
+        controls = [with_unit(metric, value) for value in controls]
+    label, value = _label_and_value(metric, widths.text, marks_totals=widths.marks_totals)
+    control = fit(_first_that_fits(controls, widths.control - 1), widths.control - 1, "right")
     return label, [
-        (value, "warn!" if differs else "title"),
+        (value, "title!" if differs else _value_ink(metric)),
         (DIVIDER, "faint"),
-        (
-            fit(_first_that_fits(controls, widths.control - 1), widths.control - 1, "right"),
-            "title" if differs else "faint",
-        ),
+        (control, "title" if differs else "dim"),
     ]
 
 
-def _short_label(metric: MetricView) -> str:
-    return f"{clean(metric.label)} {WHOLE_RUN_SIGN}" if metric.cumulative else clean(metric.label)
+def _value_ink(metric: MetricView) -> str:
+    return "dim" if metric.value == NO_VALUE else "title"
 
 
 def _clip_label(label: str, width: int) -> str:
@@ -306,25 +321,11 @@ def _clip_label(label: str, width: int) -> str:
     return clip(label, width)
 
 
-def _format_value(metric: MetricView, value: str) -> str:
-    """Return a value with its unit if that is a symbol, as in `5s`, `5/s` or `5 tx`."""
-    unit = clean(metric.unit)
-    if len(unit) > MAX_SYMBOL_LENGTH or not value.rstrip("kMG")[-1:].isdigit():
-        return clean(value)
-    gap = " " if len(unit) > 1 and unit.isalpha() else ""
-    return f"{clean(value)}{gap}{unit}"
-
-
-def _long_unit(metric: MetricView) -> str:
-    unit = unit_of(metric)
-    return unit if len(unit) > MAX_SYMBOL_LENGTH else ""
-
-
 def _format_other_run_value(metric: MetricView, width: int) -> Line:
     """Return the value in the other run, after a sign that says whether it differs."""
     if not metric.rival:
         return [(" " * (COMPARISON_SIGN_WIDTH + width), "plain")]
-    value = fit(_format_value(metric, metric.rival), width)
+    value = fit(with_unit(metric, metric.rival), width)
     if metric.rival == metric.value:
         return [(f" {EQUAL} ", "faint"), (value, "title")]
     return [(f" {DIFFERS} ", "warn!"), (value, "warn!")]

@@ -25,14 +25,13 @@ from scenarios.registry import REAL_TIME_SCENARIOS
 SYMBOL_CELLS = 7
 
 METRICS_LEGEND = (
-    "A value marked “so far” or Σ covers the whole run. Rates, latencies and utilization cover a recent window of "
-    "virtual time, and show – if it has no samples. In a sparkline, ╎ marks a fault and ─ is a constant."
+    "Totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization cover a recent "
+    "window of virtual time. The small chart beside a value shows its latest samples, on a scale that starts at zero."
 )
 CONTROL_LEGEND = (
     "After a fault, “no fault” shows the control run: the same run at the same moment, without the fault. After a "
-    "second fault, “without” shows the run that omits only that one. = means that the value is the same, and … that "
-    "the control run is catching up. Orange means that a value differs, not that it is worse. Charts draw the control "
-    "run as a dim line, and {compare} opens it side by side. At the repair, the status line gives the fault's cost. "
+    "second fault, “without” shows the run that omits only that one. … means that the control run is catching up. "
+    "{compare} opens it side by side. At the repair, the status line gives the fault's cost. "
     "The control is one run, not an average, so a difference can be luck, above all in mining."
 )
 

@@ -23,8 +23,9 @@ HOLD_GLYPH = "▷"
 class Column(Struct, frozen=True):
     """A column that the scenario adds to the Agents pane. `key` is the attribute that it shows by default.
 
-    A column that `is_pinned` follows the agent's name, and stays when the pane has no room for the others. One that
-    `is_secondary` appears only in a wide pane, such as a zoomed one, and during a tutorial.
+    A column is at least `width` cells wide, and appears once it has had a value. One that `is_pinned` follows the
+    agent's state, and stays when the pane has no room for the others. If it is aligned to the left, its values must be
+    clear without the title. One that `is_secondary` appears only in a wide pane, and during a tutorial.
     """
 
     key: str
@@ -280,13 +281,6 @@ class NarrationLine(Struct, frozen=True):
     is_summary: bool = False  # whether it sums up many events, and is highlighted
 
 
-class Trend(Struct, frozen=True):
-    """The latest samples of a metric for a sparkline, and the index of the first sample after each fault."""
-
-    points: tuple[float, ...] = ()
-    faults: tuple[int, ...] = ()
-
-
 class ControlHeading(Struct, frozen=True):
     """The control run's heading in Metrics. Each tuple has one text at several lengths, longest first."""
 
@@ -324,11 +318,12 @@ class MetricView(Struct, frozen=True):
     cumulative: bool = False  # whether the value covers the whole run
     whole_run: str = ""  # the whole-run value of a row that shows a recent one
     earlier: str = ""  # accepted for compatibility, and not drawn
-    trend: Trend | None = None  # default: the end of `series`
+    trend: tuple[float, ...] | None = None  # the samples of the sparkline; default: `series`
     secondary: bool = False  # whether only a large pane lists the row, as it does not apply or repeats another
     control: str = ""  # the value without the fault, PENDING or UNKNOWN; empty if there is no control run
     control_series: tuple[float, ...] = ()  # NaN before the fault
     control_heading: ControlHeading = ControlHeading()
+    luck: str = ""  # a random process, such as mining, that any fault changes, so that `control` differs by chance
 
     @property
     def period(self) -> str:

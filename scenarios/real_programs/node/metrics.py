@@ -17,7 +17,7 @@ from scenarios.real_programs.node.workloads.sets import GrowOnlySet
 _ADVICE = "advice: "  # the start of the name of a counter
 LABELS = {
     "availability": "availability",
-    "messages_per_operation": "msgs per op",
+    "messages_per_operation": "messages/operation",
     "stable_latency_p50": "stable p50",
     "stable_latency_max": "stable max",
     "stable_latency_p95": "stable p95",

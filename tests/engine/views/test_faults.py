@@ -48,6 +48,14 @@ def test_faults_are_counted_by_kind(commands, texts):
     assert [fault.text for fault in active_faults(run_with(*commands))] == texts
 
 
+@pytest.mark.parametrize(
+    ("command", "marked"),
+    [("loss 20%", []), ("loss 20% a-01 > a-02", [0]), ("loss 20% * > a-02", [1]), ("loss 20% a-02 - *", [1])],
+)
+def test_a_link_fault_marks_the_agent_that_its_links_have_in_common(command, marked):
+    assert list(agent_marks(run_with(command))) == marked
+
+
 def test_loss_from_the_parameters_is_not_a_fault():
     assert active_faults(run_with(loss=0.2)) == ()
     assert agent_marks(run_with(loss=0.2)) == {}

@@ -4,8 +4,9 @@ import pytest
 from msgspec.structs import replace
 
 from engine.declarations.metric_rows import metric_rows
-from scenarios.launch import launch
-from tests.support.demos import demo
+from scenarios.launch import launch, launch_sides
+from scenarios.registry import find
+from tests.support.demos import demo, recorded_demo
 from widgets.metrics.pane import main_metrics
 
 
@@ -18,7 +19,7 @@ def labels(sim):
     [
         ("gossip", ["coverage", "time to all"]),
         ("auction", ["done", "past deadline", "mean wait"]),
-        ("pow", ["height", "confirmed", "stale rate", "interval"]),
+        ("pow", ["height", "confirmed", "stale rate", "block time"]),
         ("pbft", ["committed", "view changes", "latency p50"]),
         ("scaling", ["done", "lost", "shed", "latency p95"]),
     ],
@@ -33,7 +34,7 @@ def test_work_done_work_failed_and_delay_come_first(name, first):
         ("gossip", {"protocol": "rumour"}, "residue"),
         ("gossip", {"timing": "rounds"}, "rounds to all"),
         ("auction", {"mode": "single-item"}, "mean price"),
-        ("auction", {"mode": "neighbours"}, "msgs/task"),
+        ("auction", {"mode": "neighbours"}, "messages/task"),
         ("pow", {"attacker": "selfish"}, "attacker"),
         ("pow", {"attacker": "double-spend"}, "frauds"),
         ("pow", {"retarget": 20}, "difficulty"),
@@ -58,8 +59,8 @@ def test_a_scenario_without_metrics_shows_its_message_counts():
     sim.scenario.metrics = ()
     sim.run(until=3)
     rows = {row.label: int(row.value) for row in metric_rows(sim)}
-    assert rows == {f"msgs {fate}": sim.messages[fate] for fate in ("sent", "delivered", "dropped", "duplicated")}
-    assert rows["msgs dropped"]
+    assert rows == {f"messages {fate}": sim.messages[fate] for fate in ("sent", "delivered", "dropped", "duplicated")}
+    assert rows["messages dropped"]
 
 
 @pytest.mark.parametrize(
@@ -69,3 +70,18 @@ def test_six_metrics_are_shown_with_the_pinned_ones_and_without_other_secondary_
     row, *_ = metric_rows(launch("gossip", {"agents": 2}, 1))
     rows = tuple([replace(row, name=name, secondary=name == "b") for name in "abcdefgh"])
     assert "".join([one.name for one in main_metrics(rows, tuple(pinned))]) == expected
+
+
+@pytest.mark.parametrize("name", ["hierarchy", "scheduling", "delegation", "workflow"])
+def test_an_endless_run_has_no_row_for_its_makespan(name):
+    for sim in recorded_demo(name):
+        assert "makespan" in sim.metrics()
+        assert "makespan" not in [row.name for row in sim.scenario.metric_views(sim)]
+    for sim in launch_sides(find(name), {}, 1)[1:]:
+        assert "makespan" in [row.name for row in sim.scenario.metric_views(sim)]
+
+
+@pytest.mark.parametrize(("name", "luck"), [("pow", "mining"), ("hybrid", "mining"), ("pbft", "")])
+def test_the_rows_of_a_scenario_that_mines_include_luck(name, luck):
+    sim = demo(name)
+    assert {row.luck for row in sim.scenario.metric_views(sim)} == {luck}

@@ -13,7 +13,7 @@ from scenarios.pow.scenario import ProofOfWork
 from tests.support.examples import RELAY
 from tests.support.scenarios import SINGLE
 
-LONGEST_LABEL = 13
+LONGEST_LABEL = 20
 HIDDEN = {"negotiation": {"proposer_share", "rounds", "deferred", "safe_orders"}, "streams": {"owners"}}
 """Metrics without a row by default, because they belong to another mode or the main view shows them."""
 

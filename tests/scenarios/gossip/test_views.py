@@ -643,7 +643,7 @@ def test_ring_labels_do_not_touch_other_nodes(size: tuple[int, int]) -> None:
 def test_distrust_is_shown_only_if_agents_act_on_it(trust: bool) -> None:
     sim, framer = watch(30, "at 5s partition a-0[1-8] | *", agents=16, update_interval=6.0, trust=trust)
     [note] = [note for note in sim.trace.notes if note.kind == "first-distrust"]
-    avoid = [column.title for column in sim.scenario.columns].index("avoid")
+    avoid = [column.title for column in sim.scenario.columns].index("avoided by")
     assert any("trust" in line.text for line in framer.event_lines()) == trust
     assert (sim.scenario.key_event(sim, note) is not None) == trust
     assert any(row.cells[avoid] for row in framer.agents().rows) == trust

@@ -287,7 +287,7 @@ def test_agent_rows_show_state_share_and_tip() -> None:
     assert rows["miner-2"].state == "eclipsed"
     assert rows["miner-6"].state in ("behind", "on a fork")
     assert sum(row.state == "mining" for row in rows.values()) >= 4
-    assert rows["miner-1"].cells[0] == "12.5%" and "·" in rows["miner-1"].cells[1]
+    assert rows["miner-1"].cells[0] == "12.5%" and rows["miner-1"].cells[1].startswith("#")
     node = sim.scenario.node_style(sim, agent(sim, "miner-6"))
     assert node[1].startswith("-")
 

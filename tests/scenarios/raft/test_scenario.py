@@ -361,7 +361,7 @@ def test_a_change_of_members_is_marked_only_in_the_logs_that_have_it() -> None:
 def test_a_client_has_nothing_in_the_columns_of_servers() -> None:
     sim = run_with_misbehaviour("answers-alone")
     cells = zip(sim.scenario.columns, agent_row(sim, sim.agents[-1]).cells, strict=True)
-    assert [column.title for column, cell in cells if cell] == ["reqs"]
+    assert [column.title for column, cell in cells if cell] == ["requests"]
 
 
 def test_regaining_a_majority_is_not_an_election() -> None:

@@ -324,7 +324,7 @@ def test_teams_are_shown_apart() -> None:
     assert [sum(tile.group == f"lead-{number}" for tile in pool.workers) for number in (1, 2, 3)] == [3, 2, 2]
     rows = Framer(sim).agents().rows
     assert [row.role for row in rows[:6]] == ["coordinator", "lead", "lead", "lead", "client", "worker"]
-    assert rows[5].cells[-1] == "lead-1"
+    assert rows[5].cells[-2] == "lead-1"
 
 
 @pytest.mark.integration

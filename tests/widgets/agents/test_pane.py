@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import msgspec
 import pytest
 from msgspec.structs import replace
@@ -12,52 +14,8 @@ from tests.support import views as make
 from tests.support.widgets import bench, posted, screen
 from widgets.agents.grid import AgentGrid
 from widgets.agents.pane import AgentsPane
-from widgets.agents.table import AgentsTable, choose_fields, load_bar
+from widgets.agents.table import AgentsTable, load_bar
 from widgets.kit.text import Line
-
-
-def test_columns_that_do_not_fit_are_left_out_from_the_right() -> None:
-    widths = {"name": 5, "role": 4, "state": 8, "load": 6}
-    columns = (Column("a", "alpha", width=8), Column("b", "beta", width=8))
-    assert [field.title for field in choose_fields(80, widths, columns)] == [
-        "agent",
-        "role",
-        "state",
-        "load",
-        "alpha",
-        "beta",
-    ]
-    assert [field.title for field in choose_fields(40, widths, columns)] == [
-        "agent",
-        "role",
-        "state",
-        "load",
-        "alpha",
-        "⋯",
-    ]
-    assert [field.title for field in choose_fields(12, widths, columns)] == ["agent", "state"]
-    assert [field.title for field in choose_fields(26, widths, columns)] == ["agent", "state", "load", "⋯"]
-
-
-@pytest.mark.parametrize("has_header", [True, False])
-def test_a_pinned_column_stays_in_a_narrow_table(has_header: bool) -> None:
-    widths = {"name": 5, "role": 4, "state": 20, "load": 6}
-    columns = (Column("a", "alpha"), Column("version", "ver", width=3, is_pinned=True))
-    fields = choose_fields(24, widths, columns, varying={0}, has_header=has_header)
-    assert [field.title for field in fields] == ["agent", "ver", "state"]
-
-
-def test_a_narrow_column_takes_the_room_that_a_wide_one_cannot_use() -> None:
-    widths = {"name": 5, "role": 4, "state": 8, "load": 6}
-    columns = (Column("a", "alpha", width=20), Column("b", "beta", width=4))
-    assert [field.title for field in choose_fields(40, widths, columns)][-2:] == ["beta", "⋯"]
-
-
-def test_varying_columns_have_priority_over_uniform_ones() -> None:
-    widths = {"name": 5, "role": 4, "state": 8, "load": 6}
-    columns = tuple([Column(name, name, width=8) for name in ("view", "mode", "done")])
-    assert [field.title for field in choose_fields(50, widths, columns)][-3:-1] == ["view", "mode"]
-    assert [field.title for field in choose_fields(50, widths, columns, varying={2})][-3:-1] == ["view", "done"]
 
 
 @pytest.mark.integration
@@ -65,7 +23,7 @@ async def test_a_column_keeps_its_priority_once_agents_have_differed_in_it() -> 
     pane = AgentsPane()
     columns = tuple([Column(name, name, width=8) for name in ("same", "differs")])
     rows = tuple([AgentRow(index, f"a-{index}", "", Health.UP, "", ("1", str(index))) for index in range(3)])
-    async with bench(pane, size=(24, 8)) as (_, pilot):
+    async with bench(pane, size=(16, 8)) as (_, pilot):
         pane.show(AgentsView(columns, rows))
         await pilot.pause()
         pane.show(AgentsView(columns, tuple([replace(row, cells=("1", "2")) for row in rows])))
@@ -82,15 +40,15 @@ def test_a_load_bar_is_as_long_as_the_load() -> None:
 
 
 @pytest.mark.integration
-async def test_an_agent_is_a_line_with_glyph_name_and_state() -> None:
+async def test_an_agent_is_a_line_with_its_name_and_state() -> None:
     pane = AgentsPane()
     async with bench(pane) as (_, pilot):
         pane.show(make.agents_view(12))
         await pilot.pause()
         lines = screen(pane.query_one(AgentsTable))
-        assert lines[0].split()[:4] == ["agent", "role", "state", "load"]
-        assert lines[1].startswith("▸● a-01")
-        assert lines[8].split()[:4] == ["✕", "a-08", "peer", "crashed"]
+        assert lines[0].split() == ["state", "known", "sent", "reputation", "load", "role"]
+        assert lines[1].startswith("▸a-01 informed")
+        assert lines[8].split()[:3] == ["a-08", "✕", "crashed"]
         assert screen(pane)[0].startswith("─ 1 Agents ─")
 
 
@@ -143,7 +101,7 @@ async def test_a_filter_keeps_matching_agents_and_says_how_many() -> None:
         pane.set_filter("CRASH")
         await pilot.pause()
         table = pane.query_one(AgentsTable)
-        assert [line.split()[1] for line in screen(table)[1:] if line.strip()] == ["a-08"]
+        assert [line.split()[0] for line in screen(table)[1:] if line.strip()] == ["a-08"]
         assert "/CRASH  39 of 40 hidden" in screen(pane)[0]
         pane.set_filter("nobody")
         assert 'No agents match "nobody".' in screen(table)[1]
@@ -206,7 +164,7 @@ async def test_the_scroll_bar_scrolls_without_selecting() -> None:
 @pytest.mark.integration
 async def test_the_grid_selects_by_click_and_keeps_a_selection_when_its_agent_leaves():
     pane = AgentsPane()
-    async with bench(pane, size=(24, 7)) as (app, pilot):
+    async with bench(pane, size=(24, 8)) as (app, pilot):
         view = make.agents_view(40)
         pane.show(view)
         await pilot.pause()
@@ -225,3 +183,25 @@ async def test_the_title_counts_no_crashed_failed_or_frozen_agent_as_up() -> Non
         pane.show(AgentsView((), rows))
         await pilot.pause()
         assert "3/6 up" in screen(pane)[0]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("size", [(24, 7), (31, 13), (52, 16)])
+async def test_the_grid_explains_each_glyph_that_it_draws_and_the_sides(size):
+    kinds = [(Health.UP, "idle", "dim"), (Health.UP, "runs t4", "good"), (Health.UP, "overdue", "warn")]
+    kinds += [(health, health.value, "plain") for health in Health if health != Health.UP]
+    rows = []
+    for index in range(40):
+        health, state, tone = kinds[index % len(kinds)]
+        rows.append(AgentRow(index, f"a-{index}", "", health, state, tone=tone))
+    pane = AgentsPane()
+    async with bench(pane, size=size) as (_, pilot):
+        pane.show(AgentsView((), tuple(rows), {row.id: "AB"[row.id % 2] for row in rows}))
+        await pilot.pause()
+        lines = screen(pane.query_one(AgentGrid))
+        drawn = {glyph for line in lines if line[1:2] in ("A", "B") for glyph in line[2:]} - {" ", "▸"}
+        explained = dict(re.findall(r"(?<= )([^\w ]) (\w+)", "\n".join(lines)))
+        assert len(drawn) > 2 and drawn <= {"✕", *explained}
+        assert explained.get("☠", "Byzantine") == "Byzantine"
+        assert explained.get("◉", "runs") == "runs"
+        assert re.search("sides A and B|side A/B", screen(pane)[0])

@@ -15,7 +15,9 @@ from engine.runtime.observers.meters import Series
 from tests.support import views as make
 from tests.support.widgets import bench, screen
 from widgets.kit.text import Line, cells
-from widgets.metrics.charts import GridShape, chart_order, choose_grid, draw_chart
+from widgets.metrics.chart import draw_chart
+from widgets.metrics.charts import GridShape, chart_order, choose_grid
+from widgets.metrics.legend import draw_legend
 from widgets.metrics.pane import MetricsPane
 from widgets.metrics.sparkline import sparkline
 from widgets.metrics.table import MetricTable
@@ -23,9 +25,16 @@ from widgets.metrics.table import MetricTable
 RISING = MetricView("done", "done", "8", series=tuple(map(float, range(1, 9))), span=8_000_000)
 
 
-def drawn(metric: MetricView, width: int = 9, height: int = 5, title_height: int = 1) -> list[str]:
-    """Return the lines of a chart as text."""
-    return [text_of(line) for line in draw_chart(metric, "accent", width, height, title_height)]
+def chart(metric: MetricView) -> list[Line]:
+    """Return the four lines of a chart's area, which is eight cells wide, after a blank and without the scale."""
+    scale = text_of(draw_chart(metric, "accent", 20, 5)[-1]).index("0") + 1 if metric.series else 0
+    lines = draw_chart(metric, "accent", 9 + scale, 5)
+    return [[(cell, ink) for text, ink in line for cell in text][scale:] for line in lines]
+
+
+def drawn(metric: MetricView, *size: int) -> list[str]:
+    """Return the lines of a chart of this width, height and title height as text, or else those of `chart`."""
+    return [text_of(line) for line in (draw_chart(metric, "accent", *size) if size else chart(metric))]
 
 
 def text_of(line: Line) -> str:
@@ -38,17 +47,36 @@ def inks(line: Line) -> list[str]:
 
 
 def test_a_chart_is_a_filled_area_that_ends_at_now() -> None:
-    assert drawn(RISING) == [
-        " done   8",
-        "       ▄█",
-        "     ▄███",
-        "   ▄█████",
-        " ▄███████",
+    assert drawn(RISING, 11, 5) == [
+        " done     8",
+        " 8       ▄█",
+        "       ▄███",
+        "     ▄█████",
+        " 0 ▄███████",
     ]  # fmt: skip
 
 
+@pytest.mark.parametrize(
+    ("series", "is_share", "scale"),
+    [
+        ((0.0, 0.0), False, ["1", "0"]),
+        ((3.0, 74.0), False, ["80", "0"]),
+        ((0.024,), False, ["0.03", "0"]),
+        ((-12.0, 7.0), False, ["8", "-15"]),
+        ((1_400.0,), False, ["1.5k", "0"]),
+        ((2_600_000.0,), False, ["3M", "0"]),
+        ((0.5,), True, ["100%", "0"]),
+        ((0.035,), True, ["4%", "0"]),
+        ((1.3,), True, ["150%", "0"]),
+    ],
+)
+def test_the_scale_of_a_chart_has_round_ends_that_enclose_zero_and_the_values(series, is_share, scale):
+    lines = drawn(replace(RISING, series=series, is_share=is_share), 20, 5)
+    assert [lines[1].split()[0], lines[-1].split()[0]] == scale
+
+
 def test_the_area_fades_from_top_to_bottom() -> None:
-    lines = draw_chart(RISING, "accent", 9, 5)
+    lines = chart(RISING)
     faded = [int(inks(line)[8].partition("/")[0].removeprefix("accent~")) for line in lines[1:]]
     assert faded == sorted(faded)
     assert faded[0] < 25 < 55 < faded[-1]
@@ -67,16 +95,14 @@ def test_commands_are_marked_with_a_line_down_to_the_area() -> None:
     assert [line[6] for line in lines[1:]] == ["✓", "█", "█", "█"]
 
 
-def test_theory_is_a_dotted_line_in_a_shaded_band_while_it_applies() -> None:
+def test_theory_is_a_dotted_line_while_it_applies() -> None:
     metric = replace(RISING, series=(1.0,) * 8, theory="4", theory_series=(4.0,) * 4 + (math.nan,) * 4)
-    lines = draw_chart(metric, "accent", 9, 5)
-    assert text_of(lines[1]) == " ⠄ ⠄     "
-    assert {ink.partition("/")[2] for ink in inks(lines[1])[1:5]} == {"plain~4"}
-    assert not any("/" in ink for ink in inks(lines[1])[5:])
+    lines = chart(metric)
+    assert text_of(lines[1]) == " ⠁ ⠁     "
 
 
 def test_dots_on_a_full_cell_use_its_colour_as_background() -> None:
-    lines = draw_chart(replace(RISING, theory="2", theory_series=(2.0,) * 8), "accent", 9, 5)
+    lines = chart(replace(RISING, theory="2", theory_series=(2.0,) * 8))
     assert text_of(lines[3])[5:] == "⡀█⡀█"
     full, background = inks(lines[3])[8].split("/")
     assert full == background
@@ -92,7 +118,7 @@ def test_a_long_label_wraps_onto_the_line_of_the_value() -> None:
     metric = replace(RISING, label="messages per request", value="24.31", theory="24")
     assert drawn(metric, 18, 6, 2)[:2] == [" messages per     ", " request     24.31"]
     assert drawn(metric, 24, 6, 2)[:2] == [" messages per request   ", "        theory 24  24.31"]
-    assert drawn(replace(metric, label="sent", unit="s"), 25, 6)[0] == " sent  theory 24  24.31 s"
+    assert drawn(replace(metric, label="sent", unit="s"), 25, 6)[0] == " sent   theory 24  24.31s"
 
 
 @pytest.mark.parametrize(
@@ -219,7 +245,7 @@ def test_marks_in_one_column_are_stacked() -> None:
 
 def test_a_truncated_label_keeps_its_last_word() -> None:
     metric = replace(RISING, label="PBFT: commit latency p50", value="0.26", unit="s")
-    assert drawn(metric, 18, 6, 2)[1] == " … p50      0.26 s"
+    assert drawn(metric, 18, 6, 2)[1] == " latency p50 0.26s"
 
 
 def test_a_chart_is_blank_before_its_first_value() -> None:
@@ -236,7 +262,7 @@ async def test_a_narrow_table_keeps_seconds_and_gives_no_unit_to_no_value() -> N
         slow = replace(RISING, label="mean interval of blocks", unit="s")
         pane.show((slow, replace(slow, value=NO_VALUE), replace(RISING, unit="payments")))
         await pilot.pause()
-        assert [line.split()[-2] for line in screen(pane.table)[:3]] == ["8s", NO_VALUE, "8"]
+        assert [line.rstrip(" ▁▂▃▄▅▆").split()[-1] for line in screen(pane.table)[:3]] == ["8s", "data", "8"]
 
 
 @pytest.mark.integration
@@ -317,7 +343,8 @@ async def test_a_long_description_uses_the_free_lines() -> None:
         ((1.0, 6.0), "  ▂▆"),
         ((-6.0, 0.0, float("nan"), 6.0), "▁▃ ▆"),
         ((0.0, 0.01, 500.0, 1000.0), "▁▂▃▆"),
-        ((7.0,) * 9, "────"),
+        ((7.0,) * 9, "▃▃▃▃"),
+        ((1000.0, 1010.0, 1020.0, 1050.0), "▃▃▃▃"),
         ((23.9, 24.0, 24.3, 24.0), "▃▃▃▃"),
     ],
 )
@@ -325,24 +352,32 @@ def test_a_sparkline_has_a_scale_that_includes_zero_and_keeps_a_steady_level_low
     assert "".join(text for text, _ in sparkline(series, 4)) == bars
 
 
-@pytest.mark.parametrize(
-    ("faults", "width", "bars"),
-    [((20,), 9, "▂▂▂▂╎▆▆▆▆"), ((20,), 3, "▂╎▆"), ((20, 30), 10, "▂▂▂▂╎▆▆╎▆▆"), ((20, 40), 5, "▂▂▆╎▆")],
-)
-def test_a_sparkline_marks_the_latest_faults(faults, width, bars):
-    assert text_of(sparkline((1.0,) * 20 + (9.0,) * 20, width, faults)) == bars
+@pytest.mark.parametrize(("width", "height", "marks"), [(70, 1, "✕╱"), (44, 1, "╱"), (44, 2, "✕╱")])
+def test_the_legend_has_the_time_axis_the_lines_and_the_latest_marks_that_fit(width, height, marks):
+    metric = replace(RISING, control="9", control_series=(9.0,) * 8, marks=((1, "✕", "bad"), (2, "╱", "bad")))
+    lines, explained = draw_legend([metric], width, height)
+    assert text_of(lines[0]).startswith(" time 0 to 8s  ─ no fault  ╱ partition")
+    assert explained == set(marks)
+    assert ("✕ crash" in "".join(map(text_of, lines))) == ("✕" in marks)
 
 
-def test_the_sparkline_of_a_count_shows_its_growth():
-    assert text_of(sparkline((1000.0, 1010.0, 1020.0, 1050.0, 1050.0), 5, is_count=True)) == "▁▂▃▆▆"
+@pytest.mark.integration
+async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_of_luck():
+    labels = "height", "stale rate", "messages/request", "reorgs"
+    pane = MetricsPane()
+    async with bench(pane, size=(24, 8)) as (_, pilot):
+        pane.show(tuple(replace(RISING, name=label, label=label, control="9", luck="mining") for label in labels))
+        await pilot.pause()
+        lines = [line.removesuffix("8│   9").strip() for line in screen(pane.table)[1:] if line]
+        assert lines == ["height", "stale rate", "reorgs", "includes mining luck"]
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("width", "rows"),
     [
-        (38, ["now│no fault", "latency p50 1.01s│ 0.24s", "committed Σ 64│ =", "latency p95 –│ 0.30s"]),
-        (26, ["now/no fault", "latency p50 1.01s│0.24", "committed Σ 64│ =", "latency p95 –│0.30"]),
+        (38, ["now│no fault", "latency p50 1.01s│ 0.24s", "committed so far 64│ same", "latency p95 no data│ 0.30s"]),
+        (26, ["now/no fault", "latency p50 1.01s│0.24", "committed 64│same", "latency p95 no data│0.30"]),
     ],
 )
 async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width, rows):
@@ -354,11 +389,13 @@ async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width,
         await pilot.pause()
         assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table)[:4]] == rows
         assert len({line.index("│") for line in screen(pane.table) if "│" in line}) == 1
-        assert pane.corner == "last 3s"
+        assert pane.corner == ("last 3s" if "so far" in rows[2] else ""), "the window does not apply to every row"
 
 
-@pytest.mark.parametrize(("width", "title"), [(25, "4 Metrics … 200s"), (60, "4 Metrics table · charts last 200s")])
-async def test_a_narrow_title_bar_shows_a_short_form_of_the_window(width, title):
+@pytest.mark.parametrize(
+    ("width", "title"), [(25, "4 Metrics"), (26, "4 Metrics last 200s"), (60, "4 Metrics table · charts last 200s")]
+)
+async def test_a_narrow_title_bar_shows_the_window_in_words_or_not_at_all(width, title):
     pane = MetricsPane()
     async with bench(pane, size=(width, 5)) as (_, pilot):
         pane.show((replace(RISING, window=200_000_000),))
@@ -374,7 +411,7 @@ async def test_the_pane_lists_six_metrics_until_it_is_zoomed():
     def listed():
         return "".join(line[1] for line in screen(pane.table)[: pane.table.rows])
 
-    async with bench(pane, size=(60, 14)) as (_, pilot):
+    async with bench(pane, size=(58, 14)) as (_, pilot):
         pane.show(metrics)
         pane.focus()
         await pilot.pause()

@@ -103,8 +103,7 @@ async def test_a_fault_that_touches_nothing_changes_no_metric():
     ):
         assert "no fault" not in "".join((await frame_at(screen, pilot, 9)).metrics)
         frame = await frame_at(screen, pilot, 20)
-        assert {row.control for row in frame.rows.values()} == {"="}
-        assert "╎" in "".join(frame.metrics)
+        assert {row.control for row in frame.rows.values()} == {"same"}
 
 
 async def test_a_second_fault_is_not_blamed_for_the_first():
@@ -152,18 +151,19 @@ async def test_events_gives_the_cost_of_a_period_that_max_speed_has_skipped():
 
 
 @pytest.mark.parametrize("name", ["gossip", "auction", "pow", "pbft", "scaling"])
-async def test_a_narrow_pane_has_straight_columns_whole_labels_and_the_key_to_compare(name):
+async def test_a_narrow_pane_has_straight_columns_and_whole_labels(name):
     async with demo_screen(name, 1, NARROW, script=script("at 3s loss 60%")) as (screen, pilot):
         lines = [line[1:] for line in (await frame_at(screen, pilot, 40)).metrics[1:]]
         assert len({line.index("│") for line in lines if "│" in line}) == 1
         text = "\n".join(lines)
-        assert ("no fault" in text, "d compare" in text, "…" in text, "so far" in text) == (True, True, False, False)
+        assert ("no fault" in text, "…" in text, "Σ" in text) == (True, False, False)
+        assert ("mining luck" in text) == (name == "pow")
 
 
 async def test_a_large_pane_has_charts_with_the_values_of_the_control():
     async with demo_screen("pbft", 1, (200, 55), script=script("at 2s crash r0,r1")) as (screen, pilot):
         lines = (await frame_at(screen, pilot, 10)).metrics
-        assert f"(no fault {committed(10)})" in "".join(lines)
+        assert f"(no fault: {committed(10)})" in "".join(lines)
         assert "d compare" in lines[0]
         assert sum(not line[1:].strip() for line in lines) <= 2
 
@@ -205,7 +205,7 @@ async def test_a_frozen_agent_is_not_up_and_keeps_its_state_for_selectors():
     async with demo_screen("pbft", 1, WIDE, script=script("at 1s freeze r2,r3")) as (screen, pilot):
         await frame_at(screen, pilot, 1.1)
         assert "4/6 up" in screen_text(pilot.app)
-        assert re.search("r2 +frozen", screen_text(pilot.app))
+        assert re.search("r2 +◐ frozen", screen_text(pilot.app))
         screen.sim.apply("crash state:backup")
         assert screen.sim.lifecycle.is_down(2)
 
@@ -307,7 +307,7 @@ async def test_a_recording_a_link_and_exports_show_the_values_of_the_live_screen
         cost = re.search(r"Cost of “latency 200ms”: .*", screen.panes.events._list.full_text)[0]
         screen.lifecycle.recording.open_recorder(file).finish()
         link = write_link("https://example.org/", "pbft", screen.session.params, screen.driver.runs)
-    assert {row.control for row in frame.rows.values()} - {"=", "", "…"}
+    assert {row.control for row in frame.rows.values()} - {"same", "", "…"}
 
     for session in (open_replay_session(file), read_link(link, {})):
         app = SwarmscopeApp(replace(ensure_checked(session), paused=True), clock=Clock(), settings=Settings())

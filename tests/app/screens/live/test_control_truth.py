@@ -16,7 +16,7 @@ from swarmscope import simulate
 from tests.support.app import NARROW, WIDE, until
 from tests.support.random_faults import demo_screen, fault_and_repair, play_until, read, rewind
 from tests.support.scenarios import SINGLE
-from widgets.kit.digits import with_fewer_digits
+from widgets.metrics.values import value_forms
 
 STEPS = 7
 WORK = {
@@ -99,11 +99,11 @@ def compare_with_independent_runs(run, frame, script):
         expected = {view.value for view in matching}
         if row.is_whole_run and len(matching) == 1 and matching[0].name in totals:
             expected = {format_metric(totals[matching[0].name], percent=matching[0].is_share)}
-        drawn = row.value if row.control == "=" else row.control
-        expected = {form for value in expected for form in with_fewer_digits(value)}
+        drawn = row.value if row.control == "same" else row.control
+        expected = {form for value in expected for form in value_forms(value)}
         units = ("", *[view.unit for view in matching])
         assert drawn in {value + unit for value in expected for unit in units}, (label, frame.now, script)
-    return sum(row.control != "=" for row in frame.rows.values())
+    return sum(row.control != "same" for row in frame.rows.values())
 
 
 async def settled(screen, pilot):

@@ -69,7 +69,7 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
         "rules and axes of the stage": [
             (y, end) for y, _, end in places("^[ └]+[─┴][─┴0-9.s]{30,}(?= |$)", main_view) if "now" not in main_view[y]
         ],
-        "columns of the agents": [line for line in within(screen.panes.agents, lines) if line.startswith("   agent ")],
+        "columns of the agents": [line for line in within(screen.panes.agents, lines) if " state " in line],
         "legend of the network": words(rule),
         "legends of the stage": [(y, x) for y, x, _ in places(r"[^\w\s] [\d ]*[a-z]{2}", [head]) if has_legend],
         "ticks of the stage": [

@@ -150,7 +150,7 @@ async def test_arrows_choose_the_target_without_any_other_key():
     async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
         await press(pilot, *["down"] * 6, "c")
         assert screen.sim.lifecycle.is_down(screen.sim.ids["miner-7"])
-        assert "▸✕ miner-7 crashed" in pane_text(screen, AGENTS)
+        assert "▸miner-7 ✕ crashed" in pane_text(screen, AGENTS)
         await press(pilot, *["up"] * 6)
         assert pane_lines(screen, AGENTS)[-1] == " +3 more ✕ miner-7"
         assert "7/8 up" in pane_lines(screen, AGENTS)[0]
@@ -159,11 +159,11 @@ async def test_arrows_choose_the_target_without_any_other_key():
 async def test_arrows_choose_the_target_in_a_large_group():
     async with open_live_screen({"agents": 40}, size=NARROW) as (screen, pilot):
         await press(pilot, "down", "right", "c")
-        assert screen.sim.lifecycle.is_down(screen.sim.ids["a-13"])
+        assert screen.sim.lifecycle.is_down(screen.sim.ids["a-24"])
         lines = pane_lines(screen, AGENTS)
-        assert len("".join(lines[1:5]).replace(" ", "").replace("▸", "")) == 40
-        assert "▸✕" in lines[2]
-        assert lines[-1] == "▸✕ a-13 crashed"
+        assert len("".join(lines[1:3]).replace(" ", "")) == 40
+        assert lines[2][2] == "✕" and "○ susceptible" in "".join(lines)
+        assert lines[-1] == "▸a-24 ✕ crashed"
 
 
 async def test_zooming_a_large_group_lists_it_and_keeps_the_target():
@@ -201,20 +201,23 @@ async def test_restarting_a_running_agent_says_why_not():
 
 
 FAULTS = [
-    ("c", "✕ 1 crashed", "✕ r0", "r"),
-    ("p1\r", "PARTITIONED 3|3", "r3    B", "h"),
-    ("p2o\r", "PARTITIONED 1>5 one-way", "r0    A", "h"),
-    ("b\r", "☠ 1 Byzantine", "☠ r0", ":byzantine r0 honest\r"),
-    ("l200ms\r", "≈ latency 200ms", "r0    ≈", ":latency default\r"),
-    (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1    ≈", ":loss 0%\r"),
-    (":duplicate 5%\r", "≈ duplicate 5%", "r0    ≈", ":duplicate 0%\r"),
-    (":reorder 5%\r", "≈ reorder 5%", "r0    ≈", ":reorder 0%\r"),
-    (":bandwidth 64kB/s\r", "≈ bandwidth 64kB/s", "r0    ≈", ":bandwidth off\r"),
-    (":freeze r1\r", "◐ 1 frozen", "◐ r1", ":thaw r1\r"),
-    (":slow r1 3x\r", "◐ 1 slow", "◐ r1", ":slow r1 1x\r"),
-    (":skew r1 +2s\r", "◷ 1 skewed", "r1    ◷", ":skew r1 +0s\r"),
+    ("c", "✕ 1 crashed", "r0  ✕ crashed", "r"),
+    ("p1\r", "PARTITIONED 3|3", "r3  B", "h"),
+    ("p2o\r", "PARTITIONED 1>5 one-way", "r0  A", "h"),
+    ("b\r", "☠ 1 Byzantine", "r0  ☠ Byzantine", ":byzantine r0 honest\r"),
+    ("l200ms\r", "≈ latency 200ms", "", ":latency default\r"),
+    (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1  ≈ bad link", ":loss 0%\r"),
+    (":duplicate 5%\r", "≈ duplicate 5%", "", ":duplicate 0%\r"),
+    (":reorder 5%\r", "≈ reorder 5%", "", ":reorder 0%\r"),
+    (":bandwidth 64kB/s\r", "≈ bandwidth 64kB/s", "", ":bandwidth off\r"),
+    (":freeze r1\r", "◐ 1 frozen", "r1  ◐ frozen", ":thaw r1\r"),
+    (":slow r1 3x\r", "◐ 1 slow", "r1  ◐ slow", ":slow r1 1x\r"),
+    (":skew r1 +2s\r", "◷ 1 skewed", "r1  ◷ skewed", ":skew r1 +0s\r"),
 ]
-"""The keys that start a fault, its text in the status line and in Agents, and the keys that repair it."""
+"""The keys that start a fault, its text in the status line and in Agents, and the keys that repair it.
+
+A fault of the whole network marks no agent.
+"""
 
 
 @pytest.mark.parametrize(("fault", "size"), [*zip(FAULTS, cycle([NARROW, WIDE]))])
@@ -227,13 +230,13 @@ async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_pause
         await settle(pilot)
         return (
             status_line(screen).startswith(f" {status}"),
-            in_agents in pane_text(screen, AGENTS),
+            (in_agents or "≈") in pane_text(screen, AGENTS),
         )
 
     async with open_live_screen({}, scenario="pbft", size=size) as (screen, pilot):
         await advance(screen, pilot, 1)
         assert await visible("") == (False, False)
-        assert await visible(keys) == (True, True), screen_text(pilot.app)
+        assert await visible(keys) == (True, bool(in_agents)), screen_text(pilot.app)
         assert screen.driver.paused
         assert await visible(undo) == (False, False), screen_text(pilot.app)
 
@@ -244,7 +247,7 @@ async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
         await advance(screen, pilot, screen.sim.scenario.default_speed)
         await press(pilot, "c", "p", "enter")
         assert status_line(screen).startswith(" PARTITIONED ") and "✕ 1 crashed" in status_line(screen)
-        assert "▸✕" in pane_text(screen, AGENTS) and " A " in pane_text(screen, AGENTS)
+        assert "✕ crashed" in pane_text(screen, AGENTS) and " A " in pane_text(screen, AGENTS)
         await press(pilot, "r", "h")
         assert "PARTITIONED" not in screen_text(pilot.app) and "1 crashed" not in screen_text(pilot.app)
         assert not pilot.app.errors
@@ -328,7 +331,7 @@ async def test_the_small_panes_show_the_selected_side():
         await press(pilot, "down", "1", "1")
         for number in (AGENTS, MESSAGES, METRICS):
             assert f"{TITLES[number]}: PBFT" in pane_lines(screen, number)[0]
-        assert "node-1 primary" in pane_text(screen, AGENTS) and "▸● node-2" in pane_text(screen, AGENTS)
+        assert "node-1 primary" in pane_text(screen, AGENTS) and "▸node-2" in pane_text(screen, AGENTS)
         assert "view changes" in pane_text(screen, METRICS) and "stale rate" not in pane_text(screen, METRICS)
         assert [node.name for node in screen.run.framer.frame(["network"]).network.nodes] == screen.run.sims[1].names
         await press(pilot, "2", "c", "p", "enter")
@@ -344,9 +347,9 @@ async def test_a_comparison_shows_the_selected_branch_and_labels_the_other_ones_
         branch_off(screen)
         await press(pilot, "d", "enter")
         comparison = pilot.app.screen
-        assert "Agents: branch 2" in pane_text(comparison, AGENTS) and "✕ a-03" in pane_text(comparison, AGENTS)
+        assert "Agents: branch 2" in pane_text(comparison, AGENTS) and "a-03 ≠ crashed" in pane_text(comparison, AGENTS)
         assert status_line(comparison).startswith(" ✕ 1 crashed")
         await press(pilot, "x")
-        assert "Agents: branch 1" in pane_text(comparison, AGENTS) and "● a-03" in pane_text(comparison, AGENTS)
+        assert "Agents: branch 1" in pane_text(comparison, AGENTS) and "a-03 ≠ " in pane_text(comparison, AGENTS)
         assert status_line(comparison).startswith(" branch 2: ✕ 1 crashed")
         assert "crashed" not in pane_text(comparison, METRICS)

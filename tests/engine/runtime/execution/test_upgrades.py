@@ -68,7 +68,7 @@ def test_mixed_versions_are_shown() -> None:
     sim.apply("upgrade c2 v2")
     sim.run(10)
     view = Framer(sim).agents()
-    assert (view.columns[0].title, [row.cells[0] for row in view.rows]) == ("ver", ["v1", "v2", "v1"])
+    assert (view.columns[0].title, [row.cells[0] for row in view.rows]) == ("version", ["v1", "v2", "v1"])
     assert headline(sim, ignore_end=True).texts[0] == "Mixed versions: 2 on v1, 1 on v2"
 
 

@@ -1,0 +1,159 @@
+"""Measures the columns of the agents' table, and chooses those that fit."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from statistics import median_high
+from typing import NamedTuple
+
+from engine.base.viewdata.panes import AgentRow, AgentsView, Column
+from widgets.agents.status import status_forms
+from widgets.kit.text import cells, clean, fit, line_cells
+
+LOAD_BAR_WIDTH = 6
+STATE_TITLE = "state"
+_WIDE = 45  # cells from which the table has the secondary columns
+_WHOLE_NAME = 14  # a name of up to this many cells is shortened only after the state
+_MAX_ROLE_WIDTH = 12
+_MAX_TEXT_WIDTH = 28  # of a state or a cell
+
+
+class Field(NamedTuple):
+    """A column to the right of the state. `key` is role, load, or the index of a scenario's column."""
+
+    key: str | int
+    title: str
+    width: int
+    align: str
+
+
+class TableLayout(NamedTuple):
+    """The cells of each column. A name of up to `longest_name` cells takes what exceeds `name` from its row's state."""
+
+    name: int = 0
+    longest_name: int = 0
+    side: int = 0
+    state: int = 0  # shared with the pinned columns
+    pinned: tuple[Field, ...] = ()
+    others: tuple[Field, ...] = ()
+    is_value_first: bool = False  # whether the pinned values replace the states, because not both fit
+
+
+class ColumnWidths:
+    """The cells that the columns need. They only grow, so that the columns rarely move as values change."""
+
+    def __init__(self, columns: Sequence[Column] = ()) -> None:
+        self.columns = columns
+        self.varying: set[int] = set()
+        """The indices of the scenario's columns in which agents have differed."""
+        self._cells = [0] * len(columns)  # 0 until a column has had a value
+        self._longest_name = self._typical_name = self._role = self._side = 0
+        self._has_load = False
+        self._state = 0  # of the longest status with all its faults
+        self._row = 0  # of the longest row's status, with one fault, and its pinned values
+        self._healthy_row = 0  # of the longest row that has a pinned value and no fault
+        self._measured: dict[int, tuple[AgentRow, str]] = {}  # by agent id: its last row and marks
+
+    @property
+    def needs_header(self) -> bool:
+        """Whether a pinned column has numbers, which mean nothing without their title."""
+        return any(self.columns[index].align == "right" for index in self._pinned_indices())
+
+    def measure_names(self, rows: Sequence[AgentRow]) -> None:
+        """Measure the names and roles of all `rows`."""
+        names = [cells(clean(row.name)) for row in rows] or [0]
+        self._longest_name, self._typical_name = max(names), median_high(names)
+        roles = {row.role for row in rows}
+        self._role = min(_MAX_ROLE_WIDTH, max(len("role"), *map(cells, roles))) if len(roles) > 1 else 0
+
+    def measure(self, view: AgentsView, visible: Sequence[AgentRow]) -> None:
+        """Widen the columns for the `visible` rows of `view`."""
+        self._side = max(map(len, set(view.sides.values())), default=0)
+        before, self._measured = self._measured, {row.id: (row, view.marks.get(row.id, "")) for row in visible}
+        changed = [entry for agent, entry in self._measured.items() if entry != before.get(agent)]
+        for row, _ in changed:
+            self._has_load |= row.load is not None
+            for index, cell in enumerate(row.cells[: len(self._cells)]):
+                self._cells[index] = max(self._cells[index], min(_MAX_TEXT_WIDTH, cells(clean(cell))))
+        pinned = self._pinned_fields() if changed else ()
+        for row, marks in changed:
+            forms = [min(_MAX_TEXT_WIDTH, line_cells(form)) for form in status_forms(row, marks)]
+            value = cells(pinned_text(row.cells, pinned))
+            self._state = max(self._state, forms[0])
+            self._row = max(self._row, forms[len(forms) // 2] + (value and value + 1))
+            if value and len(forms) == 1:
+                self._healthy_row = max(self._healthy_row, forms[0] + 1 + value)
+
+    def find_varying(self, visible: Sequence[AgentRow]) -> None:
+        """Note the columns in which the `visible` rows differ."""
+        for index in range(len(self.columns)):
+            if index not in self.varying and len({row.cells[index : index + 1] for row in visible}) > 1:
+                self.varying.add(index)
+
+    def fit(self, width: int, *, has_header: bool = True) -> TableLayout:
+        """Return the columns that fit in `width` cells, of which the first is the cursor's.
+
+        The name, the side, the state and the pinned columns are always shown. The others need the header.
+        """
+        pinned = self._pinned_fields()
+        titles = sum([cells(field.title) + 1 for field in pinned])
+        least_state = max(self._row, len(STATE_TITLE) + titles if has_header and self._row else 0)
+        room = width - 2 - (self._side and self._side + 1)
+        longest_name = min(self._longest_name, max(width // 2, min(_WHOLE_NAME, room - len(STATE_TITLE))))
+        name = min(longest_name, max(self._typical_name, room - least_state))
+        room = max(0, room - name)
+        state = min(room, least_state)
+        room -= state
+        main, extra = self._optional_fields(width) if has_header else ([], [])
+        others, room = _fitting_fields(main, room)
+        values = sum([self._cells[int(field.key)] + 1 for field in pinned])
+        growth = max(0, min(room, self._state + max(values, titles) - state))
+        state += growth
+        others += _fitting_fields(extra, room - growth)[0]
+        others.sort(key=lambda field: field.key if isinstance(field.key, int) else len(self.columns))
+        is_value_first = self._healthy_row > state and not self.needs_header
+        return TableLayout(name, longest_name, self._side, state, pinned, tuple(others), is_value_first)
+
+    def _pinned_indices(self) -> list[int]:
+        return [index for index, column in enumerate(self.columns) if column.is_pinned and self._cells[index]]
+
+    def _pinned_fields(self) -> tuple[Field, ...]:
+        return tuple([self._field(index)._replace(align="right") for index in self._pinned_indices()])
+
+    def _field(self, index: int) -> Field:
+        column = self.columns[index]
+        least = 0 if column.is_pinned else column.width
+        return Field(index, clean(column.title), max(least, cells(column.title), self._cells[index]), column.align)
+
+    def _optional_fields(self, width: int) -> tuple[list[Field], list[Field]]:
+        """Return the columns that are more important than a long status, and those that are less so.
+
+        In each list, the columns in which agents differ come first. Empty columns are left out.
+        """
+        indices = [index for index, column in enumerate(self.columns) if self._cells[index] and not column.is_pinned]
+        indices.sort(key=lambda index: index not in self.varying)
+        main = [self._field(index) for index in indices if not self.columns[index].is_secondary]
+        extra = [Field("load", "load", LOAD_BAR_WIDTH, "left")] if self._has_load else []
+        if width >= _WIDE:
+            extra += [self._field(index) for index in indices if self.columns[index].is_secondary]
+        if self._role:
+            extra.append(Field("role", "role", self._role, "left"))
+        return main, extra
+
+
+def _fitting_fields(fields: Sequence[Field], room: int) -> tuple[list[Field], int]:
+    """Return the `fields` that fit in `room` cells, and the cells that remain. A narrow one may replace a wide one."""
+    fitting = []
+    for field in fields:
+        if field.width < room:
+            fitting.append(field)
+            room -= field.width + 1
+    return fitting, room
+
+
+def pinned_text(texts: Sequence[str], pinned: Sequence[Field]) -> str:
+    """Return the `texts` of the `pinned` columns, aligned to the right, without the blanks before the first."""
+    padded = [
+        fit(clean(texts[int(one.key)]) if int(one.key) < len(texts) else "", one.width, "right") for one in pinned
+    ]
+    return " ".join(padded).lstrip()

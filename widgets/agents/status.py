@@ -1,0 +1,54 @@
+"""An agent's faults and state in words, for the table and the grid of the Agents pane."""
+
+from __future__ import annotations
+
+from engine.base.tone import Health
+from engine.base.viewdata.note_glyphs import GLYPHS
+from engine.base.viewdata.panes import AgentRow
+from widgets.kit.glyphs import DIFFERS, HEALTH, HEALTH_TONE
+from widgets.kit.text import Line, cells, clean, fit_line, line_cells
+
+FAULTS = {
+    Health.CRASHED: "crashed",
+    Health.FAILED: "failed",
+    Health.BYZANTINE: "Byzantine",
+    Health.FROZEN: "frozen",
+    Health.SLOW: "slow",
+}
+"""The word for each faulty health, the most severe first."""
+MARKS = {GLYPHS["link"][0]: "bad link", GLYPHS["clock"][0]: "skewed"}
+"""The word for each glyph in `AgentsView.marks`."""
+
+
+def status_forms(row: AgentRow, marks: str = "") -> list[Line]:
+    """Return the agent's status at several lengths, longest first. A fault is kept longer than the state."""
+    faults = [(glyph, MARKS[glyph], "warn") for glyph in marks]
+    state = clean(row.state)
+    if row.health in FAULTS and not state.startswith(f"{DIFFERS} {row.health}"):  # a comparison names it already
+        faults.insert(0, (HEALTH[row.health], FAULTS[row.health], HEALTH_TONE[row.health]))
+    if not faults:
+        return [[(state, row.tone) if row.health is Health.UP else (state or row.health, HEALTH_TONE[row.health])]]
+    whole: Line = [(f"{glyph} {word}", ink) for glyph, word, ink in faults]
+    if state and state != row.health:
+        whole.append((state, row.tone))
+    first, *others = whole
+    _, word, ink = faults[0]
+    return [[first, *[(f", {text}", name) for text, name in others]], [first], [(word, ink)]]
+
+
+def draw_status(row: AgentRow, marks: str, value: str, width: int, *, is_value_first: bool) -> Line:
+    """Return the agent's status at the left of `width` cells, and the `value` of its pinned columns at the right.
+
+    With `is_value_first`, the value replaces the state of an agent, unless that has a fault or a bad state.
+    """
+    forms = status_forms(row, marks)
+    is_notable = row.health in FAULTS or bool(marks) or row.tone == "bad"
+    ink = "dim" if row.health in (Health.CRASHED, Health.FAILED, Health.FROZEN) else "plain"
+    if value and is_value_first and not is_notable:
+        return fit_line([(value, ink)], width)
+    if value:
+        room = width - cells(value) - 1
+        form = next((form for form in forms if line_cells(form) <= room), None)
+        if form is not None or (not is_notable and room > 0):
+            return [*fit_line(form or forms[0], room), (f" {value}", ink)]
+    return fit_line(next((form for form in forms if line_cells(form) <= width), forms[-1]), width)

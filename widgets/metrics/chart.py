@@ -1,0 +1,134 @@
+"""One small chart of the Metrics pane: its title, its scale and its area."""
+
+from __future__ import annotations
+
+from math import floor, isfinite, log10, nan
+
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import NO_VALUE, format_metric
+from engine.base.viewdata.panes import MetricView
+from widgets.kit.area import Area
+from widgets.kit.glyphs import CURSOR, DIFFERS
+from widgets.kit.numerals import NUMERALS, large_number
+from widgets.kit.sheet import Sheet
+from widgets.kit.text import Line, cells, clean, clip, clip_words, fit, fit_line, wrap
+from widgets.metrics.values import full_label, long_unit, value_forms, with_unit
+
+SMALL_FRACTION = 0.1  # a percentage that stays below this is scaled to its maximum, not to 100%
+ROUND_FACTORS = (1, 1.5, 2, 3, 4, 5, 6, 8, 10)  # an axis ends at one of these times a power of ten
+MAX_SCALE_DIGITS = 4  # of a number on the axis that is written in full
+
+
+def control_line(metric: MetricView) -> tuple[float, ...]:
+    """Return the samples of the run without the fault, with NaN wherever they equal the run's own."""
+    pairs = zip(metric.control_series, metric.series, strict=False)
+    return tuple([nan if control == own else control for control, own in pairs])
+
+
+def draw_chart(
+    metric: MetricView, tone: Tone, width: int, height: int, title_height: int = 1, cursor_ink: str = ""
+) -> list[Line]:
+    """Return a chart below a title of `title_height` lines (1 or 2), with the ends of its scale at the left.
+
+    If `cursor_ink` is given, the first column shows the selection cursor in that ink.
+    """
+    sheet = Sheet(width, height - title_height)
+    title = [fit_line(line, width) for line in _title_lines(metric, width, title_height, cursor_ink)]
+    if not metric.series:
+        _draw_value(sheet, clean(metric.value))
+        return title + sheet.lines()
+    low, high = _value_range(metric)
+    top, bottom = _scale_label(metric, high), _scale_label(metric, low)
+    scale_width = max(len(top), len(bottom))
+    sheet.put(1, sheet.height - 1, bottom.rjust(scale_width), "dim")
+    sheet.put(1, 0, top.rjust(scale_width), "dim")
+    area = Area(sheet, scale_width + 2, low, high)
+    area.fill(metric.series, tone)
+    area.dot(metric.theory_series, "plain")
+    area.dot(metric.rival_series, "warn!", 1)
+    area.line(control_line(metric))
+    area.mark(metric.marks, metric.span)
+    return title + sheet.lines()
+
+
+def _draw_value(sheet: Sheet, value: str) -> None:
+    """Draw the value of a metric that has no time series, in large digits if it is a number that fits."""
+    digits = value.removesuffix("%")
+    rows = large_number(digits) if digits and set(digits) <= NUMERALS.keys() else ()
+    if not rows or len(rows) > sheet.height or len(rows[0]) >= sheet.width:
+        sheet.put(1, sheet.height - 1, "·" * (sheet.width - 1), "faint")
+        if value != NO_VALUE and cells(value) == len(value):
+            sheet.put(1, (sheet.height - 1) // 2, fit(value, sheet.width - 1, "center"), "title!")
+        return
+    for y, row in enumerate(rows, (sheet.height - len(rows) + 1) // 2):
+        sheet.put((sheet.width - len(row) + 1) // 2, y, row, "dim")
+
+
+def _value_range(metric: MetricView) -> tuple[float, float]:
+    """Return the round ends of the vertical axis. It includes zero, and a percentage normally ends at 100%."""
+    series = (*metric.series, *metric.rival_series, *metric.control_series, *metric.theory_series)
+    values = [0.0, *filter(isfinite, series)]
+    low, high = min(values), max(values)
+    if low == high or (metric.is_share and SMALL_FRACTION < high <= 1):
+        high = 1.0
+    return -_round_up(-low), _round_up(high)
+
+
+def _round_up(value: float) -> float:
+    """Return the least round number that is at least `value`, which is not negative."""
+    if not 1e-300 < value < 1e300:
+        return value
+    power = 10.0 ** floor(log10(value))
+    return next(factor * power for factor in ROUND_FACTORS if factor * power >= value * (1 - 1e-9))
+
+
+def _scale_label(metric: MetricView, value: float) -> str:
+    if not value:
+        return "0"
+    if metric.is_share:
+        return f"{100 * value:g}%"
+    if abs(value) < 1_000 or abs(value) >= 1e12:
+        return f"{value:g}"
+    forms = value_forms(format_metric(round(value)))
+    return next((form.replace(".0", "") for form in forms if len(form) <= MAX_SCALE_DIGITS), forms[-1])
+
+
+def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: str) -> list[Line]:
+    """Return the metric's label and, right-aligned in the last line, its reference and actual values."""
+    label = full_label(metric)
+    value = with_unit(metric, metric.value)
+    if metric.rival and metric.rival != metric.value:
+        value = f"{value} {DIFFERS} {with_unit(metric, metric.rival)}"
+    if title_height == 1 and cells(label) + cells(value) + 2 > width:
+        label = clean(metric.label)
+    above, *more = wrap(label, width - 1) if title_height > 1 else ("", label)
+    name = " ".join(more)
+    if name and cells(name) + cells(value) + 2 > width and title_height > 1:
+        above, *more = wrap(clean(metric.label), width - 1)
+        name = " ".join(more)
+    room = width - 1 - cells(value) - (cells(name) + 2 if name else 0)
+    reference = next((text for text in _reference_texts(metric) if cells(text) <= room), "")
+    if (unit := long_unit(metric)) and cells(f"{reference} {unit}") <= room:
+        value = f"{value} {unit}"
+    mark, ink = (CURSOR, cursor_ink) if cursor_ink else (" ", "plain")
+    free = width - 1 - cells(reference) - cells(value)
+    front, _, end = name.rpartition(" ")
+    if front and cells(name) >= free > cells(end) + 2:  # keep the last word, such as p50 or p99
+        name = f"{(clip_words if above else clip)(front, free - cells(end) - 2)} {end}"
+    own, other = (value, "title"), (reference, "dim")
+    values = (own, other) if _differs_from_control(metric) else (other, own)
+    last: Line = [(fit(name, free - 1) + " " if name else " " * free, ink), *values]
+    return [[(mark, ink), (above, ink)], [(" ", ink), *last]] if title_height > 1 else [[(mark, ink), *last]]
+
+
+def _differs_from_control(metric: MetricView) -> bool:
+    return metric.control not in ("", metric.value)
+
+
+def _reference_texts(metric: MetricView) -> list[str]:
+    """Return the value without the fault if it differs, or else that of the theory, at several lengths."""
+    if _differs_from_control(metric):
+        label, forms = metric.control_heading.label, value_forms(metric.control)
+        whole = f" ({label}: {with_unit(metric, metric.control)})"
+        return [whole, *[text for form in forms for text in (f" ({label}: {form})", f", {label} {form}")]]
+    return [f"theory {clean(metric.theory)}  "] if metric.theory and not metric.rival else []

@@ -1,0 +1,77 @@
+"""The legend below the small charts of the Metrics pane."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import isfinite
+
+from engine.base.duration import SECOND
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.panes import MetricView
+from widgets.kit.text import Line, clean, line_cells
+from widgets.metrics.chart import control_line
+
+OTHER_RUN = THEORY_DOTS = "⠂"
+CONTROL_LINE = "─"
+MARK_LABELS = {
+    "✕": "crash",
+    "●": "restart",
+    "◐": "slow or frozen",
+    "◌": "join",
+    "▽": "leave",
+    "☠": "Byzantine fault",
+    "◷": "clock skew",
+    "╱": "partition",
+    "✓": "heal",
+    "≈": "link change",
+}
+"""The legend text of each mark on a chart. Any other mark is one of the scenario's own commands."""
+
+
+def draw_legend(metrics: Sequence[MetricView], width: int, height: int) -> tuple[list[Line], set[str]]:
+    """Return the time axis and the legend of the charts in at most `height` lines, and the marks that it explains.
+
+    The marks of the latest commands come first.
+    """
+    charted = [metric for metric in metrics if metric.series]
+    if not charted:
+        return [], set()
+    span = max([metric.span for metric in charted]) / SECOND
+    entries: list[Line] = [[(f"time 0 to {format_decimal(span, 0 if span >= 10 else 1)}s", "dim")]]
+    if any(any(map(isfinite, control_line(metric))) for metric in charted):
+        entries.append(_entry(CONTROL_LINE, "dim", charted[0].control_heading.label))
+    if any(metric.rival_series for metric in charted):
+        entries.append(_entry(OTHER_RUN, "warn!", "other run"))
+    if any(any(map(isfinite, metric.theory_series)) for metric in charted):
+        entries.append(_entry(THEORY_DOTS, "plain", "theory"))
+    if caveat := luck_caveat(metrics):
+        entries.append([(caveat[-1], "dim")])
+    lines: list[Line] = []
+    for entry in entries:
+        _append(lines, entry, width, height)
+    explained = set()
+    for glyph, tone in {glyph: tone for _, glyph, tone in reversed(charted[0].marks)}.items():
+        if _append(lines, _entry(glyph, f"{tone}!", MARK_LABELS.get(glyph, "command")), width, height):
+            explained.add(glyph)
+    return lines, explained
+
+
+def luck_caveat(metrics: Sequence[MetricView]) -> tuple[str, ...]:
+    """Return the warning that the values differ from those of the control run by chance, longest first, if any."""
+    source = next((clean(metric.luck) for metric in metrics if metric.luck and metric.control), "")
+    return (f"differences include {source} luck", f"includes {source} luck") if source else ()
+
+
+def _entry(glyph: str, ink: str, meaning: str) -> Line:
+    return [(f"{glyph} ", ink), (meaning, "dim")]
+
+
+def _append(lines: list[Line], entry: Line, width: int, height: int) -> bool:
+    """Add `entry` to the last of `lines` or to a new one. Return whether it fits."""
+    if lines and line_cells(lines[-1]) + 2 + line_cells(entry) <= width:
+        lines[-1] += [("  ", "dim"), *entry]
+    elif len(lines) < height and line_cells(entry) < width:
+        lines.append([(" ", "dim"), *entry])
+    else:
+        return False
+    return True

@@ -1,0 +1,43 @@
+"""The label, value and unit of a metric as text, for the table and the charts."""
+
+from __future__ import annotations
+
+from engine.base.viewdata.formatting import NO_VALUE, WHOLE_RUN
+from engine.base.viewdata.panes import MetricView
+from widgets.kit.digits import with_fewer_digits
+from widgets.kit.text import clean
+
+MAX_SYMBOL_LENGTH = 2  # a unit this short, such as s or /s, always follows its value
+NO_DATA = ("no data", "n/a")
+
+
+def unit_of(metric: MetricView) -> str:
+    """Return the metric's unit, or "" while it has no value."""
+    return clean(metric.unit) if {metric.value, metric.rival} - {NO_VALUE, ""} else ""
+
+
+def long_unit(metric: MetricView) -> str:
+    """Return the metric's unit if it is a word, which `with_unit` leaves out."""
+    unit = unit_of(metric)
+    return unit if len(unit) > MAX_SYMBOL_LENGTH else ""
+
+
+def full_label(metric: MetricView) -> str:
+    """Return the metric's label, and `so far` if its value covers the whole run."""
+    return f"{clean(metric.label)} {WHOLE_RUN}" if metric.cumulative else clean(metric.label)
+
+
+def value_forms(value: str) -> list[str]:
+    """Return a formatted value without its unit, at several lengths, longest first."""
+    return list(NO_DATA) if value == NO_VALUE else with_fewer_digits(clean(value))
+
+
+def with_unit(metric: MetricView, value: str) -> str:
+    """Return a value with its unit if that is a symbol, as in `5s`, `5/s` or `5 tx`."""
+    if value == NO_VALUE:
+        return NO_DATA[0]
+    unit = clean(metric.unit)
+    if len(unit) > MAX_SYMBOL_LENGTH or not value.rstrip("kMG")[-1:].isdigit():
+        return clean(value)
+    gap = " " if len(unit) > 1 and unit.isalpha() else ""
+    return f"{clean(value)}{gap}{unit}"
