@@ -13,7 +13,7 @@ _FILLERS = frozenset({"a", "an", "the", "it", "to", "of", "one", "try", "with", 
 _ENDING = re.compile(r"(?<=\w{3})(ing|ed|s)\Z")
 
 
-class Entry(NamedTuple):
+class ActionEntry(NamedTuple):
     """Something that the user can do. An entry without a `group` is listed only when a search finds it."""
 
     title: str
@@ -24,7 +24,7 @@ class Entry(NamedTuple):
     keywords: str = ""  # other words that a search finds it by
 
 
-def search(entries: Iterable[Entry], query: str) -> list[Entry]:
+def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
     """Return the entries that match the most words of `query`, the best first.
 
     A word matches the start of a word. A match in the title counts most, then one in the keywords, then in the help.
@@ -37,7 +37,7 @@ def search(entries: Iterable[Entry], query: str) -> list[Entry]:
     return [entry for _, entry in sorted(found, key=lambda one: (-one[0], not one[1].group))]
 
 
-def _score(entry: Entry, word: str) -> int:
+def _score(entry: ActionEntry, word: str) -> int:
     """Return how well `word` matches `entry`, or 0 if it does not."""
     stem, title = _ENDING.sub("", word), _words(entry.title)
     places = (title[:1], title, _words(entry.keywords), _words(entry.help))

@@ -10,7 +10,7 @@ from textual.app import App, SystemCommand
 from textual.screen import Screen
 
 from app.bindings.actions import UNBOUND, Action
-from app.bindings.entries import Entry
+from app.bindings.entries import ActionEntry
 from app.screens.interfaces import RunViewer
 from app.screens.key_hints import displayed_key, has_key
 from app.textual_internals import bindings_for_key
@@ -30,7 +30,7 @@ def palette_commands(app: App[Any], screen: Screen[Any]) -> Iterator[SystemComma
     entries = list(screen.palette_entries()) if isinstance(screen, RunViewer) else []
     covered = {entry.action.id for entry in entries if entry.action}
     entries += [
-        Entry(action.label, action.help, "", partial(screen.run_action, action.action), action)
+        ActionEntry(action.label, action.help, "", partial(screen.run_action, action.action), action)
         for action in actions
         if action.id not in covered
     ]

@@ -91,7 +91,7 @@ class Runs:
             for history in self.histories
             if history.is_behind
             for timed in history.future_commands()
-            if _is_within(timed, history.branch)
+            if _is_repeated(timed, history)
         ]
         return min(repeated, key=lambda timed: NEVER if timed.at is None else timed.at, default=None)
 
@@ -121,8 +121,12 @@ class Runs:
         self.history.branch_off(kept)
 
 
-def _is_within(timed: ScheduledCommand, branch: Branch) -> bool:
-    """Return whether `branch` has reached the time or the event at which `timed` is due."""
+def _is_repeated(timed: ScheduledCommand, history: History) -> bool:
+    """Return whether `timed` is due between the position of `history` and the furthest point of its branch.
+
+    A step that waits has the time at which it was given, which may have passed.
+    """
+    sim, branch = history.sim, history.branch
     if timed.at is not None:
-        return timed.at <= branch.now
-    return timed.after is not None and timed.after < branch.events
+        return sim.now <= timed.at <= branch.now
+    return timed.after is not None and sim.events <= timed.after < branch.events

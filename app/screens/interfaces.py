@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Protocol, cast, runtime_checkable
 if TYPE_CHECKING:
     from textual.app import App
 
-    from app.bindings.entries import Entry
+    from app.bindings.entries import ActionEntry
     from app.live.autosave import Autosave
     from app.live.session import Session
     from app.recovery.internal_errors import ErrorLog
@@ -90,5 +90,5 @@ class RunViewer(Protocol):
     def save_after_error(self) -> str:
         """Save the run after an internal error. Return the file, or "" if there is none to tell the user about."""
 
-    def palette_entries(self) -> Iterator[Entry]:
+    def palette_entries(self) -> Iterator[ActionEntry]:
         """Yield the entries of the list of actions, and the others that the command palette offers."""

@@ -8,7 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from app.bindings.actions import BY_ID, Action
-from app.bindings.entries import Entry
+from app.bindings.entries import ActionEntry
 from app.guides.repairs import Repair, active_repairs
 from app.live.command_forms import CommandForm, switch_form
 from app.live.command_trial import CommandTrial
@@ -90,7 +90,7 @@ class ActionListController:
         entries += [self._keyed(one.id, "", _Wording(one.label, one.help)) for one in actions if one.id not in listed]
         self._host.open_dialog(ActionListDialog(entries))
 
-    def entries(self, actions: Sequence[Action]) -> list[Entry]:
+    def entries(self, actions: Sequence[Action]) -> list[ActionEntry]:
         """Return the repairs, the faults, the scenario's commands and the main controls among `actions`."""
         name = self._selection.agent_name
         inspect = _Wording(f"Inspect {name}", "Look inside: its state, messages and timers", "agent show view details")
@@ -120,7 +120,7 @@ class ActionListController:
 
     # Groups
 
-    def _repairs(self, selected: str) -> Iterator[Entry]:
+    def _repairs(self, selected: str) -> Iterator[ActionEntry]:
         """Yield the repairs of the selected agent's faults, and then those of all faults of each kind."""
         sims = self._run.sims
         for repair in dict.fromkeys([*active_repairs(sims, only=selected), *active_repairs(sims)]):
@@ -128,7 +128,9 @@ class ActionListController:
                 help_text = _REPAIR_HELP.get(repair.commands[0].partition(" ")[0], _LINK_REPAIR_HELP)
                 run = partial(self._commands.run_and_draw, *repair.commands)
                 keywords = "repair fix recover agent" + (" unfreeze resume" if repair.title.startswith("Thaw") else "")
-                yield Entry(repair.title, help_text, REPAIRS, run, self._key_of_repair(repair, selected), keywords)
+                yield ActionEntry(
+                    repair.title, help_text, REPAIRS, run, self._key_of_repair(repair, selected), keywords
+                )
 
     def _key_of_repair(self, repair: Repair, selected: str) -> Action | None:
         """Return the action whose key gives exactly this repair."""
@@ -138,7 +140,7 @@ class ActionListController:
             return None if "," in who else BY_ID["restart"]
         return BY_ID["heal"] if command == "heal" else None
 
-    def _agent_faults(self, name: str) -> Iterator[Entry]:
+    def _agent_faults(self, name: str) -> Iterator[ActionEntry]:
         sim, agent, group, who = self._run.sim, self._selection.agent, self._agent_group, quote(name)
         yield self._keyed(
             "crash", group, _Wording(f"Crash {name}", "Stop it; only its durable state survives", "agent kill fail")
@@ -169,14 +171,14 @@ class ActionListController:
             leave = _Wording(f"Remove {name}", "It leaves the run permanently", "agent delete fewer")
             yield from self._command(f"leave {who}", group, leave)
 
-    def _network_faults(self) -> Iterator[Entry]:
+    def _network_faults(self) -> Iterator[ActionEntry]:
         if len(self._run.sim.present()) > 1:
             partition = _Wording("Partition the network", "Split the agents into two sides", "cut isolate disconnect")
             yield self._keyed("partition", NETWORK, partition)
         keywords = "network links latency loss drop lag bandwidth reorder"
         yield self._keyed("links", NETWORK, _Wording("Link faults", "Delay, lose or duplicate messages", keywords))
 
-    def _scenario_commands(self, trial: CommandTrial, selected: str) -> Iterator[Entry]:
+    def _scenario_commands(self, trial: CommandTrial, selected: str) -> Iterator[ActionEntry]:
         """Yield the scenario's commands and switches. Only a search finds a command that the run refuses."""
         scenario, sim = self._run.scenario, self._run.sim
         offered = set()
@@ -184,15 +186,15 @@ class ActionListController:
             form, refusal = trial.fill_in(spec, sim, selected)
             run = partial(self._host.open_command_form, form)
             if refusal:
-                yield Entry(form.title, f"Not possible: {refusal}", "", run, keywords=form.help)
+                yield ActionEntry(form.title, f"Not possible: {refusal}", "", run, keywords=form.help)
             elif not form.is_complete or self._accepts(form.command()):
                 offered.add(spec.name)
-                yield Entry(form.title, form.help, scenario.title, run)
+                yield ActionEntry(form.title, form.help, scenario.title, run)
         for name in sim.declared.switchable:
             if name not in offered and "switch" not in self._commands.specs:
                 yield from self._form(switch_form(name, sim), scenario.title, "change")
 
-    def _joins(self, trial: CommandTrial) -> Iterator[Entry]:
+    def _joins(self, trial: CommandTrial) -> Iterator[ActionEntry]:
         sim = self._run.sim
         roles: list[str] = []
         with suppress(*SCENARIO_ERRORS):  # a scenario raises if nothing can join
@@ -203,32 +205,34 @@ class ActionListController:
                 wording = _Wording("Add an agent", f"One more {role} joins the run", f"new node {role}")
                 yield from self._command(command, self._run.scenario.title, wording)
 
-    def _controls(self) -> Iterator[Entry]:
+    def _controls(self) -> Iterator[ActionEntry]:
         for action_id, wording in _CONTROLS.items():
             if action_id != "tour.back" or self._host.tutorial is None:
                 yield self._keyed(action_id, CONTROLS, wording)
         if self._lifecycle.can_change_parameters:
             help_text = "Start again with more agents, another seed or another load"
             keywords = "new run settings size restart start again more agents seed"
-            yield Entry(
+            yield ActionEntry(
                 "Change parameters", help_text, CONTROLS, self._lifecycle.open_parameters_dialog, None, keywords
             )
 
     # Entries
 
-    def _keyed(self, action_id: str, group: str, wording: _Wording) -> Entry:
+    def _keyed(self, action_id: str, group: str, wording: _Wording) -> ActionEntry:
         action = BY_ID[action_id]
         run = partial(self._host.app.run_action, f"screen.{action.action}")
-        return Entry(wording.title, wording.help, group, run, action, wording.keywords)
+        return ActionEntry(wording.title, wording.help, group, run, action, wording.keywords)
 
-    def _command(self, command: str, group: str, wording: _Wording) -> Iterator[Entry]:
+    def _command(self, command: str, group: str, wording: _Wording) -> Iterator[ActionEntry]:
         if self._accepts(command):
             run = partial(self._commands.run_and_draw, command)
-            yield Entry(wording.title, wording.help, group, run, keywords=wording.keywords)
+            yield ActionEntry(wording.title, wording.help, group, run, keywords=wording.keywords)
 
-    def _form(self, form: CommandForm, group: str, keywords: str) -> Iterator[Entry]:
+    def _form(self, form: CommandForm, group: str, keywords: str) -> Iterator[ActionEntry]:
         if self._accepts(form.command()):
-            yield Entry(form.title, form.help, group, partial(self._host.open_command_form, form), keywords=keywords)
+            yield ActionEntry(
+                form.title, form.help, group, partial(self._host.open_command_form, form), keywords=keywords
+            )
 
     def _accepts(self, command: str) -> bool:
         try:

@@ -10,7 +10,7 @@ from textual.actions import SkipAction
 from textual.app import ComposeResult
 
 from app.bindings.actions import LIVE, MUTATING, Action, bindings
-from app.bindings.entries import Entry
+from app.bindings.entries import ActionEntry
 from app.live.command_forms import CommandForm
 from app.live.driver import Driver
 from app.live.loop_activity import has_ready_callbacks
@@ -312,14 +312,14 @@ class LiveScreen(SizedScreen):
     def save_after_error(self) -> str:
         return self.lifecycle.save_after_error()
 
-    def palette_entries(self) -> Iterator[Entry]:
+    def palette_entries(self) -> Iterator[ActionEntry]:
         yield from [entry for entry in self.actions.entries(self._available_actions()) if entry.group]
         if self.session.differences:
             help_text = "Show how this replay differs from the recorded run"
-            yield Entry("Recorded results", help_text, "", self.show_differences)
+            yield ActionEntry("Recorded results", help_text, "", self.show_differences)
         for name, preset in PRESETS.items():
             choose = partial(self.run_action, f"layout({name!r})")
-            yield Entry(f"Layout: {preset.title}", f"Show {preset.description}", "", choose)
+            yield ActionEntry(f"Layout: {preset.title}", f"Show {preset.description}", "", choose)
 
     @on(HeaderBar.ReplayMarkClicked)
     def show_differences(self) -> None:

@@ -14,7 +14,7 @@ from textual.content import Content
 from textual.widgets import Input, OptionList
 from textual.widgets.option_list import Option
 
-from app.bindings.entries import Entry, search
+from app.bindings.entries import ActionEntry, search
 from app.screens.dialog import Dialog
 from app.screens.dialog_keys import DialogKeys
 from app.screens.key_hints import displayed_key, has_key
@@ -37,10 +37,10 @@ class ActionListDialog(Dialog):
         Binding("pageup", "move('page_up')", show=False, priority=True),
     ]
 
-    def __init__(self, entries: Sequence[Entry]) -> None:
+    def __init__(self, entries: Sequence[ActionEntry]) -> None:
         super().__init__()
         self.entries = entries
-        self._rows: list[Entry | None] = []  # None is a heading
+        self._rows: list[ActionEntry | None] = []  # None is a heading
         self._key_cells = self._title_cells = 0
         self._options = OptionList(id="actions")
         self._options.can_focus = False
@@ -70,7 +70,7 @@ class ActionListDialog(Dialog):
 
     def _show(self, query: str) -> None:
         """List the entries that match `query`, or all groups if it is blank, and highlight the first entry."""
-        rows: list[Entry | str] = []
+        rows: list[ActionEntry | str] = []
         if query.strip():
             rows += search(self.entries, query) or [NOTHING_FOUND]
         else:
@@ -85,7 +85,7 @@ class ActionListDialog(Dialog):
         self._options.scroll_home(animate=False)
         self._count_entries_below()
 
-    def _option_for(self, row: Entry | str) -> Option:
+    def _option_for(self, row: ActionEntry | str) -> Option:
         if isinstance(row, str):
             return Option(Content.styled(clean(row), "bold $quiet"), disabled=True)
         key, title = self._key_of(row), clip(clean(row.title), self._title_cells)
@@ -97,7 +97,7 @@ class ActionListDialog(Dialog):
             )
         )
 
-    def _key_of(self, entry: Entry) -> str:
+    def _key_of(self, entry: ActionEntry) -> str:
         action = entry.action
         return displayed_key(self.app, action) if action is not None and has_key(self.app, action) else ""
 

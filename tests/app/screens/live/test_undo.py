@@ -59,10 +59,12 @@ async def test_a_rewound_run_names_the_command_that_will_happen_again_and_the_ke
 
 async def test_a_scheduled_command_is_a_replay_only_if_it_has_happened():
     async with open_live_screen() as (screen, pilot):
+        screen.run_command("when a-03 crashed restart a-03")
         screen.run_command("at 2s crash a-02")
         screen.driver.go_to_time(1_000_000)
         await press(pilot, ",")
         assert "Replay" not in status_line(screen)
         screen.driver.go_to_time(3_000_000)
-        await press(pilot, "home")
+        screen.driver.go_to_time(1_000_000)
+        await press(pilot, ",")
         assert "Replay: crash a-02 again at 2.00s" in status_line(screen)
