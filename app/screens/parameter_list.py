@@ -23,9 +23,7 @@ from engine.runtime.topology.placement import count_agents
 class FoldRow(Static, can_focus=True):
     """The row above the parameters that have no effect. Enter, Space or a click shows or hides them."""
 
-    BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("enter,space", "toggle_fold", "Show or hide", show=False, id="form.fold")
-    ]
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("enter,space", "toggle_fold", "Show or hide", id="form.fold")]
 
     class Toggled(Message):
         """The user asked to show or to hide the parameters."""

@@ -15,7 +15,7 @@ from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
-from scenarios.real_programs.blind_spots import blind_spot_notes, blind_spot_records, blind_spot_rows
+from scenarios.real_programs.blind_spots import blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import history_notes
 from scenarios.real_programs.redis_streams.agents import (
     GroupInfo,
@@ -70,8 +70,7 @@ def main_view(sim: Simulation) -> StageView:
         owned[*key[:2], pending.consumer].append((key, pending))
     roots = tuple([_stream_node(sim, name, info, owned) for name, info in server.streams.items()])
     tree = Tree("Stream, group, consumer", roots, ("backlog", "pending", "longest idle"))
-    warnings = [Words("", tuple(notes))] if (notes := blind_spot_notes(sim)) else []
-    return StageView(title, (tree, spacetime(sim, window=DIAGRAM_WINDOW), *warnings))
+    return StageView(title, (tree, spacetime(sim, window=DIAGRAM_WINDOW)))
 
 
 def _stream_node(
@@ -158,6 +157,9 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         )
     elif unknown:
         yield Headline((f"{plural(unknown, 'entry')} with an unknown outcome",), "warn", 30)
+    elif server.blind_spots:
+        spot = server.blind_spots[0]
+        yield Headline((str(spot), spot.text, "Part of the server is not watched"), "warn", 25)
     else:
         pending_count = sum([group.pending for group in server.groups()])
         text = f"Watching {plural(len(server.streams), 'stream')}: {plural(pending_count, 'pending entry')}"

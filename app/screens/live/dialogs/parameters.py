@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import ClassVar
 
 from msgspec.structs import replace
-from textual import on
 from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
 
 from app.live.session import Session
 from app.screens.dialog import Dialog
 from app.screens.fields import SEED
-from app.screens.parameter_list import ParameterList
+from app.screens.parameter_list import FoldRow, ParameterList
 from app.screens.parameter_rules import FormParameters
 from engine.base.errors import SwarmscopeError
 from engine.declarations.params import read_value
@@ -23,6 +24,10 @@ class ParametersDialog(Dialog):
     """Shows the parameters and the seed of `session`, and passes the session with the user's values to `start`."""
 
     AUTO_FOCUS = ""  # the list chooses the field
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("enter", "accept_or_cancel", "Start", id="parameters.start", priority=True),
+        Binding("ctrl+s", "accept", "Start", id="dialog.apply", show=False),
+    ]
     HEADING = "Parameters"
     DESCRIPTION = "Start a new run with these values, without the faults of this run."
     ACCEPT = "Start"
@@ -40,7 +45,10 @@ class ParametersDialog(Dialog):
     def on_mount(self) -> None:
         self._list.focus_field()
 
-    @on(ParameterList.Submitted)
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """Leave Enter to the row that shows the folded parameters."""
+        return action != "accept_or_cancel" or not isinstance(self.focused, FoldRow)
+
     def action_accept(self) -> None:
         if not self.is_active:  # An earlier press has closed the dialog.
             return

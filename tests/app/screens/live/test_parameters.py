@@ -20,6 +20,7 @@ async def test_typing_a_size_starts_a_new_run_with_the_other_values_and_without_
         screen.selection.select_agent(5)
         await press(pilot, "c")
         await open_form(screen, pilot)
+        assert "enter Start" in screen_text(pilot.app)
         await write(pilot, "4")
         await press(pilot, "enter")
         new = live(pilot.app)

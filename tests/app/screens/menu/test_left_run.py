@@ -2,9 +2,24 @@
 
 import pytest
 
+from app.application import SwarmscopeApp
+from app.config.settings import Settings
 from app.live.replays import ensure_checked, open_replay_session
+from app.live.session import experiment_session
 from app.screens.menu.screen import MenuScreen
-from tests.support.app import NARROW, forward, live, open_live_screen, press, screen_text, settle, write
+from scenarios.registry import find
+from tests.support.app import (
+    NARROW,
+    Clock,
+    forward,
+    live,
+    open_application,
+    open_live_screen,
+    press,
+    screen_text,
+    settle,
+    write,
+)
 
 pytestmark = pytest.mark.integration
 
@@ -68,3 +83,14 @@ async def test_another_run_replaces_the_one_that_was_left():
         await press(pilot, "escape")
         assert pilot.app.screen is second
         assert second.has_class("-narrow") and second.size == NARROW
+
+
+async def test_a_tutorial_continues_at_its_step():
+    kind = find("pbft")
+    session = experiment_session("pbft", kind, next(one for one in kind.experiments if one.steps))
+    async with open_application(SwarmscopeApp(session, clock=Clock(), settings=Settings())) as pilot:
+        screen = live(pilot.app)
+        await press(pilot, "T", "T")
+        step = screen.tutorial.runner.number
+        await press(pilot, "m", "escape")
+        assert pilot.app.screen is screen and screen.tutorial.runner.number == step > 0
