@@ -137,7 +137,8 @@ def describe(scenario: str, as_json: bool) -> None:
 def list_commands(scenario: str | None, as_json: bool) -> None:
     """Show the syntax of the commands for scripts, the command bar and recordings.
 
-    With a SCENARIO, also show its own commands, role selectors and Byzantine modes.
+    With a SCENARIO, also show its own commands, role selectors and Byzantine modes, and the names of its messages,
+    timers, notes and attributes.
     """
     from app.reports.command_reference import format_reference, reference_data
     from app.reports.output import as_json as to_json

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from app.reports.formatting import GAP, format_page, format_table, wrap_after_prefix
 from engine.base.commands.reference import AMOUNTS, BUILTIN, CONDITIONS, WHEN, WHERE, WHO, Usage
 from engine.base.commands.specs import CommandSpec
+from engine.base.commands.values import quote
 from engine.declarations.authoring.overrides import declared_by
 
 if TYPE_CHECKING:
@@ -34,6 +35,8 @@ def reference_data(scenario_class: type[Scenario] | None = None) -> Data:
         data["own"] = [_usage_data(item) for item in scenario_class.commands]
         data["titles"] = [{"name": item.name, "help": item.help} for item in declared_by(scenario_class).titles]
         data["modes"] = [{"name": item.name, "help": item.help} for item in scenario_class.misbehaviours]
+        for key, _, names in _name_lists(scenario_class):
+            data[key] = [{"name": name, "help": text} for name, text in names.items()]
     return data
 
 
@@ -52,7 +55,19 @@ def format_reference(scenario_class: type[Scenario] | None = None) -> str:
                 format_table([(item.name, item.help) for item in scenario_class.misbehaviours]),
             ),
         ]
+        parts += [
+            (heading, "\n".join([_format_row(quote(name), text).rstrip() for name, text in names.items()]))
+            for _, heading, names in _name_lists(scenario_class)
+        ]
     return format_page("", *parts)
+
+
+def _name_lists(scenario_class: type[Scenario]) -> list[tuple[str, str, dict[str, str]]]:
+    """Return the JSON key, the heading and the entries of each list of the scenario's names."""
+    from app.reports.scenario_names import HEADINGS, scenario_names  # it imports the simulation
+
+    names = scenario_names(scenario_class)
+    return [(key, heading.format(scenario_class.name), names[key]) for key, heading in HEADINGS.items()]
 
 
 def format_built_in_commands() -> str:
@@ -76,9 +91,9 @@ def reference_markdown() -> str:
         "```",
         "",
         "The fault keys, recordings and experiments use the same commands. `swarmscope commands` prints the tables",
-        "below. `swarmscope commands SCENARIO` adds that scenario's own commands, its Byzantine modes, and its",
-        "*titles*: roles that pass from one agent to another, such as `leader`. *Durable* state is the part of an",
-        "agent's state that survives a crash, as if it were on disk.",
+        "below. `swarmscope commands SCENARIO` adds that scenario's own commands and Byzantine modes, the names of its",
+        "messages, timers, notes and attributes, and its *titles*: roles that pass from one agent to another, such as",
+        "`leader`. *Durable* state is the part of an agent's state that survives a crash, as if it were on disk.",
         "",
         "[Dictating a schedule](schedules.md) explains `hold`, `fire`, `when` and scripts without times.",
         "",

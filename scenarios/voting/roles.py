@@ -61,7 +61,7 @@ class Chair(Agent):
         Field("quorum", "the voting weight that must take part", "poll.quorum"),
         Field("closed", "whether the votes have been counted", lambda agent: agent.poll.counted is not None),
         Field("winner", "the result of the poll", "poll.winner"),
-        timers={"call": "reminder or deadline"},
+        timers={"call": "reminder or deadline", "next poll": "pause before the next poll"},
         formats={"time": "opened", "agent": "voter proxy delegate"},
     )
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import operator
 import re
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from engine.base.commands.selection import AgentDirectory, suggest
 from engine.base.duration import NEVER, SECOND, is_duration, parse_duration, seconds
@@ -44,6 +44,8 @@ _BUILTIN_METRICS: dict[str, Callable[[Simulation], float]] = {
     "time": lambda sim: sim.seconds,
     "events": lambda s: s.events,
 }
+
+T = TypeVar("T")
 
 
 class Progress(NamedTuple):
@@ -246,13 +248,23 @@ def note_kinds(sim: Simulation) -> list[str]:
 
 def note_classes(sim: Simulation) -> list[type[Note]]:
     """Return the traced note classes that the packages of the scenario and of the engine define."""
-    modules = [one.__module__ for one in type(sim.scenario).__mro__ if one is not object]  # including base scenarios
-    packages = tuple([f"{module.removesuffix('.scenario')}." for module in modules if not module.startswith("engine.")])
     traced = [kind for kind in _all_subclasses(Note) if kind is not Repeated and not issubclass(kind, Quiet)]
-    return [kind for kind in traced if f"{kind.__module__}.".startswith((*packages, "engine."))]
+    packages = (*_scenario_packages(sim), "engine.")
+    return [kind for kind in traced if f"{kind.__module__}.".startswith(packages)]
 
 
-def _all_subclasses(kind: type[Note]) -> Iterator[type[Note]]:
+def scenario_classes(sim: Simulation, base: type[T]) -> list[type[T]]:
+    """Return the subclasses of `base` that the packages of the scenario define."""
+    packages = _scenario_packages(sim)
+    return [kind for kind in _all_subclasses(base) if f"{kind.__module__}.".startswith(packages)]
+
+
+def _scenario_packages(sim: Simulation) -> tuple[str, ...]:
+    modules = [one.__module__ for one in type(sim.scenario).__mro__ if one is not object]  # including base scenarios
+    return tuple([f"{module.removesuffix('.scenario')}." for module in modules if not module.startswith("engine.")])
+
+
+def _all_subclasses(kind: type[T]) -> Iterator[type[T]]:
     for one in kind.__subclasses__():
         yield one
         yield from _all_subclasses(one)

@@ -14,7 +14,14 @@ from engine.declarations.describe import kind_of_type, summary_of
 from engine.declarations.labels import fold_name, has_fixed_label, is_message_named, is_named, name_of_message
 from engine.runtime.events import KIND, MESSAGE, NUMBER, SOURCE, TARGET, Event, Kind
 from engine.runtime.execution.conditions import agents_selected_by, selector_problem
-from engine.runtime.trace.timer_labels import format_timer, split_timer_name, timer_aliases
+from engine.runtime.trace.timer_labels import (
+    ENGINE_TIMERS,
+    PLACEHOLDER,
+    format_timer,
+    split_timer_name,
+    timer_aliases,
+    timer_labels,
+)
 from engine.runtime.trace.value_text import ValueFormatter
 
 if TYPE_CHECKING:
@@ -105,6 +112,16 @@ def declared_kinds(sim: Simulation) -> list[type]:
     """Return the message classes of the scenario's protocol, or nothing if their names do not cover all messages."""
     spec = sim.declared.protocol_spec
     return list(spec.routes) if spec is not None and all(map(has_fixed_label, spec.routes)) else []
+
+
+def declared_timers(agent_class: Any) -> dict[str, str]:
+    """Return the label of each timer that `agent_class` declares, by its name and alias. A computed label is empty."""
+    labels: dict[str, str] = {}
+    for key, label in timer_labels(agent_class).items():
+        if key not in ENGINE_TIMERS:
+            name = key if isinstance(key, str) else kind_of_type(key)
+            labels[name] = "" if callable(label) else PLACEHOLDER.sub("…", label)
+    return {alias: labels.get(name, "") for name, alias in timer_aliases(agent_class).items()} | labels
 
 
 def is_possible_kind(sim: Simulation, name: str) -> bool:

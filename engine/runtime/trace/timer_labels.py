@@ -18,7 +18,7 @@ from engine.runtime.messaging import Retry
 from engine.runtime.trace.value_text import ValueFormatter
 
 PLACEHOLDER = re.compile(r"\{([^{}]*)\}")
-_ENGINE_TIMERS: dict[Any, Format] = {Retry: "ack or reply timeout of message {}", WakeTimer: "Byzantine fault {}"}
+ENGINE_TIMERS: dict[Any, Format] = {Retry: "ack or reply timeout of message {}", WakeTimer: "Byzantine fault {}"}
 
 
 def format_timer(formatter: ValueFormatter, name: Hashable) -> str:
@@ -48,7 +48,7 @@ def split_timer_name(name: Hashable) -> tuple[Any, Sequence[Any]]:
 @lru_cache(maxsize=256)
 def timer_labels(kind: Any) -> dict[Any, Format]:
     """Return the timer labels of the agent class `kind` and its bases."""
-    labels = dict(_ENGINE_TIMERS)
+    labels = dict(ENGINE_TIMERS)
     for base in reversed(kind.__mro__):
         if isinstance(display := vars(base).get("display"), AgentDisplay):
             labels |= display.timers
