@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from app.commandline.options import parse_param_options, print_warnings
+from app.exercises.fit import find_cut_texts
+from app.exercises.misreads import find_unknown_timers
 from app.exercises.reader import read_exercise
 from app.exercises.trial import Trial, play_exercise
 from app.reports import output
@@ -35,7 +37,8 @@ def try_exercise(
 
 def check_exercise(trial: Trial, *, as_json: bool) -> None:
     """Print when each step of a valid exercise ends, and the correct answers."""
-    print_warnings(trial.sim.parameter_warnings)
+    unknown_timers = find_unknown_timers(trial.exercise.steps, trial.sim)
+    print_warnings((*trial.sim.parameter_warnings, *unknown_timers, *find_cut_texts(trial.exercise)))
     tutorial = trial.exercise.tutorial
     answers = iter(trial.answers)
     steps = [

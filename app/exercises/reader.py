@@ -9,7 +9,16 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from app.exercises.syntax import COMMAND, EXERCISE_FILE, STEP_FIELDS, Line, LineGroup, split_sections
+from app.exercises.misreads import find_misreads, hidden_steps
+from app.exercises.syntax import (
+    COMMAND,
+    EXERCISE_FILE,
+    STEP_FIELDS,
+    Line,
+    LineGroup,
+    check_numbered_field,
+    split_sections,
+)
 from engine.base.commands.grammar import command_names, parse
 from engine.base.commands.selection import suggest
 from engine.base.commands.vocabulary import ScriptLocation, Stop
@@ -48,7 +57,8 @@ class Exercise(NamedTuple):
 def read_exercise(path: str, kind: type[Scenario] | None = None) -> Exercise:
     """Read the exercise at `path`. `kind` is its scenario, if the user has named one. Raises SwarmscopeError."""
     file = read_text(path, EXERCISE_FILE)
-    return parse_exercise(file.text, path, kind)._replace(warnings=file.warnings)
+    exercise = parse_exercise(file.text, path, kind)
+    return exercise._replace(warnings=(*file.warnings, *exercise.warnings))
 
 
 def scenario_name(text: str, source: str) -> str:
@@ -72,7 +82,7 @@ def parse_exercise(text: str, source: str, kind: type[Scenario] | None = None) -
             then=header.text("next"),
             strict=True,
         )
-    return Exercise(kind, tutorial, header, steps)
+    return Exercise(kind, tutorial, header, steps, tuple(find_misreads(steps)))
 
 
 @contextmanager
@@ -169,8 +179,21 @@ def _read_speed(line: Line | None) -> float:
 
 
 def _read_step(section: LineGroup, number: int, kind: type[Scenario]) -> Step:
-    commands, task, until = section.all(COMMAND), section.one("task"), section.one("until")
-    script = _read_commands(commands, kind)  # first, because a text that was wrapped looks like a command
+    """Read a step. If it is invalid and has a comment that looks like the start of a step, name that as the cause."""
+    try:
+        return _read_fields(section, number, kind)
+    except CommandError as error:
+        hidden = next((line for line in hidden_steps(section) if line.number < (error.line or 0)), None)
+        if hidden is None:
+            raise
+        message = f"{error.message} (line {hidden.number} is a comment; to start a step there, write `step: TITLE`)"
+        raise CommandError(message, source=error.source, line=error.line, column=error.column) from None
+
+
+def _read_fields(section: LineGroup, number: int, kind: type[Scenario]) -> Step:
+    commands = section.all(COMMAND)
+    script = _read_commands(commands, kind)  # first, because a wrapped text or a misspelled field looks like a command
+    task, until = section.one("task"), section.one("until")
     if commands and task:
         raise task.error(
             f"the step has a task for the student and a command on line {commands[0].number}; give each its own step"
@@ -210,6 +233,7 @@ def _read_command(line: Line, kind: type[Scenario]) -> str:
     own = {spec.name: spec for spec in kind.commands}
     word = line.value.split()[0].lower()
     if line.field == COMMAND and word not in ("at", "then", *command_names(own)):
+        check_numbered_field(line)
         if word in STEP_FIELDS:
             raise line.error(f"a field needs a colon; write `{word}:`")
         hint = suggest(word[:40], command_names(own)) or "."

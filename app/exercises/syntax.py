@@ -24,10 +24,12 @@ HEADER_FIELDS = ("title", "scenario", "preset", "parameters", "seed", "speed", "
 STEP_FIELDS = ("step", "text", "question", "answer", "correct", "task", "until", "explanation", "look")
 COMMAND = ""
 """The field name of a line that is a command."""
+_COMMENT = "#"
 _TEXT_FIELDS = ("title", "next", "step", "text", "question", "answer", "explanation")
 
 _FIRST_LINE = re.compile(r"swarmscope\s+exercise\s+([0-9]{1,9})\s*(?:#.*)?", re.IGNORECASE)
 _FIELD = re.compile(r"\s*([A-Za-z]+)\s*:\s*")
+_NUMBERED_FIELD = re.compile(r"([A-Za-z]+)\s*#?[0-9]+\s*:\s*")
 _BEFORE_COMMENT = re.compile(r'(?:"(?:[^"\\]|\\.)*"|[^#])*')
 _INVISIBLE = dict.fromkeys(map(ord, "\u00ad\u200b\u2060\ufeff"))  # from text that was copied from a web page
 _PLAIN_QUOTES = str.maketrans("“”„‘’", '"""\'\'')
@@ -54,6 +56,7 @@ class LineGroup:
     def __init__(self, first: Line) -> None:
         self.first = first
         self.lines: list[Line] = []
+        self.comments: list[Line] = []
 
     def all(self, field: str) -> list[Line]:
         """Return the lines of `field`."""
@@ -74,9 +77,13 @@ class LineGroup:
 def split_sections(text: str, source: str) -> tuple[LineGroup, list[LineGroup]]:
     """Return the header and the steps of the file `source`. Raise CommandError with the line of a mistake."""
     lines = _read_lines(text, source)
-    header = LineGroup(_check_version(next(lines, Line(source, 1, 1, COMMAND, ""))))
+    first = next((line for line in lines if line.field != _COMMENT), Line(source, 1, 1, COMMAND, ""))
+    header = LineGroup(_check_version(first))
     steps: list[LineGroup] = []
     for line in lines:
+        if line.field == _COMMENT:
+            (steps[-1] if steps else header).comments.append(line)
+            continue
         _check_field(line, is_in_step=bool(steps))
         if line.field == "step":
             if len(steps) == MAX_STEPS:
@@ -90,10 +97,13 @@ def split_sections(text: str, source: str) -> tuple[LineGroup, list[LineGroup]]:
 
 
 def _read_lines(text: str, source: str) -> Iterator[Line]:
-    """Yield the fields and commands. Only text keeps its `#` and its typographic quotes."""
+    """Yield the fields, commands and comments. Only text keeps its `#` and its typographic quotes."""
     for number, raw in enumerate(text.split("\n"), 1):
         line = clean(raw.translate(_INVISIBLE)).rstrip()
-        if not line or line.lstrip().startswith("#"):
+        if not line:
+            continue
+        if line.lstrip().startswith("#"):
+            yield Line(source, number, 1, _COMMENT, line.lstrip())
             continue
         match = _FIELD.match(line)
         field, start = (match[1].lower(), match.end()) if match else (COMMAND, len(line) - len(line.lstrip()))
@@ -117,6 +127,13 @@ def _check_version(line: Line) -> Line:
     return line
 
 
+def check_numbered_field(line: Line) -> None:
+    """Raise CommandError if the command `line` is a field with a number, such as `step 2: Crash`."""
+    match = _NUMBERED_FIELD.match(line.value)
+    if match and (field := match[1].lower()) in STEP_FIELDS:
+        raise line.error(f"a field has no number; write `{field}: {abbreviate(line.value[match.end() :])}`")
+
+
 def _check_field(line: Line, *, is_in_step: bool) -> None:
     """Raise CommandError if the field of `line` is unknown or misplaced."""
     if line.field not in (COMMAND, *HEADER_FIELDS, *STEP_FIELDS):
@@ -126,6 +143,7 @@ def _check_field(line: Line, *, is_in_step: bool) -> None:
     if line.field in HEADER_FIELDS and is_in_step:
         raise line.error(f"`{line.field}:` applies to the whole exercise; move it above the first `step:`")
     if line.field == COMMAND and not is_in_step:
+        check_numbered_field(line)
         word, _, rest = line.value.partition(" ")
         if word.lower() in (*HEADER_FIELDS, "step"):
             raise line.error(f"a field needs a colon; write `{word}: {abbreviate(rest)}`")
