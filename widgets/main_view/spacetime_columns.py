@@ -9,7 +9,7 @@ from engine.base.duration import brief_duration
 from engine.base.viewdata.main_view import Fold, SpaceTime, TimeMark
 from engine.base.viewdata.passages import DROPPED, Passage
 from widgets.kit.text import cells, clean, clip, format_count
-from widgets.main_view.spacetime_order import Arrow, Head, Phase, order_phases
+from widgets.main_view.spacetime_order import Arrow, DiagramPhase, Head, order_phases
 
 _ARROW_WIDTH = 3  # a column each for the tails, the trunk and the heads
 _MARK_WIDTH = 2
@@ -75,10 +75,12 @@ def _steps_of(part: SpaceTime, messages: Sequence[Passage], row_of: Mapping[int,
     return _newest_steps_that_fit(steps, width)
 
 
-def _with_periods(part: SpaceTime, phases: Sequence[Phase], folds: Sequence[Fold]) -> list[Phase | DiagramStep]:
+def _with_periods(
+    part: SpaceTime, phases: Sequence[DiagramPhase], folds: Sequence[Fold]
+) -> list[DiagramPhase | DiagramStep]:
     """Return the `phases`, and between them the steps of the `folds` and of long silences."""
     folds = list(folds)
-    sections: list[Phase | DiagramStep] = []
+    sections: list[DiagramPhase | DiagramStep] = []
     starts = [*[span.start for span in part.work], *[fold.start for fold in folds]]
     busy_until = min([*starts, next((phase.time for phase in phases if phase.arrows), part.now)])
     for phase in phases:
@@ -124,7 +126,7 @@ def _silence_steps(part: SpaceTime, since: int, until: int) -> list[DiagramStep]
 
 
 def _phase_steps(
-    phase: Phase, row_of: Mapping[int, int], width: int, counts: Mapping[int, int], gap: int
+    phase: DiagramPhase, row_of: Mapping[int, int], width: int, counts: Mapping[int, int], gap: int
 ) -> list[DiagramStep]:
     """Return the step of `phase`, or several if it would take more than half of `width`."""
     if not phase.arrows:
@@ -140,7 +142,7 @@ def _phase_steps(
     return steps
 
 
-def _place_arrows(phase: Phase, row_of: Mapping[int, int], max_width: int) -> Iterator[DiagramStep]:
+def _place_arrows(phase: DiagramPhase, row_of: Mapping[int, int], max_width: int) -> Iterator[DiagramStep]:
     """Put each arrow as far left as the rows that it crosses allow. Yield a step whenever `max_width` is reached."""
     free = [0] * (max(row_of.values()) + 1)  # by row: the first offset that is not taken
     arrows: list[tuple[int, Arrow]] = []

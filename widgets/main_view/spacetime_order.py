@@ -47,7 +47,7 @@ class Arrow:
 
 
 @dataclass(slots=True)
-class Phase:
+class DiagramPhase:
     """Arrows with one label, such as the prepare messages of all PBFT replicas, or else a column of marks."""
 
     time: int  # of its first event, in µs
@@ -58,7 +58,7 @@ class Phase:
     marks: list[TimeMark] = field(default_factory=list)
 
 
-def order_phases(part: SpaceTime, messages: Sequence[Passage], row_of: Mapping[int, int]) -> list[Phase]:
+def order_phases(part: SpaceTime, messages: Sequence[Passage], row_of: Mapping[int, int]) -> list[DiagramPhase]:
     """Return the phases of `messages` and of the marks of `part`, from left to right."""
     if any(message.fate == "held" for message in messages):  # a message that was released is listed again
         released = {message.number for message in messages if message.fate != "held"}
@@ -102,7 +102,7 @@ class _Order:
     """Takes the events in their order, and puts each to the right of the previous event of its agent."""
 
     def __init__(self, part: SpaceTime, row_of: Mapping[int, int]) -> None:
-        self.phases: list[Phase] = []
+        self.phases: list[DiagramPhase] = []
         self.tags = dict(part.tags)
         self._row_of = row_of
         self._shared_rows = {row for row, agents in Counter(row_of.values()).items() if agents > 1}
@@ -157,7 +157,7 @@ class _Order:
             return
         column = self.phases[-1].marks if self.phases else []
         if not column or (column[0].glyph, column[0].meaning) != (mark.glyph, mark.meaning):
-            self.phases.append(Phase(mark.time, label=mark.meaning if is_fault else ""))
+            self.phases.append(DiagramPhase(mark.time, label=mark.meaning if is_fault else ""))
         self.phases[-1].marks.append(mark)
         self._last[mark.agent] = (len(self.phases) - 1, 0)
 
@@ -207,7 +207,7 @@ class _Order:
         return None
 
     def _open_phase(self, message: Passage, time: int, until: int) -> int:
-        self.phases.append(Phase(time, message.kind, message.label or message.kind, until))
+        self.phases.append(DiagramPhase(time, message.kind, message.label or message.kind, until))
         return len(self.phases) - 1
 
     def _add_arrow(self, phase: int) -> Arrow:
