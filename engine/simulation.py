@@ -567,6 +567,10 @@ class Simulation(compat.DeprecatedSimulation):
     def _end_time(self) -> int:
         return _to_micros(self.declared.horizon) if self._until is None else self._until
 
+    def has_command_due(self, now: int) -> bool:
+        """Return whether a scheduled command or a step has its turn before the next event, by the time `now` (µs)."""
+        return self.steps.is_test_due or self._queue.next_event <= self.events or self._command_runner.next_time <= now
+
     def _is_idle(self) -> bool:
         """Return whether no event or command can run. A command that waits for a future event number cannot."""
         if self.calendar or self.steps.is_test_due:

@@ -42,6 +42,8 @@ class Input(NamedTuple):
     now: int
     timed: ScheduledCommand
     rank: int = 0
+    was_settled: bool = False
+    """Whether every scheduled command and step that was due had had its turn."""
 
     @classmethod
     def from_recording(cls, timed: ScheduledCommand) -> Self:
@@ -112,6 +114,7 @@ class Branch(Struct):
     end: DigestMark | None = None  # the digest there; may be stale while the run is at that point
     marks: list[tuple[int, DigestMark]] = []  # intermediate digests, each with its count of executed commands
     pending: tuple[ScheduledCommand, ...] = ()  # the commands that were scheduled at `end`
+    settled_end: Position | None = None  # the latest furthest point at which every due command had had its turn
     key_events: tuple[KeyEvent, ...] = ()
     scanned: int = -1  # the last event that was scanned for key events
     timed: int = 0

@@ -186,6 +186,8 @@ class History:
     def _apply_input(self, entry: Input) -> None:
         """Apply the input `entry` at its original point."""
         sim = self._sim
+        if entry.was_settled:
+            self._settle(entry.now)
         events = sim.events
         try:
             if entry.is_for_later or sim.now >= entry.now:
@@ -196,8 +198,16 @@ class History:
         except CommandError:  # The Events pane reports the refusal.
             self.refused_inputs.add(self._given)
         if entry.events == UNKNOWN or not entry.has_time:
-            self.branch.given[self._given] = Input(events, sim.now, entry.timed)
+            self.branch.given[self._given] = Input(events, sim.now, entry.timed, was_settled=entry.was_settled)
         self._given += 1
+
+    def _settle(self, now: int) -> None:
+        """Give the commands that are due by `now` (µs) their turn. On the first pass, each was refused or had to wait.
+
+        Neither is an event, so a replay that stops at an event number has yet to do this.
+        """
+        if self._sim.has_command_due(now):
+            run_safely(self._sim, now, 1)
 
     def record_progress(self) -> None:
         """Update the branch's furthest point and key events.
@@ -207,6 +217,8 @@ class History:
         sim, branch = self._sim, self.branch
         if sim.events >= branch.events:
             branch.extend_to(sim, is_all=self._given == len(branch.given))
+            if not self.is_behind and not sim.has_command_due(sim.now):
+                branch.settled_end = self.position
         sim.numbered_commands.clear()
         if sim.events > branch.scanned:
             key_events = list(self._new_key_events(branch.scanned))
@@ -256,13 +268,14 @@ class History:
             return
         fork = self.is_behind if fork is None else fork
         position, executed = self.position, len(self._sim.commands)
+        was_settled = not self._sim.has_command_due(position.now)
         self._record_branch_end()
         self._sim.apply(timed)
         if not timed.has_trigger and len(self._sim.commands) == executed:  # a step that waits is not an event yet
             timed = replace(timed, at=position.now)
         if fork:
             self._fork(position, executed)
-        self._record_input(Input(position.events, position.now, timed))
+        self._record_input(Input(position.events, position.now, timed, was_settled=was_settled))
 
     def apply_at(self, command: Command, moment: int) -> None:
         """Execute `command` at virtual time `moment` (µs), before the other events of that time. Raises CommandError.
@@ -400,6 +413,8 @@ class History:
             self._apply_input(entry)
         if sim.now < now:
             run_safely(sim, now, 1)
+        if self.position == self.branch.settled_end:
+            self._settle(sim.now)
         self.record_progress()
 
     def _record_branch_end(self) -> None:

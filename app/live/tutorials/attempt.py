@@ -310,11 +310,7 @@ def _read_commands(step: Step, kind: type[Scenario], *, is_replay: bool) -> list
 
 def _can_continue(sim: Simulation) -> bool:
     """Return whether `sim` can have another event without the user."""
-    return bool(sim.calendar) or sim.next_command_time < NEVER or sim.steps.is_test_due or _has_command_due(sim)
-
-
-def _has_command_due(sim: Simulation) -> bool:
-    return any(command.after is not None and command.after <= sim.events for command in sim.pending)
+    return bool(sim.calendar) or sim.next_command_time < NEVER or sim.has_command_due(sim.now)
 
 
 def _quote_command(command: ScheduledCommand) -> str:

@@ -532,3 +532,20 @@ def test_the_lineage_of_a_branch_is_that_of_its_parent_and_itself(data: st.DataO
                 break
             shared, at = Position(*map(min, shared, at.start)), tree.branches[at.parent]
         assert dict(tree.lineage(tree.branches[number])) == expected
+
+
+@pytest.mark.parametrize(
+    "script", ['crash a-01\nwhen "time >= 1ms" freeze a-01', "at 1ms crash a-01\nat 1ms freeze a-01"]
+)
+@pytest.mark.parametrize("looks_back", [False, True])
+def test_a_command_that_was_refused_before_an_input_of_its_time_stays_refused(script: str, looks_back: bool) -> None:
+    history = History(launch("gossip", {"agents": 4}, 1, script), Clock())
+    history.go_to_time(1_000)
+    if looks_back:
+        history.go_to(0)
+        history.seek_step(index=history.branch.events, now=1_000)
+    history.apply(parse("restart a-01", {}))
+    history.go_to_time(2_000)
+    history.go_to(0)
+    history.go_to_time(2_000)
+    assert [line.split()[-2] for line in history.sim.commands] == ["crash", "restart"]
