@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 import anyio
 
+from app.live.choice_pacer import ChoicePacer
 from app.live.runs import Runs
 from app.live.undo import UndoLog
 from app.rewinding.branches import Branch
@@ -91,6 +92,7 @@ class Driver:
         self._paused = paused
         self._wakeup = anyio.Event()
         self._chunk = MIN_CHUNK
+        self._choices = ChoicePacer(self.history)
         self._anchor = (clock(), sim.now)
         self._last_slice = clock()
         self._was_over = self._is_over
@@ -305,7 +307,10 @@ class Driver:
         while True:
             before = clock()
             with self.sim.stops.enforced() as stopped:
-                done = self.history.advance(target, self._chunk, to_the_end=self.speed is None and not self._was_over)
+                if self.speed is None:
+                    done = self.history.advance(target, self._chunk, to_the_end=not self._was_over)
+                else:
+                    done = self._choices.advance(target, self._chunk)
             after = clock()
             if stopped():
                 self.paused = True
@@ -323,6 +328,8 @@ class Driver:
         self.history.add_running_time(self._last_slice - began, is_user_waiting=began < self._typing_until)
         if self.speed is None:
             self._stop_when_over(done)
+        elif self._choices.is_delaying:  # virtual time stands still meanwhile
+            self._set_clock_anchor()
 
     def _stop_when_over(self, done: int) -> None:
         """Pause once at the event that ends the run, which max speed would otherwise fly past.

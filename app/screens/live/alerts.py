@@ -8,6 +8,8 @@ from app.screens.live.shown_run import ShownRun
 from engine.base.viewdata.panes import StatusView
 from widgets.kit.text import format_count
 
+HELD_PER_PAUSE = 100_000  # held messages and timers; each keeps its memory until it is released
+
 
 class RunAlerts:
     """Shows each alert once, and adds exceptions to the application's error log."""
@@ -17,6 +19,7 @@ class RunAlerts:
         self._run = run
         self._errors = errors
         self._was_halted = False
+        self._held_limit = HELD_PER_PAUSE
         self._last_stop = run.sim.stops.last
 
     def check(self, status: StatusView) -> None:
@@ -24,6 +27,7 @@ class RunAlerts:
         self._check_exceptions()
         self._check_halt(status)
         self._check_stop_condition()
+        self._check_held()
 
     def report_fatal_error(self, error: BaseException) -> None:
         """Report that the scenario raised `error` outside any agent. The driver has paused the run."""
@@ -45,6 +49,15 @@ class RunAlerts:
         if is_halted and not self._was_halted:
             self._host.refuse(f"{status.over}. Rewind or reset the run.", timeout=20)
         self._was_halted = is_halted
+
+    def _check_held(self) -> None:
+        """Pause a playing run each time that it holds another `HELD_PER_PAUSE` messages and timers."""
+        driver, held = self._run.driver, max(len(sim.holds.held) for sim in self._run.sims)
+        if held >= self._held_limit and not driver.paused:
+            driver.paused = True
+            text = f"{held:,} messages and timers are held in memory. Type :unhold to release them."
+            self._host.inform(text, title="Paused")
+        self._held_limit = (held // HELD_PER_PAUSE + 1) * HELD_PER_PAUSE
 
     def _check_stop_condition(self) -> None:
         """Report the `stop when` condition that has paused the run."""

@@ -497,3 +497,18 @@ async def test_keys_and_clicks_in_a_zoomed_metric_without_samples_do_nothing():
         await pilot.click(offset=(40, 33))
         assert screen.sim.events == 0
         assert not screen.app.errors
+
+
+async def test_a_playing_run_pauses_when_it_holds_too_many_messages(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("app.screens.live.alerts.HELD_PER_PAUSE", 5)
+    async with open_live_screen() as (screen, pilot):
+        screen.commands.run("hold *")
+        screen.driver.paused = False
+        pass_time(screen, 10)
+        screen.draw(everything=True)
+        await pilot.pause()
+        assert screen.driver.paused
+        assert any("messages and timers are held in memory" in text for text in toasts(pilot.app))
+        screen.driver.paused = False
+        screen.draw(everything=True)
+        assert not screen.driver.paused
