@@ -35,8 +35,8 @@ class _FollowerHistory(History):
     def advance(self, until: int, events: int, *, given: int = NEVER, to_the_end: bool = False) -> int:
         return super().advance(self._limited(until), events, given=given, to_the_end=to_the_end)
 
-    def advance_clock(self, now: int) -> None:
-        super().advance_clock(self._limited(now))
+    def advance_clock(self, now: int, given: int = NEVER) -> None:
+        super().advance_clock(self._limited(now), given)
 
     def _limited(self, moment: int) -> int:
         has_end = self._live.is_live or (self._live.source.ended_label and not self.branch.parent)
