@@ -23,7 +23,7 @@ GUIDE = Guide(
         "?": "a guess",
         "!": "the entries of a contradiction",
         "✗": "entries that were just retracted",
-        "▆ ◀": "a source's rating, and the active source",
+        "▆": "a source's rating",
         "◇ ✓ ○": "in the sequence diagram: a problem is posed, solved, or abandoned",
         "↶": "in the sequence diagram: an entry is retracted",
     },

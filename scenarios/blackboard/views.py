@@ -96,7 +96,7 @@ def _agenda_label(sim: Simulation, controller: Controller, source: int) -> tuple
     if sim.lifecycle.is_down(source):
         return "down", "bad"
     if controller.activation is not None and controller.activation.assignee == source:
-        return f"{rating or '':<3}◀", "plain"
+        return "runs", "plain"
     if controller.is_demoted(source):
         return "last", "warn"
     return (f"{rating:<4}", "plain") if rating else ("    ", "dim")

@@ -27,7 +27,7 @@ GUIDE = Guide(
         "·": "pending",
         "░": "in a block, but not settled",
         "█": "settled",
-        "✕": "settled, and then reverted by a reorg",
+        "▞": "settled, and then reverted by a reorg",
         "▓": "reverted, and then mined again",
         "–": "never sent, for example because the payer was down",
         "╱": "the start of a partition or an outage",

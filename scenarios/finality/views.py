@@ -18,7 +18,7 @@ LEGEND = (
     MatrixCell("·", "pending", "plain"),
     MatrixCell("░", "in a block", "accent"),
     MatrixCell("█", "settled", "good"),
-    MatrixCell("✕", "reverted", "bad"),
+    MatrixCell("▞", "reverted", "bad"),
     MatrixCell("▓", "mined again", "warn"),
     MatrixCell("▓", "mined again", "warn"),  # and settled again
 )
@@ -113,7 +113,7 @@ def _ledgers_view(
     longest = f", up to {age}s" if age else ", no delay"  # similar widths keep the layout stable
     shares = [
         Share("settled", settled, "good", "█"),
-        Share("reverted", reverted, "bad" if reverted else "good", "✕" if reverted else "✓"),
+        Share("reverted", reverted, "bad" if reverted else "good", "▞" if reverted else "✓"),
         Share(f"pending{longest}", len(waiting), "warn" if waiting else "plain", "·"),
     ]
     if in_blocks:

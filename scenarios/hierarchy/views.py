@@ -37,9 +37,11 @@ ACTING_RANK = 25
 LEGEND = (
     MatrixCell("▼", "order", "blue"),
     MatrixCell("▲", "result", "good"),
-    MatrixCell("•", "progress report", "dim"),
-    MatrixCell("♛", "acting lead", "warn"),
+    MatrixCell("•", "report", "dim"),
+    MatrixCell("█", "done", "blue"),
 )
+ACTING_LEAD = MatrixCell("♛", "acting lead", "warn")
+WRONG_VALUE = MatrixCell("✗", "wrong", "bad")
 LEGEND_INDEX = {"order": 0, "result": 1, "progress": 2}
 
 
@@ -108,7 +110,7 @@ def _status(sim: Simulation, agent: Delegator) -> tuple[float | None, str, Tone]
     if isinstance(agent, Worker) and agent.running:
         progress += 1 - agent.ctx.remaining_work(RUN) / max(1, agent.tasks[agent.running].size)
     if sim.lifecycle.misbehaved and any(value != value_of(task_id) for task_id, value in agent.values.items()):
-        return progress / total, f"✗ {done}/{total}", "bad"
+        return progress / total, f"{WRONG_VALUE.glyph} {done}/{total}", "bad"
     return progress / total, f"{done}/{total}", "good" if done == total else "blue"
 
 
@@ -148,7 +150,9 @@ def org_chart(sim: Simulation) -> OrgChart:
     agents = sorted(sim.agents[:shown], key=lambda agent: layout.path(agent.id))  # an acting lead stays near its team
     nodes = [_node(sim, agent, layout) for agent in agents if agent.id not in left]
     job = root_of(sim).jobs.started
-    return OrgChart(f"job {job}", tuple(nodes), _messages(sim), LEGEND, len(sim.agents) - len(left) - len(nodes))
+    legend = LEGEND + (ACTING_LEAD,) * any(node.badge for node in nodes)
+    legend += (WRONG_VALUE,) * any(node.text.startswith(WRONG_VALUE.glyph) for node in nodes)
+    return OrgChart(f"job {job}", tuple(nodes), _messages(sim), legend, len(sim.agents) - len(left) - len(nodes))
 
 
 def _node(sim: Simulation, agent: Agent, layout: Layout) -> OrgNode:
@@ -163,7 +167,7 @@ def _node(sim: Simulation, agent: Agent, layout: Layout) -> OrgNode:
     lead = sim.agents[agent.lead]
     is_alive = sim.lifecycle.is_alive
     is_linked = is_alive(agent.id) and is_alive(lead.id) and isinstance(lead, Delegator) and agent.id in lead.team
-    badge = "♛" if agent.is_acting_lead else ""
+    badge = ACTING_LEAD.glyph if agent.is_acting_lead else ""
     return OrgNode(agent.id, agent.name, parent, health, progress, text, tone, badge, is_linked)
 
 

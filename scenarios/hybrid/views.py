@@ -70,7 +70,7 @@ def _checkpoint_votes(sim: Simulation, node: GadgetNode) -> Polls:
             )
         )
     title = f"Checkpoint votes at {node.name}" if sim.network.cuts else "Checkpoint votes"
-    return Polls(title, tuple(map(sim.name_of, voters)), tuple(polls), LEGEND)
+    return Polls(title, tuple(map(sim.name_of, voters)), tuple(polls), LEGEND, ("block", "heights"))
 
 
 def _committee_log(sim: Simulation, node: CommitteeNode) -> Polls:
@@ -82,7 +82,7 @@ def _committee_log(sim: Simulation, node: CommitteeNode) -> Polls:
             paid = sum(request.transfer.amount > 0 for request in batch)
             summary = plural(paid, "transaction") if paid else "stop request"
             if not batch:
-                summary = f"{unpaid} tx waiting"
+                summary = f"{unpaid:,} waiting"
             marks = _voter_marks(sim, committee.holders, signers)
             polls.append(
                 Poll("", f"batch {seq}", marks, summary, "good" if committee.holds_third_of_seats(signers) else "warn")

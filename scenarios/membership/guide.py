@@ -20,9 +20,9 @@ GUIDE = Guide(
         "▆ ·": "alive",
         "▽": "draining",
         "?": "suspect",
-        "✕": "dead",
+        "░ ✕": "dead, in a bar and in the matrix",
         "-": "no record, or the row's member is down",
-        "░ ▒ ▓ █": "in a large group: the share of views that do not say alive",
+        "░ ▒ ▓ █": "in the matrix of a large group: the share of views that do not say alive",
     },
     faults=(
         FaultToTry(

@@ -33,7 +33,7 @@ CRASH = Experiment(
             goal="the timeout",
             text="A suspect has nine periods to refute the suspicion. Clients already avoid it.",
             when="failures-detected holds",
-            seen="m3 did not refute it. Every running member now considers it dead ✕.",
+            seen="m3 did not refute it. Every running member now considers it dead ░.",
         ),
         Step(
             goal="rejoin",

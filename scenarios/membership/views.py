@@ -29,7 +29,13 @@ MAX_COLUMNS = 64
 MAX_LISTED = 24  # members in the table of beliefs
 MIN_ROWS = 9  # of the main view
 BAR_WIDTH = 16
-ALIVE_BAR = MatrixCell("▆", "alive", "good")
+BAR_CELLS = (
+    MatrixCell("▆", "alive", "good"),
+    LEGEND[DRAINING],
+    LEGEND[SUSPECT],
+    MatrixCell("░", "dead", "bad"),
+    LEGEND[NO_RECORD],
+)
 MAX_ROWS = 120
 MAX_CLIENTS = 16
 MAX_COMPARED_VIEWS = 8
@@ -68,7 +74,8 @@ def _beliefs(sim: Simulation, group: Census) -> TextTable:
                 TableCell(((opinions.describe(), LEGEND[worst].tone),)),
             )
         )
-    headings = "member", "truth", "views of the running members"
+    legend = "  ".join([f"{cell.glyph} {cell.meaning}" for cell in BAR_CELLS])
+    headings = "member", "truth", f"views:  {legend}"
     return TextTable("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
 
 
@@ -77,7 +84,7 @@ def _bar(counts: Sequence[int]) -> tuple[tuple[str, Tone], ...]:
     total = sum(counts)
     sizes = [max(1, round(BAR_WIDTH * count / total)) if count else 0 for count in counts]
     sizes[sizes.index(max(sizes))] += BAR_WIDTH - sum(sizes) if total else 0
-    return tuple([(cell.glyph * size, cell.tone) for cell, size in zip((ALIVE_BAR, *LEGEND[1:]), sizes, strict=True)])
+    return tuple([(cell.glyph * size, cell.tone) for cell, size in zip(BAR_CELLS, sizes, strict=True)])
 
 
 def _notable_members(group: Census, limit: int) -> list[int]:

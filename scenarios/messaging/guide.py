@@ -20,7 +20,6 @@ GUIDE = Guide(
         "▷": "still in flight",
         "┈": "the sender waits for the ack",
         "✕": "a message or an ack is lost",
-        "∅": "it was lost to a fault that has since ended",
         "╱": "a partition",
         "▄ ░": "in a queue: a worker has the task, or it waits",
         "✎ ·": "among the receivers: the sender, and an agent that is not addressed",

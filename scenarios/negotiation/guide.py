@@ -20,9 +20,8 @@ GUIDE = Guide(
         "▶ ◀ ▲ ▼": "the head of an arrow, at a holder",
         "↻": "a process on a cycle",
         "━ ┃ ┏ ┓ ┗ ┛ ┣ ┫ ┳ ┻ ╋": "an arrow on a cycle",
-        "● ◉ ◈ ○ ◆ ■": "a process, with its state beside it",
+        "•": "a process, with its state beside it if there is room",
         "█ ▒ ·": "units that are held, held by an agent that is down, and free",
-        "◂": "the owner's queue",
     },
     faults=(
         FaultToTry(

@@ -11,13 +11,13 @@ GUIDE = Guide(
         "in one ballot, even if no learner finds out."
     ),
     main_view=(
-        "Each row is a ballot, grouped by slot, and each column is an acceptor. A cell shows that acceptor's "
-        "response. The row ends with the ballot's outcome. The title gives the quorum sizes."
+        "Each row is a ballot, named by its round and proposer, and each column is an acceptor. A cell shows that "
+        "acceptor's response. The row ends with the ballot's outcome. The title gives the quorum sizes."
     ),
     symbols={
         "·": "no reply",
-        "◐": "promised",
-        "✕": "rejected with a Nack, which an acceptor also sends unasked when it promises a higher ballot",
+        "▲": "promised",
+        "▽": "rejected with a Nack, which an acceptor also sends unasked when it promises a higher ballot",
         "■": "accepted",
         "★": "accepted as part of a quorum",
         "○": "accepted another value",

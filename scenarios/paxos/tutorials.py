@@ -16,7 +16,7 @@ TWO_PHASES = Experiment(
             goal="phase 1: prepare",
             text=(
                 "The proposer p-1 starts a ballot, a numbered attempt to get a value chosen. It asks five acceptors "
-                "for a promise ◐."
+                "for a promise ▲."
             ),
             when="promised 3 times",
             seen="Three of five acceptors promised to reject lower ballots. That is a majority, so p-1 can continue.",
@@ -135,7 +135,7 @@ DUEL = Experiment(
             ),
             when="preempted 8 times",
             seen=(
-                "After {time}, proposers have abandoned {preempted} preempted ballots ✕, although nothing has failed. "
+                "After {time}, proposers have abandoned {preempted} preempted ballots ▽, although nothing has failed. "
                 "Chosen: {decided}."
             ),
         ),

@@ -50,8 +50,8 @@ MESSAGE_KINDS = (
 )
 LEGEND = (
     MatrixCell("·", "no reply", "dim"),
-    MatrixCell("◐", "promised", "warn"),
-    MatrixCell("✕", "rejected", "bad"),
+    MatrixCell("▲", "promised", "warn"),
+    MatrixCell("▽", "rejected", "bad"),
     MatrixCell("■", "accepted", "accent"),
     MatrixCell("★", "chosen", "good"),
     MatrixCell("○", "other value", "warn"),
@@ -106,7 +106,7 @@ def ballot_table(sim: Simulation) -> Polls:
         rows.append(row)
     last_cell = max([OTHER_VALUE if sim.params.variant == "fast" else CHOSEN, *[max(row.votes) for row in rows]])
     legend = LEGEND[: last_cell + 1]
-    return Polls("", tuple([acceptor.name for acceptor in acceptors]), tuple(rows), legend)
+    return Polls("", tuple([acceptor.name for acceptor in acceptors]), tuple(rows), legend, ("", "ballot"))
 
 
 def _recent_replies(

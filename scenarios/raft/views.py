@@ -77,7 +77,7 @@ def main_view(sim: Simulation) -> StageView:
     lane_notes = {row.id: ("", row.tone, row.leads) for row in log_view.rows}
     diagram = spacetime(sim, list(lane_notes), notes=lane_notes)
     return StageView(
-        "Log replication",
+        "Log replication: each entry shows its term",
         (log_view, replace(diagram, agents=len(lane_notes) + log_view.others)),
         height=_heights(len(log_view.rows)),
     )

@@ -22,6 +22,7 @@ from scenarios.scheduling.params import SchedulingParams, parse_periodic
 from scenarios.scheduling.records import TaskRecord
 from scenarios.scheduling.worker import RUN, Worker
 
+POLICY_TITLES = {"edf": "earliest deadline first", "fifo": "first in, first out", "heft": "earliest finish time (HEFT)"}
 KEY_PREFIX = "task "
 TASKS_PER_WINDOW = 10  # the time axis is this many mean task sizes long
 SCROLL_STEPS = 10  # per window
@@ -55,7 +56,7 @@ def gantt_chart(sim: Simulation, window: int) -> Gantt:
     start = max(0, ceil_div(now + future - window, step) * step)
     workers = [agent for agent in sim.agents[1 : 1 + CHARTED_WORKERS] if isinstance(agent, Worker)]
     bars = _bars(sim, workers, start)
-    title = f"{scheduler.policy} schedule"
+    title = POLICY_TITLES.get(scheduler.policy, f"{scheduler.policy} schedule")
     if sim.params.source == "periodic" and len(sim.agents) == 2:
         return Gantt(title, _periodic_rows(sim, bars[1], now), start, start + window, now, scheduler=SCHEDULER)
     rows = []

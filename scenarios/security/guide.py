@@ -22,7 +22,8 @@ GUIDE = Guide(
         "◉": "the adversary has read it",
         "↶ ✎": "the adversary replayed it, or altered it",
         "✓ ✗": "a check has passed, or failed",
-        "○ ·": "a check is off, or was not reached",
+        "○": "a check is off; one that was not reached has no mark",
+        "·": "a decision without a request; with `mode=mpc`, a share that is missing",
         "!": "the request was forged, or went beyond its sender's role",
     },
     faults=(

@@ -45,7 +45,7 @@ INTERFERENCE = {
 PASSED = MatrixCell("✓", "passed", "good")
 FAILED = MatrixCell("✗", "failed", "warn")
 DISABLED = MatrixCell("○", "off", "dim")
-SKIPPED = MatrixCell("·", "not reached", "dim")
+SKIPPED = MatrixCell(" ", "not reached", "dim")
 
 SHARE_LEGEND = (
     MatrixCell("·", "missing", "dim"),
@@ -59,7 +59,11 @@ def main_view(sim: Simulation) -> StageView:
     if sim.params.mode == "mpc":
         return StageView("Secret sharing", (_share_matrix(sim), _mpc_summary(sim)), height=MAIN_VIEW_HEIGHT)
     nodes = tuple([_node(sim, case) for case in reversed(evidence_of(sim).cases)])
-    tree = Tree("Newest first", nodes, ("in transit", "", "decision"), mark_names=CHECK_NAMES)
+    names = [
+        name if getattr(sim.params, defence) else f"{name} ({DISABLED.glyph} off)"
+        for name, defence in zip(CHECK_NAMES, DEFENCES, strict=True)
+    ]
+    tree = Tree("Newest first", nodes, ("in transit", "", "decision"), mark_names=tuple(names))
     return StageView("The four checks of each request", (tree, _summary(sim)), height=MAIN_VIEW_HEIGHT)
 
 
@@ -112,13 +116,13 @@ def _outcome(case: Case) -> tuple[str, Tone]:
 
 def _summary(sim: Simulation) -> Words:
     """Return the defences, what the adversary has read, and the state of the audit."""
-    lines: Lines = [
-        (f"✓ {defence}", "good") if getattr(sim.params, defence) else (f"○ {defence} is off", "warn")
-        for defence in DEFENCES
-    ]
+    lines: Lines = []
+    for defence in DEFENCES:
+        name = defence.replace("_", " ")
+        lines.append((f"✓ {name}", "good") if getattr(sim.params, defence) else (f"○ {name} is off", "warn"))
     lines += [("", "plain"), ("The adversary has read", "dim")]
     lines += [(f"◉ {text}", "bad") for text in reversed(evidence_of(sim).overheard)] or [("nothing", "good")]
-    lines += [("", "plain"), ("Audit logs: entries, root", "dim")]
+    lines += [("", "plain"), ("Audit logs: entries, root hash", "dim")]
     owners = [agent for agent in sim.agents if isinstance(agent, Principal) and agent.log.size]
     for owner in owners[:MAX_LISTED]:
         status, tone = _audit_status(sim, owner)

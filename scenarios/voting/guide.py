@@ -17,8 +17,7 @@ GUIDE = Guide(
     ),
     symbols={
         "▸": "the binding rule",
-        "▆ ━": "the score of the leading candidate, and of the others",
-        "♛": "a rule's winner",
+        "▆": "a candidate's score",
         "✓": "the quorum is met; in the matrix, the row beats the column",
         "· ○": "a voter has not voted, or abstains",
         "→ ↻": "a voter has delegated, or its delegate did not vote",

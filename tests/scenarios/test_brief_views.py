@@ -53,12 +53,12 @@ def random_moments(sim, seed):
 
 def check_voting(sim, lines):
     tally = current_tally(sim)
-    header = next(y for y, line in enumerate(lines) if "▸" in line)
+    header = next(y for y, line in enumerate(lines) if "▸ plurality" in line)
     panels = list(zip(*[line.split("│") for line in lines[header:] if "│" in line], strict=True))
     assert [panel[0].replace("▸", "").split()[0] for panel in panels] == ["plurality", "borda", "irv"]
     for name, panel in zip(("plurality", "borda", "irv"), panels, strict=True):
         result = tally.results_by_rule[name]
-        bars = [match for line in panel if (match := re.fullmatch(r"([A-D]) ([▆━]*) ?([\d.]+)( ♛)?", line.strip()))]
+        bars = [match for line in panel if (match := re.fullmatch(r"([A-D]) (▆*) ?([\d.]+)( wins)?", line.strip()))]
         assert [(bar[1], float(bar[3])) for bar in bars] == list(zip(tally.candidates, result.scores, strict=True))
         assert [bar[1] for bar in bars if bar[4]] == ([result.winner] if sim.agents[0].poll.winner else [])
         lengths = [len(bar[2]) for bar in sorted(bars, key=lambda bar: float(bar[3]))]
@@ -99,13 +99,13 @@ def check_streams(sim, lines):
 
 def check_membership(sim, lines):
     running = [agent for agent in sim.alive() if agent.role == "member"]
-    rows = [match for line in lines if (match := re.match(r" . (m\d) +(\w+) +([▆▽?✕-]*) +(.*)", line))]
+    rows = [match for line in lines if (match := re.match(r" . (m\d) +(\w+) +([▆▽?░-]*) +(.*)", line))]
     assert len(rows) == 8
     for name, truth, bar, words in [row.groups() for row in rows]:
         member = sim.ids[name]
         assert truth == ("down" if sim.lifecycle.is_down(member) else "up")
         statuses = Counter(observer.view[member].status for observer in running)
-        for status, glyph in (("suspect", "?"), ("dead", "✕")):
+        for status, glyph in (("suspect", "?"), ("dead", "░")):
             assert (glyph in bar) == (f"{status} in {statuses[status]} " in words) == (statuses[status] > 0)
             assert abs(bar.count(glyph) * len(running) - statuses[status] * len(bar)) <= 2 * len(running)
 
@@ -206,8 +206,8 @@ async def test_the_title_bar_names_the_keys_that_show_more():
     ("name", "kept", "added"),
     [
         ("interop", "─MCP─▶", "Latest messages"),
-        ("membership", "views of the running members", "Healthy instances"),
-        ("delegation", "of 54 done", "progress report"),
+        ("membership", "views:  ▆ alive", "Healthy instances"),
+        ("delegation", "of 54 done", "• report"),
         ("voting", "first choices", "pairwise votes"),
         ("pbft", "pre-prep", "Committed chain"),
         ("streams", "t0-5", "dead-letters-0"),
@@ -244,7 +244,7 @@ def test_each_security_check_is_named_above_its_column():
     lines = text_lines(compose(Framer(sim).main_view().parts, 79, 12))
     names = ("encryption", "signature", "replay", "access")
     columns = [line.index(name) for line, name in zip(lines, names, strict=False)]
-    marks = {"✓ accepted": "✓○✓✓", "✗ nonce already used": "✓○✗·"}
+    marks = {"✓ accepted": "✓○✓✓", "✗ nonce already used": "✓○✗ "}
     rows = [(line, expected) for line in lines for outcome, expected in marks.items() if outcome in line]
     assert {expected for _, expected in rows} == set(marks.values())
     for line, expected in rows:

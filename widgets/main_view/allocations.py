@@ -17,9 +17,9 @@ from widgets.main_view.renderer import (
 MIN_WIDTH = 20
 _MAX_NAME_WIDTH = 12
 _MAX_BAR_WIDTH = 60
-_QUEUE_WIDTH = 12  # of a queue beside its bar
+_QUEUE_WIDTH = 17  # of a queue beside its bar
 _MAX_ROW_HEIGHT = 3  # the bar, the queue and a blank line
-_HELD, _HELD_BY_DEAD, _FREE, _QUEUE = "█", "▒", "·", "◂"
+_HELD, _HELD_BY_DEAD, _FREE = "█", "▒", "·"
 
 
 def natural_width(part: Allocations, height: int) -> int:
@@ -33,7 +33,9 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
     shown = part.rows[: max(0, height - 1)]
     hidden = len(part.rows) - len(shown) + part.others
     more = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
-    put_title(sheet, part.title, [*more, LegendEntry(_QUEUE, "warn", "queue"), LegendEntry(_FREE, "dim", "free")])
+    is_stuck = any(holder.is_down for row in shown for holder in row.holders)
+    stuck = [LegendEntry(_HELD_BY_DEAD, "bad", "stuck")] if is_stuck else []
+    put_title(sheet, part.title, [*more, *stuck, LegendEntry(_FREE, "dim", "free")])
     if not shown:
         sheet.put(0, 1, "none", "dim")
         return Picture(sheet.lines(), [])
@@ -56,7 +58,7 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
         sheet.put(left + bar_width + 1, y, clean(row.text), "dim")
         if row.queue:
             x, queue_y = (left, y + 1) if row_height > 1 else (left + bar_width + text_width + 2, y)
-            sheet.put_text(x, queue_y, clip(f"{_QUEUE} {clean(row.queue)}", width - x), "warn")
+            sheet.put_text(x, queue_y, clip(f"queue: {clean(row.queue)}", width - x), "warn")
     return Picture(sheet.lines(), items)
 
 
@@ -78,8 +80,8 @@ def _draw_holder(sheet: Sheet, holder: Allocation, x: int, y: int, width: int) -
         sheet.put(x, y, _HELD_BY_DEAD * width, ink)
     else:  # with a background of the same colour, so that the bar is as high as its label in any font
         sheet.put(x, y, _HELD * width, f"{ink}/{ink}~00")
-    name = clean(holder.name) + glyphs.HEALTH[Health.CRASHED] * holder.is_down
-    labels = [f" {name} {clean(holder.text)}".rstrip() + " ", f" {name} ", name]
+    name = f"{glyphs.HEALTH[Health.CRASHED]} " * holder.is_down + clean(holder.name)
+    labels = [f" {name}: {clean(holder.text)} " if holder.text else f" {name} ", f" {name} ", name]
     sheet.put_text(x, y, next((label for label in labels if cells(label) <= width), ""), f"{ink}!/reverse")
 
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from engine.base.viewdata.main_view import Blackboard, BlackboardEntry
 from widgets.kit.glyphs import NO, NO_DATA, OMITTED, SUSPECT
+from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, append_fitting, cells, clean, clip, clip_line, fit
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Picture, Viewport
@@ -30,7 +31,13 @@ _MIN_AGENDA_WIDTH = 18
 _MAX_AGENDA_WIDTH = 40
 _MAX_BELIEFS_WIDTH = 47
 _CONFLICT = "!"
-_STATUS_MARKS = {"assumed": SUSPECT, "conflicting": _CONFLICT, "retracted": NO}
+_LEGEND = {
+    "assumed": LegendEntry(SUSPECT, "plain", "guess"),
+    "retracted": LegendEntry(NO, "bad", "retracted"),
+    "conflicting": LegendEntry(_CONFLICT, "bad", "conflict"),
+}
+_STATUS_MARKS = {status: entry.sample for status, entry in _LEGEND.items()}
+_CELL_LEGEND = "  r=row c=column"
 
 
 class _GridScale(NamedTuple):
@@ -100,7 +107,8 @@ def _ink(entry: BlackboardEntry) -> str:
 
 def _draw_grid(part: Blackboard, scale: _GridScale, width: int, height: int, traced: BlackboardEntry | None) -> Picture:
     sheet = Sheet(width, height)
-    sheet.put(0, 0, clip(clean(part.title), width), "title!")
+    statuses = {entry.status for entry in part.entries}
+    put_title(sheet, part.title, [entry for status, entry in _LEGEND.items() if status in statuses])
     _draw_boxes(sheet, scale)
     by_cell = {entry.cell: entry for entry in part.entries if entry.status == "retracted"}
     by_cell |= {entry.cell: entry for entry in part.entries if entry.status != "retracted"}
@@ -155,6 +163,8 @@ def _draw_list(
     text_width = max([cells(clean(entry.text)) for entry in shown], default=0)
     author_width = max([cells(clean(row.name)) for row in part.agenda.rows], default=0)
     lines: list[Line] = [[(clip(title, width), "title!")]]
+    if part.beliefs is None:
+        lines[0] = append_fitting(lines[0], [[(_CELL_LEGEND, "dim")]], width)
     for entry in shown:
         mark = _STATUS_MARKS.get(entry.status, " "), _ink(entry)
         line: Line = [

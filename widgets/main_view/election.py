@@ -7,7 +7,7 @@ from itertools import accumulate
 
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import Election, RuleRow
-from widgets.kit.glyphs import CROWN, CURSOR, OMITTED, PROGRESS_REMAINING, YES
+from widgets.kit.glyphs import CURSOR, OMITTED, PROGRESS_REMAINING, YES
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, append_fitting, cells, clean, clip, fit_line, format_count, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport
@@ -104,6 +104,8 @@ def _ballots_line(part: Election, width: int) -> Line:
         for value, _ in counts
         if value < len(part.legend)
     ]
+    if any(rule.is_binding for rule in part.rules):
+        optional.append([(f"   {CURSOR}", "accent!"), (" the rule that decides", "dim")])
     return append_fitting(line, optional, width)
 
 
@@ -115,13 +117,14 @@ def _rule_line(part: Election, row: RuleRow, width: int) -> Line:
     winners = [
         clip(clean(name), _MAX_NAME_WIDTH) for name in (part.candidates if width >= 2 * MIN_WIDTH else part.marks)
     ]
-    winner = f"{CROWN if part.is_final else ' '} {winners[row.winner]}" if row.winner >= 0 else ""
+    verb = election_panels.WINS if part.is_final else " leads"
+    winner = f"{winners[row.winner]}{verb}" if row.winner >= 0 else ""
     line: Line = [
         (
             f"{CURSOR if row.is_binding else ' '} {clean(row.name):{name_width}} ",
             "accent!" if row.is_binding else "plain",
         ),
-        (winner.ljust(max(map(len, winners)) + 3), f"@{max(0, row.winner)}!"),
+        (winner.ljust(max(map(len, winners)) + len(" leads ")), f"@{max(0, row.winner)}!"),
         (f"{clean(row.note):{note_width}} ", "dim"),
     ]
     room = width - line_cells(line)

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import Election, RuleRow
-from widgets.kit.glyphs import CROWN, CURSOR, OMITTED
+from widgets.kit.glyphs import CURSOR, OMITTED
 from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, wrap
 from widgets.kit.viewport import Hotspot, Picture
 
 MIN_WIDTH = 23
 _MAX_NAME_WIDTH = 14
 _MAX_BAR_WIDTH = 40
-_BAR, _WINNING_BAR = "━", "▆"
+_BAR = "▆"
+WINS = " wins"
 
 
 def draw_rule(part: Election, rule: RuleRow, width: int, height: int) -> Picture:
@@ -33,19 +34,19 @@ def draw_rule(part: Election, rule: RuleRow, width: int, height: int) -> Picture
 
 
 def _bar(part: Election, rule: RuleRow, index: int, width: int) -> Line:
-    """Draw a candidate's name, bar and score. The winner has a thick bar and, once the count is final, a crown."""
+    """Draw a candidate's name, bar and score. Once the count is final, name the winner."""
     names = [clip(clean(name), _MAX_NAME_WIDTH) for name in part.candidates]
     if 3 * max(map(cells, names)) > width:
         names = [clean(mark) for mark in part.marks]
     name_width = max(map(cells, names))
     score_width = max([len(format_decimal(score)) for score in rule.scores])
-    room = min(_MAX_BAR_WIDTH, width - name_width - score_width - len(f"   {CROWN}"))
+    room = min(_MAX_BAR_WIDTH, width - name_width - score_width - len(f"  {WINS}"))
     score = rule.scores[index]
     length = max(round(room * score / (max(rule.full, *rule.scores) or 1)), score > 0)
     is_winner = index == rule.winner
     return [
         (f"{fit(names[index], name_width)} ", f"@{index}!"),
-        ((_WINNING_BAR if is_winner else _BAR) * length + " " * bool(length), f"@{index}"),
+        (_BAR * length + " " * bool(length), f"@{index}"),
         (format_decimal(score), "title!" if is_winner else "plain"),
-        (f" {CROWN}" if is_winner and part.is_final else "", "warn!"),
+        (WINS if is_winner and part.is_final else "", "warn!"),
     ]

@@ -9,7 +9,7 @@ from collections import Counter
 from functools import lru_cache
 
 from engine.base.viewdata.main_view import GraphEdge, GraphNode, GraphToken, StateGraph
-from widgets.kit.legend import LegendEntry, put_title
+from widgets.kit.legend import LegendEntry, put_legend, put_title
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip_line, fit, line_cells
 from widgets.kit.viewport import Hotspot, Picture, Viewport
@@ -31,12 +31,17 @@ MIN_LABEL_WIDTH = 4
 CRITICAL_INK = "accent"
 ERROR_INK = "bad~2"
 TOKEN_GLYPHS = {"running": "●", "queued": "○", "waiting": "◷", "retrying": "↻"}
-LEGEND = (
+GRAPH_LEGEND = (
     LegendEntry("━", CRITICAL_INK, "critical path"),
     LegendEntry("┄", ERROR_INK, "on error"),
-    *(LegendEntry(glyph, "plain", status) for status, glyph in TOKEN_GLYPHS.items()),
+    LegendEntry("5╮", "dim", "5 visits"),
 )
 UNREACHED_LEGEND = (LegendEntry("┈▷", "dim", "never reached"),)
+TOKEN_LEGEND = (
+    LegendEntry(f"{TOKEN_GLYPHS['running']}3", "plain", "execution 3 is running"),
+    *(LegendEntry(glyph, "plain", status) for status, glyph in TOKEN_GLYPHS.items() if status != "running"),
+)
+_HEADING_ROWS = 2  # the title with the legend of the graph, and the legend of the executions
 
 _ARROWHEADS = {RIGHT: "▶", DOWN: "▼", LEFT: "◀", UP: "▲"}
 _HOLLOW_ARROWHEADS = {RIGHT: "▷", DOWN: "▽", LEFT: "◁", UP: "△"}
@@ -57,15 +62,15 @@ def _shape(part: StateGraph) -> Shape:
 
 def natural_height(part: StateGraph) -> int:
     """Return the lines in which the title and the graph are not cramped."""
-    return 1 + graph_layout.natural_height(_shape(part))
+    return _HEADING_ROWS + graph_layout.natural_height(_shape(part))
 
 
 def draw(part: StateGraph, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the title and as much of the graph as fits in `height` lines of `width` cells."""
-    if height < 2 or not part.nodes:
+    if height <= _HEADING_ROWS or not part.nodes:
         return Picture([], [])
-    layout = graph_layout.lay_out(_shape(part), width, height - 1)
-    sheet = Sheet(width, min(height - 1, layout.bounds.height))
+    layout = graph_layout.lay_out(_shape(part), width, height - _HEADING_ROWS)
+    sheet = Sheet(width, min(height - _HEADING_ROWS, layout.bounds.height))
     dx, dy = _offset(part, layout, sheet, viewport.selected)
     for x, y, glyph, ink in _edge_cells(layout, part.edges):
         sheet.put(x + dx, y + dy, glyph, ink)
@@ -78,12 +83,13 @@ def draw(part: StateGraph, width: int, height: int, viewport: Viewport) -> Pictu
         if left < right:
             _draw_node(sheet, node, box)
         if left < right and 0 <= box.y + 1 < sheet.height:
-            items.append(Hotspot(box.y + 2, left, right - left, node.key))
-    heading = Sheet(width, 1)
+            items.append(Hotspot(_HEADING_ROWS + box.y + 1, left, right - left, node.key))
+    heading = Sheet(width, _HEADING_ROWS)
     total = len(part.nodes) + part.more
     has_unreached = any(node.is_unreached for node in part.nodes) or any(edge.is_unreached for edge in part.edges)
-    legend = (*LEGEND[:2], *UNREACHED_LEGEND, *LEGEND[2:]) if has_unreached else LEGEND
+    legend = (*UNREACHED_LEGEND, *GRAPH_LEGEND) if has_unreached else GRAPH_LEGEND
     put_title(heading, f"{part.title}: {total - hidden} of {total:,} states" if hidden else part.title, legend)
+    put_legend(heading, TOKEN_LEGEND, 1, 0, width)
     return Picture([clip_line(line, width) for line in (*heading.lines(), *sheet.lines())], items)
 
 

@@ -12,7 +12,6 @@ from typing import NamedTuple
 from engine.base.duration import brief_duration
 from engine.base.viewdata.main_view import Journey, Journeys, Stay
 from engine.base.viewdata.passages import DROPPED, Passage
-from widgets.kit.glyphs import PAST_DROP
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import clean, clip
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Picture, Viewport
@@ -128,9 +127,7 @@ def _draw_shares(sheet: Sheet, part: Journeys, width: int, height: int) -> int:
         counted += share.count
         sheet.put(start, 0, share.glyph * (round(counted * width / total) - start), f"{share.tone}~2")
     has_legend_row = height >= 16 or (height >= 8 and (height - row) % 2 == 1)  # journeys cannot use an odd row
-    has_past_drop = any(message.is_past for journey in part.journeys for message in journey.passages)
-    legends = (_LEGEND, _BRIEF_LEGEND)
-    for legend in (*[f"{text}  {PAST_DROP} before repair" for text in legends if has_past_drop], *legends):
+    for legend in (_LEGEND, _BRIEF_LEGEND):
         if x + len(legend) < width:
             sheet.put(width - len(legend), row, legend, "dim")
             break
@@ -191,7 +188,7 @@ def _journey_labels(
         ink = "accent" if is_attempt else "good"
         head = "▶" if has_ended else "▷"
         if is_lost and has_ended:
-            ink, head = "dim" if message.is_past else "bad", "─"
+            ink, head = "bad", "─"
         if is_selected:
             ink = "chosen!"
         source, target, corners = (sender_row, receiver_row, "╮╰") if is_attempt else (receiver_row, sender_row, "╯╭")
@@ -217,10 +214,8 @@ def _cause_numbers(
 
 def _result_label(message: Passage, x: int, y: int, delivery: int) -> _Label:
     """Return the mark at an arrow's end: a cross if it was lost, the `delivery` number, or a tick for an ack (0)."""
-    if message.is_past:
-        return _Label(x, y, PAST_DROP, "dim")
     if message.fate in DROPPED:
-        return _Label(x, y, "✕", "bad!")
+        return _Label(x, y, "✕ ", "bad!")
     return _Label(x, y, str(min(delivery, 9)) if delivery else "✓", "warn!" if delivery > 1 else "good!")
 
 

@@ -6,6 +6,7 @@ from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import groupby, pairwise
 from math import ceil
+from string import digits
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import SECOND, brief_duration
@@ -63,9 +64,8 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
     # The total height and the left margin do not depend on the grouping either.
     body_height = min(room, len(part.rows) * max(1, min(MAX_ROW_HEIGHT, room // max(1, len(part.rows)))))
     tops = [1 + ceil(body_height * position / len(rows)) for position in range(len(rows))] + [1 + body_height]
-    others = f" +{len(part.rows) - 1}" if len(part.rows) > room else ""
-    names = [*[row.name for row in rows], *[name + others for name in part.rows]]
-    left = min(MAX_NAME_WIDTH, max(map(len, names), default=0)) + 1
+    names_width = MAX_NAME_WIDTH if len(part.rows) > room else max([len(row.name) for row in rows], default=0)
+    left = min(MAX_NAME_WIDTH, names_width) + 1
     has_axis = 1 + body_height < height
     has_side_notes = not has_axis and width >= SIDE_NOTES_MIN_PANE_WIDTH
     body_width = width - left - (SIDE_NOTES_WIDTH if has_side_notes else 0)
@@ -115,10 +115,19 @@ def _rows(part: Ledgers, room: int) -> list[LedgerRow]:
     for row in sorted(rows, key=lambda row: row.agent in part.down):  # name a group after a running agent
         by_ledger.setdefault(row.cells, []).append(row)
     groups = sorted(sorted(by_ledger.values(), key=len, reverse=True)[:room], key=lambda group: group[0].agent)
-    return [
-        first._replace(name=f"{first.name} +{len(rest)}", agents=1 + len(rest)) if rest else first
-        for first, *rest in groups
-    ]
+    return [group[0]._replace(name=_group_name(group, len(rows)), agents=len(group)) for group in groups]
+
+
+def _group_name(group: Sequence[LedgerRow], total: int) -> str:
+    """Name agents that share a row, as in `node-1,2,4`. If that does not fit, count them."""
+    first, *rest = group
+    if not rest:
+        return first.name
+    if len(group) == total:
+        return f"all {total:,}"
+    prefix = first.key.rstrip(digits)
+    name = ",".join([first.name, *[clean(row.key).removeprefix(prefix) for row in rest]])
+    return name if len(name) <= MAX_NAME_WIDTH else f"{len(group):,} of {total:,}"
 
 
 def _draw_legend(sheet: Sheet, part: Ledgers, width: int) -> None:
@@ -164,13 +173,15 @@ def _draw_outage_boundaries(sheet: Sheet, part: Ledgers, left: int, pitch: int, 
 
 
 def _draw_side_notes(sheet: Sheet, part: Ledgers, times: Sequence[int]) -> None:
-    """Draw the range of the submission `times` and the name of the latest visible outage in the right margin."""
+    """Explain the marks of the visible outages in the right margin, and give the range of the submission `times`."""
     if not times:
         return
-    notes = [(f"{times[0] // SECOND}s–{ceil(times[-1] / SECOND)}s", "dim")]
+    span = f"{times[0] // SECOND}–{ceil(times[-1] / SECOND)}s"
+    notes = [(f"sent {span}" if len(f"sent {span}") < SIDE_NOTES_WIDTH else span, "dim")]
     outages = [outage for outage in part.outages if outage.end < 0 or outage.end >= times[0]]
     if outages:
-        notes.append((f"╱ {clean(outages[-1].text)}", outages[-1].tone))
+        healed = [("✓ heal", "good")] if any(outage.end >= 0 for outage in outages) else []
+        notes = [(f"╱ {clean(outages[-1].text)}", outages[-1].tone), *healed, *notes]
     for y, (text, ink) in enumerate(notes, 1):
         sheet.put(sheet.width - SIDE_NOTES_WIDTH + 1, y, clip(text, SIDE_NOTES_WIDTH - 1), ink)
 

@@ -33,7 +33,7 @@ WIDE_TILE_WIDTHS = (6, 4)  # used while all entries fit
 COMMITTED_TEXTS = ("committed entry of term 1", "committed")
 SOLID_LEGEND, BRACKETS_LEGEND = (" 1 ", "plain/reverse", COMMITTED_TEXTS), ("[1]", "plain!", COMMITTED_TEXTS)
 LEGEND = (
-    (f"{EDGE}1{EDGE}", "plain", ("not known to be committed", "not known committed")),
+    (f"{EDGE}1{EDGE}", "plain", ("not known to be committed", "unconfirmed")),
     (MATCH_INDEX, "accent!", ("matchIndex", "matchIndex")),
 )
 TIMER_LEGEND = (countdown.SAMPLE, countdown.INK, ("election timer", "election timer"))
@@ -127,6 +127,8 @@ def _draw_legend(sheet: Sheet, part: Logs, *, has_timers: bool, is_solid: bool) 
     legend = [*[TIMER_LEGEND] * has_timers, SOLID_LEGEND if is_solid else BRACKETS_LEGEND, *LEGEND]
     if any(row.signs for row in part.rows):
         legend.insert(-1, MEMBERSHIP_LEGEND)  # before matchIndex, which gives way if the line is full
+    if side := min([row.side for row in part.rows if row.side], default=""):
+        legend.append((*side_badge(side, len(side)), ("side", "side")))
     x = 0
     is_brief = sum([len(sign) + len(texts[0]) + 4 for sign, _, texts in legend]) > sheet.width
     for sign, ink, texts in legend:

@@ -49,7 +49,7 @@ def preferred_height(part: OrgChart) -> int:
 def draw(part: OrgChart, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the levels that fit, and count the agents below them. Agents are selectable by name."""
     sheet = Sheet(width, height)
-    put_title(sheet, part.title, [LegendEntry(kind.glyph, kind.tone, kind.meaning) for kind in part.legend])
+    put_title(sheet, part.title, _legend(part))
     if not part.nodes or height < 2 or width < 1:
         return Picture(sheet.lines(), [])
     depths = _depths(part)
@@ -68,6 +68,13 @@ def draw(part: OrgChart, width: int, height: int, viewport: Viewport) -> Picture
     steps = [(number, names[cause.way[-1]]) for number, cause in viewport.numbered if cause.way[-1] in names]
     put_numbers(sheet, [(number, item.x + item.width + 1, item.y) for number, item in steps])
     return Picture(sheet.lines(), [item for item in items if item.y < height])
+
+
+def _legend(part: OrgChart) -> list[LegendEntry]:
+    """Return the entries of the scenario, after that of a broken link if there is one."""
+    is_broken = not all(node.is_linked for node in part.nodes[1:])
+    entries = [LegendEntry(kind.glyph, kind.tone, kind.meaning) for kind in part.legend]
+    return [LegendEntry(PARTITION, "bad", "no link"), *entries] if is_broken else entries
 
 
 # Layout
@@ -159,23 +166,28 @@ def _draw_node(sheet: Sheet, node: OrgNode, place: _Place, height: int, selected
     gauge = ("·", "faint") if node.progress is None else (shade(max(0.01, node.progress)), node.tone)
     if height == 1 and not badge[0]:
         badge = gauge
+    spaced = (f"{badge[0]} " if badge[0] else "", badge[1])
     number = name[len(name.rstrip("0123456789")) :] or name
-    choices = [[badge, (name, name_ink)], [badge, (number, name_ink)], [badge if badge[0] else ("●", name_ink)]]
-    item = _put_centred(sheet, place, place.y, next(one for one in choices if _length(one) <= place.width))
+    label = next((label for label in (name, number) if len(badge[0] + label) <= place.width), "")
+    # The space after a badge may use the gap between two nodes.
+    pieces = [spaced, (label, name_ink)] if label else [badge if badge[0] else ("●", name_ink)]
+    item = _put_centred(sheet, place, place.y, pieces)
     if height > 1:
-        with_text = height == 2 and bool(text) and place.width >= _MAX_BAR_WIDTH + len(text)
+        with_text = height == 2 and node.progress is not None and place.width >= _MAX_BAR_WIDTH + len(text)
         bar = _bar(node, min(_MAX_BAR_WIDTH, place.width - (place.width > 4))) if place.width > 1 else [gauge]
         _put_centred(sheet, place, place.y + 1, bar)
         if with_text:
             sheet.put(place.x + _MAX_BAR_WIDTH // 2 + 2, place.y + 1, text, node.tone)
-    if height > 2 and len(text) <= place.width:
-        _put_centred(sheet, place, place.y + 2, [(text, "dim" if node.progress is None else node.tone)])
+    if height > 2 and node.progress is not None and len(text) <= place.width:
+        _put_centred(sheet, place, place.y + 2, [(text, node.tone)])
     return Hotspot(place.y, item[0], item[1], node.name)
 
 
 def _bar(node: OrgNode, width: int) -> list[tuple[str, str]]:
+    """Return the progress bar or, for a node without work, its status."""
     if node.progress is None:
-        return [("·" * width, "faint")]
+        text = clean(node.text)
+        return [(text, "dim") if len(text) <= width else ("·", "faint")]
     filled = int(node.progress * width)
     return [("█" * filled, node.tone), (PROGRESS_REMAINING * (width - filled), f"{node.tone}~3")]
 

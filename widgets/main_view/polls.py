@@ -24,7 +24,7 @@ _MIN_TEXT_WIDTH = 44  # reserved for everything but the votes, so that the neigh
 
 def natural_width(part: Polls, height: int) -> int:
     """Return the width at which all names and outcomes are shown in full."""
-    fields = zip(*[(poll.group, poll.name, poll.words) for poll in part.polls], strict=True)
+    fields = zip((*part.heads, ""), *[(poll.group, poll.name, poll.words) for poll in part.polls], strict=True)
     text_width = sum([max(map(cells, texts)) + _GAP for texts in fields])
     return max(_MIN_TEXT_WIDTH, text_width) + len(part.voters) * (max(map(cells, part.voters), default=0) + 1)
 
@@ -40,11 +40,14 @@ def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
     shown = part.polls[-max(1, height - 2) :]
     hidden = len(part.polls) - len(shown)
     _draw_legend(sheet, part.legend, b"".join([poll.votes for poll in shown]), cells(title))
-    group_width = max([cells(clean(poll.group)) for poll in shown])
-    name_width = max([cells(clean(poll.name)) for poll in shown])
+    group_head, name_head = map(clean, part.heads)
+    group_width = max([cells(group_head), *[cells(clean(poll.group)) for poll in shown]])
+    name_width = max([cells(name_head), *[cells(clean(poll.name)) for poll in shown]])
     left = group_width + _GAP + name_width + _GAP
     voter_width, headings = _voter_columns(part.voters, width - left - _GAP - _MIN_OUTCOME_WIDTH)
-    if hidden and height > 2:  # without a count, because the view holds only the latest polls
+    if any(part.heads) and height > 2:
+        sheet.put(0, 1, f"{group_head:{group_width + _GAP}}{name_head}", "dim")
+    elif hidden and height > 2:  # without a count, because the view holds only the latest polls
         sheet.put(0, 1, clip(f"{OMITTED} earlier", left - 1), "dim")
     prefix = clean(part.voters[0]).removesuffix(headings[0]) if headings else ""
     if len(prefix) == 1:  # keep the v of v1, v2 and v3
@@ -98,7 +101,7 @@ def _draw_votes(sheet: Sheet, part: Polls, poll: Poll, x: int, y: int, voter_wid
 def _draw_legend(sheet: Sheet, legend_cells: Sequence[MatrixCell], votes: bytes, title_width: int) -> None:
     """Draw the legend. If it does not fit, prefer the entries in `votes`, and later ones, which are harder to guess."""
     entries: dict[int, Line] = {}
-    room = sheet.width - title_width - 1
+    room = sheet.width - title_width - 1 if title_width else sheet.width + _GAP  # the first gap may be cut off
     for index in sorted(range(len(legend_cells)), key=lambda index: (index not in votes, -index)):
         entry: Line = [
             ("  ", "plain"),

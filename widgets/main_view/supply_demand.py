@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import OrderBook
+from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.viewport import Picture
 
-MIN_WIDTH = 24
+MIN_WIDTH = 26
 _MIN_ROWS = 3
 _TRADE = "◆"
 
@@ -15,12 +16,14 @@ _TRADE = "◆"
 def draw(part: OrderBook, width: int, height: int, demand_ink: str, supply_ink: str) -> Picture:
     """Draw the curves, with quantity to the right and price upwards. The nth trade is marked at the nth unit."""
     sheet = Sheet(width, height)
-    sheet.put(0, 0, "Supply and demand", "title!")
+    put_title(sheet, "Supply and demand", [LegendEntry(_TRADE, "good", "trade")])
     if part.demand and part.supply and height - 2 >= _MIN_ROWS:
         chart = _Chart(sheet, part)
         chart.draw_axis()
         chart.draw_curves(demand_ink, supply_ink)
         chart.draw_trades()
+        chart.label("demand", part.demand[0], demand_ink)
+        chart.label("supply", part.supply[0], supply_ink)
         chart.draw_caption()
     return Picture(sheet.lines(), [])
 
@@ -67,8 +70,6 @@ class _Chart:
         self._draw_steps(part.demand, demand_ink)
         self._draw_steps(part.supply, supply_ink)
         self._dots.draw_on(self._sheet, self._left, 1)
-        self._label("demand", part.demand[0], demand_ink)
-        self._label("supply", part.supply[0], supply_ink)
 
     def _draw_steps(self, prices: tuple[int, ...], ink: str) -> None:
         x, y = 0, self._y(prices[0])
@@ -79,7 +80,7 @@ class _Chart:
                 self._dots.line(x, next_y, next_x, next_y, ink, rank=2)
                 x, y = next_x, next_y
 
-    def _label(self, text: str, price: int, ink: str) -> None:
+    def label(self, text: str, price: int, ink: str) -> None:
         """Write `text` in the first gap of the row in which a curve starts, or of a row next to it."""
         start = self._row(price)
         for y in (start, start + 1, start - 1):
@@ -97,9 +98,4 @@ class _Chart:
         text = (
             f"equilibrium: {equilibrium[0]:,} at {format_decimal(equilibrium[1])}" if equilibrium else "no equilibrium"
         )
-        y = self._sheet.height - 1
-        self._sheet.put(0, y, text, "dim")
-        legend_x = self._sheet.width - len(f"{_TRADE} trade")
-        if legend_x > len(text) + 1:
-            self._sheet.put(legend_x, y, _TRADE, "good")
-            self._sheet.put(legend_x + 2, y, "trade", "dim")
+        self._sheet.put(0, self._sheet.height - 1, text, "dim")

@@ -111,7 +111,7 @@ def _draw_node(sheet: Sheet, node: WaitNode, place: Place, selected: str) -> Hot
     elif node.status != "none":
         glyph, glyph_ink = _CYCLE_GLYPH, f"{_INKS[node.status]}!"
     else:
-        glyph, glyph_ink = glyphs.NODE[node.tone], node.tone
+        glyph, glyph_ink = glyphs.DOT, f"@{node.id}"
     name_ink = "bad!/reverse" if node.status == "deadlock" else f"@{node.id}!"
     sheet.put(place.x, place.y, f"{glyph} ", glyph_ink)
     sheet.put_text(place.x + 2, place.y, _name(node), "chosen!" if node.name == selected else name_ink)
@@ -158,7 +158,10 @@ def _draw_title(sheet: Sheet, part: WaitGraph, hidden_nodes: int, hidden_edges: 
         legend.insert(0, LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden_nodes)} more"))
     elif hidden_edges:
         legend.insert(0, LegendEntry(glyphs.OMITTED, "dim", f"{plural(hidden_edges, 'edge')} hidden"))
-    put_title(sheet, part.title, [*legend, LegendEntry("─▶", "dim", "waits for")])
+    arrow = LegendEntry("─▶", "dim", "waits for")
+    if cells(clean(part.title)) + sum([entry.width for entry in (*legend, arrow)]) <= sheet.width:
+        legend.append(arrow)
+    put_title(sheet, part.title, legend)
 
 
 RENDERER = Renderer(WaitGraph, draw, Width(MIN_WIDTH, natural=natural_width))

@@ -101,7 +101,7 @@ DELEGATION_TREE = ChartGuide(
     {
         "█ ░": "finished and remaining work; narrow bars use the shades in between",
         "▒ ▓": "partly finished work, in a bar of one cell",
-        "·": "no order, or the agent is down",
+        "·": "where no word fits: the agent is idle or down",
         "▼ ▲ •": "an order, a result, a progress report",
         "♛": "an acting lead",
         "╎": "a broken link",

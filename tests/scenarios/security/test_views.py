@@ -15,12 +15,12 @@ def rows(sim):
 def test_each_decision_shows_the_interference_and_the_check_that_stopped_it():
     script = "at 0s task c-2 write 1"
     assert rows(run(script, rate=0, attack="replay")) == [
-        ("replayed", "✓✓✗·", "✗ nonce already used"),
+        ("replayed", "✓✓✗ ", "✗ nonce already used"),
         ("encrypted", "✓✓✓✓", "✓ accepted"),
     ]
     assert rows(run(script, rate=0, attack="alter", encryption=False)) == [
         ("overheard", "○✓✓✓", "✓ accepted"),
-        ("altered", "○✗··", "✗ bad signature"),
+        ("altered", "○✗  ", "✗ bad signature"),
     ]
     forged = rows(run(script, rate=0, attack="impersonate", signatures=False))[0]
     assert forged == ("forged", "✓○✓✓", "! forgery accepted")

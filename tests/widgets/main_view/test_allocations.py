@@ -17,13 +17,13 @@ def draw(rows, width, height):
 
 def test_a_bar_shows_each_holder_and_what_is_free():
     picture = draw([CPU], 49, 3)
-    assert text_lines(picture)[1:] == [f"cpu   p0 2 {'█' * 14} p1✕ 1 ▒▒▒{'·' * 10} 3/4", "     ◂ p2"]
+    assert text_lines(picture)[1:] == [f"cpu   p0: 2 {'█' * 13} ✕ p1: 1 ▒{'·' * 10} 3/4", "     queue: p2"]
     assert [item.key for item in picture.items] == ["cpu"]
 
 
 def test_a_low_pane_has_the_queue_beside_the_bar_and_counts_hidden_rows():
     title, row = text_lines(draw([CPU, CPU, CPU], 49, 2))
-    assert "⋯ 2 more" in title and row.endswith("3/4 ◂ p2")
+    assert "⋯ 2 more" in title and row.endswith("3/4 queue: p2")
 
 
 def test_a_wide_name_takes_two_cells_for_each_character():

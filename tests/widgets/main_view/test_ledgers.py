@@ -46,21 +46,22 @@ def test_each_agent_has_a_row_and_each_transaction_a_column() -> None:
 def test_agents_with_equal_ledgers_share_a_row_in_a_low_pane() -> None:
     rows = [bytes([1, 1])] * 4 + [bytes([1, 0])] * 3
     picture = draw(view(*rows), 60, 5, DEFAULT_VIEWPORT)
-    assert text_lines(picture)[1:4:2] == ["node-1 +3 █████ █████", "node-5 +2 █████ ·····"]
+    assert text_lines(picture)[1:4:2] == ["node-1,2,3,4 █████ █████", "node-5,6,7   █████ ·····"]
     assert [item.key for item in picture.items] == ["node-1", "node-5"]
 
 
 def test_the_axis_is_dropped_before_a_group() -> None:
     rows = [bytes([1, 1])] * 4 + [bytes([1, 0])] * 3
     lines = text_lines(draw(view(*rows), 60, 3, DEFAULT_VIEWPORT))
-    assert [line[:21] for line in lines[1:]] == ["node-1 +3 █████ █████", "node-5 +2 █████ ·····"]
+    assert [line[:24] for line in lines[1:]] == ["node-1,2,3,4 █████ █████", "node-5,6,7   █████ ·····"]
 
 
 def test_without_an_axis_the_rows_show_the_time_range_and_the_outages() -> None:
     outage = Stay(3 * SECOND, 12 * SECOND, "partition", "bad")
     lines = text_lines(draw(view(bytes(4), bytes(4), outages=(outage,)), 76, 3, DEFAULT_VIEWPORT))
-    assert lines[1].split() == ["node-1", "·····╱·····", "·····✓·····", "0s–15s"]
-    assert lines[2].endswith("╱ partition")
+    assert lines[1].split() == ["node-1", "·····╱·····", "·····✓·····", "╱", "partition"]
+    assert lines[2].endswith("✓ heal")
+    assert text_lines(draw(view(bytes(4), bytes(4)), 76, 3, DEFAULT_VIEWPORT))[1].endswith("sent 0–15s")
 
 
 def test_the_legend_lists_every_glyph_of_a_state() -> None:

@@ -72,7 +72,7 @@ def test_any_logs_fit_any_size() -> None:
 def test_one_line_per_server_keeps_status_votes_and_match_index() -> None:
     rows = replace(ROWS[0], health=Health.BYZANTINE), ROWS[1], replace(ROWS[1], votes=(2, 1, 3), matched=-1)
     assert text(Logs("logs", rows, ()), 58, 5)[:4] == [
-        "[1] committed   ░1░ not known committed   ▴ matchIndex",
+        "[1] committed   ░1░ unconfirmed   ▴ matchIndex",
         "♛☠s1 leads term 2  [ 1 ] [ 1 ] [ 2 ] ░ 2 ░",
         "  s2 term 2        [ 1 ] [ 1 ] ░ 2 ░▴",
         "  s2 ●●○✕ votes    [ 1 ] [ 1 ] ░ 2 ░",
@@ -90,7 +90,7 @@ def test_messages_below_the_logs_have_a_lane_for_each_server_or_are_not_shown() 
 
 
 def test_a_membership_change_is_in_the_legend() -> None:
-    assert text(LOGS, 62, 8)[0].endswith("⇄ members")
+    assert text(LOGS, 54, 8)[0].endswith("⇄ members")
 
 
 def test_a_log_that_ends_before_the_visible_range_does_not_look_empty() -> None:

@@ -21,7 +21,7 @@ def draw(part, width, height):
 def test_the_three_panels_fit_a_small_terminal():
     picture = draw(BOOK, 76, 12)
     lines = text_lines(picture)
-    assert lines[0].split() == ["Order", "book", "spread", "5", "│", "Trades", "│", "Supply", "and", "demand"]
+    assert " ".join(lines[0].split()) == "Order book spread 5 │ Trades │ Supply and demand ◆ trade"
     assert lines[2].split()[:6] == ["b-1", "×1", "99", "104", "×12", "s-1"]
     assert "101 ×3 s-2→b-9" in lines[1]
     assert all(text in "\n".join(lines[1:]) for text in ("demand", "supply", "◆", "equilibrium: 2 at 102.5"))

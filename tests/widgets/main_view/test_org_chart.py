@@ -25,8 +25,8 @@ def test_progress_health_and_broken_links_are_shown():
     assert [line.split() for line in lines[3:]] == [
         ["╭─────┴─────╮"],
         ["│", "╎"],
-        ["w-1", "✕w-2"],
-        ["█████░░░░░", "··········"],
+        ["w-1", "✕", "w-2"],
+        ["█████░░░░░"],
     ]
 
 

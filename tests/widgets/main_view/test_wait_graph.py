@@ -31,7 +31,7 @@ def test_a_deadlock_is_marked_by_glyph_and_colour():
     edges = [WaitEdge(0, 1, "gpu", "deadlock"), WaitEdge(1, 0, "cpu", "deadlock"), WaitEdge(2, 0, "disk")]
     picture = draw([node(0, "deadlock"), node(1, "deadlock"), node(2)], edges, height=16)
     text = "\n".join(text_lines(picture))
-    assert all(part in text for part in ("↻ deadlock", "↻ p0", "↻ p1", "◈ p2", "gpu", "cpu"))
+    assert all(part in text for part in ("↻ deadlock", "↻ p0", "↻ p1", "• p2", "gpu", "cpu"))
     assert inks_of(picture, "p0") == {"bad!/reverse"}
 
 

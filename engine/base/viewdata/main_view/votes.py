@@ -34,6 +34,7 @@ class Polls(MainViewPart, frozen=True):
     voters: tuple[str, ...]
     polls: tuple[Poll, ...]
     legend: tuple[MatrixCell, ...]
+    heads: tuple[str, str] = ("", "")  # the headings of the polls' groups and names
 
     guide: ClassVar[ChartGuide] = chart_guides.SIGNATURES
 
