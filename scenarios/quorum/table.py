@@ -29,13 +29,14 @@ def shown_clients(sim: Simulation) -> list[Client]:
 def answer_table(sim: Simulation, ring: HashRing) -> TextTable:
     """Return a row for each of the first clients, and below them a row for each key of `ring`."""
     clients = shown_clients(sim)
-    answers = latest_answers(sim, {client.id for client in clients})
+    callers = [client.id for client in clients if client.operation or client.last_call]
+    answers = latest_answers(sim, {client for client in callers if not sim.lifecycle.is_down(client)})
     rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
     rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
-    hidden = ring.other_keys
+    hidden, placement = ring.other_keys, current_ring(sim)
     for column, key in enumerate(ring.keys):
         copies = [(node.id, copy) for node in ring.nodes if (copy := node.copies[column])]
-        if not dict(copies).keys() >= set(current_ring(sim).replicas(key.name)):  # `ring` has only the first nodes
+        if not dict(copies).keys() >= set(placement.replicas(key.name)):  # `ring` has only the first nodes
             hidden += 1
             continue
         cells = [_agent_cell(sim, node, *_describe_copy(copy)) for node, copy in copies]
