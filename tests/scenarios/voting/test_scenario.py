@@ -161,7 +161,7 @@ def test_a_preflib_file_defines_the_electorate(tmp_path: Path) -> None:
     file.write_text(f"{CITIES}4: 1, {{2, 3}}\n3: 2,3,1\n2: 3,2\n", encoding="utf-8")
     sim = run_election(culture="file", profile=str(file))
     assert metric_values(sim, "winner condorcet_winner messages") == ["Bern", "Basel {BS}", 27]
-    assert "plurality ♛ Bern" in rendered(sim, 160, 20)
+    assert "plurality Bern wins" in rendered(sim, 160, 20)
 
 
 @pytest.mark.parametrize("line", ["1: 1,1", "1: 4", "1,2", "1: {1,2", "1: 1 2", "x: 1"])
@@ -202,9 +202,9 @@ def test_an_invalid_command_is_refused(command: str) -> None:
 
 def test_the_main_view_has_each_rules_winner_and_the_matrix() -> None:
     sim = run_election(**TUTORIALS["rules"].params, rule="approval")
-    for text in ("plurality ♛ M", "borda ♛ N", "irv ♛ K", "N 68✓ 68✓ 58✓ ·", "N is the Condorcet winner"):
+    for text in ("plurality M wins", "borda N wins", "irv K wins", "N 68✓ 68✓ 58✓ ·", "N is the Condorcet winner"):
         assert text in rendered(sim, 80, 10)
-    assert "▸ approval ♛ N" in rendered(sim, 40, 4)
+    assert "▸ approval N wins" in rendered(sim, 40, 4)
     assert metric_values(sim, "rules_agree") == [5]
 
 
@@ -219,6 +219,6 @@ def test_the_main_view_shows_the_state_of_the_poll_and_accounts_for_all_voters()
     assert "Poll 1: overdue" in rendered(sim, 120, 24)
     assert "tie" not in rendered(sim, 120, 24), "the only tie is in the first round of the run-off"
     assert Framer(sim).headline().texts[-1] == "the chair is not running"
-    rigged = rendered(run_election("at 0s byzantine chair rigs"), 78, 18)
+    rigged = rendered(run_election("at 0s byzantine chair rigs"), 83, 18)
     assert "“A” declared" in rigged and "── D 11 ──" in rigged and "A 11 B 7" in rigged and "23 more" in rigged
     assert "32 of 41" in rendered(run_election(voters=40), 120, 24)
