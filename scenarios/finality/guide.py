@@ -19,7 +19,7 @@ GUIDE = Guide(
     ),
     main_view=(
         "Each side shows the state of the payments in its nodes' ledgers, with time running to the right. The "
-        "totals use the state on most nodes, except that a payment counts as reverted or mined again if that "
+        "totals use the state on most nodes, except that a payment counts as reverted if that "
         "happened on any node. A payment that loses its block before it has settled is pending again. A zoomed side "
         "adds the charts of its own scenario."
     ),
@@ -27,8 +27,7 @@ GUIDE = Guide(
         "·": "pending",
         "░": "in a block, but not settled",
         "█": "settled",
-        "▞": "settled, and then reverted by a reorg",
-        "▓": "reverted, and then mined again",
+        "▞": "settled, and then reverted by a reorg; the mark stays if it is mined again",
         "–": "never sent, for example because the payer was down",
         "╱": "the start of a partition or an outage",
         "✓": "its end; in the totals, nothing was reverted",

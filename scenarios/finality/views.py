@@ -18,9 +18,7 @@ LEGEND = (
     MatrixCell("·", "pending", "plain"),
     MatrixCell("░", "in a block", "accent"),
     MatrixCell("█", "settled", "good"),
-    MatrixCell("▞", "reverted", "bad"),
-    MatrixCell("▓", "mined again", "warn"),
-    MatrixCell("▓", "mined again", "warn"),  # and settled again
+    *[MatrixCell("▞", "reverted", "bad")] * 3,  # the mark stays after the payment is mined again, and settles again
 )
 NEVER_SENT, PENDING, IN_BLOCK, SETTLED, REVERTED, REINCLUDED, RESETTLED = range(len(LEGEND))
 
@@ -118,8 +116,6 @@ def _ledgers_view(
     ]
     if in_blocks:
         shares.append(Share("in a block", confirming, "accent", "░"))
-    if reincluded := sum([REINCLUDED in column or RESETTLED in column for column in zip(*rows, strict=True)]):
-        shares.append(Share("mined again", reincluded, "warn", "▓"))
     if unsent := majority.count(NEVER_SENT):
         shares.append(Share("never sent", unsent, "dim", "–"))
     count = len(rows)

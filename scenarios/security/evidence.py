@@ -46,7 +46,7 @@ class Breach(Struct, frozen=True):
 
 
 class Score(Struct):
-    """What the adversary has tried and achieved since it began its current attack."""
+    """The attempts and successes of the adversary since it began its current attack."""
 
     attempts: int = 0
     accepted: int = 0  # forged or repeated requests

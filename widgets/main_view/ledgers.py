@@ -97,7 +97,7 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
     if not has_axis and pitch > 1:
         _draw_outage_boundaries(sheet, part, left, pitch, shown)
     if has_side_notes:
-        _draw_side_notes(sheet, part, shown)
+        _draw_side_notes(sheet, part, shown, has_marks=pitch > 1)
     put_numbers(sheet, numbers)
     _draw_time_axis(sheet, part, left, pitch, first, 1 + body_height)
     return Picture(sheet.lines(), items)
@@ -159,7 +159,7 @@ def _draw_legend(sheet: Sheet, part: Ledgers, width: int) -> None:
 
 def _state_glyphs(part: Ledgers, share: Share) -> str:
     """Return the glyphs of the cells that `share` counts. One state can have several, such as `░▒`."""
-    glyphs = [cell.glyph for cell in part.legend if cell.meaning == share.text]
+    glyphs = dict.fromkeys([cell.glyph for cell in part.legend if cell.meaning == share.text])
     return "".join(glyphs) if len(glyphs) > 1 else share.glyph
 
 
@@ -172,14 +172,14 @@ def _draw_outage_boundaries(sheet: Sheet, part: Ledgers, left: int, pitch: int, 
                     sheet.put(left + pitch * bisect_left(times, time) - 1, y, glyph, ink)
 
 
-def _draw_side_notes(sheet: Sheet, part: Ledgers, times: Sequence[int]) -> None:
+def _draw_side_notes(sheet: Sheet, part: Ledgers, times: Sequence[int], *, has_marks: bool) -> None:
     """Explain the marks of the visible outages in the right margin, and give the range of the submission `times`."""
     if not times:
         return
     span = f"{times[0] // SECOND}–{ceil(times[-1] / SECOND)}s"
     notes = [(f"sent {span}" if len(f"sent {span}") < SIDE_NOTES_WIDTH else span, "dim")]
     outages = [outage for outage in part.outages if outage.end < 0 or outage.end >= times[0]]
-    if outages:
+    if outages and has_marks:
         healed = [("✓ heal", "good")] if any(outage.end >= 0 for outage in outages) else []
         notes = [(f"╱ {clean(outages[-1].text)}", outages[-1].tone), *healed, *notes]
     for y, (text, ink) in enumerate(notes, 1):
