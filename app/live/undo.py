@@ -10,12 +10,12 @@ from app.live.runs import Runs
 from app.rewinding.branches import Branch, ForkPoint, Position
 from engine.base.errors import CommandError
 
-NOTHING_TO_UNDO = "Nothing to undo: no fault or command of yours is left to take back."
+NOTHING_TO_UNDO = "Nothing to undo: you have given no fault or command, or have undone them all."
 CANNOT_BRANCH = "Cannot undo: real programs cannot return to an earlier moment. Repair the fault instead."
 
 
 class _Action(NamedTuple):
-    """What one key, dialog or typed line did, and where each run was just before."""
+    """The commands of one key, dialog or typed line, and the position of each run just before them."""
 
     steps: list[str]
     group: object
@@ -25,7 +25,7 @@ class _Action(NamedTuple):
 
 
 class Undone(NamedTuple):
-    """The `steps` that were taken back, and the branch and the position from which the run continues."""
+    """The `steps` that were undone, and the branch and the position from which the run continues."""
 
     steps: list[str]
     branch: Branch
@@ -33,7 +33,7 @@ class Undone(NamedTuple):
 
 
 class UndoLog:
-    """The actions that have changed `runs` since they were opened, and have not been taken back."""
+    """The actions that have changed `runs` since they were opened, and have not been undone."""
 
     def __init__(self, runs: Runs) -> None:
         self._runs = runs
@@ -84,7 +84,7 @@ class UndoLog:
         number = action.branch
         if action.input_counts != tuple([len(history.tree.branches[number].given) for history in runs.histories]):
             number = runs.add_branch(number, action.points)
-            # An earlier action must not lead back to the old branch, which has the action that was just taken back.
+            # An earlier action must not lead back to the old branch, which has the action that was just undone.
             self._actions = [
                 one._replace(branch=number) if one.branch == action.branch else one for one in self._actions
             ]

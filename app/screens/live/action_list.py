@@ -62,7 +62,7 @@ _REPAIR_HELP = {
     "byzantine": "Follow the protocol again",
     "unhold": "Release the messages and timers that are held",
 }
-"""What each repair does, by the name of its command. The others restore links."""
+"""The description of each repair, by the name of its command. The others restore links."""
 _LINK_REPAIR_HELP = "Remove the latency, loss and other link faults"
 
 

@@ -24,9 +24,9 @@ from app.screens.live.odds import OddsController
 from app.screens.live.panes import LivePanes
 from app.screens.live.playback import PlaybackController
 from app.screens.live.redraw_schedule import STATUS, due_parts, next_frame_at_max_speed
+from app.screens.live.replay_notice import replay_notice
 from app.screens.live.selection import SelectionController
 from app.screens.live.shown_run import ShownRun
-from app.screens.live.undo import replay_notice
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import Frame, Headline, StatusView
 from engine.views.events import with_older_key_events
