@@ -15,7 +15,7 @@ from scenarios.quorum.versions import format_versions
 MAX_CLIENTS = 4
 TOMBSTONE = "deleted"
 OTHER_ROWS = 3  # two rows of headings and the gap between the clients and the keys
-MIN_WIDTHS = (13, 12, 15, 15)
+MIN_WIDTHS = (13, 11, 15, 15)
 _ANSWER_TONES: dict[Answer, Tone] = {"answered": "good", "pending": "dim", "no answer": "bad"}
 
 Row = tuple[TableCell, ...]
@@ -67,7 +67,7 @@ def _describe_copy(copy: KeyCopy) -> tuple[str, Tone]:
     value = copy.text or "nothing"
     if copy.status == "latest":
         return value, "plain" if copy.text else "dim"
-    return f"{value} ({copy.status})", "warn" if copy.status == "stale" else "violet"
+    return f"{value}, {copy.status}", "warn" if copy.status == "stale" else "violet"
 
 
 def _agent_cell(sim: Simulation, agent: int, text: str, tone: Tone) -> TableCell:

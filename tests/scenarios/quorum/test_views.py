@@ -33,7 +33,7 @@ def test_the_default_view_shows_which_replicas_answered_and_what_they_hold():
         "c2 get x ✗ timed out n1 answered ✕ n2 no answer ✕ n3 no answer",
         "c3 idle",
     ]
-    assert "x n1 b ✕ n2 b ✕ n3 a (stale)" in rows(sim)
+    assert "x n1 b ✕ n2 b ✕ n3 a, stale" in rows(sim)
 
 
 def test_a_request_in_flight_is_pending():
