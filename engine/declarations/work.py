@@ -47,7 +47,7 @@ class Harm(Struct, frozen=True):
 
 
 class Work(Struct, frozen=True):
-    """The work of a run at one moment, as in "24 requests committed, 2 waiting"."""
+    """The work of a run at one moment, as in "24 requests committed, 2 unfinished"."""
 
     noun: str
     """The name of a unit of work, in the singular."""

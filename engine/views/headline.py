@@ -125,7 +125,7 @@ def _is_warning(candidate: Headline) -> bool:
 def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headline]:
     """Yield a headline if the run is stalled. The highest warning among the scenario's `own` follows as its cause.
 
-    The cause leaves out its countdown, which would promise an end to the stall. A narrow line omits the waiting work
+    The cause leaves out its countdown, which would promise an end to the stall. A narrow line omits the unfinished work
     before the cause. A pending liveness invariant is named, unless the scenario measures its own work.
     """
     stall = None if end_reason(sim) else stall_of(sim)
@@ -135,7 +135,7 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
     if stall is not None:
         work, duration = stall.work, _format_stall_duration(stall.duration)
         brief = f"Stalled: no {work.noun} {work.verb} for {duration}"
-        full = f"{brief}, {work.waiting:,} waiting" if work.waiting else brief
+        full = f"{brief}, {work.waiting:,} unfinished" if work.waiting else brief
         shortest = f"Stalled for {duration}"
         invariant = stuck.invariant if stuck else next(iter(pending_invariants(sim)), "")
         if invariant and not causes:

@@ -25,7 +25,7 @@ from engine.base.viewdata.main_view import (
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
-from engine.views.parts.lifelines import Samples, lifelines, samples_since, with_faults
+from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
 from scenarios.scaling import cluster, metrics, waiting
 from scenarios.scaling.manager import Manager
@@ -236,7 +236,7 @@ def _row_label(sim: Simulation, agent: int) -> tuple[str, Tone]:
     return text, "dim" if tone == "good" else tone
 
 
-def _size_curves(sim: Simulation, samples: Samples) -> tuple[Curve, ...]:
+def _size_curves(sim: Simulation, samples: TimelineSamples) -> tuple[Curve, ...]:
     """Return the queue length and the numbers of ready and desired workers over time."""
     xs = tuple([time / SECOND for time in (*samples.times, sim.now)])
     queued, ready, desired = cluster.count_waiting(sim), len(cluster.ready_workers(sim)), cluster.desired_size(sim)
@@ -248,7 +248,7 @@ def _size_curves(sim: Simulation, samples: Samples) -> tuple[Curve, ...]:
     return tuple([Curve(label, xs, (*samples.values[name], float(last))) for name, label, last in series])
 
 
-def _spike_periods(sim: Simulation, samples: Samples) -> tuple[Period, ...]:
+def _spike_periods(sim: Simulation, samples: TimelineSamples) -> tuple[Period, ...]:
     """Return the periods in which the load was well above the usual one."""
     usual = sim.params.arrival_rate / sim.params.service_rate
     if not usual:

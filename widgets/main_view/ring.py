@@ -11,8 +11,8 @@ from widgets.kit.legend import LegendEntry
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, format_count
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Viewport
-from widgets.main_view.ring_places import Ring, arrange, partition_sides
-from widgets.main_view.ring_trails import INFECTION_LEGEND, MESSAGE_LEGEND, Step, draw_messages, draw_steps
+from widgets.main_view.ring_places import RingPlaces, arrange, partition_sides
+from widgets.main_view.ring_trails import INFECTION_LEGEND, MESSAGE_LEGEND, PathStep, draw_messages, draw_steps
 
 MIN_WIDTH = 24
 MIN_HEIGHT = 7
@@ -100,7 +100,7 @@ def _agent_mark(members: Sequence[RingMember], informed: set[int], *, is_shared:
     return (INFORMED, "accent!") if share else (UNINFORMED, "dim")
 
 
-def _draw_names(sheet: Sheet, ring: Ring, selected: RingMember | None) -> None:
+def _draw_names(sheet: Sheet, ring: RingPlaces, selected: RingMember | None) -> None:
     """Write the names that fit outside the ring. If that of the selected agent does not, it goes inside."""
     placement = ring.placement
     for agent, (x, y, name) in placement.names.items():
@@ -114,7 +114,7 @@ def _draw_names(sheet: Sheet, ring: Ring, selected: RingMember | None) -> None:
         sheet.put_text(left, rows[0], name, "chosen!")
 
 
-def _draw_counts(sheet: Sheet, ring: Ring, members: Sequence[RingMember], informed: set[int]) -> None:
+def _draw_counts(sheet: Sheet, ring: RingPlaces, members: Sequence[RingMember], informed: set[int]) -> None:
     """Count the running agents that are informed: in the middle of the ring, or of each side of a partition."""
     centre, offset = (sheet.width - 1) // 2, 0 if ring.wall is None else sheet.width // 5
     for side, middle in zip(partition_sides(members), (centre - offset, centre + offset), strict=False):
@@ -124,9 +124,9 @@ def _draw_counts(sheet: Sheet, ring: Ring, members: Sequence[RingMember], inform
             sheet.put(middle - cells(text) // 2, sheet.height // 2, text, "title!")
 
 
-def _steps(part: Spread, viewport: Viewport) -> list[Step]:
+def _steps(part: Spread, viewport: Viewport) -> list[PathStep]:
     """Return the steps of the causal trace, or else the path of the update to the selected agent."""
     if viewport.causes:
-        return [Step(number, cause.way[0], cause.way[-1]) for number, cause in viewport.numbered]
+        return [PathStep(number, cause.way[0], cause.way[-1]) for number, cause in viewport.numbered]
     path = enumerate(propagation_path(part, viewport.selected), 1)
-    return [Step(number, hearing.teller, hearing.agent) for number, hearing in path]
+    return [PathStep(number, hearing.teller, hearing.agent) for number, hearing in path]

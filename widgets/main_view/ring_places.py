@@ -21,7 +21,7 @@ _MARK_DISTANCE = 2  # columns between two marks in one row, and between a mark a
 _OUTLINE_POINTS = 360
 
 
-class Ring(NamedTuple):
+class RingPlaces(NamedTuple):
     """The cells of a ring. `marks` has the agents that share each cell, and `wall` is the column of a partition."""
 
     width: int
@@ -46,7 +46,7 @@ def partition_sides(members: Sequence[RingMember]) -> list[Sequence[RingMember]]
 
 
 @lru_cache(maxsize=4)
-def arrange(members: tuple[RingMember, ...], width: int, height: int) -> Ring:
+def arrange(members: tuple[RingMember, ...], width: int, height: int) -> RingPlaces:
     """Place `members` in `height` rows of `width` cells. The outermost agent of a row has its name beside it."""
     sides = partition_sides(members)
     half = (len(members) + 1) // 2
@@ -72,7 +72,7 @@ def arrange(members: tuple[RingMember, ...], width: int, height: int) -> Ring:
                 names[group[0].agent] = (x - 1 - cells(name) if inwards > 0 else x + 2), y, name
     positions = {member.agent: cell for cell, group in marks.items() for member in group}
     placement = Placement(positions, names, (), {}, False, inner_sides=inner_sides)
-    return Ring(width, marks, placement, middle if len(sides) > 1 else None)
+    return RingPlaces(width, marks, placement, middle if len(sides) > 1 else None)
 
 
 def _slots(agents: int, radius: int, height: int) -> list[Point]:

@@ -18,7 +18,7 @@ from widgets.kit.legend import LegendEntry
 from widgets.kit.routing import Point
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Viewport
-from widgets.main_view.ring_places import Ring
+from widgets.main_view.ring_places import RingPlaces
 from widgets.messages.traffic.trails import LOSS_POSITION, Trail, trail_of
 from widgets.messages.traffic.ways import Way
 
@@ -32,7 +32,7 @@ _WALL_DISTANCE = 2  # columns before a partition at which a message stops
 _NUMBER_POSITIONS = (0.5, 0.3, 0.7, 0.15, 0.85, 0.0)
 
 
-class Step(NamedTuple):
+class PathStep(NamedTuple):
     """A numbered step of a path. Its `source` is its `target` if it is not a message."""
 
     number: int
@@ -62,7 +62,7 @@ def message_key(message: Passage) -> str:
     return f"message {message.number}"
 
 
-def draw_messages(sheet: Sheet, part: Spread, ring: Ring, viewport: Viewport) -> list[Hotspot]:
+def draw_messages(sheet: Sheet, part: Spread, ring: RingPlaces, viewport: Viewport) -> list[Hotspot]:
     """Draw the trails on the blank cells of `sheet`. Return the cells that select a message, arrowheads first."""
     trails = _find_trails(part, ring, viewport, min(_MAX_TRAILS, sheet.width * sheet.height // _CELLS_PER_TRAIL))
     top_first = trails[::-1]
@@ -79,11 +79,12 @@ def draw_messages(sheet: Sheet, part: Spread, ring: Ring, viewport: Viewport) ->
     ]
 
 
-def draw_steps(sheet: Sheet, ring: Ring, steps: Sequence[Step]) -> None:
+def draw_steps(sheet: Sheet, ring: RingPlaces, steps: Sequence[PathStep]) -> None:
     """Draw an arrow with a number for each step. A step without a way has its number beside its agent."""
     ways = [ring.way(step.source, step.target) for step in steps]
-    for way in filter(None, ways):
-        _put_if_blank(sheet, way.cell_at(1), way.last_arrowhead, "chosen!")
+    arrows = [way for way in ways if way]
+    for arrow in arrows:
+        _put_if_blank(sheet, arrow.cell_at(1), arrow.last_arrowhead, "chosen!")
     for step, way in reversed([*zip(steps, ways, strict=True)]):  # if not all numbers have room, the last ones do
         label = str(step.number)
         x, y = ring.placement.positions[step.target]
@@ -92,10 +93,10 @@ def draw_steps(sheet: Sheet, ring: Ring, steps: Sequence[Step]) -> None:
         places = [*map(way.cell_at, _NUMBER_POSITIONS), *beside] if way else beside
         if free := [(x, y) for x, y in places if sheet.is_free(x - 1, y, len(label) + 2)]:
             sheet.put(*free[0], label, CAUSE_INK)
-    _draw_strokes(sheet, [_Stroke(way, 0.0, 1.0, "chosen") for way in ways if way])
+    _draw_strokes(sheet, [_Stroke(arrow, 0.0, 1.0, "chosen") for arrow in arrows])
 
 
-def _find_trails(part: Spread, ring: Ring, viewport: Viewport, limit: int) -> list[_DrawnTrail]:
+def _find_trails(part: Spread, ring: RingPlaces, viewport: Viewport, limit: int) -> list[_DrawnTrail]:
     """Return up to `limit` faint trails, as many bright ones, and the whole way of the selected message."""
     infection_glow = part.fade_time or viewport.glow
     infections = _infections(part, part.now - infection_glow, limit)

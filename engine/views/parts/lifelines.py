@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 _EQUAL_RUN = re.compile(rb"([^\0])\1*", re.DOTALL)  # consecutive samples with the same non-zero state
 
 
-class Samples(NamedTuple):
+class TimelineSamples(NamedTuple):
     """The times (µs) of samples, oldest first, the agents' states at each, and the values of some series."""
 
     times: list[int]
@@ -70,17 +70,17 @@ def with_faults(sim: Simulation, part: Lifelines) -> Lifelines:
     return replace(part, lines=tuple(lines), periods=(*part.periods, *partitions))
 
 
-def samples_since(sim: Simulation, since: int, names: Sequence[str] = ()) -> Samples:
+def samples_since(sim: Simulation, since: int, names: Sequence[str] = ()) -> TimelineSamples:
     """Return the finest samples from the last one before `since` (µs) on. `names` are those of series."""
     series = sim.series
     if series.interval > TAIL_INTERVAL_US and series.tail and series.tail[0][0] <= since:
         steps = series.tail[bisect_right(series.tail, since, key=itemgetter(0)) - 1 :]
         values = {name: [sample.get(name, 0.0) for _, _, sample in steps] for name in names}
-        return Samples([time for time, _, _ in steps], [states for _, states, _ in steps], values)
+        return TimelineSamples([time for time, _, _ in steps], [states for _, states, _ in steps], values)
     first = max(0, bisect_right(series.times, since) - 1)
     times = series.times[first:]
     values = {name: series.values.get(name, [])[first:] or [0.0] * len(times) for name in names}
-    return Samples(times, series.states[first:], values)
+    return TimelineSamples(times, series.states[first:], values)
 
 
 def state_spans(sim: Simulation, agents: Sequence[int], since: int) -> dict[int, tuple[StateSpan, ...]]:
