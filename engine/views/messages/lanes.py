@@ -14,14 +14,14 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 from zlib import crc32
 
+from engine.base.commands.vocabulary import Hold, Unhold
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.passages import LANE_EVENTS, Lane, Passage
 from engine.declarations.notes import Note
-from engine.runtime.events import TARGET
+from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.topology.topology import Star
-from engine.runtime.trace.trace import Noted
 from engine.runtime.trace.value_text import Formatters
 from engine.views.messages.drops import mark_past_drops
 from engine.views.messages.roles import role_nouns, route_ranks
@@ -39,7 +39,8 @@ BROADCAST_SHARE = 0.2  # of all messages
 HOP_SAMPLE = 200  # messages from which the typical flight time is taken
 
 _AUTOMATIC_TONES: tuple[Tone, ...] = ("accent", "blue", "violet", "rose", "good")
-_DELIVERY_CHANGES = frozenset({"crash", "failed", "restart", "freeze", "thaw", "partition", "heal"})  # kinds of notes
+_COMMAND = int(Kind.COMMAND)  # enum lookups are slow
+_DELIVERY_CHANGES = frozenset({"crash", "failed", "restart", "freeze", "thaw", "partition", "heal", "byzantine"})
 
 
 class _LaneKey(NamedTuple):
@@ -61,13 +62,9 @@ class LaneBuilder:
         self._nouns: Sequence[str] = ()
         self._route_ranks: dict[tuple[str, str, str], int] = {}
         self._last_index = self._last_serial = 0
-        self._last_change: Noted | None = None
-        self._restores = sim.restores
-
-    @property
-    def changed_at(self) -> int:
+        self.changed_at = 0
         """The time (µs) of the last fault or repair that affects deliveries, or 0. Call `lanes` first."""
-        return 0 if self._last_change is None else self._last_change.time
+        self._restores = sim.restores
 
     @property
     def expected_rows(self) -> int:
@@ -146,11 +143,11 @@ class LaneBuilder:
         """Find the last fault or repair. It can turn drops into past ones, so the events are then read again."""
         sim = self._sim
         if sim.restores != self._restores:
-            self._restores, self._last_serial, self._last_change, self._nouns = sim.restores, 0, None, ()
+            self._restores, self._last_serial, self.changed_at, self._nouns = sim.restores, 0, 0, ()
             self._forget_events()
         for note in sim.trace.notes.after_serial(self._last_serial, unless=lambda kind: issubclass(kind, Note)):
             if note.kind in _DELIVERY_CHANGES or (note.kind == "link" and note.data["text"].startswith("loss ")):
-                self._last_change = note
+                self.changed_at = note.time
                 self._forget_events()
         self._last_serial = sim.trace.note_count
         if len(self._nouns) != len(sim.names):
@@ -168,7 +165,10 @@ class LaneBuilder:
         sim, histories = self._sim, self._histories
         before_window = max(0, sim.trace.total - LANE_EVENTS)
         start, agents, formatters = max(self._last_index, before_window), len(sim.names), Formatters(sim)
-        events = enumerate(sim.trace.ring.after(start), start + 1)
+        events = list(enumerate(sim.trace.ring.after(start), start + 1))
+        commands = [one for _, one in events if one[KIND] == _COMMAND]
+        holds = [one[TIME] for one in commands if isinstance(one[MESSAGE], Hold | Unhold)]  # which leave no note
+        self.changed_at = max([self.changed_at, *holds])
         new = [to_passage(one, index, formatters[one[TARGET]]) for index, one in events if ends_message(one, agents)]
         for message in mark_past_drops(sim, new):
             key = self._key_of(message)

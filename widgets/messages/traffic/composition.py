@@ -23,7 +23,6 @@ from widgets.messages.traffic.trails import Pace
 PAGE_S = 2
 """While the run plays, the list changes once in this many real seconds."""
 NO_MESSAGES: Line = [("No recent messages", "dim")]
-_MIN_LIST_ROWS = 2
 
 
 class Playback(NamedTuple):
@@ -84,7 +83,7 @@ class Composition:
         list_rows = height - len(lines) - len(footer) - 1
         agent = None if playback.is_zoomed else selected
         entries: list[Entry] = []
-        if list_rows >= _MIN_LIST_ROWS and not view.causes and not pace.shows_rates:
+        if list_rows > 0 and not view.causes and not pace.shows_rates:
             entries = latest_entries(lanes, _listed_period(view, window, playback), agent, list_rows)
         if entries:
             title = "latest messages" if agent is None else f"messages of {clean(view.names[agent])}"

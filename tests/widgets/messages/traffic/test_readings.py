@@ -108,6 +108,17 @@ def test_the_share_is_that_of_the_trace(name, fault, seed):
     assert checked
 
 
+def test_a_share_starts_at_a_hold_and_ends_with_it():
+    sim = demo("gossip")
+    framer, readings = Framer(sim), []
+    for command in ("hold push", "unhold"):
+        watch(sim, 2.5)
+        sim.apply(command)
+        watch(sim, 2)
+        readings.append(lane_texts(drawn_lines(framer.network(), SMALL))[0].reading)
+    assert readings == ["all held", ""]
+
+
 @pytest.mark.integration
 def test_each_phase_of_pbft_loses_a_third_with_one_replica_down():
     sim = demo("pbft", 84)
