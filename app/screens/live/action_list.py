@@ -202,7 +202,8 @@ class ActionListController:
         for role in dict.fromkeys(roles):
             command = f"join 1 {quote(role)}"
             if not trial.refusal(command):
-                wording = _Wording("Add an agent", f"One more {role} joins the run", f"new node {role}")
+                title = "Add an agent" if len(set(roles)) == 1 else f"Add an agent: {role}"
+                wording = _Wording(title, f"One more {role} joins the run", f"new node {role}")
                 yield from self._command(command, self._run.scenario.title, wording)
 
     def _controls(self) -> Iterator[ActionEntry]:

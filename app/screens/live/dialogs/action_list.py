@@ -20,6 +20,7 @@ from app.screens.dialog_keys import DialogKeys
 from app.screens.key_hints import displayed_key, has_key
 from widgets.kit.text import cells, clean, clip
 
+CURSOR = "▸"
 MAX_TITLE_CELLS = 28
 FRAME_ROWS = 3  # the borders and the input
 PLACEHOLDER = "Type to search, for example: slower, back, freeze, add"
@@ -41,6 +42,7 @@ class ActionListDialog(Dialog):
         super().__init__()
         self.entries = entries
         self._rows: list[ActionEntry | None] = []  # None is a heading
+        self._marked: int | None = None  # the row that has the cursor
         self._key_cells = self._title_cells = 0
         self._options = OptionList(id="actions")
         self._options.can_focus = False
@@ -80,6 +82,7 @@ class ActionListDialog(Dialog):
         shown = [entry for entry in self.entries if entry.group or entry in rows]
         self._key_cells = max([cells(self._key_of(entry)) for entry in shown], default=0)
         self._title_cells = min(MAX_TITLE_CELLS, max([cells(entry.title) for entry in shown], default=0))
+        self._marked = None
         self._options.set_options([self._option_for(row) for row in rows])
         self._options.action_first()
         self._options.scroll_home(animate=False)
@@ -88,14 +91,26 @@ class ActionListDialog(Dialog):
     def _option_for(self, row: ActionEntry | str) -> Option:
         if isinstance(row, str):
             return Option(Content.styled(clean(row), "bold $quiet"), disabled=True)
-        key, title = self._key_of(row), clip(clean(row.title), self._title_cells)
-        return Option(
-            Content.assemble(
-                (" " * (self._key_cells - cells(key)) + key, "bold $accent"),
-                f"  {title}{' ' * (self._title_cells - cells(title))}  ",
-                (clean(row.help), "$quiet"),
-            )
+        return Option(self._line_for(row, is_highlighted=False))
+
+    def _line_for(self, entry: ActionEntry, *, is_highlighted: bool) -> Content:
+        key, title = self._key_of(entry), clip(clean(entry.title), self._title_cells)
+        return Content.assemble(
+            CURSOR if is_highlighted else " ",
+            (" " * (self._key_cells - cells(key)) + key, "bold $accent"),
+            f"  {title}{' ' * (self._title_cells - cells(title))}  ",
+            (clean(entry.help), "$quiet"),
         )
+
+    @on(OptionList.OptionHighlighted)
+    def _move_cursor(self) -> None:
+        """Mark the highlighted entry, so that colour is not its only sign."""
+        highlighted = self._options.highlighted
+        for index in (self._marked, highlighted):
+            if index is not None and (entry := self._rows[index]) is not None:
+                line = self._line_for(entry, is_highlighted=index == highlighted)
+                self._options.replace_option_prompt_at_index(index, line)
+        self._marked = highlighted
 
     def _key_of(self, entry: ActionEntry) -> str:
         action = entry.action

@@ -111,11 +111,14 @@ async def test_the_list_shows_keys_counts_hidden_entries_and_survives_a_search_w
     async with open_live_screen(size=(60, 18)) as (screen, pilot):
         await press(pilot, "i")
         text, listed = screen_text(pilot.app), titles(pilot.app.screen.entries)
-        assert "c  Crash a-01" in text
+        assert "▸    c  Crash a-01" in text
         hidden = [title for title in listed if f"  {title} " not in text]
         assert f"↓ {len(hidden)} more" in text.splitlines()[-2]
         await write(pilot, "[/zzz")
         await press(pilot, "down", "enter")
         assert isinstance(pilot.app.screen, ActionListDialog) and "No action matches" in screen_text(pilot.app)
-        await press(pilot, "ctrl+u", "down", "enter")
+        await press(pilot, "ctrl+u", "down")
+        [marked] = [line for line in screen_text(pilot.app).splitlines() if "▸" in line]
+        assert "Freeze a-01" in marked
+        await press(pilot, "enter")
         assert commands(screen) == ["freeze a-01"]
