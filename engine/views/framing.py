@@ -202,7 +202,9 @@ class Framer:
         """
         try:
             row = self.row(agent)
-            cells = zip(self.sim.scenario.columns, row.cells, strict=False)
+            cells = sorted(
+                zip(self.sim.scenario.columns, row.cells, strict=False), key=lambda one: not one[0].is_pinned
+            )
             facts = [f"{column.title}: {cell}" for column, cell in cells if cell]
             if not any(fact.startswith(f"{row.state}: ") for fact in facts):  # avoid `bids · bids: 2`
                 facts.insert(0, row.state)

@@ -416,7 +416,7 @@ DEFAULTER = Experiment(
     ),
     params={"tasks": 60, "deadline": 90.0},
     script="at 0s byzantine c-01 defaulter",
-    keys="watch the trust column; b gives the selected contractor another Byzantine fault",
+    keys="zoom Agents for the trust column; b gives the selected contractor another Byzantine fault",
     speed=2.0,
     strict=True,
     steps=(

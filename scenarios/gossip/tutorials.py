@@ -482,7 +482,7 @@ NEWCOMERS = Experiment(
     ),
     params={"agents": 30},
     script="at 6s join 5\nat 20s rumour a-01 the bridge is closed",
-    keys="Events shows who discovers whom; the peers column shows how many agents each agent knows",
+    keys="Events shows who discovers whom; zoom Agents to see how many peers each agent knows",
     strict=True,
     steps=(
         Step(

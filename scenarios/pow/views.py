@@ -45,7 +45,7 @@ CDF_BLOCKS = 500  # recent blocks in the distribution of block intervals
 CDF_RANGE_INTERVALS = 5  # the width of its x axis, in mean intervals
 
 COLUMNS = (
-    Column("share", "hash power", "right", 6, "share of the hash power", is_secondary=True),
+    Column("share", "power", "right", 6, "share of the hash power", is_secondary=True),
     Column("tip", "tip", "left", 8, "height and id of the node's tip", is_pinned=True),
     Column("mined", "mined", "right", 5, "valid blocks mined"),
     Column("revenue", "revenue", "right", 5, "share of the canonical blocks", is_secondary=True),

@@ -18,7 +18,7 @@ _MAX_ROLE_WIDTH = 12
 _MAX_TEXT_WIDTH = 28  # of a state or a cell
 
 
-class Field(NamedTuple):
+class DrawnColumn(NamedTuple):
     """A column to the right of the state. `key` is role, load, or the index of a scenario's column."""
 
     key: str | int
@@ -34,8 +34,8 @@ class TableLayout(NamedTuple):
     longest_name: int = 0
     side: int = 0
     state: int = 0  # shared with the pinned columns
-    pinned: tuple[Field, ...] = ()
-    others: tuple[Field, ...] = ()
+    pinned: tuple[DrawnColumn, ...] = ()
+    others: tuple[DrawnColumn, ...] = ()
     is_value_first: bool = False  # whether the pinned values replace the states, because not both fit
 
 
@@ -117,15 +117,17 @@ class ColumnWidths:
     def _pinned_indices(self) -> list[int]:
         return [index for index, column in enumerate(self.columns) if column.is_pinned and self._cells[index]]
 
-    def _pinned_fields(self) -> tuple[Field, ...]:
+    def _pinned_fields(self) -> tuple[DrawnColumn, ...]:
         return tuple([self._field(index)._replace(align="right") for index in self._pinned_indices()])
 
-    def _field(self, index: int) -> Field:
+    def _field(self, index: int) -> DrawnColumn:
         column = self.columns[index]
         least = 0 if column.is_pinned else column.width
-        return Field(index, clean(column.title), max(least, cells(column.title), self._cells[index]), column.align)
+        return DrawnColumn(
+            index, clean(column.title), max(least, cells(column.title), self._cells[index]), column.align
+        )
 
-    def _optional_fields(self, width: int) -> tuple[list[Field], list[Field]]:
+    def _optional_fields(self, width: int) -> tuple[list[DrawnColumn], list[DrawnColumn]]:
         """Return the columns that are more important than a long status, and those that are less so.
 
         In each list, the columns in which agents differ come first. Empty columns are left out.
@@ -133,15 +135,15 @@ class ColumnWidths:
         indices = [index for index, column in enumerate(self.columns) if self._cells[index] and not column.is_pinned]
         indices.sort(key=lambda index: index not in self.varying)
         main = [self._field(index) for index in indices if not self.columns[index].is_secondary]
-        extra = [Field("load", "load", LOAD_BAR_WIDTH, "left")] if self._has_load else []
+        extra = [DrawnColumn("load", "load", LOAD_BAR_WIDTH, "left")] if self._has_load else []
         if width >= _WIDE:
             extra += [self._field(index) for index in indices if self.columns[index].is_secondary]
         if self._role:
-            extra.append(Field("role", "role", self._role, "left"))
+            extra.append(DrawnColumn("role", "role", self._role, "left"))
         return main, extra
 
 
-def _fitting_fields(fields: Sequence[Field], room: int) -> tuple[list[Field], int]:
+def _fitting_fields(fields: Sequence[DrawnColumn], room: int) -> tuple[list[DrawnColumn], int]:
     """Return the `fields` that fit in `room` cells, and the cells that remain. A narrow one may replace a wide one."""
     fitting = []
     for field in fields:
@@ -151,7 +153,7 @@ def _fitting_fields(fields: Sequence[Field], room: int) -> tuple[list[Field], in
     return fitting, room
 
 
-def pinned_text(texts: Sequence[str], pinned: Sequence[Field]) -> str:
+def pinned_text(texts: Sequence[str], pinned: Sequence[DrawnColumn]) -> str:
     """Return the `texts` of the `pinned` columns, aligned to the right, without the blanks before the first."""
     padded = [
         fit(clean(texts[int(one.key)]) if int(one.key) < len(texts) else "", one.width, "right") for one in pinned

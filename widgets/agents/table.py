@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow, AgentsView
-from widgets.agents.columns import LOAD_BAR_WIDTH, STATE_TITLE, ColumnWidths, Field, TableLayout, pinned_text
+from widgets.agents.columns import LOAD_BAR_WIDTH, STATE_TITLE, ColumnWidths, DrawnColumn, TableLayout, pinned_text
 from widgets.agents.status import draw_status
 from widgets.agents.summary import side_badge, summarize
 from widgets.kit.line_list import LineList
@@ -207,7 +207,7 @@ def _left_and_right(left: str, right: str, width: int) -> str:
     return fit(left, room) + right if cells(left) + bool(right) <= room else fit(right, width, "right")
 
 
-def _draw_cell(row: AgentRow, field: Field) -> Line:
+def _draw_cell(row: AgentRow, field: DrawnColumn) -> Line:
     if field.key == "role":
         return [(fit(clean(row.role), field.width), "dim")]
     if field.key == "load":

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import isfinite
 
-from engine.base.duration import SECOND
-from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.text import Line, clean, line_cells
 from widgets.metrics.chart import control_line
@@ -36,16 +34,16 @@ def draw_legend(metrics: Sequence[MetricView], width: int, height: int) -> tuple
     charted = [metric for metric in metrics if metric.series]
     if not charted:
         return [], set()
-    span = max([metric.span for metric in charted]) / SECOND
-    entries: list[Line] = [[(f"time 0 to {format_decimal(span, 0 if span >= 10 else 1)}s", "dim")]]
-    if any(any(map(isfinite, control_line(metric))) for metric in charted):
-        entries.append(_entry(CONTROL_LINE, "dim", charted[0].control_heading.label))
+    entries: list[Line] = [[("time: 0 to now", "dim")]]
+    label = charted[0].control_heading.label
+    if caveat := luck_caveat(metrics):
+        entries.append(_entry(CONTROL_LINE, "dim", f"{label} ({caveat[-1]})"))
+    elif any(any(map(isfinite, control_line(metric))) for metric in charted):
+        entries.append(_entry(CONTROL_LINE, "dim", label))
     if any(metric.rival_series for metric in charted):
         entries.append(_entry(OTHER_RUN, "warn!", "other run"))
     if any(any(map(isfinite, metric.theory_series)) for metric in charted):
         entries.append(_entry(THEORY_DOTS, "plain", "theory"))
-    if caveat := luck_caveat(metrics):
-        entries.append([(caveat[-1], "dim")])
     lines: list[Line] = []
     for entry in entries:
         _append(lines, entry, width, height)

@@ -356,7 +356,7 @@ def test_a_sparkline_has_a_scale_that_includes_zero_and_keeps_a_steady_level_low
 def test_the_legend_has_the_time_axis_the_lines_and_the_latest_marks_that_fit(width, height, marks):
     metric = replace(RISING, control="9", control_series=(9.0,) * 8, marks=((1, "✕", "bad"), (2, "╱", "bad")))
     lines, explained = draw_legend([metric], width, height)
-    assert text_of(lines[0]).startswith(" time 0 to 8s  ─ no fault  ╱ partition")
+    assert text_of(lines[0]).startswith(" time: 0 to now  ─ no fault  ╱ partition")
     assert explained == set(marks)
     assert ("✕ crash" in "".join(map(text_of, lines))) == ("✕" in marks)
 

@@ -14,15 +14,15 @@ async def test_the_managers_are_listed_first_and_a_contractor_is_selected():
         assert screen.sim.names[screen.panes.agents.selected_agent] == "c-01"
         screen.run_command("crash m-1")
         play_until(screen, 10 * SECOND)
-        rows = [line.split()[1:3] for line in (await read(screen, pilot)).agents[1:3]]
-        assert rows == [["m-1", "crashed"], ["s-1", "leading"]]
+        rows = [line.strip(" ▐").split() for line in (await read(screen, pilot)).agents[1:3]]
+        assert rows == [["m-1", "✕", "crashed"], ["s-1", "leading"]]
 
 
 async def test_secondary_columns_appear_when_the_pane_is_zoomed():
     async with demo_screen("pow", 1, WIDE) as (screen, pilot):
-        assert "share" not in (await read(screen, pilot)).agents[1]
+        assert "revenue" not in (await read(screen, pilot)).agents[1]
         await press(pilot, "2", "z")
-        assert "share" in (await read(screen, pilot)).agents[1]
+        assert "revenue" in (await read(screen, pilot)).agents[1]
 
 
 @pytest.mark.parametrize(("name", "has_drawing"), [("pbft", False), ("gossip", False), ("knowledge", True)])
