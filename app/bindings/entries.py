@@ -29,7 +29,7 @@ def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
 
     A word matches the start of a word. A match in the title counts most, then one in the keywords, then in the help.
     """
-    words = _words(query)
+    words = ["number" if word.isdecimal() else word for word in _words(query)]  # as in "40 agents"
     wanted = [word for word in words if word not in _FILLERS] or words
     scored = [([_score(entry, word) for word in wanted], entry) for entry in entries]
     most = max([sum(map(bool, scores)) for scores, _ in scored], default=0)

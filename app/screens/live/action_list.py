@@ -212,7 +212,7 @@ class ActionListController:
                 yield self._keyed(action_id, CONTROLS, wording)
         if self._lifecycle.can_change_parameters:
             help_text = "Start again with more agents, another seed or another load"
-            keywords = "new run settings size restart start again more agents seed"
+            keywords = "new run settings size restart start again number more agents seed"
             yield ActionEntry(
                 "Change parameters", help_text, CONTROLS, self._lifecycle.open_parameters_dialog, None, keywords
             )

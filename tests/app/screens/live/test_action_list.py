@@ -61,6 +61,8 @@ async def test_ordinary_words_find_the_right_entry_first():
         "start again with 40 agents": "Change parameters",
         "freeze": "Freeze another agent",
         "pause": "Pause",
+        "40 agents": "Change parameters",
+        "add 3 agents": "Add an agent",
         "save": "Save",
     }
     async with open_live_screen(find("scaling").presets["demo"], scenario="scaling") as (screen, pilot):
