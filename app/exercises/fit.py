@@ -12,7 +12,7 @@ from engine.base.viewdata.tutorial import Choice, TutorialView
 from widgets.tutorial import COMPACT_HEIGHT, lay_out_strip
 
 WIDTH, HEIGHT = 80, COMPACT_HEIGHT + 1  # of the panel
-_END_MARKS = "ǀǁǂǃʘʬ"  # letters that no panel has; each replaces the last character of a text
+_END_MARKS = tuple("ǀǁǂǃʘ")  # letters that no panel has; each replaces the last character of a text
 
 
 def find_cut_texts(exercise: Exercise) -> Iterator[str]:

@@ -16,7 +16,6 @@ _MARK_WIDTH = 2
 _MAX_LABEL_WIDTH = 25
 REPEATS = "×"
 _WORK_WIDTH = 14  # of a silence in which an agent works, so that its bar can have a label
-_MESSAGES_PER_COLUMN = 1.25  # more than most diagrams have in view
 _MAX_EMPTY_FRACTION = 0.3  # of the width, so that the diagram scrolls less often
 
 
@@ -50,10 +49,9 @@ class DiagramStep(NamedTuple):
 def visible_steps(part: SpaceTime, row_of: Mapping[int, int], width: int) -> list[DiagramStep]:
     """Return the newest steps that fit into `width` columns, oldest first."""
     messages = _drawn_messages(part, row_of)
-    count = round(_MESSAGES_PER_COLUMN * width)
-    if 0 < count < len(messages):  # ordering is slow, and the older messages are usually out of view
-        steps = _steps_of(part, messages[-count:], row_of, width)
-        if steps and steps[0].time > max([message.due for message in messages[:-count]]):
+    if 0 < width < len(messages):  # ordering is slow, and most diagrams show less than a message per column
+        steps = _steps_of(part, messages[-width:], row_of, width)
+        if steps and steps[0].time > max([message.due for message in messages[:-width]]):
             return steps
     return _steps_of(part, messages, row_of, width)
 

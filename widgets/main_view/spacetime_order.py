@@ -1,8 +1,8 @@
 """Order the arrows of a sequence diagram, so that each lane has its agent's sends, arrivals and marks in their order.
 
-A message usually ends beside the trunk of its send. If its receiver has an earlier event further right, the line goes
-on along the receiver's lane, and ends after that event. A message that a command delivered, or that arrives after a
-column of marks, goes on along the sender's lane instead, to a trunk with a label of its own.
+A message usually ends beside the trunk of its send. If its receiver has an earlier event further right, the line
+continues along the receiver's lane, and ends after that event. A message that a command delivered, or that arrives
+after a column of marks, continues along the sender's lane instead, to a trunk with a label of its own.
 """
 
 from __future__ import annotations
@@ -117,7 +117,8 @@ class _Order:
         first = send[0]
         last = self._last.get(first.source, _START)
         after = max(self._phase_of_event.get(first.cause, -1), self._last_send_phase.get(first.source, -1))
-        phase = self._find_phase(first, max(last[0], after + 1, len(self.phases) - _MAX_OPEN_PHASES), first.sent)
+        open_phases = 1 if first.sent in self._manual_times else _MAX_OPEN_PHASES  # a schedule keeps its whole order
+        phase = self._find_phase(first, max(last[0], after + 1, len(self.phases) - open_phases), first.sent)
         if phase is None:
             phase = self._open_phase(first, first.sent, max([message.due for message in send]))
         for arrow in self.phases[phase].arrows:
@@ -149,8 +150,10 @@ class _Order:
         row, cause = self._row_of[mark.agent], self._last_arrival.get(mark.agent)
         is_fault = mark.meaning in FAULTS
         is_reaction = cause is not None and cause.due == mark.time and mark.index in (0, cause.index)
-        if is_reaction and not is_fault and self.phases[self._last[mark.agent][0]].arrows:
-            ends = self._arrow_at(self._last[mark.agent]).ends.setdefault(row, [])
+        last = self._last.get(mark.agent)
+        # Messages within a shared lane are not drawn, so its marks often have no visible cause.
+        if last and (is_reaction or row in self._shared_rows) and not is_fault and self.phases[last[0]].arrows:
+            ends = self._arrow_at(last).ends.setdefault(row, [])
             earlier = ends if row in self._shared_rows else ends[-1:]
             if not any(isinstance(end, TimeMark) and end.glyph == mark.glyph for end in earlier):
                 ends.append(mark)

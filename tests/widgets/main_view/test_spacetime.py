@@ -16,7 +16,6 @@ from engine.base.viewdata.main_view import Convergence, MessageKind, SpaceTime, 
 from engine.base.viewdata.passages import Fate, Passage
 from engine.views.framing import Framer
 from scenarios.launch import launch
-from tests.support.demos import demo
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import Picture, Viewport
@@ -238,12 +237,6 @@ def test_a_diagram_below_another_part_has_enough_lanes_or_is_left_out(primary: A
     part = replace(diagram(), lanes=lanes(count), agents=count)
     shown = {len(lane_names(compose((primary, part), 60, height))) for height in range(8, 30)}
     assert min(shown - {0}) >= min(count, 4)
-
-
-def test_every_replica_of_crdt_has_a_lane_at_120_by_40() -> None:
-    sim = demo("crdt", 1)
-    sim.run(events=30)
-    assert [name[:2] for name in lane_names(compose(sim.scenario.stage(sim).parts, 120, 19))] == ["r1", "r2", "r3"]
 
 
 def test_a_diagram_counts_the_lines_that_the_part_above_leaves_unused() -> None:

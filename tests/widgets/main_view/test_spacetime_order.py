@@ -144,3 +144,17 @@ def test_the_lanes_follow_the_trace_in_a_demo(scenario: str, seed: int) -> None:
     sim = demo(scenario, seed)
     sim.run(events=110)
     assert_lanes_in_order(sim)
+
+
+def test_a_schedule_is_drawn_in_the_order_of_its_commands() -> None:
+    commands = "propose p-1 X", "deliver prepare p-1 > a-1", "propose p-2 Y", "deliver prepare p-2 > a-2"
+    labels = text_lines(drawn(scheduled("paxos", {"rate": 0}, *MANUAL, *commands)))[1]
+    assert labels.split() == ["Prepare", "Promise"] * 2
+
+
+@pytest.mark.integration
+def test_the_marks_of_a_shared_lane_do_not_split_a_phase() -> None:
+    sim = launch("pbft", {"f": 3, "clients": 1, "requests": 1}, 1)
+    sim.run(until=1)
+    part = diagram_of(sim, marks={"executed": ("✓", "good")})
+    assert text_lines(spacetime.draw(part, 116, 9, Viewport()))[1].split().count("REPLY") <= 2
