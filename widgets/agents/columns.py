@@ -37,6 +37,7 @@ class TableLayout(NamedTuple):
     pinned: tuple[DrawnColumn, ...] = ()
     others: tuple[DrawnColumn, ...] = ()
     is_value_first: bool = False  # whether the pinned values replace the states, because not both fit
+    gap: int = 1  # before each of `others`
 
 
 class ColumnWidths:
@@ -109,10 +110,12 @@ class ColumnWidths:
         values = sum([self._cells[int(field.key)] + 1 for field in pinned])
         growth = max(0, min(room, self._state + max(values, titles) - state))
         state += growth
-        others += _fitting_fields(extra, room - growth)[0]
+        more, room = _fitting_fields(extra, room - growth)
+        others += more
         others.sort(key=lambda field: field.key if isinstance(field.key, int) else len(self.columns))
         is_value_first = self._healthy_row > state and not self.needs_header
-        return TableLayout(name, longest_name, self._side, state, pinned, tuple(others), is_value_first)
+        gap = 2 if room >= len(others) else 1
+        return TableLayout(name, longest_name, self._side, state, pinned, tuple(others), is_value_first, gap)
 
     def _pinned_indices(self) -> list[int]:
         return [index for index, column in enumerate(self.columns) if column.is_pinned and self._cells[index]]

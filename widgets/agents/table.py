@@ -183,8 +183,8 @@ class AgentsTable(LineList):
         state = (
             fit(values, layout.state) if layout.is_value_first else _left_and_right(STATE_TITLE, values, layout.state)
         )
-        titles = [names, state, *[fit(field.title, field.width, field.align) for field in layout.others]]
-        return [(f" {' '.join(titles)}", "dim")]
+        titles = [" " * layout.gap + fit(field.title, field.width, field.align) for field in layout.others]
+        return [(f" {names} {state}{''.join(titles)}", "dim")]
 
     def draw_row(self, index: int, width: int) -> Line:
         """Return an agent's name, side and status, and the other columns that fit."""
@@ -197,7 +197,7 @@ class AgentsTable(LineList):
         value, marks = pinned_text(row.cells, layout.pinned), self._view.marks.get(row.id, "")
         line += draw_status(row, marks, value, max(0, layout.state - excess), is_value_first=layout.is_value_first)
         for field in layout.others:
-            line += [(" ", "plain"), *_draw_cell(row, field)]
+            line += [(" " * layout.gap, "plain"), *_draw_cell(row, field)]
         return line
 
 

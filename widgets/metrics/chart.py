@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import floor, isfinite, log10, nan
 
 from engine.base.tone import Tone
-from engine.base.viewdata.formatting import NO_VALUE, format_metric
+from engine.base.viewdata.formatting import NO_VALUE, WHOLE_RUN, format_metric
 from engine.base.viewdata.panes import MetricView
 from widgets.kit.area import Area
 from widgets.kit.glyphs import CURSOR, DIFFERS
@@ -95,17 +95,10 @@ def _scale_label(metric: MetricView, value: float) -> str:
 
 def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: str) -> list[Line]:
     """Return the metric's label and, right-aligned in the last line, its reference and actual values."""
-    label = full_label(metric)
     value = with_unit(metric, metric.value)
     if metric.rival and metric.rival != metric.value:
         value = f"{value} {DIFFERS} {with_unit(metric, metric.rival)}"
-    if title_height == 1 and cells(label) + cells(value) + 2 > width:
-        label = clean(metric.label)
-    above, *more = wrap(label, width - 1) if title_height > 1 else ("", label)
-    name = " ".join(more)
-    if name and cells(name) + cells(value) + 2 > width and title_height > 1:
-        above, *more = wrap(clean(metric.label), width - 1)
-        name = " ".join(more)
+    above, name = _split_label(metric, width - 1, width - 2 - cells(value), title_height)
     room = width - 1 - cells(value) - (cells(name) + 2 if name else 0)
     reference = next((text for text in _reference_texts(metric) if cells(text) <= room), "")
     if (unit := long_unit(metric)) and cells(f"{reference} {unit}") <= room:
@@ -119,6 +112,22 @@ def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: 
     values = (own, other) if _differs_from_control(metric) else (other, own)
     last: Line = [(fit(name, free - 1) + " " if name else " " * free, ink), *values]
     return [[(mark, ink), (above, ink)], [(" ", ink), *last]] if title_height > 1 else [[(mark, ink), *last]]
+
+
+def _split_label(metric: MetricView, width: int, room: int, title_height: int) -> tuple[str, str]:
+    """Return the label's part above the value, in `width` cells, and the part beside it, for which there is `room`.
+
+    `so far` stays in one piece, and is left out where it would displace the label or the value without the fault.
+    """
+    label, whole = clean(metric.label), full_label(metric)
+    if title_height == 1:
+        return "", whole if cells(whole) <= room else label
+    if cells(whole) <= width:
+        return whole, ""
+    above, *more = wrap(label, width)
+    beside = " ".join([*more, WHOLE_RUN])
+    has_room = metric.cumulative and cells(beside) <= room and not _differs_from_control(metric)
+    return above, beside if has_room else " ".join(more)
 
 
 def _differs_from_control(metric: MetricView) -> bool:

@@ -114,6 +114,12 @@ def test_the_axis_of_a_percentage_ends_at_100() -> None:
     assert drawn(half)[1:] == [" " * 9, " " * 9, " ████████", " ████████"]
 
 
+@pytest.mark.parametrize(("control", "below"), [("", " so far          8"), ("9", "   8 (no fault: 9)")])
+def test_so_far_stays_in_one_piece_and_gives_way_to_the_control(control: str, below: str) -> None:
+    metric = replace(RISING, label="work messages", cumulative=True, control=control)
+    assert drawn(metric, 18, 6, 2)[:2] == [" work messages    ", below]
+
+
 def test_a_long_label_wraps_onto_the_line_of_the_value() -> None:
     metric = replace(RISING, label="messages per request", value="24.31", theory="24")
     assert drawn(metric, 18, 6, 2)[:2] == [" messages per     ", " request     24.31"]
