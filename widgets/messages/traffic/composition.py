@@ -120,6 +120,9 @@ class Composition:
 def _listed_period(view: NetworkView, window: Window, playback: Playback) -> range:
     """Return the times (µs) at which the listed messages ended. A paused run has the newest, so that a step shows."""
     page = PAGE_S * window.period
+    oldest = min([lane.ended[0].due for lane in view.lanes if lane.ended], default=0)
+    if playback.is_playing and window.after_event > 0 and view.now - oldest < 3 * page // 2:
+        return range(0)  # the run is so busy that the lanes would lose a page while it is shown
     end = view.now - view.now % page if playback.is_playing else view.now + 1
     return range(end - WINDOW_S * window.second, end)
 

@@ -54,7 +54,7 @@ def place_in_orbit(view: NetworkView, width: int, height: int) -> Placement | No
     x = width // 2
     for agent, y in zip(hubs, ((height - 1) // 2, height - 1), strict=False):  # a standby is below its leader
         positions[agent] = x, y
-        if (text := texts.get(agent)) and agent == hubs[0]:
+        if (text := texts.get(agent, "")) and agent == hubs[0]:
             names[agent] = x - cells(text) // 2, y - 1, text
         elif text:
             names[agent] = x + 1, y, f" {text}"

@@ -1,4 +1,4 @@
-"""What a lane says about its messages: the share that is lost or held, how long it has been idle, or their rate.
+"""The reading beside a lane: the share that is lost or held, how long it has been idle, or its rate.
 
 A reading is taken at the last *tick*, a whole number of real seconds into the run at the current speed. Its text
 therefore stays for a second, and depends only on the run, the moment and the speed.

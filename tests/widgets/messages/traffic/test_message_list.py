@@ -67,6 +67,14 @@ def test_the_list_of_a_playing_run_changes_a_page_at_a_time():
     assert len(set(pages)) == 2
 
 
+@pytest.mark.integration
+def test_a_very_busy_run_has_a_list_only_while_it_is_paused():
+    sim = demo("gossip", agents=500)
+    sim.run(until=2 * PAGE_S + 0.1)
+    view = Framer(sim).network()
+    assert listed(view) and not any(line.startswith("─") for line in still_lines(view, SIZE, is_paused=False))
+
+
 def test_a_filter_keeps_the_messages_of_the_matching_agents():
     view = network(message(1, 0, 1), message(2, 2, 3, at=20), message(3, 4, 0, at=40))
     assert listed(replace(view, nodes=view.nodes[:1]))[1:] == ["miner-1 → miner-2 inv", "miner-5 → miner-1 inv"]
