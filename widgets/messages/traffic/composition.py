@@ -13,9 +13,9 @@ from widgets.kit.routing import Point
 from widgets.kit.text import Line, clean, fit_line, line_cells
 from widgets.messages.traffic.flows import is_in_flight
 from widgets.messages.traffic.lanes import LaneTable
-from widgets.messages.traffic.message_list import Entry, MessageList, cause_line, latest_entries
+from widgets.messages.traffic.message_list import ListedMessage, MessageList, cause_line, latest_entries
 from widgets.messages.traffic.picture import AgentPicture
-from widgets.messages.traffic.readings import WINDOW_S, Window
+from widgets.messages.traffic.readings import WINDOW_S, ReadingWindow
 from widgets.messages.traffic.regions import Regions, divide
 from widgets.messages.traffic.summary import fault_summary, informed_summary
 from widgets.messages.traffic.trails import Pace
@@ -75,14 +75,14 @@ class Composition:
     ) -> list[Line]:
         """Return the lanes or a causal trace. The `summaries`, and then the list, get the rows that are left."""
         width, height = self.regions.text.size
-        window = Window.of(view, playback.speed)
+        window = ReadingWindow.of(view, playback.speed)
         lines = self._lanes.lines(view, [] if view.causes else lanes, height, pace, window)
         lines += [cause_line(view, number, cause, width) for number, cause in enumerate(view.causes, 1)]
         lines = (lines or [NO_MESSAGES])[-height:] if height else []
         footer = summaries[: height - len(lines)]
         list_rows = height - len(lines) - len(footer) - 1
         agent = None if playback.is_zoomed else selected
-        entries: list[Entry] = []
+        entries: list[ListedMessage] = []
         if list_rows > 0 and not view.causes and not pace.shows_rates:
             entries = latest_entries(lanes, _listed_period(view, window, playback), agent, list_rows)
         if entries:
@@ -117,7 +117,7 @@ class Composition:
         return (message, is_in_flight(message)) if message else None
 
 
-def _listed_period(view: NetworkView, window: Window, playback: Playback) -> range:
+def _listed_period(view: NetworkView, window: ReadingWindow, playback: Playback) -> range:
     """Return the times (µs) at which the listed messages ended. A paused run has the newest, so that a step shows."""
     page = PAGE_S * window.period
     oldest = min([lane.ended[0].due for lane in view.lanes if lane.ended], default=0)

@@ -15,7 +15,7 @@ from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Passage
 from widgets.kit.text import Line, cells, clean, clip, fit, line_cells
 from widgets.messages.traffic.lane_choice import Route, choose_lanes
-from widgets.messages.traffic.readings import Reading, Window, format_reading, read_lane
+from widgets.messages.traffic.readings import Reading, ReadingWindow, format_reading, read_lane
 from widgets.messages.traffic.track import LaneTrack
 from widgets.messages.traffic.trails import Pace, Trail, trails_of
 
@@ -69,7 +69,9 @@ class LaneTable:
         self.drawn: dict[int, DrawnLane] = {}
         """The lanes of the last frame, by row."""
 
-    def lines(self, view: NetworkView, lanes: Sequence[Lane], rows: int, pace: Pace, window: Window) -> list[Line]:
+    def lines(
+        self, view: NetworkView, lanes: Sequence[Lane], rows: int, pace: Pace, window: ReadingWindow
+    ) -> list[Line]:
         """Return at most `rows` rows for these `lanes` of the view."""
         readings = [read_lane(lane, window) for lane in lanes]
         columns = plan_columns(lanes, self._width)

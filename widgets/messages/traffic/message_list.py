@@ -22,7 +22,7 @@ _MIN_FIELD_WIDTH = 12  # of a first field that has to be clipped
 _NOTE_WIDTH = len(" lost")
 
 
-class Entry(NamedTuple):
+class ListedMessage(NamedTuple):
     """A listed message, and its lane."""
 
     message: Passage
@@ -38,7 +38,7 @@ class Row(NamedTuple):
     target_columns: range
 
 
-def latest_entries(lanes: Sequence[Lane], period: range, agent: int | None, rows: int) -> list[Entry]:
+def latest_entries(lanes: Sequence[Lane], period: range, agent: int | None, rows: int) -> list[ListedMessage]:
     """Return the last `rows` messages that ended in `period` (µs), oldest first; only those of `agent`, if given.
 
     Background traffic such as heartbeats gets only the rows that other messages leave.
@@ -49,7 +49,7 @@ def latest_entries(lanes: Sequence[Lane], period: range, agent: int | None, rows
         first, last = (bisect_right(lane.ended, time - 1, key=due) for time in (period.start, period.stop))
         newest = reversed(lane.ended[first:last])
         wanted = (one for one in newest if not one.is_past and agent in (None, one.source, one.target))
-        entries += [Entry(message, lane) for message in islice(wanted, rows)]
+        entries += [ListedMessage(message, lane) for message in islice(wanted, rows)]
     entries.sort(key=lambda entry: (entry.lane.is_background, -entry.message.index))
     return sorted(entries[:rows], key=lambda entry: entry.message.index)
 
@@ -62,7 +62,7 @@ class MessageList:
         self._rows: list[Row] = []
         self._rows_key: object = None
 
-    def lines(self, view: NetworkView, entries: Sequence[Entry], selected: int | None) -> list[Line]:
+    def lines(self, view: NetworkView, entries: Sequence[ListedMessage], selected: int | None) -> list[Line]:
         """Return a row for each entry, with the agent `selected` highlighted."""
         rows_key = [entry.message for entry in entries], selected
         if rows_key != self._rows_key:
@@ -88,7 +88,7 @@ class MessageList:
         return None
 
 
-def _message_rows(view: NetworkView, entries: Sequence[Entry], selected: int | None, width: int) -> list[Row]:
+def _message_rows(view: NetworkView, entries: Sequence[ListedMessage], selected: int | None, width: int) -> list[Row]:
     """Draw each message. The names are in columns if the labels leave the room."""
     if not entries:
         return []
@@ -99,7 +99,9 @@ def _message_rows(view: NetworkView, entries: Sequence[Entry], selected: int | N
     return [_message_row(view, entry, selected, time, names if is_aligned else 0, width) for entry in entries]
 
 
-def _message_row(view: NetworkView, entry: Entry, selected: int | None, time: int, names: int, width: int) -> Row:
+def _message_row(
+    view: NetworkView, entry: ListedMessage, selected: int | None, time: int, names: int, width: int
+) -> Row:
     """Draw the time in `time` cells, the names in at least `names` cells each, the label, the fate and the fields."""
     message, lane = entry
     note, note_ink = (" lost", "bad") if message.fate in DROPPED else (" held" * (message.fate == "held"), "warn")

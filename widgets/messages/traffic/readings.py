@@ -30,7 +30,7 @@ _BROADCAST_S = 2  # real seconds for which a partly delivered broadcast is left 
 _DUE, _INDEX = attrgetter("due"), attrgetter("index")
 
 
-class Window(NamedTuple):
+class ReadingWindow(NamedTuple):
     """The messages that a reading counts: those sent from `start` on that ended by `tick` (µs), after an event."""
 
     start: int
@@ -40,7 +40,7 @@ class Window(NamedTuple):
     second: int  # the same, but no fewer than at the default speed
 
     @classmethod
-    def of(cls, view: NetworkView, speed: float | None) -> Window:
+    def of(cls, view: NetworkView, speed: float | None) -> ReadingWindow:
         """Return the window of the last tick at `speed`. Max speed, which is None, has the ticks of the default."""
         period = max(1, round((speed or view.default_speed) * SECOND))
         second = max(period, round(view.default_speed * SECOND))
@@ -72,7 +72,7 @@ class Reading(NamedTuple):
     rate: float = 0.0  # messages per virtual second
 
 
-def read_lane(lane: Lane, window: Window) -> Reading:
+def read_lane(lane: Lane, window: ReadingWindow) -> Reading:
     """Count the messages of `lane` in `window`."""
     counted = _counted_messages(lane, window)
     failed = [message for message in counted if message.fate != "arrived"]
@@ -89,7 +89,7 @@ def read_lane(lane: Lane, window: Window) -> Reading:
     return Reading(len(counted), len(missed), outcome, silence, is_idle, len(counted) * SECOND / max(1, period))
 
 
-def _counted_messages(lane: Lane, window: Window) -> list[Passage]:
+def _counted_messages(lane: Lane, window: ReadingWindow) -> list[Passage]:
     """Return the messages of the window, oldest first. A broadcast counts whole, so that its share does not waver."""
     first = max(_ended_by(lane.ended, window.start), bisect_right(lane.ended, window.after_event, key=_INDEX))
     last = _ended_by(lane.ended, window.tick)
