@@ -78,7 +78,7 @@ def test_a_theme_rebound_keys_and_hjkl(terminal: Open, settings: Callable[[str],
     here.press("2", "j", "j", "k")
     here.wait_for("▌ a-02")
     here.press("G", "Y")
-    here.wait_for("✕ a-08", "a-08 crashed")
+    here.wait_for("a-08 ✕ crashed", "a-08 crashed")
     here.press("3", "l", "h")  # arrows, and neither links nor heal
     here.wait_for("3 Messages ━")
     assert "Latency" not in here.settle() and "Partition healed" not in here.text

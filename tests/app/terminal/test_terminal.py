@@ -29,7 +29,7 @@ def test_a_session_from_the_menu_through_faults_and_back(terminal: Open) -> None
     here.press("2")
     here.wait_for("━ 2 Agents")
     here.press("down", "c")
-    here.wait_for("✕ a-02", "a-02 crashed")
+    here.wait_for("a-02 ✕ crashed", "a-02 crashed")
     here.press("p")
     here.wait_for("Partition the network", "agents on each side")
     here.press("enter")

@@ -183,7 +183,7 @@ async def test_key_crash() -> None:
         await press(pilot, "2", "down", "c")
         assert health(screen, "a-02") == Health.CRASHED
         assert commands(screen) == ["crash a-02"]
-        assert "✕ a-02" in screen_text(screen.app)
+        assert "a-02 ✕ crashed" in screen_text(screen.app)
 
 
 @pytest.mark.integration
