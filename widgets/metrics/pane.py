@@ -178,7 +178,7 @@ class MetricsPane(Pane):
 
     def _update_corner(self) -> None:
         if self.detail.display:
-            self.set_hint("{} of {} · `↑``↓` metric · `←``→` time".format(*self.detail.selected_number_and_total))
+            self.set_hint("{} of {} · `↑``↓` Metric · `←``→` Time".format(*self.detail.selected_number_and_total))
             return
         shown, total = self.charts.counts
         if self.charts.display and shown < total:
@@ -189,7 +189,7 @@ class MetricsPane(Pane):
             if self.table.display and not self.table.marks_totals(self.size.width):
                 period = ""  # it would seem to apply to every row
             has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
-            more = f"`{self.zoom_key}` shows more" if has_more else ""
+            more = f"`{self.zoom_key}` Show more" if has_more else ""
             usual = " · ".join(filter(None, (period, more))), more or period, period
             self.set_hint(*self._control_hints(period), *usual)
 
@@ -198,7 +198,7 @@ class MetricsPane(Pane):
         if not (self._metrics and self._metrics[0].control):
             return []
         heading = self._metrics[0].control_heading
-        key = f"`{heading.key}` compare" if heading.key else ""
+        key = f"`{heading.key}` Compare" if heading.key else ""
         notes = heading.problem or [f"{heading.label} {faults.replace('`', '')}" for faults in heading.omits] or [""]
         if not self.charts.display:
             return [" · ".join(filter(None, (period, key))), key] if key else []

@@ -421,7 +421,7 @@ async def test_the_pane_lists_six_metrics_until_it_is_zoomed():
         pane.show(metrics)
         pane.focus()
         await pilot.pause()
-        assert (listed(), pane.corner) == ("acdefg", "z shows more")
+        assert (listed(), pane.corner) == ("acdefg", "z Show more")
         pane.pin(("i", "b"))
         pane.show(metrics)
         await pilot.pause()

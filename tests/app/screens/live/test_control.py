@@ -164,7 +164,7 @@ async def test_a_large_pane_has_charts_with_the_values_of_the_control():
     async with demo_screen("pbft", 1, (200, 55), script=script("at 2s crash r0,r1")) as (screen, pilot):
         lines = (await frame_at(screen, pilot, 10)).metrics
         assert f"(no fault: {committed(10)})" in "".join(lines)
-        assert "d compare" in lines[0]
+        assert "d Compare" in lines[0]
         assert sum(not line[1:].strip() for line in lines) <= 2
 
 
