@@ -196,7 +196,7 @@ def test_zooming_gives_each_side_its_own_chart():
 @pytest.mark.integration
 async def test_the_title_bar_names_the_keys_that_show_more():
     async with open_live_screen({}, scenario="voting") as (screen, pilot):
-        assert "copeland" not in screen_text(screen.app).split("1 then z Show more")[1]
+        assert "copeland" not in screen_text(screen.app).split("Press 1, then z, to see more")[1]
         await press(pilot, "1", "z")
         assert "Show more" not in screen_text(screen.app) and "pairwise votes" in screen_text(screen.app)
 

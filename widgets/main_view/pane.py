@@ -323,4 +323,5 @@ class MainViewPane(Pane):
             more = f"`{zoom_key}` Show more"
             self.set_hint(" · ".join(filter(None, (hint, more))), more)
         else:
-            self.set_hint(f"`{focus_key}` then `{zoom_key}` Show more")
+            keys = f"`{focus_key}`, then `{zoom_key}`,"
+            self.set_hint(f"Press {keys} to see more", f"{keys} zooms in")

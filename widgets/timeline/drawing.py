@@ -20,7 +20,7 @@ SHORT_KEY_HINTS = ("`←``→` time", "`[` `]` events", "`↑``↓` branches", "
 FORKS = "┬┯╮"  # the glyphs at which a child branch leaves a bar
 END = "┤"
 ALERT, TICK = "!", "┿"  # the plain marks of a harmful key event and of any other
-PLAIN_LEGEND = "marks: key events"
+CAPTIONS = ("timeline; marks are key events", "marks: key events", "key events", "timeline")
 
 Cell = tuple[str, str]
 """A character and its ink."""
@@ -238,10 +238,18 @@ def _status_text(view: TimelineView, bars: list[BranchBar], room: int, hidden_co
         count = _format_branch_count(view, hidden_count, free - line_cells(middle))
     else:
         count = _format_branch_count(view, hidden_count, free)
-        has_legend = any(bar.marks for bar in bars) and cells(PLAIN_LEGEND) <= free - line_cells(count)
-        middle = [(PLAIN_LEGEND, "dim")] if has_legend else []
+        middle = _caption(bars, free - line_cells(count))
+        is_clock_in_header = len(view.branches) == 1 and view.now >= bars[0].row.end
+        if not middle and is_clock_in_header and (alone := _caption(bars, room - 1)):
+            return [(" ", "plain"), *alone]
     gap = free - line_cells(middle) - line_cells(count)
     return [(" ", "plain"), (clock, "title"), ("   ", "plain"), *middle, (" " * max(0, gap), "plain"), *count]
+
+
+def _caption(bars: list[BranchBar], room: int) -> Line:
+    """Return what the plain marks on `bars` are, in at most `room` cells, or nothing if there are none."""
+    has_marks = any(bar.marks for bar in bars)
+    return [(text, "dim") for text in CAPTIONS if has_marks and cells(text) <= room][:1]
 
 
 def _branch_number(row: BranchRow, digits: int, current: int) -> Line:

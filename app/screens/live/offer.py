@@ -31,8 +31,9 @@ class FaultOffer(KeyHints):
 
     def _fill_line(self, line: Line, width: int) -> None:
         if self._title:
-            label = clip(clean(self._title), width - cells(f"{LEAD_IN}{self._key} "))
-            line.append((LEAD_IN, "dim"))
+            label = clip(clean(self._title), width - cells(f"{self._key} "))
+            if cells(f"{LEAD_IN}{self._key} {label}") <= width:
+                line.append((LEAD_IN, "dim"))
             self._append_hints(line, [Hint(self._key, self._actions[0]._replace(label=label))])
         elif self._title is not None:
             line.append((FINISHED, "dim"))

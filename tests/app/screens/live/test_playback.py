@@ -298,7 +298,7 @@ async def test_a_branch_is_described_in_one_line() -> None:
 async def test_the_timeline_stays_visible_in_a_small_terminal() -> None:
     async with open_live_screen(size=NARROW) as (screen, pilot):
         partition_and_heal(screen)
-        assert "▌┤ 3.0s" in screen_text(screen.app).splitlines()[-2]
+        assert "▌┤ key events" in screen_text(screen.app).splitlines()[-2]
         await press(pilot, "home")
         assert "0.0s of 3.0s" in screen_text(screen.app).splitlines()[-2]
 
