@@ -58,11 +58,12 @@ def test_every_displayed_key_leads_back_to_its_key():
 
 def test_a_label_belongs_to_its_key_only_if_the_hint_has_one_key():
     assert hint_line("`esc` closes · `←``→` time") == [
-        ("esc closes", "esc dim"),
-        (" · ", "dim"),
-        ("←", "← dim"),
-        ("→", "→ dim"),
-        (" time", "dim"),
+        ("esc", "esc accent!"),
+        (" closes", "esc plain"),
+        (" · ", "plain"),
+        ("←", "← accent!"),
+        ("→", "→ accent!"),
+        (" time", "plain"),
     ]
 
 
@@ -119,7 +120,7 @@ async def test_the_hints_in_the_title_of_a_pane():
         await click(pilot, "esc deselects")
         assert not screen.panes.main_view.selected
         await press(pilot, "4")
-        await click(pilot, "z Show more")
+        await click(pilot, "z shows more")
         assert screen.panes.metrics.zoomed
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from textual import events, on
 from textual.binding import Binding, BindingType
 from textual.geometry import NULL_OFFSET, NULL_SPACING, Region, Size
 from textual.layout import ArrangeResult, Layout, WidgetPlacement
@@ -30,6 +31,7 @@ from widgets.messages.sequence import SequencePane
 
 VIEWS = ("network", "exchanges", "sequence", "log", "pending")
 # A large pane shows the exchanges beside or below the network view.
+TRAIL_LEGENDS = ("━▶ a message  ━✕ lost", "▶ a message")
 SIDE_BY_SIDE_MIN_WIDTH = 180
 STACKED_MIN_HEIGHT = 50
 EXCHANGES_HEIGHT = 23  # below the network view; enough for 40 agents
@@ -172,6 +174,10 @@ class MessagesPane(Pane):
         if self.view_name == "sequence":
             self.corner = self.sequence.corner
             return
+        if self.view_name == "network":
+            has_trails = self.app.animation_level != "none" if self.is_mounted else False
+            self.set_corner(*TRAIL_LEGENDS if has_trails and not self.has_focus_within else [""])
+            return
         text = self.event_log.filter
         if self.view_name == "pending":
             self.corner = "  ".join(filter(None, (text and f"/{text}", self.pending.corner)))
@@ -181,6 +187,13 @@ class MessagesPane(Pane):
             if text and self.view_name == "log"
             else ""
         )
+
+    @on(events.Show)
+    @on(events.DescendantFocus)
+    @on(events.DescendantBlur)
+    def _follow_focus(self) -> None:
+        """Show the legend of the trails only without the focus, which needs its room for a key hint."""
+        self._update_corner()
 
     def on_sequence_pane_lanes_changed(self, event: SequencePane.LanesChanged) -> None:
         """Update the lane count in the title bar."""

@@ -16,6 +16,7 @@ from widgets.metrics.values import MAX_SYMBOL_LENGTH, full_label, long_unit, val
 
 THEORY = " theory "
 DIVIDER = "│"  # between the run's value and the value without the fault
+TREND = "trend"  # above the sparklines
 SAME = "same"  # instead of a value without the fault that equals the run's
 MIN_TEXT_WIDTH = 14  # cells for a label and its value
 MIN_LABEL_WIDTH = 6
@@ -263,11 +264,14 @@ def fit_columns(needed: Widths, width: int) -> Widths:
 
 def _control_titles(heading: ControlHeading, widths: Widths) -> Line:
     """Return the titles of the two columns of values."""
-    names = [*[f"{faults}: with" for faults in heading.omits], "last: with"] if heading.omits else ["now"]
+    names = [*[f"{faults}: with" for faults in heading.omits], "last: with"] if heading.omits else ["with fault", "now"]
     divider, room = (DIVIDER, "faint"), widths.text
     if widths.control < CONTROL_WIDTH:  # the titles are wider than the columns, so they form a legend
         divider, room = ("/", "dim"), widths.text + widths.control - 1 - cells(heading.label)
-    return [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (heading.label, "dim")]
+    titles = [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (heading.label, "dim")]
+    if widths.sparkline >= len(TREND) and not widths.unit:
+        titles.append((TREND.rjust(widths.control - cells(heading.label) + widths.sparkline), "dim"))
+    return titles
 
 
 def _without_start(line: Line, count: int) -> Line:

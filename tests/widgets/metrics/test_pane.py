@@ -382,8 +382,16 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
 @pytest.mark.parametrize(
     ("width", "rows"),
     [
-        (38, ["now│no fault", "latency p50 1.01s│ 0.24s", "committed so far 64│ same", "latency p95 no data│ 0.30s"]),
-        (26, ["now/no fault", "latency p50 1.01s│0.24", "committed 64│same", "latency p95 no data│0.30"]),
+        (
+            38,
+            [
+                "with fault│no fault",
+                "latency p50 1.01s│ 0.24s",
+                "committed so far 64│ same",
+                "latency p95 no data│ 0.30s",
+            ],
+        ),
+        (26, ["with fault/no fault", "latency p50 1.01s│0.24", "committed 64│same", "latency p95 no data│0.30"]),
     ],
 )
 async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width, rows):

@@ -66,13 +66,14 @@ def drawn(view: TimelineView, width: int, max_rows: int = 4, **options: Any) -> 
 
 
 def test_a_run_without_branches_takes_one_line() -> None:
+    caption = "timeline; marks are key events"
     assert [drawn(ALONE, width) for width in WIDTHS] == [
         [" ├━━━━!━━━━━━!━━━━!━━━━!━━━━▌┤ 184.2s   marks: key events"],
         [" ├━━━━━━━!━━━━━━━━━!━━━━━━!━━━━━━━━!━━━━━━▌┤ 184.2s   marks: key events"],
-        [" ├━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━!━━━━━━━━━━━━!━━━━━━━━━━━▌┤ 184.2s   marks: key events"],
+        [f" ├━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━!━━━━━━━━━━━━!━━━━━━━━━━━▌┤ 184.2s   {caption}"],
         [
             " ├━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━━━━━━━!"
-            "━━━━━━━━━━━━━━━━━━━▌┤ 184.2s   marks: key events"
+            f"━━━━━━━━━━━━━━━━━━━▌┤ 184.2s   {caption}"
         ],
     ]
 
@@ -82,7 +83,7 @@ def test_key_events_have_their_own_glyphs_only_with_the_focus() -> None:
 
 
 def test_the_future_is_a_light_line_and_the_end_time_is_shown() -> None:
-    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━!━━━━━━!━▌──!────!─────┤ 92.1s of 184.2s"]
+    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━!━━━━━━!━▌──!────!─────┤ 92.1s of 184.2s   key events"]
     assert drawn(replace(ALONE, now=0), 60)[0].startswith(" ├▌───!──────!────!────!─────┤ 0.0s of 184.2s")
 
 

@@ -22,6 +22,7 @@ from widgets.messages.traffic.trails import Pace
 
 PAGE_S = 2
 """While the run plays, the list changes once in this many real seconds."""
+PICTURE_TITLE: Line = [("map of the agents", "dim")]
 NO_MESSAGES: Line = [("No recent messages", "dim")]
 
 
@@ -56,7 +57,7 @@ class Composition:
             rows = zip(text, picture, strict=True)
             return [[*fit_line(left, width), (" │ ", "faint"), *right] for left, right in rows]
         text = self._text_lines(view, lanes, pace, selected, playback, [])
-        return [*text, _rule(self._summaries(view, width - 2), width), *picture]
+        return [*text, _rule([*self._summaries(view, width - 2), PICTURE_TITLE], width), *picture]
 
     def _summaries(self, view: NetworkView, width: int) -> list[Line]:
         """Return the active faults, and the legend of the informed agents in the picture."""
@@ -89,7 +90,7 @@ class Composition:
             title = "latest messages" if agent is None else f"messages of {clean(view.names[agent])}"
             lines.append(_rule([[(title, "dim")]], width))
         self._list_top = len(lines)
-        lines += self._list.lines(view, entries, selected)
+        lines += self._list.lines(view, entries, selected, has_fields=playback.is_zoomed or not playback.is_playing)
         return [*lines, *[[] for _ in range(height - len(lines) - len(footer))], *footer]
 
     def _in_picture(self, point: Point) -> Point | None:

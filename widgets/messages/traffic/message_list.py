@@ -8,6 +8,8 @@ from itertools import islice
 from operator import attrgetter
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import DROPPED, Cause, Lane, Passage
 from widgets.kit.routing import Point
@@ -62,8 +64,12 @@ class MessageList:
         self._rows: list[Row] = []
         self._rows_key: object = None
 
-    def lines(self, view: NetworkView, entries: Sequence[ListedMessage], selected: int | None) -> list[Line]:
-        """Return a row for each entry, with the agent `selected` highlighted."""
+    def lines(
+        self, view: NetworkView, entries: Sequence[ListedMessage], selected: int | None, *, has_fields: bool
+    ) -> list[Line]:
+        """Return a row for each entry, with the agent `selected` highlighted. Fields take time to read."""
+        if not has_fields:
+            entries = [entry._replace(message=replace(entry.message, summary=None)) for entry in entries]
         rows_key = [entry.message for entry in entries], selected
         if rows_key != self._rows_key:
             self._rows_key = rows_key

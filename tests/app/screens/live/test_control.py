@@ -112,7 +112,7 @@ async def test_a_second_fault_is_not_blamed_for_the_first():
         for seconds, control in ((8, "1"), (6, "0")):
             await frame_at(screen, pilot, seconds)
             assert (metric(screen, "view").value, metric(screen, "view").control) == ("1", control)
-            assert ("crash r3: with│without" if seconds == 8 else "now│no fault") in screen_text(pilot.app)
+            assert ("crash r3: with│without" if seconds == 8 else "with fault│no fault") in screen_text(pilot.app)
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])
