@@ -190,7 +190,7 @@ class _Comparison:
         """Yield how much later the run has finished its work, or else the period's mean delays, or the backlogs."""
         before, late = self._period.before, run.done_at - control.done_at
         if late > self._step and _have_finished_the_same_work(run, control):
-            yield Effect("delay", "", f"finished {format_seconds(late)} later", late / SECOND)
+            yield Effect("delay", "", f"finished the same work {format_seconds(late)} later", late / SECOND)
             return
         if min(run.delay_count, control.delay_count) > before.delay_count:
             own, normal = (

@@ -107,7 +107,7 @@ def test_a_run_that_finishes_late_is_charged_the_delay():
     script, params = "at 0s latency 300ms", {"requests": 4}
     verdict = verdicts_of("pbft", 1, script, 30, params)[-1]
     assert kinds(verdict) == ["delay"]
-    assert re.fullmatch(r"finished [\d.]+ s later", verdict["effects"][0]["text"])
+    assert re.fullmatch(r"finished the same work [\d.]+ s later", verdict["effects"][0]["text"])
 
 
 def test_the_control_omits_every_edited_message():
