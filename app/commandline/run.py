@@ -151,7 +151,7 @@ def run(
             for index, sim in enumerate(sims):
                 if narrators:
                     narrators[index].print_intro()
-                advance = narrators[index].advance if narrators else sim.advance
+                advance: Callable[[int], bool] = narrators[index].advance if narrators else sim.advance
                 if trial:
                     advance = trial.replaying(sim, advance)
                 if is_interrupted := _run(sim, until, events, observers, refused if is_comparison else None, advance):

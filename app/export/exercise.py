@@ -182,9 +182,10 @@ class _Run:
 
         The others end the wait for a crash point, or shift the random choices of later commands.
         """
-        cancels, needless = cancel_positions(self._exact), []
+        cancels = cancel_positions(self._exact)
         if not cancels or self._repeats(without_commands(self._exact, cancels)):
             return cancels
+        needless: list[int] = []
         for position in cancels:
             if self._may_try_more and self._repeats(without_commands(self._exact, [*needless, position])):
                 needless.append(position)
