@@ -161,6 +161,10 @@ class Contractor(Worker):
         self.open_bids[task.id] = OpenBid(task, call.round, until, amount, arm, is_english=call.price is not None)
         return messages.Bid(*header, amount if call.price is None else call.price, self.profile.work_time(task), now)
 
+    def valid_bids(self) -> list[str]:
+        """Return the tasks of its open bids that have not expired."""
+        return [name for name, bid in self.open_bids.items() if bid.until > self.ctx.steady]
+
     def _is_full(self) -> bool:
         """Return whether jobs and open bids occupy all slots."""
         if len(self.open_bids) + len(self.jobs) >= self.slots:

@@ -7,9 +7,12 @@ from typing import Any, NamedTuple
 
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
+from engine.declarations.agent import Agent
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from scenarios.auction.contractor import Contractor
 from scenarios.auction.manager import Manager
+from scenarios.auction.params import Task
 from scenarios.auction.participant import Worker
 from scenarios.auction.records import TaskRecord
 
@@ -25,11 +28,10 @@ class Round(NamedTuple):
 
 
 class RowNote(NamedTuple):
-    """An agent's part in a round. `bar` is its bid as a share of the highest one."""
+    """An agent's part in a round."""
 
     text: str = ""
     tone: Tone = "dim"
-    bar: float | None = None
 
 
 def current_round(sim: Simulation) -> Round | None:
@@ -59,24 +61,20 @@ def round_notes(sim: Simulation, round: Round) -> dict[int, RowNote]:
     is_open = record.state == "bidding"
     notes = dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
     for contractor, refusal in record.refusals.items():
-        notes[contractor] = RowNote(_refusal_text(sim, contractor, refusal.why.removeprefix("is ")))
-    highest = max([bid.amount for bid in record.bids.values()], default=0.0)
-    for contractor, bid in record.bids.items():
-        share = bid.amount / highest if highest > 0 else 0.0
-        note = RowNote(_bid_text(sim, record, contractor), "plain", None if sim.params.stated.worths else share)
+        notes[contractor] = RowNote(_refusal_text(sim.agents[contractor], record.task, refusal.why))
+    for contractor in record.bids:
+        note = RowNote(_bid_text(sim, record, contractor), "plain")
         if record.state in AWARDED_STATES and contractor == record.winner:
             verb = "pays" if sim.params.is_sale else "gets"
-            note = RowNote(f"{note.text} wins, {verb} {_amount_text(sim, record.price)}", "good", note.bar)
+            note = RowNote(f"{note.text} wins, {verb} {_amount_text(sim, record.price)}", "good")
         notes[contractor] = note
-    task = record.task
-    subject = f"a {task.needs} task, size {task.size}" if task.needs else task.description()
-    notes[manager.id] = RowNote(f"announces {subject}", "accent")
+    notes[manager.id] = RowNote(f"announces {record.task.id}", "accent")
     return notes
 
 
 def _bid_text(sim: Simulation, record: TaskRecord, contractor: int) -> str:
     """Return a contractor's bid and, if the parameters state them, its value or cost."""
-    text = _amount_text(sim, record.bids[contractor].amount)
+    text = f"bid {_amount_text(sim, record.bids[contractor].amount)}"
     agent = sim.agents[contractor]
     if not sim.params.stated.worths or not isinstance(agent, Worker):
         return text
@@ -90,8 +88,11 @@ def _amount_text(sim: Simulation, amount: float) -> str:
     return text.removesuffix(".00") if sim.params.stated.worths else text
 
 
-def _refusal_text(sim: Simulation, contractor: int, reason: str) -> str:
-    """Describe a refusal. A contractor that has finished its work since is no longer called busy."""
-    agent = sim.agents[contractor]
-    is_outdated = reason == "busy" and isinstance(agent, Worker) and not agent.running_tasks()
-    return "refused" if is_outdated else f"refused, {reason}"
+def _refusal_text(agent: Agent, task: Task, reason: str) -> str:
+    """Describe a refusal. A contractor is called busy only while it works: an open bid also occupies a slot."""
+    if task.needs and reason == f"cannot {task.needs}":
+        return "refused, lacks the skill"
+    if reason == "is busy" and isinstance(agent, Contractor) and not agent.running_tasks():
+        others = [name for name in agent.valid_bids() if name != task.id]
+        return f"refused, bidding on {others[0]}" if others else "refused"
+    return f"refused, {reason.removeprefix('is ')}"

@@ -13,7 +13,7 @@ GUIDE = Guide(
     main_view=(
         "The timeline has a row for each manager and each contractor; concurrent tasks get extra rows. The current "
         "round is on the right: the task that the manager announced, each contractor's bid or refusal, and the "
-        "winner. A stated value or cost follows its bid. A task needs one capability, such as `paint`. "
+        "winner. A stated value or cost follows its bid. A task needs one skill, such as `paint`. "
         "Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
         "below the rows shows the timer that the market waits for. Zoom the view for the board, which lists tasks "
         "with their bids, progress and remaining lease.\n\n"
@@ -23,7 +23,7 @@ GUIDE = Guide(
         "◇ ↻": "a task is announced, or re-announced",
         "▅ ▁": "a contractor is working, or idle",
         "✓": "a task is completed",
-        "▇": "the size of a bid. On the board, also the time left on a lease",
+        "▇": "on the board: the size of a bid, or the time left on a lease",
         "↯": "a lease expired",
         "↶": "a task was returned or abandoned",
         "✕": "the agent is down; dots continue its row",
@@ -31,7 +31,7 @@ GUIDE = Guide(
         "☠": "after a name: the agent is Byzantine",
         "╸ ─": "below the rows: the timer that the market waits for. `━` is the time left",
         "▸ ·": "on the board: a task that is open for bids, and any other open task",
-        "!": "on the board: a lease is about to expire",
+        "!": "the lease expired before the result arrived. On the board: a lease is about to expire",
         "▓ ░": "on the board: finished and remaining work",
     },
     faults=(

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from msgspec.structs import replace
+
 from engine.base.duration import SECOND
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
@@ -20,7 +22,8 @@ from scenarios.auction.participant import Worker
 
 WINDOW_US = 12 * SECOND
 MAX_CONTRACTORS = 40
-STATED_NOTE_WIDTH = 36  # for a bid, its value and the price, in place of the bar
+NOTE_WIDTH = 26  # for a bid and the price
+STATED_NOTE_WIDTH = 36  # for a bid, its value and the price
 FRAME_ROWS = 3  # the title, the time axis and the countdown
 WORKING, DOWN, ANNOUNCED, IDLE, MANAGING, REANNOUNCED, LEASE_EXPIRED, RETURNED = range(8)
 STATES = (
@@ -32,6 +35,7 @@ STATES = (
     LifeState("↻", "re-announced", "accent"),
     LifeState("↯", "lease expired", "bad"),
     LifeState("↶", "returned", "warn"),
+    LifeState("!", "result overdue", "warn"),
 )
 MARKS = {"announced": ANNOUNCED, "lease-lost": LEASE_EXPIRED, "given-back": RETURNED}
 OUTCOME_TONES: dict[str, Tone] = {"✓": "good", "✕": "bad", "↶": "warn"}
@@ -57,7 +61,7 @@ def task_timeline(sim: Simulation) -> Lifelines:
     for manager in cluster.managers(sim):
         strip = spans.leads[manager.id] + spans.down[manager.id] + spans.marks[manager.id]
         if strip or sim.params.managers == 1:  # a single standby keeps its row, so that a failover moves nothing
-            note = notes.get(manager.id, RowNote("" if manager.acting else "standing by"))
+            note = notes.get(manager.id, RowNote("" if manager.acting else "standby manager"))
             lines.append(Lifeline(manager.id, manager.name, tuple(strip), note.text, note.tone, 4 if strip else 1))
     present = [one for one in cluster.workers(sim) if one.id not in sim.lifecycle.left or spans.works[one.id]]
     shown = sorted(present, key=lambda one: (not spans.works[one.id], one.id))[:MAX_CONTRACTORS]
@@ -72,9 +76,8 @@ def task_timeline(sim: Simulation) -> Lifelines:
         WINDOW_US,
         others=tuple([(len(present) - len(shown)) * (state == IDLE) for state in range(len(STATES))]),
         head="" if round is None else f"Bids for {'item' if sim.params.is_sale else 'task'} {round.record.task.id}",
-        note_width=STATED_NOTE_WIDTH if sim.params.stated.worths else 0,
+        note_width=_note_width(sim),
         waits=waiting.waits(sim),
-        has_bars=not sim.params.is_peer_trading,
         spaced_lines=_most_lines(sim),
     )
     return with_faults(sim, part)
@@ -83,6 +86,12 @@ def task_timeline(sim: Simulation) -> Lifelines:
 def timeline_heights(sim: Simulation) -> tuple[int, int]:
     """Return the rows that the timeline fills without and with blank rows between its lines."""
     return _most_lines(sim) + FRAME_ROWS + 1, 2 * _most_lines(sim) - 1 + FRAME_ROWS
+
+
+def _note_width(sim: Simulation) -> int:
+    if sim.params.stated.worths:
+        return STATED_NOTE_WIDTH
+    return 0 if sim.params.is_peer_trading else NOTE_WIDTH
 
 
 def _most_lines(sim: Simulation) -> int:
@@ -101,7 +110,7 @@ def _contractor_lines(
     strip = (*sorted(idle + down, key=lambda span: span.start), *first)
     weight = 4 if down or is_winner else 2 + any(work.end >= sim.now for work in works)
     return [
-        Lifeline(worker.id, worker.name, strip, note.text, note.tone, weight, bar=note.bar),
+        Lifeline(worker.id, worker.name, strip, note.text, note.tone, weight),
         *[Lifeline(worker.id, "", tuple(row), weight=int(row[-1].end >= sim.now)) for row in more],
     ]
 
@@ -154,6 +163,8 @@ class SpanBuilder:
             mark = REANNOUNCED if kind == "announced" and note.data.times > 1 else MARKS[kind]
             label = STATES[mark].glyph if mark == ANNOUNCED else f"{STATES[mark].glyph} {note.data.task}"
             self.marks[agent].append(StateSpan(time, time, mark, outcome=label, tone=STATES[mark].tone))
+            if mark == LEASE_EXPIRED:
+                self._mark_result_overdue(note.data.holder, note.data.task)
         elif kind in GOES_DOWN:
             self._down_since.setdefault(agent, time)
             for contractor, task in [one for one in self._started_at if one[0] == agent]:
@@ -174,6 +185,13 @@ class SpanBuilder:
         if time >= self._since:
             tone = OUTCOME_TONES[glyph]
             self.works[agent].append(StateSpan(start, time, WORKING, task, self._task_label(agent, task), glyph, tone))
+
+    def _mark_result_overdue(self, holder: int, task: str) -> None:
+        """Replace the tick of a completed task whose lease expired before the manager had the result."""
+        works = self.works[holder]
+        latest = max([index for index, span in enumerate(works) if span.name == task], default=None)
+        if latest is not None and works[latest].outcome == "✓":
+            works[latest] = replace(works[latest], outcome="!", tone="warn")
 
     def _end_leadership_span(self, agent: int, time: int) -> None:
         if agent in self._managing_since:

@@ -31,7 +31,7 @@ class AuctionMetrics(AuctionObservers):
     metric_labels: ClassVar[Mapping[str, str]] = {
         "tasks_done": "done",
         "tasks_expired": "past deadline",
-        "wait_mean": "mean wait",
+        "wait_mean": "task wait",
         "completion_rate": "throughput",
         "tasks_open": "open tasks",
         "tasks_reawarded": "re-awarded",

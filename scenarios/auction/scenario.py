@@ -84,11 +84,12 @@ class Auction(AuctionMetrics, AuctionInvariants):
         "has no lease": "lease expired",
         "stands by": "standing by",
         "trades": "trading",
-        "watches": "voting",
+        "voting": "witness",
+        "watches": "witness",
         "works": "working",
     }
     columns = (
-        Column("works", "work", "left", 7, "its running tasks, or witness if it only votes", is_pinned=True),
+        Column("works", "work", "left", 7, "its running tasks", is_pinned=True),
         Column("bids", "bids", "right", 4, "open bids", is_secondary=True),
         Column("done", "done", "right", 4, "completed tasks", is_secondary=True),
         Column("profit", "profit", "right", 6, "payments minus costs"),

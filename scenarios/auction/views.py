@@ -26,9 +26,9 @@ from scenarios.auction.trader import Trader
 
 def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     """Return the agent's row in the Agents pane."""
-    cells: tuple[object, ...] = ("witness", *[""] * 5)
+    cells: tuple[object, ...] = ("",) * 6
     load = None
-    state = "voting"
+    state = "witness"
     if isinstance(agent, Manager):
         if not sim.lifecycle.is_alive(agent.id):
             state = "down"
@@ -44,7 +44,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
         trust = 1.0
         names = list(agent.running_tasks()) if is_up else []
         if isinstance(agent, Contractor):
-            bids = is_up * _open_bid_count(agent)
+            bids = is_up * len(agent.valid_bids())
             managers = cluster.acting_managers(sim)
             trust = min([manager.trust.get(agent.id, 1.0) for manager in managers], default=1.0)
             barred = any(agent.id in manager.barred for manager in managers)
@@ -72,15 +72,10 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
         return "accent" if agent.is_leader else "warn", "M"
     if not isinstance(agent, Worker):
         return "dim", "w"
-    bids = _open_bid_count(agent) if isinstance(agent, Contractor) else getattr(agent, "held", None)
+    bids = agent.valid_bids() if isinstance(agent, Contractor) else getattr(agent, "held", None)
     if agent.running_tasks():
         return "good", ""
     return "accent" if bids else "plain", ""
-
-
-def _open_bid_count(contractor: Contractor) -> int:
-    """Return the number of the contractor's bids that are still valid."""
-    return sum([bid.until > contractor.ctx.steady for bid in contractor.open_bids.values()])
 
 
 # --- the main view --------------------------------------------------------------------------------

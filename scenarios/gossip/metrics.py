@@ -101,7 +101,7 @@ class GossipMetrics(GossipObservers):
         "residue": "residue",
         "time_to_all": "time to all",
         "rounds_to_all": "rounds to all",
-        "redundant_share": "redundant",
+        "redundant_share": "duplicates",
         "messages_per_agent": "messages/agent",
         "updates_per_agent": "updates/agent",
         "last_informed_cycle": "last cycle",

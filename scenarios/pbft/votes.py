@@ -78,7 +78,18 @@ def _status(sim: Simulation, replica: Replica, view: int) -> str:
     if replica.view_pending:
         votes = cluster.held_view_changes(replica, replica.view)
         return f"→ view {replica.view}, {votes} of {sim.params.quorum} votes"
+    if not sim.lifecycle.is_up(replica.id):
+        return "frozen"
+    if sim.network.cuts and _is_cut_off(sim, replica):
+        return "cut off"
     return "" if replica.view == view else f"view {replica.view}"
+
+
+def _is_cut_off(sim: Simulation, replica: Replica) -> bool:
+    """Return whether a partition keeps `replica` from receiving a quorum of votes."""
+    senders = [one for one in cluster.replicas(sim) if one is replica or not sim.network.blocks(one.id, replica.id)]
+    quorum: int = sim.params.quorum
+    return len(senders) < quorum
 
 
 def _tone(sim: Simulation, replica: Replica) -> Tone:

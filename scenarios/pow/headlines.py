@@ -21,7 +21,8 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
     fork_height = _fork_height(trees)
     heights = sorted([tree.tip.height for tree in trees], reverse=True)
     *longer, shortest = [f"{height - fork_height:,}" for height in heights[:4]]
-    brief = f"Fork: {len(trees)} branches since height {fork_height:,}"
+    since = " since" if len(trees) == 2 else ", the first split after"
+    brief = f"Fork: {len(trees)} branches{since} height {fork_height:,}"
     full = f"{brief} ({', '.join(longer)} and {shortest} blocks); the most work wins"
     yield Headline((full, brief, "Fork"), "warn", FORK_RANK, "heal" if sim.network.cuts else "")
 

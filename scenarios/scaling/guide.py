@@ -27,9 +27,9 @@ GUIDE = Guide(
         "▁ ▅": "it is idle, or busy",
         "▒": "it is draining before it is terminated",
         "?": "it is suspected",
-        "✕": "it is down; dots continue its row",
+        "✕ ◐": "it is down, or frozen; dots continue its row",
         "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
-        "!": "a warning, such as tasks that wait at the clients",
+        "!": "in a row: the worker's result is overdue. Below the rows: a warning",
     },
     faults=(
         FaultToTry(

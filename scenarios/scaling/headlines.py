@@ -39,8 +39,8 @@ def _is_cut_off(sim: Simulation) -> bool:
 def _backlog_texts(sim: Simulation, queued: str) -> tuple[str, ...]:
     ready, size = cluster.records_in_state(sim, "ready"), cluster.pool_size(sim)
     if overdue := sum([record.stalled for record in ready]):
-        brief = f"{overdue:,}/{size:,} workers overdue"
-        return status_texts(f"{queued}; {brief}", waiting.first_lease_wait(sim), brief)
+        brief = f"results overdue from {overdue:,}/{size:,} workers"
+        return f"{queued}; {brief}", brief
     manager = max(cluster.managers(sim), key=lambda one: len(one.open))
     pool = f"{len(cluster.ready_workers(sim)):,}/{size:,} workers ready"
     if not sim.lifecycle.is_up(manager.id):

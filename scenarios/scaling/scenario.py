@@ -122,9 +122,9 @@ class Scaling(ScalingInvariants):
         Column("detector", "detector", "left", 9, "whether its manager has noticed that it stopped", is_pinned=True),
     )
     metric_labels: ClassVar[Mapping[str, str]] = {
-        "done": "done",
-        "lost": "lost",
-        "shed": "shed",
+        "done": "tasks done",
+        "lost": "tasks lost",
+        "shed": "tasks shed",
         "latency_p95": "latency p95",
         "completion_rate": "throughput",
         "retried": "retried",

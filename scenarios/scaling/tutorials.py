@@ -135,7 +135,7 @@ KILLED = Experiment(
     ),
     params={**FIXED, "workers": 6, "arrival_rate": 4.0, "service_rate": 1.0, "horizon": 60.0},
     script="at 10s kill 2",
-    keys="c crashes the selected worker; its suspicion level grows beside its row",
+    keys="c crashes the selected worker; a countdown shows when its lease expires",
     strict=True,
     steps=(
         Step(
@@ -313,7 +313,7 @@ OVERLOAD = Experiment(
     ),
     params={**STEADY, "workers": 4, "max_workers": 6},
     script="at 20s spike x4 for 40s",
-    keys="watch the metric shed; with shed=0, the queue grows until the spike ends",
+    keys="watch the metric tasks shed; with shed=0, the queue grows until the spike ends",
     speed=2.0,
     strict=True,
     steps=(

@@ -11,7 +11,6 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import (
-    Countdown,
     Curve,
     Lifelines,
     LifeState,
@@ -40,7 +39,7 @@ TIMELINE_WINDOW_US = 60 * SECOND
 MAX_TIMELINES = 60
 FAULTY_WEIGHT = 4  # above the claim to a row of any healthy worker
 SPIKE_FACTOR = 1.5  # a load of at least this multiple of the usual one is marked
-IDLE, BUSY, STARTING, DRAINING, SUSPECTED, DOWN = range(1, 7)
+IDLE, BUSY, STARTING, DRAINING, SUSPECTED, DOWN, OVERDUE, FROZEN = range(1, 9)
 STATES = (
     LifeState("▁", "idle", "dim"),
     LifeState("▅", "busy", "accent"),
@@ -48,6 +47,8 @@ STATES = (
     LifeState("▒", "draining", "dim"),
     LifeState("?", "suspected", "warn"),
     LifeState("✕", "down", "bad", once=True),
+    LifeState("!", "overdue", "warn"),
+    LifeState("◐", "frozen", "warn", once=True),
 )
 STATE_OF_RECORD = {"starting": STARTING, "draining": DRAINING, "leaving": DRAINING, "suspected": SUSPECTED}
 
@@ -66,14 +67,18 @@ def sample(sim: Simulation) -> dict[str, float]:
 def states(sim: Simulation) -> bytes:
     """Return each agent's timeline state, or 0 if it is not a worker in the pool."""
     agents = sim.agents
-    is_alive = sim.lifecycle.is_alive
+    is_alive, is_up = sim.lifecycle.is_alive, sim.lifecycle.is_up
     result = bytearray(len(agents))
     for manager in cluster.managers(sim):
         for worker, record in manager.records.items():
             if not is_alive(worker):
                 result[worker] = DRAINING if worker in sim.lifecycle.left else DOWN
+            elif not is_up(worker):
+                result[worker] = FROZEN
             elif record.state != "ready":
                 result[worker] = STATE_OF_RECORD[record.state]
+            elif record.stalled:
+                result[worker] = OVERDUE
             else:
                 result[worker] = BUSY if vars(agents[worker])["task"] is not None else IDLE
     return bytes(result)
@@ -87,7 +92,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Worker):
         return _worker_row(sim, agent)
     if not isinstance(agent, Manager):
-        return replace(row_of(sim, agent, "", *[""] * 7, tone="accent"), is_first=True)
+        state = "finished" if cluster.all_arrived(sim) else "submitting"
+        return replace(row_of(sim, agent, state, *[""] * 7, tone="accent"), is_first=True)
     waiting = cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.waiting  # a lead shows its team's
     queue = f"{waiting} queued" if waiting else "no queue"
     state = "saturated" if agent.degraded else queue
@@ -156,7 +162,6 @@ def timelines(sim: Simulation) -> Lifelines:
     samples = samples_since(sim, sim.now - TIMELINE_WINDOW_US, ("queue", "ready", "workers_wanted", "offered"))
     part = replace(
         part,
-        lines=tuple([replace(line, timer=_row_timer(sim, line.id)) for line in part.lines]),
         curves=_size_curves(sim, samples),
         unit="tasks",
         periods=_spike_periods(sim, samples),
@@ -167,16 +172,10 @@ def timelines(sim: Simulation) -> Lifelines:
     return with_faults(sim, part)
 
 
-def _row_timer(sim: Simulation, agent: int) -> Countdown | None:
-    entry = cluster.find_record(sim, agent)
-    wait = None if entry is None else waiting.lease_wait(sim, *entry)
-    return None if wait is None else wait.timer
-
-
 def _row_weights(sim: Simulation, current: bytes) -> dict[int, int]:
     """Return each recent worker's claim to a row. `current` is `states`.
 
-    Faulty workers come first, then draining and suspected ones, then new ones.
+    Faulty workers come first, then draining, suspected and overdue ones, then new ones.
     """
     lifecycle = sim.lifecycle
     since = max(0, sim.now - TIMELINE_WINDOW_US)
@@ -225,14 +224,18 @@ def _row_label(sim: Simulation, agent: int) -> tuple[str, Tone]:
     entry = cluster.find_record(sim, agent)
     if entry is None:
         return "terminated" if agent in sim.lifecycle.departures else "declared dead", "dim"
-    manager, record = entry
+    _, record = entry
     worker = sim.agents[agent]
     assert isinstance(worker, Worker)
-    _, text, tone = worker_status(sim, worker)
+    health, text, tone = worker_status(sim, worker)
+    if health == Health.FROZEN:
+        return "frozen", "warn"
+    if record.state == "suspected" or health == Health.CRASHED:
+        return "no heartbeat", "warn"
+    if record.state == "ready" and record.stalled:
+        return "result overdue", "warn"
     if tone == "good" and cluster.routing(sim) == "central":  # the timeline already shows that it is busy
         text = ""
-    if record.state == "suspected" or sim.health(agent) == Health.CRASHED:
-        text = "silent, timeout" if waiting.lease_wait(sim, manager, record) else "silent"  # before the timer's bar
     return text, "dim" if tone == "good" else tone
 
 
@@ -319,10 +322,12 @@ def _pool_warnings(sim: Simulation) -> list[tuple[str, Tone]]:
     coordinator = cluster.coordinator(sim)
     managers = [manager for manager in cluster.managers(sim) if sim.lifecycle.is_alive(manager.id)]
     warnings: list[tuple[str, Tone]] = []
-    if (coordinator.degraded and sim.lifecycle.is_alive(COORDINATOR)) or any(manager.degraded for manager in managers):
-        warnings.append(("saturated: shedding low-priority tasks", "bad"))
+    if coordinator.degraded and sim.lifecycle.is_alive(COORDINATOR):
+        warnings.append(("saturated: will shed some tasks", "bad"))
+    elif saturated := [manager.name for manager in managers if manager.degraded]:  # only the coordinator sheds tasks
+        warnings.append((f"saturated: {abbreviate_list(saturated)}", "warn"))
     elif any(manager.is_capped for manager in managers):
-        warnings.append(("the recommended size exceeds the limit", "warn"))
+        warnings.append(("more workers recommended than the limit allows", "warn"))
     if cluster.count_stranded(sim):
         warnings.append((f"{plural(cluster.count_unaccepted(sim), 'task')} waiting at the clients", "warn"))
     if cluster.clients(sim).closed:

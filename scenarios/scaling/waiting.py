@@ -20,17 +20,17 @@ SCALE_TIMER = ("scale",)
 def waits(sim: Simulation) -> tuple[Wait, ...]:
     """Return the first lease to expire, and the first stabilization window to end."""
     windows = [wait for manager in cluster.managers(sim) if (wait := _stabilization_wait(sim, manager))]
-    return tuple([wait for wait in (first_lease_wait(sim), soonest(windows)) if wait is not None])
+    return tuple([wait for wait in (_first_lease_wait(sim), soonest(windows)) if wait is not None])
 
 
-def first_lease_wait(sim: Simulation) -> Wait | None:
+def _first_lease_wait(sim: Simulation) -> Wait | None:
     """Return the first of the leases that managers wait for, including the coordinator's leases for team leads."""
     managers = dict.fromkeys([*cluster.managers(sim), cluster.coordinator(sim)])
-    found = [lease_wait(sim, manager, record) for manager in managers for record in manager.records.values()]
+    found = [_lease_wait(sim, manager, record) for manager in managers for record in manager.records.values()]
     return soonest([wait for wait in found if wait is not None])
 
 
-def lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait | None:
+def _lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait | None:
     """Return the time until `manager` gives up on a silent worker or an overdue task, or None if it has neither."""
     if not sim.lifecycle.is_up(manager.id) or record.state == "starting":
         return None
@@ -45,7 +45,7 @@ def lease_wait(sim: Simulation, manager: Manager, record: WorkerRecord) -> Wait 
         task = next(iter(record.tasks.values()))
         grace = manager.leases.length + manager.slack + 1
         timer = _until_noticed(manager, CHECK_TIMER, Countdown(max(0, task.end + grace - sim.now), grace))
-        brief = f"task {task.id} is reclaimed in"
+        brief = f"task {task.id} times out in"
         found.append(Wait((f"no result from {record.name}: {brief}", brief), timer))
     return soonest(found)
 

@@ -104,10 +104,9 @@ def test_scaling_counts_down_to_the_expiry_of_a_silent_workers_lease(seed, fault
 
 def test_overdue_workers_count_down_to_the_reclaim_of_their_tasks():
     sim = after("scaling", 1, [(9, "crash coordinator"), (12, "restart coordinator")], 15)
-    assert "3/4 workers overdue" in headline(sim).texts[0]
-    assert sum("overdue" in line and "━" in line for line in drawn_lines(sim, NARROW)) == 3
-    timer, start = drawn_timer(sim, "task 9 is reclaimed"), sim.now
-    assert status_timer(sim).remaining == timer.remaining
+    assert "results overdue from 3/4 workers" in headline(sim).texts[0]
+    assert sum("result overdue" in line for line in drawn_lines(sim, NARROW)) == 3
+    timer, start = drawn_timer(sim, "task 9 times out"), sim.now
     while 9 in sim.agents[0].records[sim.ids["w-1"]].tasks:
         assert sim.step()
     assert timer.ends_after(sim.now - start)

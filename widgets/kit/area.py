@@ -52,12 +52,15 @@ class Area:
         peaks = column_peaks(values, max(1, round(self.width * share)))
         return [(x, value) for x, value in enumerate(peaks, self.left) if isfinite(value)]
 
-    def fill(self, values: Sequence[float], tone: Tone, share: float = 1.0) -> None:
-        """Fill the area below a series. Zero is drawn as a thin line, and NaN as a gap."""
+    def fill(self, values: Sequence[float], tone: Tone, share: float = 1.0, *, fade: int = 0) -> None:
+        """Fill the area below a series. Zero is drawn as a thin line, and NaN as a gap.
+
+        With `fade`, the percentage of background colour, the area has one colour instead of a gradient.
+        """
         cells, inks, height = self.sheet.cells, self.sheet.inks, self.height
         for x, value in self._columns(values, share):
             y = height
-            for glyph, ink in filled_column(tone, height, max(1, round(8 * height * self._fraction(value)))):
+            for glyph, ink in filled_column(tone, height, max(1, round(8 * height * self._fraction(value))), fade):
                 y -= 1
                 if glyph != EIGHTHS[8]:
                     _, slash, background = inks[y][x].partition("/")
@@ -127,7 +130,7 @@ class Area:
 
 
 @lru_cache(maxsize=4_096)
-def filled_column(tone: Tone, height: int, level: int) -> tuple[tuple[str, str], ...]:
+def filled_column(tone: Tone, height: int, level: int, fade: int = 0) -> tuple[tuple[str, str], ...]:
     """Return the (glyph, ink) cells, lowest first, of a column of `height` rows that is filled to `level` eighths.
 
     A full cell also has its colour as the background, so that dots can be drawn on it.
@@ -139,7 +142,7 @@ def filled_column(tone: Tone, height: int, level: int) -> tuple[tuple[str, str],
         body = _BOTTOM_FADE_PERCENT + (_TOP_FADE_PERCENT - _BOTTOM_FADE_PERCENT) * (row + 1) / height
         depth = above / 2 if above < 8 else above - 4  # of the middle of the cell's filled part
         faded = _CREST_FADE_PERCENT + (body - _CREST_FADE_PERCENT) * min(1.0, max(0.0, (depth - near) / (far - near)))
-        ink = f"{tone}~{max(10, round(faded / _FADE_STEP_PERCENT) * _FADE_STEP_PERCENT)}"
+        ink = f"{tone}~{fade or max(10, round(faded / _FADE_STEP_PERCENT) * _FADE_STEP_PERCENT)}"
         column.append((EIGHTHS[min(8, above)], ink if above < 8 else f"{ink}/{ink}"))
     return tuple(column)
 

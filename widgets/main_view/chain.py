@@ -79,7 +79,9 @@ class _Painter:
         chain = replace(self.chain, reorganisations=unlabelled)
         lines = sheet.lines()
         if geometry.header_rows:
-            lines[0] = fit_line(header_line(geometry, sheet.width, self.viewport.back), sheet.width)
+            has_lagging_tip = any(LAGGING_TIP in row for row in sheet.cells)
+            header = header_line(geometry, sheet.width, self.viewport.back, has_lagging_tip=has_lagging_tip)
+            lines[0] = fit_line(header, sheet.width)
         top = geometry.bottom + int(sheet.height - geometry.bottom > _SUMMARY_ROWS)
         summary = fork_summary(chain, tree.blocks, tree.fork, sheet.width - LEFT_MARGIN, sheet.height - top)
         for y, line in enumerate(summary, top):
@@ -134,12 +136,10 @@ class _Painter:
 
 
 def _tile_inks(tree: OrderedTree, block: ChainBlock) -> tuple[str, str]:
-    """Return the inks of a tile's first line and of its other lines. Canonical tiles are the brightest."""
+    """Return the inks of a tile's first line and of its other lines. Tiles on an agent's chain are bright."""
     colour = f"@{block.maker}" if block.maker >= 0 else "dim"
-    if block.status == "canonical":
-        return block_ink(block), f"plain/{colour}~1"
     if tree.is_live(block):
-        return f"plain!/{colour}~1", f"dim/{colour}~3"
+        return block_ink(block), f"plain/{colour}~1"
     if block.id in tree.reverted:
         return "plain!/bad~2", "bad/bad~4"
     if block.status == "hidden":

@@ -146,11 +146,13 @@ def _label_tip(sheet: Sheet, geometry: ChainGeometry, tip: Tip) -> None:
     contenders = [one for one in (tree.fork.contenders if tree.fork else ()) if block in one.blocks[-1:]]
     if used and tree.fork and leading_contender(geometry.chain, tree.fork) in contenders:
         used += _put_first_fitting(sheet, after + used, y, [LEADING], "warn!")
-    lengths = [len(contender.blocks) for contender in contenders]
+    has_one_fork = tree.fork is not None and len(tree.fork.contenders) <= 2
+    lengths = [
+        f"+{len(one.blocks)} since {'the fork' if has_one_fork else f'#{one.blocks[0].height - 1}'}"
+        for one in contenders
+    ]
     notes = [clean(note) for note in (tip.note, block.note) if note]
-    variants = [", ".join([*[f"+{length} since the fork" for length in lengths], *notes])]
-    variants += [", ".join([*[f"+{length}" for length in lengths], *notes[:1]])] if notes else []
-    variants += [f"+{length} block{'s' * (length > 1)}" for length in lengths]
+    variants = [", ".join([*lengths, *notes]), *notes[:1], *lengths]
     if height > 1:
         _put_first_fitting(sheet, after + 2, y + 1, variants, "dim")
     elif used:

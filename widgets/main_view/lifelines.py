@@ -67,9 +67,6 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
         values, others = ([_sample_curve(one, axis) for one in curves] for curves in (part.curves, part.other_curves))
         lifelines_chart.draw(sheet, part.curves, values, others, left_margin, axis_width, chart_rows, part.unit)
     label_periods(sheet, part, axis, chart_rows, axis_row)
-    for row in range(1, end_row):
-        if row != axis_row and sheet.is_free(left_margin + axis.now, row, 1):
-            sheet.put(left_margin + axis.now, row, "│", "faint")
     items = _draw_lines(sheet, part, shown, rows, axis, viewport)
     drawn = {glyph for row in sheet.cells[axis_row + 1 : end_row] for glyph in row[left_margin:]}
     overflow = _draw_title(sheet, part, width, drawn)

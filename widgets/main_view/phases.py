@@ -306,12 +306,12 @@ def _legend(grid: PhaseGrid, detail: _Detail) -> list[Line]:
     if detail.votes and any(cell.others for cell in drawn):
         parts.append([(OTHER_VOTES, "plain"), (" for another version", "dim")])
     if detail.votes:
-        parts += [[(VOTE, "good"), (" vote", "dim")], [(NO_VOTE, "dim"), (" missing", "dim")]]
+        parts += [[(VOTE, "good"), (" vote", "dim")], [(NO_VOTE, "dim"), (" vote missing", "dim")]]
     else:
         parts.append([(SHADES, "plain"), (" 0–100% of votes", "dim")])
     if any(row.crowned for row in grid.rows):
         parts.append([(CROWN, "warn"), (" primary", "dim")])
-    parts.append([(NO_DATA, "dim"), (" no message", "dim")])
+    parts.append([(NO_DATA, "dim"), (" nothing received", "dim")])
     return [[("  ", "plain"), *part] if index else part for index, part in enumerate(parts)]
 
 

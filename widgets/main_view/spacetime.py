@@ -162,7 +162,8 @@ class _Painter:
         # The legend has priority over the title. If it still does not fit, the plain arrowhead needs no entry.
         if room < 0:
             legend = sorted([one for one in legend if one.sample != DELIVERED], key=lambda one: one.sample != SENDER)
-        put_title(self.sheet, next((text for text in (title, sample.strip()) if cells(text) <= room), ""), legend)
+        # The count of agents always stays, because the diagram would seem complete without it.
+        put_title(self.sheet, title if cells(title) <= room else sample.strip(), legend)
 
     def _occasional_entries(self) -> list[LegendEntry]:
         """Return the legend entries for the symbols in view, other than those of every diagram."""

@@ -34,6 +34,7 @@ _GAP = 2  # columns between the ring and the curve
 _GUTTER = 5  # columns of the y axis and its labels
 _FRAME_ROWS = 3  # the title, the x axis and its labels
 _MIN_TICK_SPACING = 8
+_FILL_FADE_PERCENT = 42  # dark enough for the dots of the theory to be seen on the fill
 _AXIS_HEADROOM = 1.15  # the x axis is at least this multiple of the elapsed time
 _FINAL_AXIS_HEADROOM = 1.25  # once all agents are informed, it stays at this multiple of the time that took
 _SPANS_S = tuple([step * 10**power for power in range(4) for step in (1, 2, 3, 4, 6, 8)])
@@ -109,8 +110,8 @@ def _draw_curve(sheet: Sheet, part: Spread) -> CurveScale:
     for left, right in partitions:
         plot.set_background(left, 0, right - left, rows, "bad~3")
         sheet.put(_GUTTER + left, 1 + rows, "╱" * (right - left), "bad")
-    area.fill(_measured_shares(part, scale), "accent")
-    legend = [LegendEntry("█", "accent~2", "measured")]
+    area.fill(_measured_shares(part, scale), "accent", fade=_FILL_FADE_PERCENT)
+    legend = [LegendEntry("█", f"accent~{_FILL_FADE_PERCENT}", "measured")]
     if part.theory is not None:
         area.dot(
             [_interpolate(part.theory, scale.column_end_time(x) / SECOND) for x in range(scale.width)], "title!", 1
@@ -127,13 +128,17 @@ def _title(part: Spread, room: int) -> str:
     """Return a title of at most `room` cells that counts the informed agents or, once all are, gives the time."""
     down = sum([hearing.down for hearing in part.hearings])
     informed, running = format_count(len(part.hearings) - down), format_count(part.agents - down)
+    live = " live agents" if any(member.down for member in part.members) else ""
     if (part.members and all(member.down for member in part.members)) or down == part.agents > 0:
         options = ["All agents are down", "All down"]
     elif 1 < part.agents <= len(part.hearings):
         duration = brief_duration(part.hearings[-1].time - part.hearings[0].time)
-        options = [f"All {running} informed after {duration}", f"All informed in {duration}", "All informed"]
+        briefs = [f"All {running} live informed"] if live else [f"All informed in {duration}", "All informed"]
+        options = [f"All {running}{live} informed after {duration}", *briefs]
     else:
-        options = [f"{informed} of {running} informed", f"{informed} of {running}"]
+        options = [f"{informed} of {running}{live} informed", f"{informed} of {running}"]
+    if live:
+        options.append(f"{informed}/{running} live")
     return next((text for text in options if len(text) <= room), "Informed")
 
 

@@ -33,8 +33,8 @@ SEQUENCE_DIAGRAM = ChartGuide(
 BLOCK_TREE = ChartGuide(
     "Block tree",
     "Each tile is a block, labelled with its miner, and linked to its parent on the left. A fork starts a new row, "
-    "and the main chain is the brightest. The `leading` branch is the longest or, with finality, the one with the "
-    "latest justified checkpoint. Each side of a partition has its own band of rows.",
+    "and the blocks on an agent's chain are bright. The `leading` branch is the longest or, with finality, the one "
+    "with the latest justified checkpoint. Each side of a partition has its own band of rows.",
     {
         "#": "a block's height",
         "━ ┳ ┃ ┣ ┗ ┻ ┛ ┏ ┓ ┫ ╋ ╺ ╸ ╻ ╹": "links from blocks to their parents",
@@ -67,7 +67,7 @@ VOTE_MATRIX = ChartGuide(
         "✗": "a false vote, whose digest belongs to no request",
         "━ ╸ ─": "while a request is late: the time left on a timer, and the time that has passed",
         "░ ▒ ▓ █": "with many replicas: the share of the votes",
-        "·": "no message yet",
+        "·": "the replica has received nothing for this sequence number",
         "✓": "the replica has executed the request",
         "♛": "the primary",
         "! →": "a view change is in progress, and the view that it leads to",

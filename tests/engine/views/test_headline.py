@@ -50,6 +50,7 @@ def test_a_fork_shows_the_length_of_each_branch() -> None:
     text, answer = said("pow", 200.0, "at 50s partition 4 | *")
     assert text.startswith("Fork: 2 branches since height 7 (9 and 3 blocks)")
     assert answer == "heal"
+    assert said("pow", 200.0, "at 50s partition 2 | 3 | *")[0].startswith("Fork: 3 branches, the first split after")
 
 
 def test_queued_tasks_are_shown_with_the_starting_workers() -> None:

@@ -18,10 +18,10 @@ def labels(sim):
     ("name", "first"),
     [
         ("gossip", ["coverage", "time to all"]),
-        ("auction", ["done", "past deadline", "mean wait"]),
+        ("auction", ["done", "past deadline", "task wait"]),
         ("pow", ["height", "confirmed", "stale rate", "block time"]),
         ("pbft", ["committed", "view changes", "latency p50"]),
-        ("scaling", ["done", "lost", "shed", "latency p95"]),
+        ("scaling", ["tasks done", "tasks lost", "tasks shed", "latency p95"]),
     ],
 )
 def test_work_done_work_failed_and_delay_come_first(name, first):

@@ -93,17 +93,15 @@ def test_the_timeline_shows_a_task_from_announcement_to_completion() -> None:
     assert {line.note for line in task_timeline(sim).lines if line.name.startswith("c-")} == {"no reply yet"}
     sim.run(until=0.09)
     bids = sim.agent(sim.ids["m-1"]).tasks["t-01"].bids
-    assert {line.id for line in task_timeline(sim).lines if line.note[:1].isdigit()} == bids.keys() != set()
+    assert {line.id for line in task_timeline(sim).lines if line.note.startswith("bid ")} == bids.keys() != set()
     sim.run(until=2.7)
     assert task_timeline(sim).title == "Lowest bid wins; second price"
     sim.run(until=3.0)
     part = task_timeline(sim)
     assert part.head == "Bids for task t-04"
-    assert next(line.note for line in part.lines if line.name == "c-07") == "0.86 wins, gets 1.03"
+    assert next(line.note for line in part.lines if line.name == "c-07") == "bid 0.86 wins, gets 1.03"
     assert span_labels(part, "c-02") == ["idle", "t-01 ✓"]
     assert span_labels(part, "m-1") == ["managing", "◇", "◇", "◇", "◇"]
-    bids = {float(line.note.split()[0]): line.bar for line in part.lines if line.bar is not None}
-    assert bids == pytest.approx({bid: bid / max(bids) for bid in bids}, abs=0.01) and len(bids) > 1
 
 
 @pytest.mark.integration
@@ -113,11 +111,11 @@ def test_the_demo_draws_the_announcement_the_bids_and_the_winner(size) -> None:
     record = sim.agent(sim.ids["m-1"]).tasks["t-15"]
     lines = ["".join(text for text, _ in line) for line in compose(sim.scenario.stage(sim).parts, *size).lines]
     rows = {line.split()[0]: line.rstrip() for line in lines if line.strip()}
-    assert f"announces a {record.task.needs} task" in rows["m-1"]
+    assert rows["m-1"].endswith("announces t-15")
     for bidder, bid in record.bids.items():
         result = f" wins, gets {record.price:.2f}" * (bidder == record.winner)
-        assert rows[sim.names[bidder]].endswith(f"▇ {bid.amount:.2f}{result}")
-    assert (lines[3].strip(" │") == "") == (size[1] == 18), "the rows are spaced if there is room"
+        assert rows[sim.names[bidder]].endswith(f"bid {bid.amount:.2f}{result}")
+    assert (lines[3].strip() == "") == (size[1] == 18), "the rows are spaced if there is room"
 
 
 def test_a_stated_value_is_beside_its_bid_and_the_price_beside_the_winner() -> None:
@@ -178,7 +176,7 @@ def test_the_timeline_shows_a_crash_and_the_reaward() -> None:
 @pytest.mark.integration
 def test_a_standby_that_takes_over_keeps_its_row() -> None:
     sim = play(3.9, "at 4s crash m-1", tasks=40)
-    assert (task_timeline(sim).lines[1].name, task_timeline(sim).lines[1].note) == ("s-1", "standing by")
+    assert (task_timeline(sim).lines[1].name, task_timeline(sim).lines[1].note) == ("s-1", "standby manager")
     sim.run(until=9)
     assert "down" in span_labels(task_timeline(sim), "m-1") and span_labels(task_timeline(sim), "s-1")[0] == "managing"
 
@@ -248,7 +246,7 @@ def test_a_crashed_contractor_shows_no_tasks() -> None:
     row = sim.scenario.agent_row(sim, sim.agent(sim.ids["c-01"]))
     assert row is not None and row.cells[:2] == ("", "")
     facts = {name: Framer(sim).summarize_agent(sim.ids[name]) for name in ("c-01", "c-07")}
-    assert facts == {"c-01": "crashed · done: 0 · profit: 0", "c-07": "working · tasks: t-02 t-04 · done: 1"}
+    assert facts == {"c-01": "crashed · done: 0 · profit: 0", "c-07": "working · work: 2 tasks · done: 1"}
     assert next(task.winner_name for task in board(sim).tasks if task.id == "t-05") == "c-01", "its manager waits"
 
 
@@ -263,7 +261,7 @@ def test_the_agents_pane_shows_the_leader() -> None:
     sim = play(3.5, "at 3s crash s-1")
     rows = {agent.name: sim.scenario.agent_row(sim, agent) for agent in sim.agents}
     states = {name: row.state for name, row in rows.items() if row}
-    assert (states["m-1"], states["s-1"], states["w-1"]) == ("leading", "down", "voting")
+    assert (states["m-1"], states["s-1"], states["w-1"]) == ("leading", "down", "witness")
     assert "working" in states.values()
 
 
@@ -346,3 +344,19 @@ def test_board_totals_come_from_the_acting_manager() -> None:
 def test_a_faulty_contractor_has_its_fault_instead_of_a_reply() -> None:
     part = task_timeline(play(4, "at 2s freeze c-01\nat 2s crash c-02", **DEMO))
     assert [line.note for line in part.lines[2:4]] == ["frozen", "down"]
+
+
+@pytest.mark.integration
+def test_a_contractor_that_refuses_because_of_an_open_bid_names_that_bid() -> None:
+    sim = play(16, "at 8s loss 25%", seed=33, **DEMO)
+    contractor = sim.agent(sim.ids["c-01"])
+    assert sim.scenario.agent_row(sim, contractor).state == "bidding" and "t-11" in contractor.open_bids
+    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-01") == "refused, bidding on t-11"
+
+
+@pytest.mark.integration
+def test_a_completed_task_loses_its_tick_if_the_lease_expires_before_the_result_arrives() -> None:
+    sim = play(16, "at 8s loss 25%", seed=33, **DEMO)
+    expired = {(note.data.holder, note.data.task) for note in sim.trace.notes if note.kind == "lease-lost"}
+    outcomes = {(line.id, span.name): span.outcome for line in task_timeline(sim).lines for span in line.stretches}
+    assert {work for work, outcome in outcomes.items() if outcome == "!"} == expired != set()

@@ -560,3 +560,11 @@ def test_a_client_shows_how_long_it_has_waited_and_former_selectors_match(word: 
     client = sim.agent(sim.ids["c-1"])
     assert re.fullmatch(r"waited \d+ms", sim.scenario.agent_row(sim, client).state)
     assert sim.health(client.id) == "frozen"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("fault", "note"), [("partition r2 | *", "cut off"), ("freeze r2", "frozen")])
+def test_the_vote_matrix_says_why_a_replica_receives_no_votes(fault: str, note: str) -> None:
+    sim = play(0.5, script=f"at 0.1s {fault}")
+    grid = next(part for part in sim.scenario.stage(sim).parts if isinstance(part, PhaseGrid))
+    assert [row.note for row in grid.rows] == ["", "", note, ""]

@@ -304,7 +304,7 @@ def test_the_main_view_reports_load_shedding() -> None:
     sim = run(30, "at 1s spike x6 for 40s", arrivals="poisson", max_workers=5)
     pool, _ = main_view_of(sim)
     text = " ".join(text for text, _ in pool.notes)
-    assert "saturated: shedding low-priority tasks" in text
+    assert "saturated: will shed some tasks" in text
     assert "spike: 6× load" in text
     assert "saturated" in {sim.scenario.agent_row(sim, sim.agents[0]).state}  # type: ignore[union-attr]
 
@@ -522,3 +522,14 @@ def test_the_last_minute_of_a_long_run_is_as_exact_as_the_first():
         for time, states, _ in observed[:-1]:
             drawn = [span.state + 1 for span in line.stretches if span.start <= time < span.end]
             assert drawn == [state for state in states[line.id : line.id + 1] if state]
+
+
+@pytest.mark.integration
+def test_the_timelines_show_the_overdue_and_frozen_workers_of_the_agents_pane() -> None:
+    sim = launch("scaling", Scaling.presets["demo"], 39, "at 20s loss 20%\nat 26.9s freeze w-3", record=True)
+    sim.run(until=27)
+    part = views.timelines(sim)
+    drawn = {line.name: part.legend[line.stretches[-1].state].meaning for line in part.lines}
+    overdue = {worker.name for worker in cluster.workers(sim) if views.agent_row(sim, worker).state == "overdue"}
+    assert {name for name, state in drawn.items() if state == "overdue"} == overdue != set()
+    assert drawn["w-3"] == "frozen"

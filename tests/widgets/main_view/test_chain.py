@@ -98,7 +98,7 @@ def test_a_lane_is_reused_after_its_branch_ends() -> None:
     assert row["a"] == row["b"] > row["m0"]
 
 
-def test_a_change_of_the_lead_moves_the_highlight_and_not_the_rows() -> None:
+def test_a_change_of_the_lead_moves_its_label_and_not_the_rows() -> None:
     def race(first: BlockStatus, second: BlockStatus, second_ids: str) -> Chain:
         branches = line("m1", 2, "a2 a3", first, 1), line("m1", 2, second_ids, second, 2)
         return chain(main(2), *branches, tips={"a3": (1,), second_ids[-2:]: (2,)})
@@ -106,7 +106,7 @@ def test_a_change_of_the_lead_moves_the_highlight_and_not_the_rows() -> None:
     before, after = race("canonical", "stale", "b2"), race("stale", "canonical", "b2 b3 b4")
     assert rows(before).items() <= rows(after).items()
     assert "◀ agent 2 leading" in row_of(before, "leading") and "◀ agent 3 leading" in row_of(after, "leading")
-    assert inks(before, "a3") == {"plain/@1~1"} and inks(after, "a3") == {"dim/@1~3"}
+    assert inks(before, "a3") == inks(after, "a3") == {"plain/@1~1"}
 
 
 def test_the_winner_moves_up_only_when_its_reorg_is_old() -> None:
@@ -149,6 +149,8 @@ def test_an_orphan_has_no_link() -> None:
 def test_a_lagging_agent_is_named_below_its_block() -> None:
     view = chain(main(4), tips={"m3": (0, 1), "m2": (4,)})
     assert texts(view)[4] == "              ▲ agent 5"
+    assert "▲ lagging agent" in texts(view)[0]
+    assert "▲" not in texts(chain(main(4), tips={"m3": (0, 1)}))[0]
 
 
 def test_agents_at_the_base_of_a_withheld_branch_are_named_at_the_canonical_tip() -> None:
@@ -303,7 +305,7 @@ def test_a_narrow_reorg_line_keeps_the_number_of_reverted_blocks() -> None:
     assert reorg_lines == [
         "12.0 s ↶ reorg on agents 6,7, a3 → m4: 2 blocks reverted",
         "12.0 s ↶ reorg on agents 6,7: 2 blocks reverted",
-        "12.0 s ↶by2blocks reverted",
+        "12.0 s ↶ 2 blocks reverted",
     ]
 
 

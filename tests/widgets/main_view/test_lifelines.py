@@ -62,7 +62,7 @@ def test_a_crash_is_marked_once_at_its_start() -> None:
 
 def test_a_row_is_blank_before_an_agent_joins_and_after_it_leaves() -> None:
     line = row_of(drawn(view(Lifeline(0, "w-1", spans((4, 6, BUSY)))), width=54), "w-1")
-    assert line == "w-1 " + 20 * " " + 10 * "▅" + 19 * " " + "│"
+    assert line == "w-1 " + 20 * " " + 10 * "▅"
 
 
 def test_the_axis_moves_in_steps_once_the_window_is_full() -> None:
@@ -77,7 +77,7 @@ def test_the_axis_moves_in_steps_once_the_window_is_full() -> None:
 def test_a_named_span_shows_as_much_of_its_label_and_outcome_as_fits() -> None:
     task = StateSpan(2 * SECOND, 6 * SECOND, BUSY, "t-1", "weld-3", "✓ 2.60")
     picture = drawn(view(Lifeline(0, "c-1", (task,))), width=54)
-    assert row_of(picture, "c-1") == "c-1 " + 10 * " " + "t-1 weld-3" + 10 * "▅" + "✓ 2.60" + 13 * " " + "│"
+    assert row_of(picture, "c-1") == "c-1 " + 10 * " " + "t-1 weld-3" + 10 * "▅" + "✓ 2.60"
     next_one = StateSpan(round(6.4 * SECOND), 8 * SECOND, BUSY, "t-2", "paint-3")
     assert "▅✓ t-2▅" in row_of(drawn(view(Lifeline(0, "c-1", (task, next_one))), width=54), "c-1"), "no half number"
     assert [item.key for item in picture.items] == ["c-1", "t-1"]
@@ -259,7 +259,7 @@ def test_hidden_agents_are_counted_even_without_a_current_state() -> None:
 def test_a_period_keeps_its_label_where_the_curve_covers_it() -> None:
     curves, periods = (Curve("waiting", (0.0,), (9.0,)),), (Period(SECOND, 4 * SECOND, "a rush"),)
     shown = text_lines(drawn(view(curves=curves, periods=periods), width=54, height=16))
-    assert "a rush" in shown[1] and "━" not in next(row for row in shown if "┴0s" in row)
+    assert "a rush" in shown[2] and "━" not in next(row for row in shown if "┴0s" in row)
 
 
 def test_marks_cover_neither_one_another_nor_a_crash() -> None:

@@ -43,7 +43,7 @@ def grid(*rows: PhaseRow, banner: str = "", tone: Tone = "warn") -> PhaseGrid:
 
 
 FOUR = grid(row(0, 6, 2), row(1, 4, 0), row(2, 6, -1), row(3, -1, -1, health=Health.CRASHED))
-LEGEND = "■ vote  □ missing  ♛ primary  · no message"
+LEGEND = "■ vote  □ vote missing  ♛ primary  · nothing received"
 
 
 def large_grid(replicas: int, requests: int = 3) -> PhaseGrid:

@@ -7,6 +7,7 @@ from collections.abc import Container
 from itertools import pairwise, product
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.viewdata.main_view import Curve, Hearing, RingMember, Spread
 from widgets.kit.text import Line
@@ -145,3 +146,10 @@ def test_a_pane_that_is_too_low_for_the_curve_shows_a_progress_bar() -> None:
     title, bar = lines(draw(doubling(4, 16), 40, 3, DEFAULT_VIEWPORT))[:2]
     assert title.startswith("4 of 16 informed")
     assert bar == "█" * 10 + "░" * 30
+
+
+@pytest.mark.parametrize(("width", "title"), [(78, "15/15 live"), (140, "All 15 live agents informed")])
+def test_the_title_says_that_it_counts_only_live_agents(width: int, title: str) -> None:
+    *live, last = ring(16)
+    part = doubling(15, 15, members=(*live, replace(last, down=True)), theory=Curve("theory", (0.0, 9.0), (0.0, 1.0)))
+    assert title in full_text(draw(part, width, 12, DEFAULT_VIEWPORT))

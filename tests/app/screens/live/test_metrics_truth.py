@@ -174,8 +174,8 @@ def numbers_elsewhere(name, frame):
             for pattern in patterns:
                 for number in re.findall(pattern, line):
                     yield label, row.value, number, line
-    informed = re.search(r"(\d+) of (\d+) informed", " ".join(frame.main_view))
-    if "coverage" in frame.rows and re.search(r"All (\d+ )?informed", " ".join(frame.main_view)):
+    informed = re.search(r"(\d+) of (\d+)(?: live agents)? informed", " ".join(frame.main_view))
+    if "coverage" in frame.rows and re.search(r"All (\d+ )?(live (agents )?)?informed", " ".join(frame.main_view)):
         yield "coverage", frame.rows["coverage"].value, "100%", "All informed"
     elif informed and "coverage" in frame.rows:
         share = f"{100 * int(informed[1]) / int(informed[2]):.1f}".removesuffix(".0")
