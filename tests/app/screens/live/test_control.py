@@ -137,7 +137,7 @@ async def test_a_verdict_leaves_the_status_line_once_a_later_fault_has_lasted_a_
 
 
 async def test_events_gives_the_cost_of_a_period_that_max_speed_has_skipped():
-    sentence = rf"5\.000 . Cost of “crash r0,r1,c-1”: .*{committed(5) - committed(5, OUTAGE)} requests fewer"
+    sentence = rf"5\.000s . Cost of “crash r0,r1,c-1”: .*{committed(5) - committed(5, OUTAGE)} requests fewer"
     async with demo_screen("pbft", 1, WIDE, script=script(OUTAGE)) as (screen, pilot):
         play_until(screen, 14 * SECOND)  # as at max speed, the control has not even started
         screen.draw(everything=True)
