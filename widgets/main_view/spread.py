@@ -138,7 +138,7 @@ def _title(part: Spread, room: int) -> str:
     else:
         options = [f"{informed} of {running}{live} informed", f"{informed} of {running}"]
     if live:
-        options.append(f"{informed}/{running} live")
+        options.append(f"{informed} informed")
     return next((text for text in options if len(text) <= room), "Informed")
 
 

@@ -148,7 +148,7 @@ def test_a_pane_that_is_too_low_for_the_curve_shows_a_progress_bar() -> None:
     assert bar == "█" * 10 + "░" * 30
 
 
-@pytest.mark.parametrize(("width", "title"), [(78, "15/15 live"), (140, "All 15 live agents informed")])
+@pytest.mark.parametrize(("width", "title"), [(78, "15 informed"), (140, "All 15 live agents informed")])
 def test_the_title_says_that_it_counts_only_live_agents(width: int, title: str) -> None:
     *live, last = ring(16)
     part = doubling(15, 15, members=(*live, replace(last, down=True)), theory=Curve("theory", (0.0, 9.0), (0.0, 1.0)))
