@@ -261,8 +261,9 @@ def _spike_periods(sim: Simulation, samples: TimelineSamples) -> tuple[Period, .
     for is_spike, group in groupby(factors, key=lambda point: point[1] >= SPIKE_FACTOR):
         if is_spike:
             points = list(group)
-            peak = max(factor for _, factor in points)
-            periods.append(Period(points[0][0], points[-1][0], f"{round(peak, 1):g}× load"))
+            lowest, peak = (round(extreme(factor for _, factor in points), 1) for extreme in (min, max))
+            label = f"{peak:g}× load" if lowest == peak else f"up to {peak:g}× load"
+            periods.append(Period(points[0][0], points[-1][0], label))
     return tuple(periods)
 
 

@@ -120,7 +120,7 @@ async def test_the_hints_in_the_title_of_a_pane():
         await click(pilot, "esc deselects")
         assert not screen.panes.main_view.selected
         await press(pilot, "4")
-        await click(pilot, "z shows more")
+        await click(pilot, "z Show more")
         assert screen.panes.metrics.zoomed
 
 

@@ -198,7 +198,7 @@ async def test_the_title_bar_names_the_keys_that_show_more():
     async with open_live_screen({}, scenario="voting") as (screen, pilot):
         assert "copeland" not in screen_text(screen.app).split("Press 1, then z, to see more")[1]
         await press(pilot, "1", "z")
-        assert "shows more" not in screen_text(screen.app) and "pairwise votes" in screen_text(screen.app)
+        assert "Show more" not in screen_text(screen.app) and "pairwise votes" in screen_text(screen.app)
 
 
 @pytest.mark.integration

@@ -71,8 +71,8 @@ def _maker_entry(chain: Chain, tile_width: int) -> Line:
     """Explain the text of a tile, with the first agent as the example."""
     mark = clean(min([mark for tip in chain.tips for mark in tip.marks], default="1"))
     if not mark.isdecimal():
-        return [(f" {mark} ", "dim!/reverse"), (f" block by {mark}", "dim")]
-    return [(by_label(mark, tile_width), "dim!/reverse"), (f" block by {chain.role or 'agent'} {mark}", "dim")]
+        return [(f" {mark} ", "dim!/reverse"), (f" = made by {mark}", "dim")]
+    return [(by_label(mark, tile_width), "dim!/reverse"), (f" = made by {chain.role or 'agent'} {mark}", "dim")]
 
 
 def _legend_entries(geometry: ChainGeometry) -> list[Line]:

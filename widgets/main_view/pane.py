@@ -320,7 +320,7 @@ class MainViewPane(Pane):
         if self.selected or not self._has_more_when_zoomed:
             self.set_hint(hint)
         elif self.has_focus_within:
-            more = f"`{zoom_key}` shows more"
+            more = f"`{zoom_key}` Show more"
             self.set_hint(" · ".join(filter(None, (hint, more))), more)
         else:
             keys = f"`{focus_key}`, then `{zoom_key}`,"

@@ -62,16 +62,17 @@ class NodeLayer:
 
 
 def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool) -> tuple[str, str]:
-    """Return the glyph of the agent's fault, or else a plain mark in the colour of its state.
+    """Return the glyph of the agent's fault, or else a plain mark in the colour of its name.
 
+    A small mark has no name, and takes the colour of the agent's state.
     `is_informed` is None unless the picture shows the spread of an update.
     """
     if node.health != Health.UP:
         return glyphs.HEALTH[node.health], f"{glyphs.HEALTH_TONE[node.health]}!"
-    if node.tone == "plain":
-        ink = "plain" if is_small else f"@{node.id}"
+    if not is_small and is_informed is None:
+        ink = f"@{node.id}"
     else:
-        ink = node.tone if node.tone == "dim" else f"{node.tone}!"
+        ink = node.tone if node.tone in ("plain", "dim") else f"{node.tone}!"
     if is_small and not is_informed:
         return glyphs.member(node.health, node.tone), ink
     return UNINFORMED if is_informed is False else RUNNING, ink
