@@ -10,6 +10,7 @@ from app.bindings.actions import Action
 
 _WORD = re.compile(r"[^\W_]+")
 _FILLERS = frozenset({"a", "an", "the", "it", "to", "of", "one", "try", "with", "my", "this"})
+_SCORE_OF_HELP = 1
 _ENDING = re.compile(r"(?<=\w{3})(ing|ed|s)\Z")
 
 
@@ -28,10 +29,12 @@ def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
     """Return the entries that match the most words of `query`, the best first.
 
     A word matches the start of a word. A match in the title counts most, then one in the keywords, then in the help.
+    The help alone is enough only if every word matches, so that "double spend" does not find "Double the speed".
     """
     words = ["number" if word.isdecimal() else word for word in _words(query)]  # as in "40 agents"
     wanted = [word for word in words if word not in _FILLERS] or words
     scored = [([_score(entry, word) for word in wanted], entry) for entry in entries]
+    scored = [(scores, entry) for scores, entry in scored if all(scores) or max(scores) > _SCORE_OF_HELP]
     most = max([sum(map(bool, scores)) for scores, _ in scored], default=0)
     found = [(sum(scores), entry) for scores, entry in scored if most and sum(map(bool, scores)) == most]
     return [entry for _, entry in sorted(found, key=lambda one: (-one[0], not one[1].group))]

@@ -177,7 +177,7 @@ class DoubleSpendWins(Note):
     payment: str
     blocks: int
     against: int
-    event_text = "The private branch of {who} leads, {blocks} blocks to {against}."
+    event_text = "The private branch of {who} leads, {blocks} to {against} in blocks."
     tone = "bad"
 
     display = NoteDisplay(
@@ -192,7 +192,7 @@ class DoubleSpendEnds(CountedNote):
     payment: str
     blocks: int
     against: int
-    event_text = "{who} abandons its double spend: its private branch trails, {blocks} blocks to {against}."
+    event_text = "{who} abandons its double spend: its private branch trails, {blocks} to {against} in blocks."
     key_event = "✓ {who} abandons its double spend"
     tone = "good"
 

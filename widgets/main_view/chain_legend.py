@@ -87,7 +87,7 @@ def _legend_entries(geometry: ChainGeometry) -> list[Line]:
     else:
         entries.append([("   ", "plain"), *_maker_entry(chain, geometry.tile.width)])
     if any(geometry.columns[index].folded_count for index in geometry.column_x):
-        entries.append([(f"   {OMITTED}n{OMITTED} n blocks", "dim")])
+        entries.append([(f"   {OMITTED} hidden blocks", "dim")])
     for status, name in _STATUS_NAMES.items():
         if status in present:
             entries.append([(f"   {STATUS_GLYPHS[status]} {name}", "dim")])

@@ -31,7 +31,7 @@ from widgets.messages.sequence import SequencePane
 
 VIEWS = ("network", "exchanges", "sequence", "log", "pending")
 # A large pane shows the exchanges beside or below the network view.
-TRAIL_LEGENDS = ("━▶ a message  ━✕ lost", "▶ a message")
+TRAIL_LEGENDS = ("━▶ message  ━✕ lost", "━▶ message")
 SIDE_BY_SIDE_MIN_WIDTH = 180
 STACKED_MIN_HEIGHT = 50
 EXCHANGES_HEIGHT = 23  # below the network view; enough for 40 agents

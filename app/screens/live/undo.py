@@ -20,6 +20,6 @@ def undo_latest_action(host: ScreenHost, run: ShownRun) -> None:
         host.refuse(error.message)
         return
     more = f" and {plural(len(others), 'more command')}" if others else ""
-    kept = f" Branch {left} keeps the old run." if left != run.driver.history.branch.number else ""
+    kept = f" Branch {left} still has it." if left != run.driver.history.branch.number else ""
     host.inform(f"Undid “{clip_words(first, MAX_COMMAND_CELLS)}”{more}.{kept}", timeout=6)
     host.draw(everything=True)

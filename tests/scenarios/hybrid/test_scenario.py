@@ -250,7 +250,7 @@ def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justifie
 def test_the_next_batch_shows_the_number_of_pending_payments() -> None:
     sim = played("at 0s byzantine miner-1,miner-2 silent\nat 1s pay miner-3 miner-4 5", 3, mode="committee")
     lines = compose(views.main_view(sim).parts, 78, 18).lines
-    assert any("1 tx waiting" in "".join(text for text, _ in line) for line in lines)
+    assert any("1 waiting" in "".join(text for text, _ in line) for line in lines)
 
 
 @pytest.mark.integration

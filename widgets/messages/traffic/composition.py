@@ -88,7 +88,8 @@ class Composition:
             entries = latest_entries(lanes, _listed_period(view, window, playback), agent, list_rows)
         if entries:
             title = "latest messages" if agent is None else f"messages of {clean(view.names[agent])}"
-            lines.append(_rule([[(title, "dim")]], width))
+            lines += [*footer, _rule([[(title, "dim")]], width)]  # below the list, they would seem to belong to it
+            footer = []
         self._list_top = len(lines)
         lines += self._list.lines(view, entries, selected, has_fields=playback.is_zoomed or not playback.is_playing)
         return [*lines, *[[] for _ in range(height - len(lines) - len(footer))], *footer]

@@ -70,6 +70,7 @@ async def test_ordinary_words_find_the_right_entry_first():
         await choose_action(pilot, "freeze")
         entries = await entries_of(pilot)
         assert {wish: search(entries, wish)[0].title for wish in wishes} == wishes
+        assert "Faster" not in [entry.title for entry in search(entries, "double spend")]
 
 
 async def test_an_active_fault_offers_its_repair_first():

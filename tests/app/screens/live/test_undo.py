@@ -28,7 +28,7 @@ async def test_one_key_or_dialog_is_one_action():
             await press(pilot, "backspace")
             assert screen.sim.digest == digest
         assert not screen.driver.future_commands()
-        assert toasts(pilot.app) == ["Undid “crash a-01”. Branch 6 keeps the old run."]
+        assert toasts(pilot.app) == ["Undid “crash a-01”. Branch 6 still has it."]
         await press(pilot, "backspace")
         assert toasts(pilot.app)[0].startswith("Nothing to undo")
 

@@ -80,12 +80,12 @@ def test_a_filter_keeps_the_messages_of_the_matching_agents():
     assert listed(replace(view, nodes=view.nodes[:1]))[1:] == ["miner-1 → miner-2 inv", "miner-5 → miner-1 inv"]
 
 
-def test_faults_are_named_in_the_last_row():
+def test_faults_are_named_below_the_lanes():
     view = network(message(1, 4, 6), down=(1,), sides=[range(4), range(4, 8)])
-    assert still_lines(view, SIZE)[-1] == "partition: 4 and 4 agents; miner-2 down"
-    assert still_lines(view, (28, 6))[-1] == "partition; miner-2 down"
+    assert "partition: 4 and 4 agents; miner-2 down" in still_lines(view, SIZE)
+    assert "partition; miner-2 down" in still_lines(view, (28, 6))
     assert still_lines(network(loss_rate=300_000), (28, 2)) == ["No recent messages", "links lose 30%"]
-    assert still_lines(network(cuts=("miner-1 > miner-2",)), SIZE)[-1] == "links cut: miner-1 > miner-2"
+    assert "links cut: miner-1 > miner-2" in still_lines(network(cuts=("miner-1 > miner-2",)), SIZE)
 
 
 @pytest.mark.parametrize("name", names())
