@@ -137,7 +137,9 @@ def _differs_from_control(metric: MetricView) -> bool:
 def _reference_texts(metric: MetricView) -> list[str]:
     """Return the value without the fault if it differs, or else that of the theory, at several lengths."""
     if _differs_from_control(metric):
-        label, forms = metric.control_heading.label, value_forms(metric.control)
+        label, (exact, *rounded) = metric.control_heading.label, value_forms(metric.control)
+        # A single digit is too coarse to compare: 1.4 would read as less than a value of 1.2.
+        forms = [exact, *[form for form in rounded if sum(map(str.isdigit, form.lstrip("0."))) > 1]]
         whole = f" ({label}: {with_unit(metric, metric.control)})"
         return [whole, *[text for form in forms for text in (f" ({label}: {form})", f", {label} {form}")]]
     return [f"theory {clean(metric.theory)}  "] if metric.theory and not metric.rival else []

@@ -52,4 +52,4 @@ def test_a_hint_for_a_node_that_has_left_is_redirected():
 def test_operations_fail_when_all_nodes_have_left():
     sim = run("at 0s leave node\nat 1s put c1 x a")
     assert sim.metrics()["unavailable"] == 1
-    assert sim.scenario.stage(sim).parts[0].nodes == ()
+    assert sim.scenario.stage(sim).zoomed_parts[0].nodes == ()

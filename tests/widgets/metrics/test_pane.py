@@ -120,6 +120,12 @@ def test_so_far_stays_in_one_piece_and_gives_way_to_the_control(control: str, be
     assert drawn(metric, 18, 6, 2)[:2] == [" work messages    ", below]
 
 
+@pytest.mark.parametrize(("width", "below"), [(21, "1.20, no fault 1.44"), (19, "1.20, no fault 1.4"), (17, "1.20")])
+def test_the_control_is_never_rounded_to_a_single_digit(width: int, below: str) -> None:
+    metric = replace(RISING, value="1.20", control="1.44")
+    assert drawn(metric, width, 6, 2)[1].strip() == below
+
+
 def test_a_long_label_wraps_onto_the_line_of_the_value() -> None:
     metric = replace(RISING, label="messages per request", value="24.31", theory="24")
     assert drawn(metric, 18, 6, 2)[:2] == [" messages per     ", " request     24.31"]
@@ -385,7 +391,7 @@ async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_o
         (
             38,
             [
-                "with fault│no fault",
+                "with fault│no fault trend",
                 "latency p50 1.01s│ 0.24s",
                 "committed so far 64│ same",
                 "latency p95 no data│ 0.30s",

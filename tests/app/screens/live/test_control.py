@@ -178,7 +178,7 @@ async def test_a_control_that_is_too_large_comes_to_rest_and_metrics_says_so(mon
 
 
 @pytest.mark.parametrize(
-    ("name", "fault", "axis"), [("gossip", "at 17s loss 70%", r"time +\d.*"), ("scaling", "at 14s kill 2", r"├\d+")]
+    ("name", "fault", "axis"), [("gossip", "at 17s loss 70%", r"time +\d.*"), ("scaling", "at 14s kill 2", r"\d+┤")]
 )
 async def test_d_gives_both_sides_the_same_axes(name, fault, axis):
     commands = tuple(read_script(fault, find(name)))

@@ -111,7 +111,7 @@ async def test_a_question_is_answered_by_its_number_before_anything_happens() ->
         assert screen.driver.paused
         focused = screen.pane_layout.current
         await press(pilot, "3")
-        assert screen.tutorial.runner.chosen_answers == {4: 2}
+        assert screen.tutorial.runner.chosen_answers == {3: 2}
         assert screen.pane_layout.current == focused != 3, "the digit answered the question and did not focus a pane"
 
 
@@ -123,7 +123,7 @@ async def test_only_digits_answer_a_question_whatever_the_keys_of_the_panes_are(
         await press(pilot, *["tab"] * 5, "shift+tab", "f5", "f6")
         assert screen.tutorial.runner.is_asking
         await press(pilot, "1")
-        assert screen.tutorial.runner.chosen_answers == {4: 0}
+        assert screen.tutorial.runner.chosen_answers == {3: 0}
 
 
 @pytest.mark.integration
