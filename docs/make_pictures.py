@@ -44,7 +44,7 @@ class Picture(NamedTuple):
 PICTURES = (
     *[Picture(name, name, *(case.picture or case.snapshot or ("", case.warm_up))) for name, case in cases().items()],
     Picture("branches", "pow", "partition", 320.0, COMPARE_BRANCHES),
-    Picture("causal-trace", "pbft", "crash", 5.22, ("1", "left", "w")),
+    Picture("causal-trace", "pbft", "crash", 5.4, ("1", "left", "w")),
 )
 SEED = 7
 
