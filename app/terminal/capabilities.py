@@ -1,4 +1,4 @@
-"""What a terminal can do, as far as its environment variables tell."""
+"""Infers the capabilities of a terminal from its environment variables."""
 
 from __future__ import annotations
 

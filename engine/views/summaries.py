@@ -72,7 +72,7 @@ class Summary(Struct, eq=False):
 
     @property
     def meaning(self) -> str:
-        """What the label stands for, if it is an abbreviation."""
+        """The full name behind the label, if that is an abbreviation."""
         return display_of(type(self.layers()[-1])).meaning
 
     @property

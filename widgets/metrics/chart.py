@@ -1,4 +1,4 @@
-"""One small chart of the Metrics pane: its title, its scale and its area."""
+"""Draws a small chart of the Metrics pane: its title, its scale and its area."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the application concludes from a terminal's environment variables."""
+"""The capabilities that the application infers from a terminal's environment variables."""
 
 import pytest
 
