@@ -236,8 +236,11 @@ class Pane(Drawing):
             line.append((" ", "faint"))
         hint = [dash, (" ", "plain"), *hint_line(NEXT_VIEW_HINT), (" ", "plain")]
         free = width - line_cells(line) - line_cells(hint) - 1
-        if names != self.views and self.has_focus_within and free >= line_cells(self._fitting_corner(width)) + 4:
+        keeps_corner = self._fitting_corner(free - 4) or not self._fitting_corner(width)
+        if names != self.views and self.has_focus_within and free >= 0 and keeps_corner:
+            start = line_cells(line)
             line += hint
+            self._view_spans.append((start, line_cells(line), next_view))
 
     def _fitting_corner(self, room: int) -> Line:
         """Return the first variant of the corner text that fits into `room` cells."""

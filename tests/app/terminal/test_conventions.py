@@ -39,7 +39,7 @@ def test_help_footer_palette_numbers_filter_and_zoom(terminal: Open) -> None:
     here.press("\x10")
     here.wait_for("Search for commands")
     here.press(*"Crash")
-    here.wait_for("Crash  (c)")
+    here.wait_for("Crash a-01  (c)")
     here.press("down", "enter")
     here.wait_for("a-01 crashed", gone="Search for commands")
     for focused in ("━ 2 Agents", "┍ 3 Messages", "┍ 4 Metrics", "━ 5 Events", "━ 1 Propagation"):

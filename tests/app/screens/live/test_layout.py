@@ -124,10 +124,13 @@ async def test_borders_are_dragged_with_the_mouse() -> None:
         assert regions(screen)[MAIN_VIEW].height >= 7
 
 
-async def test_a_click_on_a_view_name_in_a_border_selects_that_view() -> None:
+@pytest.mark.parametrize(("keys", "text"), [(["3"], "v Next view"), (["3", "z"], "exchanges")])
+async def test_a_click_in_the_title_bar_selects_a_view(keys, text) -> None:
     async with open_live_screen(scenario="pbft") as (screen, pilot):
-        line = screen_text(pilot.app).splitlines()[regions(screen)[MESSAGES].y]
-        await pilot.click(MessagesPane, offset=(line.index("…") - regions(screen)[MESSAGES].x, 0))
+        await press(pilot, *keys)
+        region = screen.panes.messages.region
+        line = screen_text(pilot.app).splitlines()[region.y]
+        await pilot.click(MessagesPane, offset=(line.index(text) - region.x, 0))
         await settle(pilot)
         assert screen.panes.messages.view_name == "exchanges"
 

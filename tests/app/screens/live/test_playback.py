@@ -161,9 +161,9 @@ async def test_key_timeline() -> None:
         line = screen.query_one(Timeline)
         assert line.has_focus
         await press(pilot, "left")
-        assert 2_900_000 <= screen.sim.now < 3_000_000
+        assert 2_800_000 <= screen.sim.now < 3_000_000
         await press(pilot, "shift+left")
-        assert screen.sim.now < 2_900_000
+        assert screen.sim.now < 2_800_000
         await press(pilot, "shift+right", "shift+right", "right")
         assert screen.sim.now == 3_000_000
         await press(pilot, "escape")
@@ -178,10 +178,10 @@ async def test_the_timeline_is_clicked_and_dragged() -> None:
         partition_and_heal(screen)
         end = screen.sim.digest
         line = screen.query_one(Timeline)
-        await pilot.mouse_down(line, offset=(15, 0))
+        await pilot.mouse_down(line, offset=(8, 0))
         first = screen.sim.now
         assert 0 < first < 3_000_000
-        await pilot.hover(line, offset=(30, 0))
+        await pilot.hover(line, offset=(16, 0))
         assert first < screen.sim.now < 3_000_000
         await pilot.hover(line, offset=(line.size.width - 1, 0))
         await pilot.mouse_up(line, offset=(line.size.width - 1, 0))

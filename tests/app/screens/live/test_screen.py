@@ -310,7 +310,7 @@ async def test_key_zoom() -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "1", "z")
         [alone] = [pane for pane in screen.query(Pane) if pane.display]
-        assert alone.number == 3
+        assert alone.number == 1
         assert alone.size.width > 100 and alone.size.height > 30
         await press(pilot, "4")
         assert [pane.number for pane in screen.query(Pane) if pane.display] == [4]
@@ -365,13 +365,13 @@ async def test_key_next() -> None:
             for _ in range(5):
                 await press(pilot, "tab")
                 seen.append([pane.number for pane in screen.query(Pane) if pane.has_focus_within])
-            assert seen == [[2], [3], [4], [5], [1]]
+            assert seen == [[3], [4], [5], [1], [2]]
 
 
 @pytest.mark.integration
 async def test_key_previous() -> None:
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "shift+tab")
+        await press(pilot, "shift+tab", "shift+tab")
         assert screen.query_one(EventsPane).has_focus_within
 
 
@@ -664,7 +664,7 @@ async def test_key_over() -> None:
         again = live(screen.app)
         assert again is not screen
         assert (again.sim.seed, again.sim.events) == (7, 0)
-        assert [pane.number for pane in again.query(Pane) if pane.display] == [3]
+        assert [pane.number for pane in again.query(Pane) if pane.display] == [1]
 
 
 @pytest.mark.integration
@@ -1135,7 +1135,7 @@ async def test_shrinking_and_enlarging_the_terminal_restores_the_screen() -> Non
         await press(pilot, "2", "down", "down")
         before = screen_text(screen.app)
         await resize(pilot, 60, 18)
-        assert [pane.number for pane in screen.query(Pane) if pane.display] == [1]
+        assert [pane.number for pane in screen.query(Pane) if pane.display] == [2]
         assert "3 Messages" in screen_text(screen.app)
         await resize(pilot, 20, 5)
         sentence = " ".join(screen_text(screen.app).split())

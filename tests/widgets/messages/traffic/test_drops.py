@@ -10,7 +10,7 @@ import pytest
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.base.tone import Health
-from engine.base.viewdata.main_view import Journeys, SpaceTime
+from engine.base.viewdata.main_view import SpaceTime
 from engine.views.framing import Framer
 from engine.views.messages.details import is_message
 from engine.views.messages.exchanges import exchange_matrix
@@ -103,19 +103,14 @@ def check_exchanges(run, framer):
 
 def check_main_view(run, main_view, seen):
     for part in main_view.parts:
-        if isinstance(part, SpaceTime):
-            messages = part.passages
-            crashes = sum(mark.glyph == "✕" for mark in part.marks) + sum(lane.down >= 0 for lane in part.lanes)
-        elif isinstance(part, Journeys):
-            messages, crashes = [message for journey in part.journeys for message in journey.passages], 0
-        else:
+        if not isinstance(part, SpaceTime):
             continue
+        crashes = sum(mark.glyph == "✕" for mark in part.marks) + sum(lane.down >= 0 for lane in part.lanes)
         for size in MAIN_VIEW_SIZES:
             lines = ["".join(text for text, _ in line) for line in draw(part, *size, Viewport()).lines]
-            first = 1 if isinstance(part, SpaceTime) else 3  # below the legend
-            cells = "".join(lines[first:])
+            cells = "".join(lines[1:])  # below the legend
             seen["past"] += cells.count("∅")
-            assert cells.count("✕") <= crashes + len(run.current_drops(messages)), "\n".join(lines)
+            assert cells.count("✕") <= crashes + len(run.current_drops(part.passages)), "\n".join(lines)
 
 
 def check_run(name, seed):
@@ -135,7 +130,7 @@ def check_run(name, seed):
 def test_no_drop_is_drawn_as_current_after_its_fault_has_ended(name):
     seen = check_run(name, 1) + check_run(name, 2)
     assert seen["lost"]
-    assert seen["past"] or name not in ("pbft", "messaging")
+    assert seen["past"] or name != "pbft"
 
 
 @pytest.mark.slow
