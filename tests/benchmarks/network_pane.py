@@ -18,7 +18,6 @@ from rich.color import ColorSystem
 from textual.app import App, ComposeResult
 from textual.drivers.headless_driver import HeadlessDriver
 
-from app.live.driver import FRAME
 from tests.support.paths import ROOT
 from tests.support.views import layout, network_view
 from widgets.messages.network import NetworkPane
@@ -79,7 +78,6 @@ async def _measure(agents: int, frames: int) -> dict[str, Any]:
         for number, view in enumerate(views):
             app.drawn.clear()
             bytes_before, before = driver.written, time.process_time()
-            pane.throttle.play_time_s = number * FRAME
             pane.show(view)
             pane.refresh_lines([0])  # a frame is written even if nothing has moved
             await asyncio.wait_for(app.drawn.wait(), 5)

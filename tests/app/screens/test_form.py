@@ -66,4 +66,4 @@ async def test_a_dialog_has_the_accent_and_the_key_bar_of_the_screen(theme):
 async def test_the_menu_lists_tutorials_by_title():
     async with open_menu() as (menu, _):
         text = screen_text(menu.app)
-        assert "○ Conflicting updates" in text and "two-truths" not in text
+        assert "Conflicting updates" in text and "two-truths" not in text

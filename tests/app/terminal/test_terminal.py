@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Callable
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -140,8 +141,8 @@ def test_the_mouse_reaches_agents_panes_and_keys(terminal: Open) -> None:
     here.wait_for("a-05 ✕ crashed", "a-05 crashed")
     here.press("3")
     here.wait_for("3 Messages ━")
-    for view in ("exchanges", "sequence", "log"):
-        here.click("v Next view")
+    for target, view in pairwise(("v Next view", "exchanges", "sequence", "log")):
+        here.click(target)
         here.wait_for(f"━ {view} ")
     here.wait_for("crash")
     here.press("q")
