@@ -25,7 +25,7 @@ DEMOS: Mapping[str, Mapping[str, int]] = {"pbft": {}, "pow": {"miners": 100}, "g
 """The scenarios, each with the parameters that differ from its `demo` preset."""
 SEED = 1
 TARGET = 0.7
-VIRTUAL_TIME = r"\btime ([\d,]+\.\d+)s"
+VIRTUAL_TIME = r"\bt(?:ime)? ([\d,]+\.\d+)s"  # `--against` may run a release whose header has `t`
 
 
 class Clocks(NamedTuple):

@@ -7,7 +7,10 @@ from functools import cache
 from tests.support.paths import ROOT
 
 SHOWN = ("app", "engine", "widgets", "scenarios")
-FALLBACKS = ROOT / "app" / "terminal" / "glyphs.py"  # also lists glyphs that only users' scenarios draw
+NOT_DRAWN = (
+    ROOT / "app" / "terminal" / "glyphs.py",  # also lists glyphs that only users' scenarios draw
+    ROOT / "app" / "exercises" / "fit.py",  # its marks go into a panel that is only measured
+)
 ESCAPE = re.compile(r"\\[xuUN0-7]")  # of a character by its code or name
 
 
@@ -15,7 +18,7 @@ ESCAPE = re.compile(r"\\[xuUN0-7]")  # of a character by its code or name
 def drawn_glyphs() -> set[str]:
     """Return all glyphs in the program's strings, except docstrings."""
     found: set[str] = set()
-    for file in (file for folder in SHOWN for file in (ROOT / folder).rglob("*.py") if file != FALLBACKS):
+    for file in (file for folder in SHOWN for file in (ROOT / folder).rglob("*.py") if file not in NOT_DRAWN):
         source = file.read_text(encoding="utf-8")
         if source.isascii() and not ESCAPE.search(source):
             continue
