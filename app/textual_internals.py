@@ -125,7 +125,7 @@ class PatchedApp(App[int]):
             return False
         if not translated:
             return True
-        if translated in ("pageup", "pagedown") and _is_list_without_lines(self.focused):
+        if translated in ("pageup", "pagedown") and is_list_without_lines(self.focused):
             return True  # Textual raises an exception when it pages through a list without any height
         return await super()._check_bindings(translated, priority)
 
@@ -155,7 +155,8 @@ class PatchedScreen(Screen[Any]):
             super()._watch__select_state(select_state)
 
 
-def _is_list_without_lines(widget: Widget | None) -> bool:
+def is_list_without_lines(widget: Widget | None) -> bool:
+    """Return whether `widget` is an `OptionList` without options or without room, whose page keys would raise."""
     return isinstance(widget, OptionList) and not (widget.option_count and widget.scrollable_content_region)
 
 

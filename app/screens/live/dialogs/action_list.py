@@ -18,6 +18,7 @@ from app.bindings.entries import ActionEntry, search
 from app.screens.dialog import Dialog
 from app.screens.dialog_keys import DialogKeys
 from app.screens.key_hints import displayed_key, has_key
+from app.textual_internals import is_list_without_lines
 from widgets.kit.text import cells, clean, clip
 
 CURSOR = "▸"
@@ -117,6 +118,8 @@ class ActionListDialog(Dialog):
         return displayed_key(self.app, action) if action is not None and has_key(self.app, action) else ""
 
     async def action_move(self, action: str) -> None:
+        if is_list_without_lines(self._options):
+            return
         await self._options.run_action(action)
         if not any(self._rows[: self._options.highlighted]):  # keep the first heading in view
             self._options.scroll_home(animate=False)
