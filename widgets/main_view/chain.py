@@ -79,9 +79,7 @@ class _Painter:
         chain = replace(self.chain, reorganisations=unlabelled)
         lines = sheet.lines()
         if geometry.header_rows:
-            has_lagging_tip = any(LAGGING_TIP in row for row in sheet.cells)
-            header = header_line(geometry, sheet.width, self.viewport.back, has_lagging_tip=has_lagging_tip)
-            lines[0] = fit_line(header, sheet.width)
+            lines[0] = fit_line(header_line(geometry, sheet.width, self.viewport.back), sheet.width)
         top = geometry.bottom + int(sheet.height - geometry.bottom > _SUMMARY_ROWS)
         summary = fork_summary(chain, tree.blocks, tree.fork, sheet.width - LEFT_MARGIN, sheet.height - top)
         for y, line in enumerate(summary, top):

@@ -161,7 +161,8 @@ def _label_tip(sheet: Sheet, geometry: ChainGeometry, tip: Tip) -> None:
 
 def _label_lagging_tip(sheet: Sheet, x: int, y: int, names: Sequence[str], short_names: str) -> None:
     """Name the agents whose tip is the block above (x, y)."""
-    used = _put_first_fitting(sheet, x, y, [*[f"{LAGGING_TIP} {name}" for name in names], LAGGING_TIP], "plain")
+    labels = [f"{LAGGING_TIP} {text}" for text in (f"tip of {names[0]}", *names)]
+    used = _put_first_fitting(sheet, x, y, [*labels, LAGGING_TIP], "plain")
     left = x - 1 - cells(short_names)
     if used == 1 and sheet.is_free(left - 1, y, x - left + 1):
         sheet.put(left, y, short_names, "plain")

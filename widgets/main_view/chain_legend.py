@@ -38,7 +38,7 @@ def by_label(number: str, width: int) -> str:
     return next((text for text in (f"by {number}", f"by{number}") if len(text) <= width), number)
 
 
-def header_line(geometry: ChainGeometry, width: int, columns_back: int, *, has_lagging_tip: bool) -> Line:
+def header_line(geometry: ChainGeometry, width: int, columns_back: int) -> Line:
     """Return the title and notices at the left, and as much of the legend as fits at the right."""
     chain = geometry.chain
     notices: Line = [(f"{clean(chain.title)}  ", "title!")] if chain.title else []
@@ -50,8 +50,6 @@ def header_line(geometry: ChainGeometry, width: int, columns_back: int, *, has_l
         note = clip_clauses(clean(chain.hidden_note), width - LEFT_MARGIN - line_cells(notices) - 2)
         notices.append((f"{STATUS_GLYPHS['hidden']} {note}  ", "warn"))
     entries = _legend_entries(geometry)
-    if has_lagging_tip:
-        entries.append([(f"   {LAGGING_TIP}", "plain"), (f" lagging {chain.role or 'agent'}", "dim")])
     margin = 0 if chain.title else LEFT_MARGIN
     room = width - line_cells(notices) - margin
     while entries and sum(map(line_cells, entries)) > room:

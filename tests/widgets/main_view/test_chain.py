@@ -148,9 +148,7 @@ def test_an_orphan_has_no_link() -> None:
 
 def test_a_lagging_agent_is_named_below_its_block() -> None:
     view = chain(main(4), tips={"m3": (0, 1), "m2": (4,)})
-    assert texts(view)[4] == "              ▲ agent 5"
-    assert "▲ lagging agent" in texts(view)[0]
-    assert "▲" not in texts(chain(main(4), tips={"m3": (0, 1)}))[0]
+    assert texts(view)[4] == "              ▲ tip of agent 5"
 
 
 def test_agents_at_the_base_of_a_withheld_branch_are_named_at_the_canonical_tip() -> None:
@@ -210,7 +208,7 @@ def test_the_fork_and_both_tips_stay_in_view_during_a_long_partition() -> None:
 def test_old_heights_without_forks_are_folded() -> None:
     view = chain(main(1000), line("m499", 500, "x", "stale", 1))
     assert "━⋯498⋯━━by 1┳━by 1━━⋯492⋯━" in row_of(view, "by 1")
-    assert "⋯n⋯ n blocks" in texts(view)[0]
+    assert "⋯ hidden blocks" in texts(view)[0]
     assert "999" in row_of(view, "500")
     assert "░by2" in row_of(view, "░")
 
