@@ -20,6 +20,7 @@ from engine.base.viewdata.main_view import Words
 from engine.base.viewdata.panes import Headline, MessageDetails
 from engine.declarations.authoring.validation import describe_scenario_error
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.events import CAUSE
 from engine.runtime.trace.trace import TraceEvent
 from engine.tools.explanation.symptom import Symptom, symptom_at, symptom_of, violated
 from engine.views.causal_chains import causal_chain, first_event_about, last_change_of_agent
@@ -185,6 +186,9 @@ class CauseController:
     def _item_event(self, key: str) -> int:
         """Return the index of the event that explains the main view's item `key`, or 0 if none is known."""
         sim = self._run.sim
+        word, _, number = key.partition(" ")
+        if word == "message" and number.isdigit() and (in_flight := sim.calendar.find(int(number))):
+            return in_flight[CAUSE]
         try:
             index = sim.declared.item_event(sim, key)
         except SCENARIO_ERRORS as error:
