@@ -27,7 +27,7 @@ pytestmark = pytest.mark.slow
 
 SIZES = (80, 24), (120, 40)  # the tutorial is a strip in the first, and a column in all larger ones
 AT_BOTH_SIZES = *FEATURED, "finality", "delegation"  # the last two have several main views
-PANES = "agents", "messages", "stage", "metrics", "story"
+PANES = "stage", "agents", "messages", "metrics", "story"
 
 
 def cases() -> Iterator[Any]:
