@@ -268,3 +268,47 @@ class LateReply(Scenario):
     def ends(self, sim):
         """The request eventually ends."""
         return "" if sim.agents[0].outcome else "the request is open"
+
+
+class Collector(Agent):
+    """Requests `size` pages, each only once. With the bug, it ignores the last one."""
+
+    def __init__(self, params):
+        self.params, self.missing = params, set(range(params.size))
+
+    def on_start(self):
+        for page in sorted(self.missing):
+            self.ctx.send(1, Fetch(page))
+
+    def on_page(self, sender, page):
+        if self.params.bug != "last-page" or page.page < self.params.size - 1:
+            self.missing.discard(page.page)
+
+
+class Renderer(Agent):
+    """Works on all pages at once. Each takes one step longer than the one before."""
+
+    def __init__(self, params):
+        self.unit = round(params.unit * SECOND)
+
+    def on_fetch(self, sender, fetch):
+        self.ctx.work(fetch.page, (fetch.page + 1) * self.unit)
+
+    def on_timer(self, name):
+        self.ctx.send(0, Page(name))
+
+
+class Collect(Scenario):
+    """A collector waits for its pages without a timer, so the run ends when no event is left."""
+
+    name = "collect"
+    title = "Collect"
+    goal = "every page has arrived"
+    Params = Params
+    roles = (Role("collector", Collector, 1), Role("renderer", Renderer, 1))
+    unsafe = UNSAFE
+
+    @liveness
+    def complete(self, sim):
+        """Every page eventually arrives."""
+        return "pages are missing" if sim.agents[0].missing else ""

@@ -268,10 +268,14 @@ class _Wait:
     @property
     def last_change(self) -> Pending:
         """The moment at which the run took its present state, leaving out the values that never stopped changing."""
+        sim = self._sim
+        if not sim.calendar:  # the last event may be the deciding one although it changed nothing
+            is_unchanged = sim.events == self._suspicion.event
+            return self._suspicion if is_unchanged else _first(sim, self._pending)
         moments = [self._first_seen[mark] for mark in (*self._pending.items(), *self._state)]
-        if self._sim.now < self._quiet_at:
+        if sim.now < self._quiet_at:
             # A counter under a backoff last changed about halfway. Work takes about as long as in the baseline.
-            span = min((self._sim.now - self._start) // 4, 2 * self._baseline.time if self._baseline else NEVER)
+            span = min((sim.now - self._start) // 4, 2 * self._baseline.time if self._baseline else NEVER)
             limit = max(self._start + span, 0 if self._is_recent(self._last_progress) else self._last_progress)
             moments = [moment for moment in moments if moment.time <= limit]
         return max(moments, key=lambda moment: moment.time, default=self._suspicion)
@@ -291,7 +295,7 @@ class _Wait:
         until = max(max(sim.now, self._start) + step, sim.calendar.earliest if sim.calendar else 0)
         before = sim.now, sim.events
         try:  # a run without faults stops at its goal, whose time is reported
-            sim.run_to(until, EVENTS_PER_STEP, to_the_end=self._baseline is None and not sim.over)
+            sim.run_to(until, EVENTS_PER_STEP, wait=False, to_the_end=self._baseline is None and not sim.over)
         except CommandError:  # such as the restart of an agent that is already up
             return None
         if self._checks.has_failed():

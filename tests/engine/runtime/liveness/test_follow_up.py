@@ -7,7 +7,16 @@ from engine.runtime.liveness import follow_up
 from engine.runtime.liveness.follow_up import Baseline, Checks, Conclusion, FollowUp
 from scenarios.launch import launch
 from swarmscope import counter
-from tests.support.slow_and_stuck import Applied, Copy, FlaggedCopy, FruitlessCopy, LateReply, LazyCopy, Reconcile
+from tests.support.slow_and_stuck import (
+    Applied,
+    Collect,
+    Copy,
+    FlaggedCopy,
+    FruitlessCopy,
+    LateReply,
+    LazyCopy,
+    Reconcile,
+)
 
 RESTART = "at 3s crash origin\nat 4s restart origin"
 
@@ -35,6 +44,17 @@ def test_a_run_that_counts_its_attempts_is_stuck_after_its_last_page(kind, backo
     result = followed(kind, size=60, bug="last-page", backoff=backoff)
     assert result.outcome is Conclusion.STUCK
     assert 120 < result.pending.time / SECOND < 140
+
+
+@pytest.mark.parametrize("size", [2, 3, 4])
+def test_a_run_whose_events_run_out_is_stuck_at_its_last_event(size):
+    params = {"size": size, "unit": 50, "bug": "last-page"}
+    whole_run = launch(Collect, params, 0, "")
+    whole_run.run_to(NEVER)
+    result = followed(Collect, **params)
+    assert result.outcome is Conclusion.STUCK
+    assert (result.pending.event, result.pending.time) == (whole_run.events, whole_run.now)
+    assert whole_run.now > size * 50 * SECOND
 
 
 @pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
