@@ -189,6 +189,8 @@ class TrialSetup:
         self.has_window = bool(declared_by(scenario(values)).hunt_window)
         self.has_enough_agents = declared_by(scenario).has_enough_agents(values)
         self.excluded = space.variants.excluded_faults(values).union(space.exclude)
+        if self.survey.joins_empty_role:
+            self.excluded.add("join")
         self.kinds = usable_fault_kinds(
             scenario, {} if space.misbehaviours else self.max_byzantine, space.faults, self.excluded
         )

@@ -86,6 +86,8 @@ class Survey(Struct, frozen=True):
     """The roles of all agents, including those that joined during the survey run."""
     crash_sites: tuple[tuple[CrashSite, ...], ...] = ()
     """The sites at which a crash may fall inside a handler, for each role and crash point."""
+    joins_empty_role: bool = False
+    """Whether `join` adds an agent to a role that starts with none."""
 
 
 def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool) -> Survey:
@@ -102,6 +104,7 @@ def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool
         mode.name: tuple(agent.name for agent in sim.agents if declared_by(mode).is_for(type(agent)))
         for mode in sim.scenario.misbehaviours
     }
+    has_empty_role = joins_empty_role(sim)
     deadline = fault_deadline(sim)
     passes: list[tuple[int, str, int]] = []
     timeouts = _run_start(sim, passes)
@@ -149,7 +152,21 @@ def take_survey(new_simulation: Callable[[], Simulation], *, with_recovery: bool
         title_errors=tuple(_title_errors(sim)),
         roles=frozenset(sim.lifecycle.roles),
         crash_sites=_crash_sites(sim, passes),
+        joins_empty_role=has_empty_role,
     )
+
+
+def joins_empty_role(sim: Simulation) -> bool:
+    """Return whether `join` adds an agent to a role that has none in `sim`, which has not started yet.
+
+    The agents of such a role expect `ctx.spawn` to set them up, so an agent that merely joins is no fair test.
+    """
+    roles = sim.lifecycle.roles
+    try:
+        with errors_attributed_to(sim.scenario, "newcomer()"):
+            return sim.declared.newcomer(roles[0]) not in roles
+    except ScenarioError:  # the scenario refuses the command
+        return False
 
 
 def distinct_timeouts(lengths: Iterable[int]) -> tuple[int, ...]:
