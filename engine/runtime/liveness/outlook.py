@@ -37,7 +37,7 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
     """
     with muted_output():  # what a handler prints has not happened yet
         try:
-            copy = _copy_of(sim)
+            copy = copy_of(sim)
             checks = Checks(copy.invariant_checker.pending_liveness, lambda: watched_events and _failure(copy))
             follow_up = FollowUp(copy, checks, copy.now, max_events=max_events, watched_events=watched_events)
             outcome = follow_up.finish()
@@ -49,7 +49,8 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
     return Outlook(outcome, time, follow_up.pending)
 
 
-def _copy_of(sim: Simulation) -> Simulation:
+def copy_of(sim: Simulation) -> Simulation:
+    """Return a copy of `sim` without its scheduled commands. Raises an error if its state cannot be saved."""
     twins = () if sim.twins is None else sim.twins.scenarios
     scenario = type(sim.scenario)(sim.params)
     copy = type(sim)(scenario, sim.seed, record=sim.record, twins=twins, network_graph=sim.network_graph)
