@@ -27,9 +27,9 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from app.hunts.api import Finds as Finds
-    from app.hunts.api import HuntResult as HuntResult
-    from app.sweeps.api import SweepRows as SweepRows
+    from app.runs.hunts.api import Finds as Finds
+    from app.runs.hunts.api import HuntResult as HuntResult
+    from app.runs.sweeps.api import SweepRows as SweepRows
     from app.version import __version__ as __version__
     from engine.api import *  # noqa: F403
     from engine.api import BoardBid as BoardBid
@@ -50,9 +50,9 @@ _FILE_LOCK = RLock()
 # engine/api.py lists the other exports.
 _DEFINED_HERE = ("__version__", "hunt", "main", "protocols", "simulate", "sweep")
 _OUTSIDE_ENGINE = {
-    "Finds": "app.hunts.api",
-    "HuntResult": "app.hunts.api",
-    "SweepRows": "app.sweeps.api",
+    "Finds": "app.runs.hunts.api",
+    "HuntResult": "app.runs.hunts.api",
+    "SweepRows": "app.runs.sweeps.api",
     "read_trace": "scenarios.common.traces",
 }
 
@@ -145,7 +145,7 @@ def sweep(
     has changed, they are returned with a warning and no runs are added. `sweep("FOLDER")` resumes a stored sweep.
     """
     _check_not_shadowed(_PACKAGES)
-    from app.sweeps.api import sweep as run_sweep
+    from app.runs.sweeps.api import sweep as run_sweep
     from engine.base.deprecation import renamed_argument
 
     lhs = renamed_argument("sweep", "latin", latin, "lhs", lhs)
@@ -197,9 +197,9 @@ def hunt(
     Raises ScenarioError or ParameterError for an invalid argument.
     """
     _check_not_shadowed(_PACKAGES)
-    from app.hunts.api import exhaustive_options, run_hunt
-    from app.hunts.budget import Budget
-    from app.hunts.runner import HuntSpec
+    from app.runs.hunts.api import exhaustive_options, run_hunt
+    from app.runs.hunts.budget import Budget
+    from app.runs.hunts.runner import HuntSpec
     from engine.base.deprecation import renamed_argument
 
     byzantine = renamed_argument("hunt", "liars", liars, "byzantine", byzantine)
@@ -254,7 +254,7 @@ def main() -> int:
     except ImportError as error:
         print(f"swarmscope: {error}", file=sys.stderr)
         return 2
-    return int(import_module("app.commandline.cli").main())
+    return int(import_module("app.entry.commandline.cli").main())
 
 
 class _OwnPackages:

@@ -5,7 +5,7 @@ import sys
 from contextlib import redirect_stdout
 from io import StringIO
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 
 for arguments in sys.stdin.read().splitlines():
     with redirect_stdout(StringIO()) as output:

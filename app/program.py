@@ -1,4 +1,4 @@
-"""The program's name and exit statuses."""
+"""The program's name, its exit statuses, and what each way to start it sets up."""
 
 PROGRAM = "swarmscope"
 COMPLETION_VARIABLE = "_SWARMSCOPE_COMPLETE"
@@ -12,3 +12,10 @@ EXIT_INTERRUPTED = 130
 EXIT_BROKEN_PIPE = 141
 
 INTERNAL_ERROR_MESSAGE = "this is a bug in Swarmscope, or in your custom scenario; see the traceback above"
+
+GC_THRESHOLDS = 100_000, 2, 3
+"""Garbage collector thresholds.
+
+Python's defaults scan all objects every few frames, which delays key presses and the first frame. The program creates
+few reference cycles, so it can collect much less often.
+"""

@@ -11,13 +11,13 @@ from typing import Any
 from msgspec.structs import replace
 from textual.pilot import Pilot
 
-from app.application import SwarmscopeApp
-from app.config.settings import Settings
-from app.export.gif import GifAnimation
-from app.live.session import Session
-from app.screens.live.screen import LiveScreen
-from app.screens.menu.screen import MenuScreen
-from app.textual_internals import render_screen
+from app.entry.pictures.gif import GifAnimation
+from app.runs.live.session import Session
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.screen import LiveScreen
+from app.ui.screens.menu.screen import MenuScreen
+from app.ui.settings.settings import Settings
+from app.ui.textual_internals import render_screen
 from engine.base.duration import NEVER, SECOND
 
 FILE = Path(__file__).parent / "pictures" / "partition.gif"

@@ -11,7 +11,7 @@ HERE = Path(__file__).resolve().parent
 def main() -> None:
     """Rewrite the page."""
     sys.path.insert(0, str(HERE.parent))
-    from app.reports.command_reference import reference_markdown
+    from app.base.reports.command_reference import reference_markdown
 
     (HERE / "commands.md").write_text(reference_markdown(), encoding="utf-8")
 

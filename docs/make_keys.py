@@ -11,9 +11,9 @@ from textual.binding import Binding
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
-from app.bindings.actions import CALL, COMPARE_ONLY, HUNT, INSPECT, LIVE, MENU, REAL_TIME, Action  # noqa: E402
-from app.bindings.pane_keys import PANES, pane_bindings  # noqa: E402
-from app.config.settings import EXAMPLE  # noqa: E402
+from app.ui.bindings.actions import CALL, COMPARE_ONLY, HUNT, INSPECT, LIVE, MENU, REAL_TIME, Action  # noqa: E402
+from app.ui.bindings.pane_keys import PANES, pane_bindings  # noqa: E402
+from app.ui.settings.settings import EXAMPLE  # noqa: E402
 
 WRITTEN = {
     "full_stop": ".", "comma": ",", "colon": ":", "slash": "/", "question_mark": "?", "plus": "+", "equals_sign": "=",

@@ -11,14 +11,14 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
-from app.application import SwarmscopeApp
-from app.commandline.recordings import read_recording
-from app.config.settings import Settings
-from app.export.svg import remove_web_fonts
-from app.live.replays import ensure_checked, replay_session
-from app.live.session import Session
-from app.screens.live.screen import LiveScreen
-from app.screens.menu.screen import MenuScreen
+from app.entry.commandline.recordings import read_recording
+from app.entry.pictures.svg import remove_web_fonts
+from app.runs.live.replays import ensure_checked, replay_session
+from app.runs.live.session import Session
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.screen import LiveScreen
+from app.ui.screens.menu.screen import MenuScreen
+from app.ui.settings.settings import Settings
 from engine.base.duration import NEVER, SECOND
 from scenarios.launch import read_script
 from scenarios.registry import find

@@ -18,9 +18,9 @@ from typing import Any
 import click
 
 import swarmscope
-from app.commandline.commands import cli
-from app.guides.instructions import instruction
-from app.guides.markup import spans, with_parameters
+from app.entry.commandline.commands import cli
+from app.ui.guides.instructions import instruction
+from app.ui.guides.markup import spans, with_parameters
 from engine.base.duration import format_duration
 from engine.base.viewdata import chart_guides
 from engine.declarations.params import NetworkParams, ParamSpec, specs

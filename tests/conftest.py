@@ -11,9 +11,9 @@ from tempfile import mkdtemp
 import pytest
 from hypothesis import settings
 
-from app.commandline import cli
-from app.commandline.cli import GC_THRESHOLDS
-from app.system.platforms import IS_WINDOWS
+from app.base.system.platforms import IS_WINDOWS
+from app.entry.commandline import cli
+from app.entry.commandline.cli import GC_THRESHOLDS
 from scenarios.registry import names
 from tests.support.examples import COMMIT, RELAY
 from tests.support.fidelity import pytest_terminal_summary  # noqa: F401 - prints the table of what was published

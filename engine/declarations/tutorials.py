@@ -1,4 +1,4 @@
-"""The steps of a tutorial. A tutorial is an `Experiment` with steps; app/live/tutorials runs them."""
+"""The steps of a tutorial. A tutorial is an `Experiment` with steps; app/runs/live/tutorials runs them."""
 
 from __future__ import annotations
 

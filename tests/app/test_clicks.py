@@ -6,13 +6,13 @@ import pytest
 from textual.binding import Binding
 from textual.events import MouseDown, MouseMove, MouseUp
 
-from app.application import SwarmscopeApp
-from app.bindings.actions import BY_ID
-from app.bindings.clicks import key_from_display
-from app.bindings.pane_keys import pane_keys
-from app.config.settings import Settings
-from app.links.reader import read_link
-from app.screens.help.screen import HelpScreen
+from app.runs.links.reader import read_link
+from app.ui.application import SwarmscopeApp
+from app.ui.bindings.actions import BY_ID
+from app.ui.bindings.clicks import key_from_display
+from app.ui.bindings.pane_keys import pane_keys
+from app.ui.screens.help.screen import HelpScreen
+from app.ui.settings.settings import Settings
 from tests.support.app import (
     NARROW,
     WIDE,

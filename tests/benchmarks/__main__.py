@@ -14,7 +14,7 @@ import sys
 from collections.abc import Sequence
 from typing import Any
 
-from app.commandline.cli import GC_THRESHOLDS
+from app.entry.commandline.cli import GC_THRESHOLDS
 from tests.benchmarks.catalog import BENCHMARKS, HEADLINE, run_benchmark
 from tests.benchmarks.figures import Figure, combine_runs, in_new_process
 from tests.benchmarks.terminal import OutputTimeoutError, usual_environment

@@ -10,7 +10,7 @@ from engine.runtime.trace.call_log import CallLog
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio
 from tests.support.watching import tool_call, tool_result
 from widgets.kit.viewport import Viewport
-from widgets.main_view.calls import draw
+from widgets.main_view.kinds.calls.view import draw
 
 FEW, MANY = 100, 50_000
 WIDTH, HEIGHT = 118, 20

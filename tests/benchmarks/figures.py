@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from msgspec import Struct
 from msgspec.structs import replace
 
-from app.commandline.cli import GC_THRESHOLDS
+from app.entry.commandline.cli import GC_THRESHOLDS
 
 T = TypeVar("T")
 

@@ -22,11 +22,11 @@ from textual.driver import Driver as TerminalDriver
 from textual.strip import Strip
 from textual.widget import Widget
 
-from app.application import SwarmscopeApp
-from app.config.settings import Settings
-from app.live.driver import FRAME, Driver
-from app.live.session import Session
-from app.screens.live.screen import LiveScreen
+from app.runs.live.driver import FRAME, Driver
+from app.runs.live.session import Session
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.screen import LiveScreen
+from app.ui.settings.settings import Settings
 from engine.base.duration import SECOND
 from scenarios.registry import names
 from tests.benchmarks.figures import Figure, percentile

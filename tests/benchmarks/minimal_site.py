@@ -1,4 +1,4 @@
-"""Replaces `app/browser/runtime/main.py` and `trial.py` in a site that runs a minimal Textual app."""
+"""Replaces `app/entry/browser/main.py` and `trial.py` in a site that runs a minimal Textual app."""
 
 import asyncio
 from functools import partial
@@ -7,8 +7,8 @@ from types import SimpleNamespace
 from textual.app import App
 from textual.widgets import Static
 
-from app.browser.runtime.driver import PageDriver
-from app.browser.runtime.loop import SteppedLoop
+from app.entry.browser.driver import PageDriver
+from app.entry.browser.loop import SteppedLoop
 
 
 class Minimal(App):

@@ -19,12 +19,12 @@ from typing import NamedTuple
 
 import psutil
 
-from app.hunts.budget import Budget
-from app.hunts.runner import Hunt
-from app.real_programs.node.options import plan_test
-from app.real_programs.node.search import plan_search
-from app.real_programs.node.virtual_time import ProgramUnderTest
-from app.real_programs.virtual.program import recognize_program
+from app.runs.hunts.budget import Budget
+from app.runs.hunts.runner import Hunt
+from app.runs.real_programs.node.options import plan_test
+from app.runs.real_programs.node.search import plan_search
+from app.runs.real_programs.node.virtual_time import ProgramUnderTest
+from app.runs.real_programs.virtual.program import recognize_program
 from engine.tools.hunt.hunter import Hunter
 from engine.tools.hunt.strategies import STRATEGIES
 from engine.tools.hunt.trial import NO_CODE_RAISES

@@ -12,9 +12,9 @@ from collections.abc import Mapping
 from contextlib import ExitStack
 from typing import Any
 
-from app.real_programs.node.source import NodeProcesses
-from app.real_programs.realtime.headless import serve_headless
-from app.real_programs.realtime.launch import launch_real_time
+from app.runs.real_programs.node.source import NodeProcesses
+from app.runs.real_programs.realtime.headless import serve_headless
+from app.runs.real_programs.realtime.launch import launch_real_time
 from engine.simulation import Simulation
 from scenarios.real_programs.node.params import LATEST_REVISION
 from tests.benchmarks.figures import Figure

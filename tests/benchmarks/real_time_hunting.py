@@ -15,12 +15,12 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from app.hunts.budget import Budget
-from app.hunts.runner import Hunt
-from app.real_programs.node.options import plan_test
-from app.real_programs.node.real_time_search.cluster import RealProgram
-from app.real_programs.node.real_time_search.folders import WorkingFolders
-from app.real_programs.node.real_time_search.search import RealTimeHunt, Reproduction, max_clusters, plan_search
+from app.runs.hunts.budget import Budget
+from app.runs.hunts.runner import Hunt
+from app.runs.real_programs.node.options import plan_test
+from app.runs.real_programs.node.real_time_search.cluster import RealProgram
+from app.runs.real_programs.node.real_time_search.folders import WorkingFolders
+from app.runs.real_programs.node.real_time_search.search import RealTimeHunt, Reproduction, max_clusters, plan_search
 from engine.tools.hunt.trial import NO_CODE_RAISES
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.node_hunting import PROGRAMS, argument_parser, format_script

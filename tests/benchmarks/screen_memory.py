@@ -30,8 +30,8 @@ STALL_TIMEOUT_S = 120.0  # real seconds to wait for one sample; a paused run use
 
 APPLICATION = """
 import sys
-from app.commandline.cli import main
-from app.rewinding import history
+from app.entry.commandline.cli import main
+from app.runs.rewinding import history
 
 history.CHECKPOINT_COST_RATIO /= 10
 sys.exit(main())

@@ -21,8 +21,8 @@ from unittest.mock import patch
 import psutil
 from playwright.sync_api import Browser
 
-from app.browser.build.site import build_site
-from app.browser.build.sources import SWARMSCOPE, collect_sources
+from app.entry.site.site import build_site
+from app.entry.site.sources import SWARMSCOPE, collect_sources
 from engine.base.duration import SECOND, parse_duration
 from scenarios.catalog import FEATURED
 from scenarios.registry import find
@@ -48,13 +48,13 @@ WATCH_PAGE = f"""async (seconds) => {{
 
 
 def build_minimal_site(folder: Path) -> None:
-    runtime = f"{SWARMSCOPE}/app/browser/runtime"
+    runtime = f"{SWARMSCOPE}/app/entry/browser"
     replacements = {
         f"{runtime}/main.py": Path(__file__).with_name("minimal_site.py").read_bytes(),
-        f"{runtime}/trial.py": b"from app.browser.runtime.main import run_trial",
+        f"{runtime}/trial.py": b"from app.entry.browser.main import run_trial",
         f"{runtime}/host.py": b"Host = object",  # The real module imports msgspec.
     }
-    with patch("app.browser.build.site.collect_sources", lambda *args: collect_sources(*args) | replacements):
+    with patch("app.entry.site.site.collect_sources", lambda *args: collect_sources(*args) | replacements):
         build_site(folder, [], lambda step: None)
 
 

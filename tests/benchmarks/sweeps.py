@@ -9,9 +9,9 @@ from collections.abc import Callable, Sequence
 from importlib.util import find_spec
 from typing import Any
 
-from app.sweeps.cluster import DaskPool
-from app.sweeps.trial import JobRunner
-from app.system.worker_pool import WorkerPool
+from app.base.system.worker_pool import WorkerPool
+from app.runs.sweeps.cluster import DaskPool
+from app.runs.sweeps.trial import JobRunner
 from engine.tools.sweep.plan import Job
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio
 from tests.support.scenarios import SINGLE

@@ -17,7 +17,7 @@ from types import TracebackType
 
 import psutil  # type: ignore[import-untyped]
 
-from app.system.platforms import IS_WINDOWS
+from app.base.system.platforms import IS_WINDOWS
 from tests.support.paths import ROOT
 
 if not IS_WINDOWS:

@@ -15,14 +15,14 @@ import sys
 import time
 from typing import Any
 
-from app.application import SwarmscopeApp
-from app.config.settings import Settings
-from app.live.driver import SLICE, Driver
-from app.live.session import Session
-from app.rewinding.history import History, run_safely
-from app.rewinding.prefetch import CheckpointPrefetcher
-from app.screens.live.screen import LiveScreen
-from app.textual_internals import render_screen
+from app.runs.live.driver import SLICE, Driver
+from app.runs.live.session import Session
+from app.runs.rewinding.history import History, run_safely
+from app.runs.rewinding.prefetch import CheckpointPrefetcher
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.screen import LiveScreen
+from app.ui.settings.settings import Settings
+from app.ui.textual_internals import render_screen
 from engine.base.duration import NEVER
 from engine.base.streams import Stream
 from scenarios.launch import launch

@@ -12,8 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from app.system.platforms import IS_WINDOWS
-from app.system.worker_pool import available_cores
+from app.base.system.platforms import IS_WINDOWS
+from app.base.system.worker_pool import available_cores
 from tests.benchmarks.figures import Figure
 from tests.support.processes import EXAMPLE_NODES
 from tests.support.virtual_time import build_go_module

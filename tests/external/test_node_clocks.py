@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from app.real_programs.realtime.fake_clock import FakeClock, find_libfaketime
-from app.real_programs.realtime.processes import Supervisor
+from app.runs.real_programs.realtime.fake_clock import FakeClock, find_libfaketime
+from app.runs.real_programs.realtime.processes import Supervisor
 from tests.support.processes import Transcript, status_of, until
 
 PAUSE_S = 1.0

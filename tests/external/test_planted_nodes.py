@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from tests.support.explanations import assert_tells, checked_summary, replayed
 from tests.support.planted_nodes import BUGS, SCRIPT_OPTIONS, SERVICE_BUG, build
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.config.themes import COLOUR_BLIND
+from app.ui.settings.themes import COLOUR_BLIND
 from tests.support.browser import TERMINAL, SiteTab
 from tests.support.paths import RELEASES
 

@@ -2,8 +2,8 @@
 
 import json
 
-from app.commandline.cli import main
-from app.real_programs.node.real_time_search.cluster import LiveCluster
+from app.entry.commandline.cli import main
+from app.runs.real_programs.node.real_time_search.cluster import LiveCluster
 from tests.support.cli import command_error
 from tests.support.planted_nodes import Node, build
 from tests.support.recordings import recorded_violations

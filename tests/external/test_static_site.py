@@ -5,13 +5,13 @@ import re
 
 import pytest
 
-from app.browser.runtime.primitives import NoblePrimitives
-from app.export.request import FORMATS
-from app.links.address import pack, unpack
-from app.links.reader import read_link
-from app.links.writer import write_link
-from app.live.launch import start_session
-from app.screens.live.dialogs.export import FORMAT_LABELS
+from app.base.storage.link_address import pack, unpack
+from app.entry.browser.primitives import NoblePrimitives
+from app.runs.export.request import FORMATS
+from app.runs.links.reader import read_link
+from app.runs.links.writer import write_link
+from app.runs.live.launch import start_session
+from app.ui.screens.live.dialogs.export import FORMAT_LABELS
 from engine.base.duration import NEVER
 from scenarios.launch import read_script
 from scenarios.registry import names
@@ -201,8 +201,8 @@ def test_a_truncated_an_endless_and_a_differing_link(window, site):
 EXPERIMENT_DIGESTS = """
 import json
 from engine.base.duration import NEVER
-from app.live.launch import start_session
-from app.live.session import experiment_session
+from app.runs.live.launch import start_session
+from app.runs.live.session import experiment_session
 from scenarios.registry import find, names
 
 digests = {}

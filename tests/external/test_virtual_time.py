@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from app.real_programs.realtime.processes import ProgramError
-from app.real_programs.virtual.program import recognize_program
+from app.runs.real_programs.realtime.processes import ProgramError
+from app.runs.real_programs.virtual.program import recognize_program
 from tests.support.cli import command_output
 from tests.support.processes import EXAMPLE_NODES
 from tests.support.virtual_time import loaded

@@ -14,7 +14,7 @@ from mcp import Client, MCPError, StdioServerParameters
 from mcp.server.mcpserver import Context, MCPServer
 from mcp.server.streamable_http import EventMessage, EventStore
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from tests.external import shop_server
 from tests.external.serving import serving
 from tests.support.paths import ROOT

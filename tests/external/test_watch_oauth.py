@@ -24,7 +24,7 @@ from mcp.server.auth.settings import AuthSettings, ClientRegistrationOptions
 from mcp.server.mcpserver import MCPServer
 from mcp.shared.auth import AuthorizationCodeResult, OAuthClientMetadata, OAuthToken
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from tests.external.serving import serving
 from tests.support.oauth import authorization_server
 from tests.support.paths import ROOT

@@ -12,13 +12,13 @@ import psutil
 import pytest
 import redis
 
-from app.application import SwarmscopeApp
-from app.live.session import Session
-from app.real_programs.realtime.launch import launch_real_time
-from app.real_programs.watch.redaction import Redactor
-from app.real_programs.watch.redis_streams.changes import ChangeTracker
-from app.real_programs.watch.redis_streams.reader import StreamReader
-from app.real_programs.watch.redis_streams.source import RedisSource
+from app.runs.live.session import Session
+from app.runs.real_programs.realtime.launch import launch_real_time
+from app.runs.real_programs.watch.redaction import Redactor
+from app.runs.real_programs.watch.redis_streams.changes import ChangeTracker
+from app.runs.real_programs.watch.redis_streams.reader import StreamReader
+from app.runs.real_programs.watch.redis_streams.source import RedisSource
+from app.ui.application import SwarmscopeApp
 from engine.base.commands.grammar import parse
 from scenarios.real_programs.redis_streams.agents import server_of
 from tests.support.app import screen_text
@@ -237,7 +237,7 @@ async def test_the_first_poll_finds_every_stream_among_many_keys(server):
 
 
 async def test_a_longer_search_suggests_naming_the_streams(server, monkeypatch, capsys):
-    monkeypatch.setattr("app.real_programs.watch.redis_streams.reader.FIRST_SCAN_STEPS", 2)
+    monkeypatch.setattr("app.runs.real_programs.watch.redis_streams.reader.FIRST_SCAN_STEPS", 2)
     add_keys(server.client, 10_000)
     async with watch(server.url) as run:
         await until(lambda: any("is complete" in command for command in run.sim.commands))

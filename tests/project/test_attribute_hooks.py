@@ -9,7 +9,7 @@ from importlib import import_module
 import pytest
 
 import swarmscope
-from app.live.tutorials import placeholders
+from app.runs.live.tutorials import placeholders
 from engine.base import muted_output
 from engine.declarations.authoring.overrides import declared_by
 from engine.protocols import ledger
@@ -29,7 +29,7 @@ OBJECTS = {
 }
 """An object for each `__getattr__` of a module."""
 
-ANSWERS_ANY_PUBLIC_NAME = "app/live/tutorials/placeholders.py"
+ANSWERS_ANY_PUBLIC_NAME = "app/runs/live/tutorials/placeholders.py"
 STOPS_A_HANDLER = "engine/runtime/crash_points.py"
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 import swarmscope
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from scenarios.catalog import CATALOG, FEATURED
 from tests.support.paths import ROOT
 
@@ -61,11 +61,11 @@ def reader_folder(tmp_path, monkeypatch):
         for sample in samples(DOCS / page):
             if sample["file"]:
                 Path(sample["file"]).write_text(sample["block"], encoding="utf-8")
-    monkeypatch.setattr("app.commandline.screen.has_terminal", lambda: True)
+    monkeypatch.setattr("app.entry.commandline.screen.has_terminal", lambda: True)
     monkeypatch.setenv("TERM", "xterm")
-    monkeypatch.setattr("app.application.run_app", lambda *args, **kwargs: 0)
-    monkeypatch.setattr("app.browser.build.site.build_site", lambda *args: 0)  # tests/external builds a site
-    monkeypatch.setattr("app.serve.server.serve", lambda *args: 0)
+    monkeypatch.setattr("app.ui.application.run_app", lambda *args, **kwargs: 0)
+    monkeypatch.setattr("app.entry.site.site.build_site", lambda *args: 0)  # tests/external builds a site
+    monkeypatch.setattr("app.entry.serve.server.serve", lambda *args: 0)
 
 
 @pytest.mark.integration
@@ -74,7 +74,7 @@ def reader_folder(tmp_path, monkeypatch):
 def test_samples_run(page, capfd, monkeypatch):
     """A command must exit with status 0, unless its comment says `exits N`. A sweep runs only two seeds.
 
-    A command that names the reader's Dask cluster is not run; tests/app/sweeps/test_cluster.py uses a local cluster.
+    A command that names the reader's Dask cluster is not run; test_cluster.py uses a local cluster.
     A block that is added to a file extends the last class of that file as it was saved, and the result must run.
     """
     saved = {path.name: path.read_text(encoding="utf-8") for path in Path().glob("*.py")}

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from app.commandline.check import CHECKS, Subject
+from app.entry.commandline.check import CHECKS, Subject
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.declarations.notes import Note

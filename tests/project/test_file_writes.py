@@ -1,4 +1,4 @@
-"""Only `app/storage/files.py` and its helper write, replace or remove files, so no write destroys a good one."""
+"""Only `app/base/storage/files.py` and its helper write, replace or remove files, so no write destroys a good one."""
 
 import ast
 import re
@@ -7,29 +7,29 @@ import pytest
 
 from tests.support.paths import ROOT
 
-WRITERS = {"app/storage/files.py", "app/storage/draft.py"}
+WRITERS = {"app/base/storage/files.py", "app/base/storage/draft.py"}
 
 EXCEPTIONS = {
-    ("app/browser/build/downloads.py", "rename"): "a complete download, within the cache folder",
-    ("app/browser/build/folder.py", "rmtree"): "a site's assets that its index.html does not use",
-    ("app/browser/build/packs.py", "ZipFile"): "in memory",
-    ("app/browser/runtime/importer.py", "open"): "the browser's file system, which is in memory",
-    ("app/commandline/cli.py", "open"): "the null device",
-    ("app/commandline/watch/mcp.py", "unlink"): "its own socket",
-    ("app/hunts/process.py", "open"): "the null device",
-    ("app/real_programs/realtime/guardian.py", "unlink"): "the shared memory of libfaketime",
-    ("app/real_programs/realtime/guardian.py", "rmtree"): "the temporary folder of the nodes in virtual time",
-    ("app/real_programs/virtual/runner.py", "rmtree"): "a node's temporary folder",
-    ("app/real_programs/virtual/guest/wasi/files.py", "ftruncate"): "for a module, in its node's folder",
-    ("app/real_programs/virtual/guest/wasi/files.py", "replace"): "for a module, in its node's folder",
-    ("app/real_programs/virtual/guest/wasi/files.py", "unlink"): "for a module, in its node's folder",
-    ("app/serve/visitor.py", "rmtree"): "the visitor's temporary folder",
-    ("app/storage/state.py", "rename"): "sets a damaged file aside, under an unused name",
-    ("app/sweeps/folder.py", "open"): "only appends rows",
-    ("app/sweeps/remote.py", "fdopen"): "standard output",
-    ("app/real_programs/watch/attach/sockets.py", "unlink"): "a dead relay's socket",
-    ("app/real_programs/watch/attach/sockets.py", "open"): "a new file with a relay's address, on Windows",
-    ("app/export/chart_output.py", "save"): "into an open file",
+    ("app/entry/site/downloads.py", "rename"): "a complete download, within the cache folder",
+    ("app/entry/site/folder.py", "rmtree"): "a site's assets that its index.html does not use",
+    ("app/entry/site/packs.py", "ZipFile"): "in memory",
+    ("app/entry/site/importer.py", "open"): "the browser's file system, which is in memory",
+    ("app/entry/commandline/cli.py", "open"): "the null device",
+    ("app/entry/commandline/watch/mcp.py", "unlink"): "its own socket",
+    ("app/runs/hunts/process.py", "open"): "the null device",
+    ("app/runs/real_programs/realtime/guardian.py", "unlink"): "the shared memory of libfaketime",
+    ("app/runs/real_programs/realtime/guardian.py", "rmtree"): "the temporary folder of the nodes in virtual time",
+    ("app/runs/real_programs/virtual/runner.py", "rmtree"): "a node's temporary folder",
+    ("app/runs/real_programs/virtual/guest/wasi/files.py", "ftruncate"): "for a module, in its node's folder",
+    ("app/runs/real_programs/virtual/guest/wasi/files.py", "replace"): "for a module, in its node's folder",
+    ("app/runs/real_programs/virtual/guest/wasi/files.py", "unlink"): "for a module, in its node's folder",
+    ("app/entry/serve/visitor.py", "rmtree"): "the visitor's temporary folder",
+    ("app/base/storage/state.py", "rename"): "sets a damaged file aside, under an unused name",
+    ("app/runs/sweeps/folder.py", "open"): "only appends rows",
+    ("app/runs/sweeps/remote.py", "fdopen"): "standard output",
+    ("app/runs/real_programs/watch/attach/sockets.py", "unlink"): "a dead relay's socket",
+    ("app/runs/real_programs/watch/attach/sockets.py", "open"): "a new file with a relay's address, on Windows",
+    ("app/base/reports/chart_output.py", "save"): "into an open file",
 }
 """The other calls that change files, by module and function, and why each is safe."""
 
@@ -79,7 +79,7 @@ def test_files_are_written_through_app_files():
         for name in calls_that_change_files(path.read_text(encoding="utf-8"))
     }
     assert found == EXCEPTIONS.keys(), (
-        "use OutputFile or replace_file, and add the writer to tests/app/storage/test_writers.py"
+        "use OutputFile or replace_file, and add the writer to tests/app/base/storage/test_writers.py"
     )
 
 

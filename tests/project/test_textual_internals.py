@@ -11,11 +11,11 @@ from typing import NamedTuple
 import pytest
 import textual
 
-from app.system.platforms import IS_WINDOWS
+from app.base.system.platforms import IS_WINDOWS
 from tests.support.paths import ROOT
 
 DRIVER = "textual.drivers.windows_driver:WindowsDriver" if IS_WINDOWS else "textual.drivers.linux_driver:LinuxDriver"
-OTHER_SYSTEMS_DRIVER = "app/terminal/posix_driver.py" if IS_WINDOWS else "app/terminal/windows_driver.py"
+OTHER_SYSTEMS_DRIVER = "app/ui/terminal/posix_driver.py" if IS_WINDOWS else "app/ui/terminal/windows_driver.py"
 APP = "textual.app:App"
 SCREEN = "textual.screen:Screen"
 WIDGET = "textual.widget:Widget"
@@ -29,7 +29,7 @@ class Use(NamedTuple):
 
 
 USES = {
-    "app/textual_internals.py": [
+    "app/ui/textual_internals.py": [
         Use(
             {APP: ["_dispatch_message", "_handle_exception", "_register_child"], WIDGET: ["_dispatch_message"]},
             "An exception in any widget would end the application and lose the run (test_error_guards.py).",
@@ -71,25 +71,25 @@ USES = {
             "While a run plays, a typed character would appear after 17 ms on average, instead of 11 ms.",
         ),
     ],
-    "app/serve/process.py": [
+    "app/entry/serve/process.py": [
         Use(
             {"textual_serve.app_service:AppService": ["_process"]},
             "A visitor's process would inherit the server's environment and directory (test_sandbox.py).",
         ),
     ],
-    "app/terminal/driver.py": [
+    "app/ui/terminal/driver.py": [
         Use(
             {DRIVER: ["_writer_thread"], "textual.drivers._writer_thread:WriterThread": ["_queue"]},
             "Frames would pile up for a slow terminal, and delay the effect of each key (test_driver.py).",
         ),
     ],
-    "app/terminal/parser.py": [
+    "app/ui/terminal/parser.py": [
         Use(
             {"textual._xterm_parser:XTermParser": []},
             "Textual's parser, which has no public name, would raise an exception on some input (test_parser.py).",
         ),
     ],
-    "app/terminal/posix_driver.py": [
+    "app/ui/terminal/posix_driver.py": [
         Use(
             {"textual.drivers.linux_driver:LinuxDriver": ["_file"]},
             "The screen would be drawn on standard error, even if that is redirected (test_terminal.py).",
@@ -177,4 +177,4 @@ def test_no_other_private_name_is_used():
             uses = {name for name in uses - listed if not name.startswith("textual.")}
         if uses:
             unlisted[file] = uses
-    assert unlisted == {}, "move these uses to app/textual_internals.py and list them above, or rename them"
+    assert unlisted == {}, "move these uses to app/ui/textual_internals.py and list them above, or rename them"

@@ -8,7 +8,7 @@ from importlib import import_module
 import pytest
 
 import swarmscope
-from app.commandline.commands import cli
+from app.entry.commandline.commands import cli
 from engine.declarations import compat
 from engine.runtime.context import Context
 from tests.support.paths import ROOT

@@ -8,7 +8,7 @@ from engine.base.viewdata.main_view import SpaceTime
 from tests.support.paths import ROOT
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
-from widgets.main_view.parts import RENDERERS, draw
+from widgets.main_view.registry import RENDERERS, draw
 
 WIDTH = 72
 HEIGHTS = range(2, 13)

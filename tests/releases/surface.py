@@ -14,9 +14,9 @@ import click
 from click.testing import CliRunner
 
 import swarmscope
-from app.bindings.actions import BY_ID
-from app.bindings.pane_keys import pane_keys
-from app.commandline.commands import cli
+from app.entry.commandline.commands import cli
+from app.ui.bindings.actions import BY_ID
+from app.ui.bindings.pane_keys import pane_keys
 
 MARKS = {"VAR_POSITIONAL": "*", "VAR_KEYWORD": "**", "KEYWORD_ONLY": ":"}
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from msgspec import defstruct
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from engine.declarations.authoring.members import original_members
 from engine.declarations.authoring.overrides import declared_by
 from engine.runtime.trace.value_text import has_display_text

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.links.reader import read_link
+from app.runs.links.reader import read_link
 from tests.support.paths import RELEASES
 
 LINKS = [

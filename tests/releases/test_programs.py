@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 import swarmscope
-from app.commandline.cli import main
-from app.recordings.loader import open_recording
-from app.recordings.trust import Trust
+from app.entry.commandline.cli import main
+from app.runs.recordings.loader import open_recording
+from app.runs.recordings.trust import Trust
 from engine.base.duration import SECOND, parse_duration
 
 HERE = Path(__file__).parent

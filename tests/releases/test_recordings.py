@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from app.recordings.check import check
-from app.recordings.loader import open_recording
-from app.recordings.trust import Trust
+from app.runs.recordings.check import check
+from app.runs.recordings.loader import open_recording
+from app.runs.recordings.trust import Trust
 from tests.support.paths import RELEASES, ROOT
 from tests.support.recordings import assert_reproduces
 
@@ -117,7 +117,7 @@ def test_the_changelog_lists_each_corrected_protocol(scenario):
 VERIFY_ALL = """
 import json, sys
 import scenarios.raft.scenario as raft
-from app.commandline import cli
+from app.entry.commandline import cli
 assert hasattr(raft, "RenamedScenario"), raft.__file__
 sys.exit(max(cli.main(["replay", *arguments, "--verify"]) for arguments in json.loads(sys.argv[1])))
 """

@@ -10,18 +10,19 @@ import msgspec
 import pytest
 
 import swarmscope
-from app.application import SwarmscopeApp
-from app.commandline.cli import main
-from app.config.settings import read_settings, settings_file
-from app.config.themes import user_themes
-from app.live.recent import RECENT, autosave_folder, recent_runs, remember_run
-from app.live.session import Bookmark, Session
-from app.live.tutorials.bookmark import BOOKMARKS, BookmarkWriter, load_bookmark
-from app.live.tutorials.progress import PROGRESS, completed_tutorials, mark_completed
-from app.screens.menu.sweep import SweepScreen
-from app.storage import state
-from app.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
-from app.storage.state import state_directory
+from app.base.config.settings_file import settings_file
+from app.base.storage import state
+from app.base.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
+from app.base.storage.state import state_directory
+from app.entry.commandline.cli import main
+from app.runs.live.recent import RECENT, autosave_folder, recent_runs, remember_run
+from app.runs.live.session import Bookmark, Session
+from app.runs.live.tutorials.bookmark import BOOKMARKS, BookmarkWriter, load_bookmark
+from app.runs.live.tutorials.progress import PROGRESS, completed_tutorials, mark_completed
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.menu.sweep import SweepScreen
+from app.ui.settings.settings import read_settings
+from app.ui.settings.themes import user_themes
 from tests.support.app import (
     Clock,
     forward,

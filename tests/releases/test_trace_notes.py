@@ -5,7 +5,7 @@ from collections import defaultdict
 
 import pytest
 
-from app.recordings.tracefile import TraceWriter
+from app.runs.recordings.tracefile import TraceWriter
 from scenarios.launch import launch
 from scenarios.registry import find
 

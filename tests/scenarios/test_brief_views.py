@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from app.live.side_by_side_frames import SidesFramer
+from app.runs.live.side_by_side_frames import SidesFramer
 from engine.views.framing import Framer
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find

@@ -5,7 +5,7 @@ import pickle
 
 import pytest
 
-from app.reports.output import as_json, run_result_data
+from app.base.reports.output import as_json, run_result_data
 from engine.base.errors import ParameterError
 from engine.declarations.authoring.validation import check_presets
 from engine.views.framing import Framer

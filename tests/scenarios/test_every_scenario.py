@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from app.commandline.check import CHECKS, Check, Subject, check_topologies
-from app.reports.output import as_json, run_result_data, scenario_description_data
+from app.base.reports.output import as_json, run_result_data, scenario_description_data
+from app.entry.commandline.check import CHECKS, Check, Subject, check_topologies
 from engine.base.viewdata.main_view import Chain, Matrix, Plot, Words
 from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import KeyEvent

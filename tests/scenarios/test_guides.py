@@ -8,7 +8,9 @@ from contextlib import suppress
 
 import pytest
 
-from app.guides.effects import (
+from app.runs.live.launch import start_session
+from app.runs.live.session import Session
+from app.ui.guides.effects import (
     POLLS_PER_S,
     STEP_S,
     WARM_UP_S,
@@ -18,10 +20,8 @@ from app.guides.effects import (
     virtual_duration,
     watch_conditions,
 )
-from app.guides.markup import spans, with_parameters
-from app.guides.walkthrough import Walkthrough
-from app.live.launch import start_session
-from app.live.session import Session
+from app.ui.guides.markup import spans, with_parameters
+from app.ui.guides.walkthrough import Walkthrough
 from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.errors import CommandError
 from engine.base.viewdata.chart_guides import EVERY_CHART, VIOLATION
@@ -34,7 +34,7 @@ from scenarios.presets import with_preset
 from scenarios.registry import BUILT_IN, find, names
 from tests.support.app import Clock
 from widgets.kit.viewport import Viewport
-from widgets.main_view.parts import draw
+from widgets.main_view.registry import draw
 
 SIZES = (78, 11), (118, 19), (198, 50)
 FRAME = set("─│┼┬┴├┤╭╮╰╯└┘┌┐…“”")

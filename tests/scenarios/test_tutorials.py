@@ -8,10 +8,10 @@ from functools import cache
 import pytest
 from msgspec.structs import replace
 
-from app.bindings.actions import BY_ID
-from app.live.tutorials.actions import target_agents
-from app.live.tutorials.headless import complete_step, play_headless, run_command, start_headless
-from app.live.tutorials.presenter import tutorial_view
+from app.runs.live.tutorials.actions import target_agents
+from app.runs.live.tutorials.headless import complete_step, play_headless, run_command, start_headless
+from app.runs.live.tutorials.presenter import tutorial_view
+from app.ui.bindings.actions import BY_ID
 from engine.base.commands import vocabulary as c
 from engine.base.commands.values import Constant, Selector, SelectorTerm
 from engine.base.duration import NEVER, SECOND

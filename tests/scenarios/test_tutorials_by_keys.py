@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 from textual.pilot import Pilot
 
-from app.bindings.actions import BY_ID
-from app.live.tutorials.presenter import tutorial_view
-from app.live.tutorials.runner import TutorialRunner
-from app.screens.dialog import Dialog
-from app.screens.live.screen import LiveScreen
+from app.runs.live.tutorials.presenter import tutorial_view
+from app.runs.live.tutorials.runner import TutorialRunner
+from app.ui.bindings.actions import BY_ID
+from app.ui.screens.dialog import Dialog
+from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import SECOND
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Step

@@ -13,16 +13,16 @@ from textual.keys import key_to_character
 from textual.pilot import Pilot
 from textual.widget import Widget
 
-from app.application import SwarmscopeApp
-from app.config.settings import Settings
-from app.live import comparison
-from app.live.session import Session
-from app.screens.live.screen import LiveScreen
-from app.screens.menu.preview import Preview
-from app.screens.menu.screen import MenuScreen
-from app.terminal import keystrokes
-from app.terminal.keystrokes import Keystrokes
-from app.textual_internals import key_name, render_screen
+from app.runs.live import comparison
+from app.runs.live.session import Session
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.screen import LiveScreen
+from app.ui.screens.menu.preview import Preview
+from app.ui.screens.menu.screen import MenuScreen
+from app.ui.settings.settings import Settings
+from app.ui.terminal import keystrokes
+from app.ui.terminal.keystrokes import Keystrokes
+from app.ui.textual_internals import key_name, render_screen
 from engine.base.duration import NEVER, SECOND
 from engine.simulation import Simulation
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from app.live.autosave import Autosave
-from app.live.launch import start_session
-from app.live.recent import remember_run
-from app.live.recording import LiveRecording
-from app.live.session import Session
+from app.runs.live.autosave import Autosave
+from app.runs.live.launch import start_session
+from app.runs.live.recent import remember_run
+from app.runs.live.recording import LiveRecording
+from app.runs.live.session import Session
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from tests.support.app import Clock

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 
 ERRORS = 2
 

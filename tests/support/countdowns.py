@@ -4,7 +4,7 @@ import contextlib
 import re
 from typing import NamedTuple
 
-from app.rewinding.history import History
+from app.runs.rewinding.history import History
 from engine.base.commands.grammar import parse
 from engine.base.duration import MILLISECOND, NEVER, SECOND
 from engine.base.errors import CommandError

@@ -49,8 +49,8 @@ class FailingDisk:
             return call
 
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr("app.storage.files.FileIO", File)
-            patch.setattr("app.storage.draft.FileIO", File)
+            patch.setattr("app.base.storage.files.FileIO", File)
+            patch.setattr("app.base.storage.draft.FileIO", File)
             patch.setattr(os, "fsync", failing(os.fsync, needs_space=True))
             patch.setattr(os, "link", failing(os.link, needs_space=True))
             patch.setattr(os, "replace", failing(os.replace, needs_space=False))
@@ -63,7 +63,7 @@ def failing_disks(interruption=None):
         disk = FailingDisk(first, interruption)
         yield disk
         if not disk.has_failed:
-            assert first > 1, "nothing was written through app.storage.files"
+            assert first > 1, "nothing was written through app.base.storage.files"
             return
 
 

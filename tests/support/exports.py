@@ -6,9 +6,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from app.export.export import export
-from app.export.request import FORMATS, ExportRequest
-from app.rewinding.branches import DigestMark
+from app.entry.commandline.export import export
+from app.runs.export.request import FORMATS, ExportRequest
+from app.runs.rewinding.branches import DigestMark
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from swarmscope import Agent, Message, Scenario

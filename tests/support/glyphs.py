@@ -8,8 +8,8 @@ from tests.support.paths import ROOT
 
 SHOWN = ("app", "engine", "widgets", "scenarios")
 NOT_DRAWN = (
-    ROOT / "app" / "terminal" / "glyphs.py",  # also lists glyphs that only users' scenarios draw
-    ROOT / "app" / "exercises" / "fit.py",  # its marks go into a panel that is only measured
+    ROOT / "app" / "base" / "reports" / "glyphs.py",  # also lists glyphs that only users' scenarios draw
+    ROOT / "app" / "runs" / "exercises" / "fit.py",  # its marks go into a panel that is only measured
 )
 ESCAPE = re.compile(r"\\[xuUN0-7]")  # of a character by its code or name
 

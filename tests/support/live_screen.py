@@ -6,8 +6,8 @@ from itertools import groupby
 
 from textual.geometry import Region
 
-from app.screens.live.pane_container import PaneContainer
-from app.screens.live.screen import LiveScreen
+from app.ui.screens.live.pane_container import PaneContainer
+from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import NEVER, SECOND
 
 FORK, FIRST_END, SECOND_END = 3 * SECOND, 8 * SECOND, 5 * SECOND

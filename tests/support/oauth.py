@@ -10,7 +10,7 @@ from urllib.parse import parse_qsl
 from aiohttp import web
 from yarl import URL
 
-from app.real_programs.watch.listener import Listener
+from app.runs.real_programs.watch.listener import Listener
 
 
 def challenge_of(verifier):

@@ -7,7 +7,7 @@ import json
 import subprocess
 from contextlib import asynccontextmanager, contextmanager
 
-from app.real_programs.realtime.launch import launch_real_time
+from app.runs.real_programs.realtime.launch import launch_real_time
 from engine.views.causal_chains import causal_chain
 from scenarios.launch import launch
 from tests.support.processes import PATIENCE_S, until

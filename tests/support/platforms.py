@@ -3,7 +3,7 @@
 import shlex
 from pathlib import Path
 
-from app.system.platforms import IS_WINDOWS
+from app.base.system.platforms import IS_WINDOWS
 
 DRIVE = "C:" if IS_WINDOWS else ""
 """Makes a path that starts with `/` absolute."""

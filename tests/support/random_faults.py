@@ -7,7 +7,7 @@ from contextlib import asynccontextmanager, suppress
 from random import Random
 from typing import NamedTuple
 
-from app.guides.repairs import link_command
+from app.ui.guides.repairs import link_command
 from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError

@@ -1,10 +1,10 @@
 """Helpers for tests that write or replay recordings."""
 
-from app.recordings.check import check
-from app.recordings.header import RecordingHeader
-from app.recordings.loader import open_own
-from app.recordings.replay import go_to, start_replay
-from app.rewinding.branches import DigestMark
+from app.runs.recordings.check import check
+from app.runs.recordings.header import RecordingHeader
+from app.runs.recordings.loader import open_own
+from app.runs.recordings.replay import go_to, start_replay
+from app.runs.rewinding.branches import DigestMark
 
 
 def header_of(history, scenario="gossip", params=None):

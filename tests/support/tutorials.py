@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from app.live.tutorials.presenter import tutorial_view
-from app.live.tutorials.runner import TutorialRunner
+from app.runs.live.tutorials.presenter import tutorial_view
+from app.runs.live.tutorials.runner import TutorialRunner
 
 PUNCTUATION = set("“”‘’…–×")
 FILLER = set("a an the of to in on at as it its is are and or that they them for by with yes no".split())  # noqa: SIM905

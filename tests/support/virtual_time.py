@@ -7,8 +7,8 @@ import subprocess
 from contextlib import contextmanager
 from pathlib import Path
 
-from app.real_programs.virtual.program import recognize_program
-from app.real_programs.virtual.runner import ProgramRunner
+from app.runs.real_programs.virtual.program import recognize_program
+from app.runs.real_programs.virtual.runner import ProgramRunner
 from engine.base.duration import SECOND
 from scenarios.real_programs.node.virtual_time.node import EPOCH, INITIAL_UPTIME
 from scenarios.real_programs.node.virtual_time.programs import Programs, Stimulus

@@ -7,11 +7,11 @@ import json
 import sys
 from contextlib import asynccontextmanager
 
-from app.real_programs.realtime.launch import launch_real_time
-from app.real_programs.watch.proxy.gateway import Gateway
-from app.real_programs.watch.proxy.reverse import ReverseProxy
-from app.real_programs.watch.proxy.upstream import Upstream
-from app.real_programs.watch.redaction import Redactor
+from app.runs.real_programs.realtime.launch import launch_real_time
+from app.runs.real_programs.watch.proxy.gateway import Gateway
+from app.runs.real_programs.watch.proxy.reverse import ReverseProxy
+from app.runs.real_programs.watch.proxy.upstream import Upstream
+from app.runs.real_programs.watch.redaction import Redactor
 from scenarios.launch import read_script
 from scenarios.registry import find
 from tests.support.paths import ROOT

@@ -15,7 +15,7 @@ from tests.support.app import live, open_live_screen, press, screen_text, settle
 from widgets.kit.drawing import Drawing
 from widgets.kit.palette import agent_colour
 from widgets.kit.sheet import Sheet
-from widgets.main_view.numbering import put_numbers
+from widgets.main_view.shared.numbering import put_numbers
 
 
 async def shown_at(pilot: Pilot[Any], seconds: float, *, everything: bool = True) -> str:

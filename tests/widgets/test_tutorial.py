@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from app.live.tutorials.presenter import tutorial_view
+from app.runs.live.tutorials.presenter import tutorial_view
 from engine.base.viewdata.main_view import Spread
 from engine.base.viewdata.tutorial import Choice, TutorialView
 from engine.views.framing import Framer

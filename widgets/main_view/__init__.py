@@ -1,5 +1,5 @@
-"""The main view: its pane, its layout, and a module that draws each kind of part.
+"""The main view: its pane and layout, and in `kinds/` the code that draws each kind of part.
 
-Every such module ends with a `RENDERER`, which holds all rules of its kind (see `renderer.py`), and `parts.py` lists
-the modules. The pane and the layout follow those rules and know no kind by name. Sizes are in terminal cells.
+Each kind has a `RENDERER`, which holds all its rules (see `shared/renderer.py`), and `registry.py` lists them. The pane
+and the layout follow those rules and know no kind by name. Sizes are in terminal cells.
 """

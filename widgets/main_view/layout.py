@@ -11,10 +11,17 @@ from functools import cache
 from engine.base.viewdata.main_view import MainViewPart
 from widgets.kit.text import Line, fit_line
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
-from widgets.main_view.parts import renderer_of
 from widgets.main_view.picture_cache import PictureCache, draw_cached
-from widgets.main_view.pictures import GAP, horizontal_rule, indent, join_horizontally, join_vertically, used_height
-from widgets.main_view.renderer import MIN_PART_HEIGHT, MIN_PRIMARY_HEIGHT, Parts, Room
+from widgets.main_view.registry import renderer_of
+from widgets.main_view.shared.pictures import (
+    GAP,
+    horizontal_rule,
+    indent,
+    join_horizontally,
+    join_vertically,
+    used_height,
+)
+from widgets.main_view.shared.renderer import MIN_PART_HEIGHT, MIN_PRIMARY_HEIGHT, Parts, Room
 from widgets.main_view.sizing import column_widths, min_width, stack_heights
 
 

@@ -14,11 +14,11 @@ from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line
 from widgets.kit.viewport import Hotspot, Viewport, item_at
-from widgets.main_view.navigation import SCROLL_COLUMNS, Navigator, Shown
+from widgets.main_view.shared.navigation import SCROLL_COLUMNS, Navigator, Shown
 
 if TYPE_CHECKING:
     from widgets.main_view.picture_cache import PictureCache
-    from widgets.main_view.renderer import Renderer
+    from widgets.main_view.shared.renderer import Renderer
     from widgets.messages.traffic.trails import Pace
 
 
@@ -66,7 +66,7 @@ class MainViewBody(CachedDrawing, can_focus=True):
     @property
     def selection_owner(self) -> int | None:
         """The id of the agent that owns the selected item, such as a block or a message, or None."""
-        from widgets.main_view.parts import owner_of  # imported late, so that the menu opens sooner
+        from widgets.main_view.registry import owner_of  # imported late, so that the menu opens sooner
 
         owners = (owner_of(part, self.selected) for part in self._view.parts)
         return next((owner for owner in owners if owner is not None), None)
@@ -235,7 +235,7 @@ class MainViewBody(CachedDrawing, can_focus=True):
 
 
 def _renderer_of(part: MainViewPart) -> Renderer[Any]:
-    from widgets.main_view.parts import renderer_of  # imported late, so that the menu opens sooner
+    from widgets.main_view.registry import renderer_of  # imported late, so that the menu opens sooner
 
     return renderer_of(part)
 

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from engine.base.viewdata.main_view import MainViewPart
 from widgets.kit.text import Line, cells
 from widgets.kit.viewport import Picture, Viewport
-from widgets.main_view.parts import renderer_of
+from widgets.main_view.registry import renderer_of
 
 DISPLACED_FRAMES = 16  # frames for which an item that lost its row ranks last; there are eight per second
 

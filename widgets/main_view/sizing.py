@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from engine.base.viewdata.main_view import MainViewPart
-from widgets.main_view.parts import renderer_of
-from widgets.main_view.pictures import GAP
-from widgets.main_view.renderer import MIN_PART_HEIGHT, Parts
+from widgets.main_view.registry import renderer_of
+from widgets.main_view.shared.pictures import GAP
+from widgets.main_view.shared.renderer import MIN_PART_HEIGHT, Parts
 
 _WIDTH_BESIDE_FILLING_PART = 30  # of each other part; fixed, so that the filling part keeps its size as theirs changes
 

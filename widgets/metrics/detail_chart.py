@@ -14,10 +14,10 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import NO_VALUE, format_metric
 from engine.base.viewdata.panes import FigureView, Histogram, MetricView, OtherSeeds
 from widgets.kit.area import RANGE_GLYPH, THEORY_TOLERANCE, Area, filled_column
+from widgets.kit.axis import labels, ticks
 from widgets.kit.glyphs import THEORY_LINE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, fit, format_count, line_cells, wrap
-from widgets.main_view.plot import labels, ticks
 from widgets.metrics.chart import SMALL_FRACTION, control_line, draw_chart
 from widgets.metrics.legend import CONTROL_LINE, MARK_LABELS, OTHER_RUN
 from widgets.metrics.values import unit_of, value_forms

@@ -7,9 +7,9 @@ from math import log10
 
 from engine.base.tone import Tone
 from engine.base.viewdata.sweep import ChartPoint, SweepCurve, SweepPlot
+from widgets.kit.axis import labels, ticks
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import Line, cells, clean, clip, line_cells
-from widgets.main_view.plot import labels, ticks
 
 CURVE_STYLES: tuple[tuple[str, Tone], ...] = (("●", "accent"), ("◆", "violet"), ("■", "rose"), ("▲", "blue"))
 PARTIAL_GLYPHS = {"●": "○", "◆": "◇", "■": "□", "▲": "△"}  # for an estimate that leaves out runs without a value

@@ -1,1 +1,1 @@
-"""The scenario of `swarmscope watch otlp`. app/real_programs/watch/otlp receives the spans and gives its commands."""
+"""The scenario of `swarmscope watch otlp`. app/runs/real_programs/watch/otlp turns the spans into its commands."""

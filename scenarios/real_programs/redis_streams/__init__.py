@@ -1,4 +1,4 @@
 """The scenario of `swarmscope watch redis`.
 
-`app/real_programs/watch/redis_streams` polls the server and gives its commands.
+`app/runs/real_programs/watch/redis_streams` polls the server and gives its commands.
 """

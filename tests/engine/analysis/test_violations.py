@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from app.live.findings import LiveFindings
-from app.rewinding.history import History
+from app.runs.live.findings import LiveFindings
+from app.runs.rewinding.history import History
 from engine.analysis.analyzer import Analyzer
 from engine.analysis.sampling import FULLY_READ, WindowSampler
 from engine.base.duration import NEVER

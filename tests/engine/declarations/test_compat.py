@@ -7,7 +7,7 @@ import sys
 import pytest
 
 import swarmscope
-from app.hunts.runner import HuntSpec
+from app.runs.hunts.runner import HuntSpec
 from engine.base.errors import CommandError
 from engine.declarations import compat
 from engine.views.framing import Framer

@@ -5,7 +5,7 @@ from itertools import islice
 import pytest
 
 import swarmscope
-from app.hunts.fault_model_advice import fault_model_advice
+from app.runs.hunts.fault_model_advice import fault_model_advice
 from engine.base.duration import MILLISECOND
 from engine.base.errors import ParameterError, ScenarioError, SwarmscopeError
 from engine.declarations.agent import Agent

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from app.reports.output import run_result_data
-from app.rewinding.history import History
+from app.base.reports.output import run_result_data
+from app.runs.rewinding.history import History
 from engine.base.commands.values import MILLION
 from engine.base.duration import ceil_div
 from engine.declarations.agent import Agent

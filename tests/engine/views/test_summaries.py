@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
 from engine.declarations.envelope import Envelope

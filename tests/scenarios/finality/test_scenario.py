@@ -9,12 +9,12 @@ from typing import Any
 
 import pytest
 
-from app.bindings.actions import BY_ID
-from app.commandline.cli import main as command_line
-from app.live.driver import Driver
-from app.live.side_by_side import RunsInStep
-from app.live.side_by_side_frames import SidesFramer
-from app.rewinding.history import run_safely
+from app.entry.commandline.cli import main as command_line
+from app.runs.live.driver import Driver
+from app.runs.live.side_by_side import RunsInStep
+from app.runs.live.side_by_side_frames import SidesFramer
+from app.runs.rewinding.history import run_safely
+from app.ui.bindings.actions import BY_ID
 from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from app.commandline.check import CHECKS, Check, Subject
-from app.live.tutorials.headless import play_headless
+from app.entry.commandline.check import CHECKS, Check, Subject
+from app.runs.live.tutorials.headless import play_headless
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
 from engine.views.headline import headline

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from app.storage.files import check_new_file, expand_home
+from app.base.storage.files import check_new_file, expand_home
 from engine.base.errors import FileError, SwarmscopeError
 from engine.declarations.params import specs
 from scenarios.inputs import access

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from app.live.tutorials.headless import play_headless
+from app.runs.live.tutorials.headless import play_headless
 from engine.base.errors import CommandError, ParameterError
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.runtime.execution.conditions import read_condition

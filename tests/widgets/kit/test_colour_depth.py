@@ -8,7 +8,7 @@ from rich.segment import Segment
 from rich.style import Style
 from textual.color import Color as TextualColor
 
-from app.config.themes import DARK, DEFAULT_THEME
+from app.ui.settings.themes import DARK, DEFAULT_THEME
 from widgets.kit.colour_depth import ColourLimit, nearest_of_256
 from widgets.kit.palette import to_oklab
 

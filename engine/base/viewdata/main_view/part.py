@@ -27,7 +27,7 @@ class MainViewPart(Struct, frozen=True):
     """The data of one part of the main view.
 
     Each kind of part is a subclass, and overrides the rules in which it differs from the defaults. Other code asks for
-    a rule and never tests the type of a part. The rules for drawing are in `widgets/main_view/renderer.py`.
+    a rule and never tests the type of a part. The rules for drawing are in `widgets/main_view/shared/renderer.py`.
     """
 
     row_field: ClassVar[str] = ""  # the field with the rows that a filter hides; without one, a filter only selects

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from app.commandline.cli import main
-from app.hunts.input_warnings import hunt_warnings
+from app.entry.commandline.cli import main
+from app.runs.hunts.input_warnings import hunt_warnings
 from engine.base.errors import ScenarioError
 from engine.declarations.agent import HANDLERS
 from engine.declarations.authoring.members import base_members

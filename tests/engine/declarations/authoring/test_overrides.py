@@ -5,7 +5,7 @@ from graphlib import TopologicalSorter
 
 import pytest
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from engine.base.errors import ScenarioError, StrictError
 from engine.declarations.authoring.overrides import declared_by, ignored_definitions
 from engine.views.framing import Framer

@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from app.commandline.cli import main
-from app.live.driver import Driver
-from app.recordings.reader import read
-from app.recordings.recorder import Recorder
-from app.recordings.replay import start_replay
-from app.rewinding.history import History
+from app.entry.commandline.cli import main
+from app.runs.live.driver import Driver
+from app.runs.recordings.reader import read
+from app.runs.recordings.recorder import Recorder
+from app.runs.recordings.replay import start_replay
+from app.runs.rewinding.history import History
 from engine.base.errors import CommandError
 from engine.runtime.execution.conditions import read_condition
 from engine.simulation import Simulation

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from app.recordings.reader import read
-from app.recordings.recorder import Recorder
-from app.recordings.replay import start_replay
-from app.rewinding.history import History
+from app.runs.recordings.reader import read
+from app.runs.recordings.recorder import Recorder
+from app.runs.recordings.replay import start_replay
+from app.runs.rewinding.history import History
 from engine.base.commands.grammar import parse
 from engine.base.streams import Stream
 from engine.declarations.agent import Agent

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 import swarmscope
-from app.commandline.cli import main
-from app.rewinding.history import History
+from app.entry.commandline.cli import main
+from app.runs.rewinding.history import History
 from engine.base.errors import ParameterError, ScenarioError
 from engine.declarations.params import NetworkParams, named_values, read_params
 from engine.runtime.topology.placement import overridden_params

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.rewinding import explainer
+from app.runs.rewinding import explainer
 from engine.tools.explanation.symptom import symptom_of, violated
 from scenarios.catalog import FEATURED
 from scenarios.registry import find

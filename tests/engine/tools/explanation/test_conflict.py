@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.rewinding.explainer import Explainer
+from app.runs.rewinding.explainer import Explainer
 from engine.tools.explanation import states
 from engine.tools.explanation.symptom import violated
 from tests.engine.tools.explanation.support import STALE_RELEASE, Locking

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.rewinding.explainer import Explainer
+from app.runs.rewinding.explainer import Explainer
 from engine.tools.explanation.symptom import symptom_of
 from tests.support.explanations import assert_tells, checked_summary, played
 from tests.support.textbook import PROTOCOLS

@@ -1,6 +1,6 @@
 """A search ends the crashes that wait for a point with its repairs, and says where its crashes fell."""
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from engine.base.duration import MILLISECOND
 from engine.tools.hunt.schedule import Fault, Schedule
 from engine.tools.hunt.search_space import SearchSpace

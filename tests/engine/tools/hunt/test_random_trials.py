@@ -6,7 +6,7 @@ import pytest
 from msgspec.structs import replace
 
 import swarmscope
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from engine.base.duration import MILLISECOND, NEVER, SECOND
 from engine.base.streams import Stream
 from engine.declarations.decorators import Role, safety

@@ -3,10 +3,10 @@
 import pytest
 
 import swarmscope
-from app.hunts.budget import Budget
-from app.hunts.report import format_no_violation
-from app.hunts.runner import Hunt, HuntSpec
-from app.system.worker_pool import workers_can_load
+from app.base.system.worker_pool import workers_can_load
+from app.runs.hunts.budget import Budget
+from app.runs.hunts.report import format_no_violation
+from app.runs.hunts.runner import Hunt, HuntSpec
 from engine.base.duration import MILLISECOND, SECOND
 from engine.base.errors import StrictError
 from engine.declarations.decorators import Role, liveness, safety
@@ -211,8 +211,8 @@ def test_a_search_never_passes_what_a_plain_run_fails(options):
 
 @pytest.mark.parametrize(("early_events", "runs"), [(200_000, 2), (1, 4)])
 def test_a_long_run_without_faults_waits_for_half_of_the_budget(monkeypatch, early_events, runs):
-    monkeypatch.setattr("app.hunts.runner.RUNS_BEFORE_WHOLE_RUN", 2)
-    monkeypatch.setattr("app.hunts.runner.EARLY_WHOLE_RUN_EVENTS", early_events)
+    monkeypatch.setattr("app.runs.hunts.runner.RUNS_BEFORE_WHOLE_RUN", 2)
+    monkeypatch.setattr("app.runs.hunts.runner.EARLY_WHOLE_RUN_EVENTS", early_events)
     monkeypatch.setattr(verdicts, "EVENTS_PER_POLL", 1_000)
     assert swarmscope.hunt(LateBug, budget=8, jobs=1)[0]["runs"] == runs
 
@@ -233,7 +233,7 @@ def test_a_pass_says_how_much_of_the_run_the_faults_covered():
 
 
 def test_a_search_that_cannot_finish_the_run_without_faults_is_inconclusive(monkeypatch):
-    monkeypatch.setattr("app.hunts.runner.MIN_WHOLE_RUN_EVENTS", 1)
+    monkeypatch.setattr("app.runs.hunts.runner.MIN_WHOLE_RUN_EVENTS", 1)
     endless = type("Endless", (Bank,), {"roles": LateBug.roles, "horizon": 1e9})
     with pytest.raises(StrictError, match="of the run without faults; raise --budget"):
         swarmscope.hunt(endless, budget=2, jobs=1, strict=True)

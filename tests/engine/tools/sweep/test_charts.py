@@ -9,8 +9,8 @@ from xml.etree import ElementTree
 import pytest
 from PIL import Image
 
-from app.export.chart_output import print_lines, write_png
-from app.export.chart_svg import as_svg
+from app.base.reports.chart_output import print_lines, write_png
+from app.base.reports.chart_svg import as_svg
 from engine.base.viewdata.sweep import HeatMap, SweepHistogram, SweepPlot
 from engine.tools.sweep.charts import build_chart
 from engine.tools.sweep.samples import Samples

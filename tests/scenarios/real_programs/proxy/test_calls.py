@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from app.recordings.reader import read
-from app.recordings.replay import start_replay
+from app.runs.recordings.reader import read
+from app.runs.recordings.replay import start_replay
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from scenarios.real_programs.proxy.faults import exact_option, parse_fault

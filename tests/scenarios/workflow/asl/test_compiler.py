@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from scenarios.workflow.inputs import load_definition
 from tests.scenarios.workflow.support import machine, save, state
 from tests.support.cli import command_error, command_output

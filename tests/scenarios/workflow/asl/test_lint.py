@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.commandline.cli import main
+from app.entry.commandline.cli import main
 from scenarios.workflow.inputs import BUILT_IN, load_definition
 from tests.scenarios.workflow.support import machine, run, save, state
 

@@ -20,7 +20,7 @@ from scenarios.registry import find, names
 from tests.support.demos import demo, partition_command, watch
 from tests.support.traffic import PANE_SIZES, drawn_lines, ended_messages
 from widgets.kit.viewport import Viewport
-from widgets.main_view.parts import draw
+from widgets.main_view.registry import draw
 
 STEPS = 14
 MAIN_VIEW_SIZES = ((78, 12), (118, 19))

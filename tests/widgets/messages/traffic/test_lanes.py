@@ -5,7 +5,7 @@ import re
 import pytest
 from msgspec.structs import replace
 
-from app.terminal.glyphs import to_ascii
+from app.base.reports.glyphs import to_ascii
 from engine.views.framing import Framer
 from scenarios.launch import launch_side
 from scenarios.registry import find, names

@@ -1,0 +1,57 @@
+"""Writes text and JSON without control characters, so that users' data cannot send commands to a terminal."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import sys
+from contextlib import suppress
+from typing import Any
+
+from app.base.reports.glyphs import needs_ascii, to_ascii
+from app.program import PROGRAM
+from engine.base.printable import clean
+
+MAX_ERROR_CHARACTERS = 2_000
+_DELETE_OR_NON_ASCII = re.compile("[^\x00-\x7e]")
+
+
+def print_text(text: str, *, err: bool = False) -> None:
+    """Print `text` on standard output, or on standard error if `err` is set.
+
+    All command-line output goes through this function, because names and recordings can contain anything. It removes
+    the effect of every control character except newline. A terminal that needs plain glyphs gets those; files and pipes
+    get the original glyphs.
+    """
+    import click  # imported late, so that the menu opens sooner
+
+    text = "\n".join(map(clean, text.split("\n")))
+    is_terminal = (sys.stderr if err else sys.stdout).isatty()
+    click.echo(to_ascii(text) if is_terminal and needs_ascii(os.environ) else text, err=err)
+
+
+def print_error(message: str) -> None:
+    """Print `message` on standard error as one line, after the program's name. A failed write is ignored."""
+    line = " ".join(message.split())
+    if len(line) > MAX_ERROR_CHARACTERS:  # a message can quote a line of any length from a user's file
+        half = MAX_ERROR_CHARACTERS // 2
+        line = f"{line[:half]} … {line[-half:]}"
+    with suppress(OSError):
+        print_text(f"{PROGRAM}: {line}", err=True)
+
+
+def to_json(data: Any, *, ascii_only: bool = False, indent: int | None = None) -> str:
+    """Return `data` as JSON. Raises ValueError for NaN and infinity.
+
+    Unprintable characters, such as control characters, bidirectional marks and lone surrogates, become `\\u` escapes.
+    """
+    text = json.dumps(data, indent=indent, allow_nan=False, ensure_ascii=ascii_only)
+    return _DELETE_OR_NON_ASCII.sub(_escape_if_unprintable, text)
+
+
+def _escape_if_unprintable(match: re.Match[str]) -> str:
+    character = match[0]
+    if character.isprintable():
+        return character
+    return "\\u007f" if character == "\x7f" else json.dumps(character)[1:-1]

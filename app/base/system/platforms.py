@@ -1,0 +1,89 @@
+"""The differences between Windows, POSIX systems and browsers that several modules depend on."""
+
+from __future__ import annotations
+
+import errno
+import os
+import re
+import shlex
+import sys
+import time
+from typing import TextIO
+
+from engine.base.errors import SwarmscopeError
+
+IS_WINDOWS = sys.platform == "win32"
+IS_BROWSER = sys.platform == "emscripten"
+"""Whether this is the site of `swarmscope site`, which has no threads, processes or signals."""
+cpu_time = time.perf_counter if IS_WINDOWS else time.process_time
+"""Returns a time in seconds for measuring short computations. Windows counts CPU time only in steps of 16 ms."""
+thread_time = time.perf_counter if IS_BROWSER else time.thread_time
+_PLAIN_WINDOWS_WORD = re.compile(r"[\w+=:./%-]+")
+
+
+class PlatformError(SwarmscopeError):
+    """A feature that this operating system cannot provide."""
+
+
+def require_posix(feature: str) -> None:
+    """Raise PlatformError on Windows. `feature` is the subject of the message."""
+    if IS_WINDOWS:
+        raise PlatformError(f"{feature} needs Linux or macOS; on Windows, use WSL")
+
+
+def needs_terminal(feature: str, command: str) -> str:
+    """Return the message that a browser lacks `feature`, with the `command` that provides it in a terminal."""
+    return f"{feature} is not available in the browser. In a terminal, run: {command}"
+
+
+def quote_word(word: str) -> str:
+    """Quote one word of a command for this system's shells."""
+    return quote_windows_word(word) if IS_WINDOWS else shlex.quote(word)
+
+
+def quote_windows_word(word: str) -> str:
+    """Quote `word` for cmd.exe, PowerShell and Git Bash, which all accept double quotes.
+
+    The shells have no common way to escape a variable, so they still expand `%NAME%` or `$NAME`.
+    """
+    if _PLAIN_WINDOWS_WORD.fullmatch(word):
+        return word
+    escaped = re.sub(r'(\\+)(?="|\Z)', r"\1\1", word)  # backslashes are special only before a quote
+    return '"' + escaped.replace('"', '""') + '"'
+
+
+def portable_path(path: str) -> str:
+    """Return `path` with `/` between its parts, which every system accepts."""
+    return path.replace("\\", "/") if IS_WINDOWS else path
+
+
+def spellings_of_stored_path(path: str) -> list[str]:
+    """Return the paths that the stored `path` may mean. Releases up to 0.3.0 stored backslashes on Windows."""
+    return list(dict.fromkeys([path, path.replace("\\", "/")]))
+
+
+def is_terminal(stream: TextIO) -> bool:
+    """Return whether `stream` is a terminal. On Windows, `isatty` is also true for the null device."""
+    if not stream.isatty():
+        return False
+    if sys.platform == "win32":
+        from app.base.system.windows import is_other_device
+
+        return not is_other_device(stream)
+    return True
+
+
+def is_broken_pipe(error: OSError) -> bool:
+    """Return whether a write failed with `error` because the pipe has no reader. Windows reports that as EINVAL."""
+    return isinstance(error, BrokenPipeError) or (IS_WINDOWS and error.errno == errno.EINVAL and not error.filename)
+
+
+def describe_socket_error(error: OSError) -> str:
+    """Return the system's text for `error`, without the address that asyncio adds to it."""
+    if not error.errno or error.errno < 0:  # a failed name lookup
+        return str(error.strerror or error)
+    if error.errno == errno.EADDRINUSE:
+        return "Address already in use"
+    if IS_WINDOWS:  # whose C library has no texts for the errors of sockets
+        return str(error.strerror).rpartition("): ")[2]
+    return os.strerror(error.errno)

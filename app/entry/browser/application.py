@@ -1,0 +1,183 @@
+"""The application in a tab of the static site."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from functools import cache, cached_property, partial
+from typing import TYPE_CHECKING, cast
+
+from msgspec.structs import replace
+from textual.actions import SkipAction
+from textual.driver import Driver
+
+from app.entry.browser import host as page
+from app.entry.browser.address_bar import AddressBar
+from app.entry.browser.commands import WorkerProcess
+from app.entry.browser.driver import PageDriver
+from app.runs.live.replays import open_replay_session
+from app.runs.live.session import Session, play_command
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.interfaces import RunViewer
+from app.ui.screens.replay_check import ReplayCheckDialog
+from engine.base.errors import SwarmscopeError
+from engine.base.install import NOT_IN_BROWSER
+
+if TYPE_CHECKING:
+    from app.runs.live.driver import Driver as RunDriver
+    from app.ui.screens.export_progress import Exports
+    from app.ui.screens.live.screen import LiveScreen
+
+SAVE_INTERVAL_S = 0.5
+
+
+@cache
+def _shows_run(screen_class: type) -> bool:
+    """Return whether such a screen shows a run. The result is cached, because every frame needs it."""
+    return issubclass(screen_class, RunViewer)
+
+
+class BrowserApp(SwarmscopeApp):
+    """The application, connected to the page at `address`.
+
+    `scenarios` has the site's own scenario files by name, and `exercises` are its exercise files.
+    """
+
+    def __init__(
+        self, host: page.Host, address: str, scenarios: Mapping[str, str], exercises: Sequence[str] = ()
+    ) -> None:
+        self._host = host
+        super().__init__()
+        self.site = address.partition("#")[0]
+        self._address_bar = AddressBar(host)
+        self._is_typing = False
+        self._scenarios = scenarios
+        self._exercises = exercises
+        self._command: WorkerProcess | None = None
+        self.page_events: asyncio.Queue[page.AnyEvent] = asyncio.Queue()
+
+    def get_driver_class(self) -> type[Driver]:
+        return cast("type[Driver]", partial(PageDriver, self._host))
+
+    def exit_on_signals(self) -> None:
+        """Do nothing: a browser has no signals."""
+
+    def action_suspend_process(self) -> None:
+        """Leave ctrl+z to text fields."""
+        raise SkipAction
+
+    def create_driver(self, session: Session) -> RunDriver:
+        """Set up the run. If it needs a library that the browser lacks, add the terminal's command to the error."""
+        try:
+            return super().create_driver(session)
+        except SwarmscopeError as error:
+            if NOT_IN_BROWSER not in str(error):
+                raise
+            command = play_command(session.scenario, session.params)
+            raise SwarmscopeError(f"{error}. In a terminal, run: {command}") from None
+
+    def on_ready(self) -> None:
+        self.run_worker(self._handle_page_events(), group="page")
+        self.set_interval(SAVE_INTERVAL_S, self._save_tutorial_position)
+
+    def post_display_hook(self) -> None:
+        """Tell the page what the screen now shows."""
+        if self.is_exiting or not self.screen_stack:
+            return
+        if not isinstance(self.screen, ReplayCheckDialog):  # The address stays while its run is checked.
+            self._address_bar.show(next(iter(self._open_runs()), None))
+        is_typing = self.focused is not None and self.focused.check_consume_key("a", "a")
+        if is_typing != self._is_typing:
+            self._is_typing = is_typing
+            self._host.set_typing(is_typing)
+
+    def _save_tutorial_position(self) -> None:
+        """Save what a terminal saves when the user leaves a run. A tab can close at any moment."""
+        if live := self._open_runs():
+            live[0].lifecycle.save_tutorial_position()
+
+    def _open_runs(self) -> list[LiveScreen]:
+        return [cast("LiveScreen", screen) for screen in self.screen_stack if _shows_run(type(screen))]
+
+    async def _handle_page_events(self) -> None:
+        while True:
+            event = await self.page_events.get()
+            try:
+                self._handle_page_event(event)
+            except Exception as error:
+                self.report_error(error)
+
+    def _handle_page_event(self, event: page.AnyEvent) -> None:
+        driver = self.terminal_driver
+        assert isinstance(driver, PageDriver)
+        match event:
+            case page.TerminalInput(text):
+                driver.feed(text)
+            case page.Resized(columns, rows):
+                driver.resize(columns, rows)
+            case page.Written():
+                driver.acknowledge_write()
+            case page.Navigated():
+                self.call_later(self._navigate, event)
+            case page.Dropped(file):
+                self.call_later(self._open_recording, file)
+            case page.StorageFailed(reason):
+                text = f"The browser refused to store data ({reason}). Saved runs and progress last until you reload."
+                self.notify(text, title="Storage is not available", severity="warning", timeout=10)
+            case page.CopyRefused():
+                self.clear_notifications()
+            case page.CommandOutput() | page.CommandExit() if self._command is not None:
+                self._command.receive(event)
+
+    def _close_dialogs(self) -> None:
+        """Close all screens above the run, or above the menu if there is no run."""
+        base = next(iter(self._open_runs()), self.screen_stack[1])
+        while self.screen is not base:
+            self.pop_screen()
+
+    def _navigate(self, navigation: page.Navigated) -> None:
+        """Show what the address names. The run on the screen is saved as when the user leaves it."""
+        self._close_dialogs()
+        try:
+            if navigation.address.partition("#")[2]:
+                self._open_address(navigation)
+            elif live := self._open_runs():
+                live[0].action_menu()
+        except ConnectionError:  # The scenario could not be downloaded.
+            self._address_bar.finish_navigation(navigation, keeps_address=True)
+            raise
+        self._address_bar.finish_navigation(navigation)
+        self.screen.refresh()
+
+    def _open_address(self, navigation: page.Navigated) -> None:
+        """Open the saved run of an entry in the history, at its end. If there is none, open the link."""
+        session = None
+        if entry := self._address_bar.saved_run(navigation):
+            with suppress(SwarmscopeError):  # Newer runs may have displaced the recording.
+                session = open_replay_session(entry.recording, entry.scenario)
+        if session is None or session.replay is None:
+            self.open_link(navigation.address, self._scenarios, self._exercises)
+        else:
+            self.play(replace(session, paused=True, replay=replace(session.replay, opens_at_end=True)))
+
+    def _open_recording(self, file: str) -> None:
+        from app.entry.browser.dropped import open_dropped_recording
+
+        try:
+            session = open_dropped_recording(file, self._scenarios.values())
+        except SwarmscopeError as error:
+            self.notify(str(error), title="Cannot open the file", severity="error", timeout=15)
+        else:
+            self._close_dialogs()
+            self.play(session)
+
+    @cached_property
+    def exports(self) -> Exports:
+        from app.ui.screens.export_progress import Exports
+
+        return Exports(self, self._start_command)
+
+    async def _start_command(self, arguments: Sequence[str]) -> WorkerProcess:
+        self._command = WorkerProcess(self._host, arguments)
+        return self._command

@@ -1,0 +1,552 @@
+"""`swarmscope check`: test a scenario for determinism, checkpoint support and exceptions under faults.
+
+Each check function executes a few short runs and returns a `Problem`, or None if the scenario passes. The built-in
+scenarios pass the same checks (tests/scenarios/test_every_scenario.py).
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import pickle
+import subprocess
+import sys
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from itertools import chain
+from pathlib import Path
+from typing import Any, TypeGuard
+
+from msgspec import Struct
+
+from app.base.recovery.watchdog import FatalStuckError, raise_if_stuck
+from app.base.reports.formatting import GAP, wrap_after_prefix
+from app.base.reports.output import Data, as_json
+from app.base.system.platforms import quote_word
+from app.runs.live.tutorials.headless import play_headless
+from app.ui.guides.effects import false_claims
+from engine.base.commands.grammar import parse
+from engine.base.commands.selection import suggest
+from engine.base.errors import CommandError, ParameterError, ScenarioError, StateError, SwarmscopeError
+from engine.base.streams import Stream
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.authoring.validation import errors_attributed_to
+from engine.declarations.compliance.derivation import protocol_of
+from engine.declarations.params import specs
+from engine.declarations.scenario import Scenario
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TARGET
+from engine.runtime.observers.evidence import Evidence, evidence_of, undecided_invariants
+from engine.runtime.topology.topology import TOPOLOGIES
+from engine.simulation import Simulation
+from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
+from engine.views.framing import Framer
+from scenarios.guides import declared_guide
+from scenarios.launch import launch
+
+MAX_EVENTS = 4_000  # Per run.
+MAX_STEPPED_EVENTS = 400  # For the check that inspects messages after every event.
+FRAMES_PER_RUN = 8
+SIZE_FACTOR = 100
+FAULTS_PER_RUN = 24
+FAULT_RUNS = 3
+GUIDE_SEED = 7
+EVENT_TIMEOUT_S = 20.0  # Generous, so that a slow machine does not fail the check.
+ROOT = Path(__file__).resolve().parents[3]  # the directory of swarmscope.py
+
+
+class Problem(Struct, frozen=True):
+    """The description of a failed check, with the seed, parameters and script that reproduce it."""
+
+    description: str
+    seed: int = 0
+    params: dict[str, Any] = {}
+    script: tuple[str, ...] = ()
+
+
+class Subject(Struct, frozen=True):
+    """The scenario under test: its name or path as typed, its class, and the parameters and seed to use."""
+
+    name: str
+    kind: type[Scenario]
+    params: Mapping[str, Any]
+    seed: int = 0
+    current_run: list[Simulation] = []  # The current run, if there is one.
+    judged_runs: list[Evidence] = []  # The runs in which a safety violation would have failed a check.
+
+    @property
+    def evidence(self) -> Evidence:
+        """The evidence of the checks so far."""
+        return sum(self.judged_runs, Evidence())
+
+    def start_run(self, seed: int | None = None, **params: Any) -> Simulation:
+        """Create a run, with `seed` and `params` overriding the subject's, and make it the current run."""
+        self.current_run.clear()
+        sim = launch(self.kind, {**self.params, **params}, self.seed if seed is None else seed, record=True)
+        self.current_run.append(sim)
+        return sim
+
+    def progress_marker(self) -> object:
+        """Return a value that changes while the current run advances. Without a run, it changes on every call."""
+        return [(id(sim), sim.events) for sim in self.current_run] or object()
+
+
+class Check(Struct, frozen=True):
+    """A check: its name, the property that it tests (`promise`), and the function that looks for a problem."""
+
+    name: str
+    promise: str
+    find: Callable[[Subject], Problem | None]
+
+
+def run_checks(subject: Subject, checks: Sequence[Check] | None = None) -> Iterator[tuple[Check, Problem | None]]:
+    """Run `checks` (default: all) and yield each one with its problem, or None.
+
+    An exception in scenario code counts as a problem. An infinite loop also ends the remaining checks.
+    """
+    for check in CHECKS if checks is None else checks:
+        try:
+            with raise_if_stuck(subject.progress_marker, FatalStuckError, EVENT_TIMEOUT_S):
+                problem = _run_check(check, subject)
+        except FatalStuckError:
+            yield check, _describe_stuck_run(subject)
+            return
+        yield check, problem
+
+
+def _run_check(check: Check, subject: Subject) -> Problem | None:
+    try:
+        with errors_attributed_to(subject.kind, "its code"):
+            return check.find(subject)
+    except SwarmscopeError as error:
+        return Problem(str(error), subject.seed, dict(subject.params))
+
+
+def _describe_stuck_run(subject: Subject) -> Problem:
+    """Describe the event at which the current run is stuck."""
+    for sim in subject.current_run:
+        event = sim.trace.ring.at(sim.events)
+        if event is not None and event[TARGET] != NOBODY:
+            description = f"{sim.names[event[TARGET]]} is stuck in event {sim.events}; look for an infinite loop"
+            return Problem(description, sim.seed, dict(subject.params))
+    return Problem("the scenario's code is stuck; look for an infinite loop", subject.seed, dict(subject.params))
+
+
+# Documentation
+
+
+def check_help_texts(subject: Subject) -> Problem | None:
+    """Check that the scenario has a description, and that each declaration has help text and a valid example."""
+    scenario_class = subject.kind
+    if not declared_by(scenario_class).description:
+        return Problem(f"{scenario_class.name} has no description; set `description`")
+    declared: dict[str, Sequence[Any]] = {
+        "parameter": specs(scenario_class.Params),
+        "metric": scenario_class.metrics,
+        "invariant": scenario_class.invariants,
+        "misbehaviour": scenario_class.misbehaviours,
+        "command": scenario_class.commands,
+    }
+    for category, declarations in declared.items():
+        for declaration in declarations:
+            if not declaration.help:
+                return Problem(f"the {category} {declaration.name} has no help text; add a short description")
+    commands = {spec.name: spec for spec in scenario_class.commands}
+    for spec in scenario_class.commands:
+        if not spec.example:
+            return Problem(f"the command {spec.name} has no example; add one")
+        try:
+            parse(spec.example, commands)
+        except CommandError as error:
+            return Problem(f"the example of {spec.name} is invalid: {error}")
+    return None
+
+
+def check_guide(subject: Subject) -> Problem | None:
+    """Check that each fault that the guide declares has its stated effect, with the demo preset and a fixed seed."""
+    for fault in declared_guide(subject.kind).faults:
+        try:
+            claim = next(false_claims(subject.kind, fault, GUIDE_SEED), "")
+        except CommandError as error:
+            claim = error.message
+        if claim:
+            return Problem(f"the fault {fault.title!r} of the guide: {claim}", GUIDE_SEED)
+    return None
+
+
+def check_displays(subject: Subject) -> Problem | None:
+    """Check the `display` of each message class and agent class, and apply it to a run. Neither has to have one."""
+    sim = subject.start_run()
+    problems = [*message_class_problems(protocol_of(sim).routes)]
+    problems += [problem for kind in dict.fromkeys(map(type, sim.agents)) for problem in agent_class_problems(kind)]
+    for _ in range(FRAMES_PER_RUN):
+        if problems:
+            break
+        first_event = sim.events + 1
+        sim.run(events=MAX_EVENTS // FRAMES_PER_RUN)
+        problems += run_problems(sim, first_event)
+    return Problem(problems[0], sim.seed, dict(subject.params)) if problems else None
+
+
+# Determinism
+
+
+def check_fault_free_run(subject: Subject) -> Problem | None:
+    """Check that a run without faults has events, raises no exception and violates no safety invariant."""
+    sim = subject.start_run()
+    sim.finish(events=MAX_EVENTS)
+    if not sim.events:
+        return Problem("the run has no events: no agent sends a message or sets a timer when it starts", sim.seed)
+    return _make_problem(sim, subject)
+
+
+def check_determinism(subject: Subject) -> Problem | None:
+    """Check that the run is the same when repeated, both here and in processes with other hash seeds."""
+    sims = [subject.start_run() for _ in range(2)]
+    for sim in sims:
+        sim.finish(events=MAX_EVENTS)
+    first, second = (_digest_and_metrics(sim) for sim in sims)
+    if first != second:
+        return Problem(_describe_difference(first, second, "run a second time"), subject.seed, dict(subject.params))
+    subject.current_run.clear()
+    for hash_seed in ("1", "2"):
+        other_process = _run_in_subprocess(subject, hash_seed)
+        if other_process != first:
+            description = _describe_difference(
+                first, other_process, "run in another process; avoid `hash()` and iteration over sets"
+            )
+            return Problem(description, subject.seed, dict(subject.params))
+    return None
+
+
+def check_checkpoints(subject: Subject) -> Problem | None:
+    """Check that a run continues identically from a checkpoint, in the same simulation and in a new one."""
+    sim = subject.start_run()
+    sim.finish(events=MAX_EVENTS)
+    half = sim.events // 2
+    expected = _digest_and_metrics(sim)
+    for how, other in (("from a checkpoint", None), ("in a new simulation", subject.start_run())):
+        original = subject.start_run()
+        original.run(events=half)
+        checkpoint = original.checkpoint()
+        original.finish(events=MAX_EVENTS - half)
+        resumed = original if other is None else other
+        resumed.restore(checkpoint)
+        resumed.finish(events=MAX_EVENTS - half)
+        if _digest_and_metrics(resumed) != expected:
+            hint = "; keep all state in the agents' attributes, not in the scenario"
+            return Problem(
+                _describe_difference(expected, _digest_and_metrics(resumed), f"resumed {how}") + hint, subject.seed
+            )
+    return None
+
+
+def check_views(subject: Subject) -> Problem | None:
+    """Check that building views and inspecting agents does not change the run."""
+    displayed, headless = subject.start_run(), subject.start_run()
+    framer = Framer(displayed)
+    for index in range(FRAMES_PER_RUN):
+        displayed.run(events=MAX_EVENTS // FRAMES_PER_RUN)
+        framer.frame()
+        for agent in displayed.present()[index::FRAMES_PER_RUN]:
+            framer.inspect(agent)
+    headless.run(events=MAX_EVENTS // FRAMES_PER_RUN * FRAMES_PER_RUN)
+    if _digest_and_metrics(displayed) != _digest_and_metrics(headless):
+        return Problem(
+            _describe_difference(_digest_and_metrics(headless), _digest_and_metrics(displayed), "displayed"),
+            subject.seed,
+        )
+    return None
+
+
+def check_message_immutability(subject: Subject) -> Problem | None:
+    """Check that no message is modified in flight. Several receivers may share one message object."""
+    sim = subject.start_run()
+    sent: dict[int, tuple[Any, bytes]] = {}
+    for _ in range(MAX_STEPPED_EVENTS):
+        for event in sim.calendar:
+            if event[KIND] in IN_FLIGHT and event[NUMBER] not in sent:
+                sent[event[NUMBER]] = event[MESSAGE], pickle.dumps(event[MESSAGE])
+        if not sim.step():
+            break
+        executed = sim.trace.ring.at(sim.events)
+        assert executed is not None
+        for message, before in sent.values():
+            if pickle.dumps(message) != before:
+                culprit = "the scenario" if executed[TARGET] == NOBODY else sim.names[executed[TARGET]]
+                message_type = type(message).__name__
+                description = (
+                    f"{culprit} modifies a {message_type} in flight at event {sim.events}; send a copy instead"
+                )
+                return Problem(description, sim.seed, dict(subject.params))
+        sent = {number: entry for number, entry in sent.items() if number != executed[NUMBER]}
+    return None
+
+
+# Topologies, sizes and faults
+
+
+def check_topologies(subject: Subject) -> Problem | None:
+    """Check the scenario on every topology that it accepts."""
+    return _check_variants(subject, [{"topology": topology} for topology in TOPOLOGIES])
+
+
+def check_sizes(subject: Subject) -> Problem | None:
+    """Check the scenario with the minimum number of agents, and with 100 times the default."""
+    variants = []
+    for spec in specs(subject.kind.Params):
+        if spec.type == "integer" and _sets_agent_count(subject, spec.name, spec.default):
+            scaled = SIZE_FACTOR * spec.default
+            variants.append({spec.name: spec.low if spec.low is not None else 1})
+            variants.append({spec.name: scaled if spec.high is None else min(int(spec.high), scaled)})
+    return _check_variants(subject, variants)
+
+
+def check_faults(subject: Subject) -> Problem | None:
+    """Check that no random fault or scenario command causes an exception."""
+    for sim, script in _run_with_random_faults(subject):
+        if sim.failures:
+            return Problem(_describe_first_exception(sim), sim.seed, dict(subject.params), tuple(script))
+    return None
+
+
+def check_safety(subject: Subject) -> Problem | None:
+    """Check that crashes, partitions and message loss, duplication and reordering violate no safety invariant."""
+    for sim, script in _run_with_random_faults(subject, BENIGN_FAULTS):
+        if description := _judge_safety(sim, subject):
+            return Problem(description, sim.seed, dict(subject.params), tuple(script))
+    return None
+
+
+BENIGN_FAULTS = (
+    "crash {agent}",
+    "crash {agent}",
+    "restart *",
+    "restart *",
+    "freeze {agent}",
+    "thaw *",
+    "partition 50% | *",
+    "partition {agent} | *",
+    "heal",
+    "heal",
+    "loss 20%",
+    "loss 0%",
+    "duplicate 10%",
+    "reorder 10%",
+)
+"""Faults that a protocol must tolerate without violating safety. They include no Byzantine agents or clock skew."""
+
+OTHER_FAULTS = (
+    "join 1",
+    "slow {agent} x3",
+    "skew {agent} +200ms",
+    "leave {agent}",
+    "byzantine {agent} {mode}",
+    "byzantine {agent} honest",
+    "{scenario_command}",
+)
+"""Further commands that may violate safety, but must not cause an exception."""
+
+
+def _run_with_random_faults(
+    subject: Subject, faults: Sequence[str] = BENIGN_FAULTS + OTHER_FAULTS
+) -> Iterator[tuple[Simulation, list[str]]]:
+    """Inject random `faults` into a few runs, and yield each run with its script.
+
+    A run stops at its first exception. Views are built along the way, so that their code is tested too.
+    """
+    modes = [mode_spec.name for mode_spec in subject.kind.misbehaviours] or ["honest"]
+    examples = [spec.example for spec in subject.kind.commands] or ["heal"]
+    for seed in range(subject.seed, subject.seed + FAULT_RUNS):
+        sim = subject.start_run(seed)
+        rng = Stream(seed, "check")
+        script = []
+        framer = Framer(sim)
+        for _ in range(FAULTS_PER_RUN):
+            sim.run(events=MAX_EVENTS // FAULTS_PER_RUN)
+            agent = sim.names[rng.choice(sim.present())]
+            mode = rng.choice(modes)
+            example = rng.choice(examples)
+            text = rng.choice(faults).format(agent=agent, mode=mode, scenario_command=example)
+            try:
+                sim.apply(text)
+            except CommandError:
+                continue  # Rejecting a command is allowed.
+            script.append(f"at event {sim.events - 1} {text}")
+            framer.frame()
+            if sim.failures:
+                break
+        yield sim, script
+
+
+def check_invariant_triggers(subject: Subject) -> Problem | None:
+    """Check that every safety invariant listens for a kind of note that occurs. Otherwise it could never fail.
+
+    An invariant that is inherited from a built-in scenario is checked there.
+    """
+    bases = [base for base in subject.kind.__mro__[1:] if _is_built_in(base)]
+    inherited = [spec for base in bases for spec in base.invariants]
+    untriggered = [
+        spec for spec in subject.kind.invariants if spec.kind == "safety" and spec.on and spec not in inherited
+    ]
+    note_kinds: set[str] = set()
+    for sim in chain((sim for sim, _ in _run_with_random_faults(subject)), _run_experiments(subject)):
+        note_kinds.update([note.kind for note in sim.trace.notes], sim.typed_note_kinds())
+        untriggered = [spec for spec in untriggered if note_kinds.isdisjoint(spec.on.split("|"))]
+        if not untriggered:
+            return None
+    on = untriggered[0].on
+    hint = suggest(on, note_kinds) or f"; the recorded kinds are {', '.join(sorted(note_kinds))}"
+    return Problem(f"the invariant {untriggered[0].name} listens for {on!r} notes, which never occur{hint}")
+
+
+def _is_built_in(kind: type) -> TypeGuard[type[Scenario]]:
+    return issubclass(kind, Scenario) and kind.__module__.startswith("scenarios.") and "name" in vars(kind)
+
+
+def check_tutorials(subject: Subject) -> Problem | None:
+    """Return the problem of the first tutorial that does not complete, if any."""
+    for tutorial in [experiment for experiment in subject.kind.experiments if experiment.steps]:
+        try:
+            play_headless(subject.kind, tutorial, tutorial.seed)
+        except (ScenarioError, CommandError, StateError) as error:
+            return Problem(str(error))
+    return None
+
+
+def _run_experiments(subject: Subject) -> Iterator[Simulation]:
+    """Run each of the scenario's experiments briefly, and yield its simulation."""
+    for experiment in subject.kind.experiments:
+        sim = launch(subject.kind, experiment.params, subject.seed, experiment.script)
+        with suppress(CommandError):  # Its script has a command that was rejected.
+            sim.finish(events=MAX_EVENTS)
+        yield sim
+
+
+CHECKS = (
+    Check("explained", "every declaration has help text", check_help_texts),
+    Check(
+        "undisturbed", "a run without faults raises no exception and violates no safety invariant", check_fault_free_run
+    ),
+    Check("repeatable", "the same seed gives the same run in every process", check_determinism),
+    Check("checkpoints", "a run continues identically from a checkpoint", check_checkpoints),
+    Check("looking", "displaying a run does not change it", check_views),
+    Check("displays", "the display of every message and agent names values that exist", check_displays),
+    Check("messages", "messages are not modified after they are sent", check_message_immutability),
+    Check("topologies", "the scenario runs on every topology", check_topologies),
+    Check("sizes", "the scenario runs with the minimum number of agents and with 100 times the default", check_sizes),
+    Check("faults", "random faults cause no exception", check_faults),
+    Check(
+        "safety",
+        f"{FAULT_RUNS} runs with random faults violate no safety invariant; hunt tries more",
+        check_safety,
+    ),
+    Check("tours", "every tutorial can be completed", check_tutorials),
+    Check("guide", "every fault of the guide has its stated effect", check_guide),
+    Check("invariants", "every safety invariant listens for a note that occurs", check_invariant_triggers),
+)
+
+
+# Reports
+
+
+def check_result_data(check: Check, problem: Problem | None) -> Data:
+    """Return the result of one check in the form that `check --json` prints."""
+    result: Data = {"name": check.name, "promise": check.promise, "passed": problem is None}
+    if problem is None:
+        return {**result, "problem": "", "seed": None, "params": {}, "script": []}
+    return {
+        **result,
+        "problem": problem.description,
+        "seed": problem.seed,
+        "params": problem.params,
+        "script": list(problem.script),
+    }
+
+
+def format_check_result(result: Data) -> str:
+    """Format a check's `result` as text: one line, followed by the problem and how to reproduce it."""
+    if result["passed"]:
+        return f"✓ {result['promise']}"
+    settings = "".join(f" -p {quote_word(f'{name}={value}')}" for name, value in result["params"].items())
+    lines = [
+        f"✗ {result['promise']}: failed",
+        wrap_after_prefix(result["problem"], GAP * 2),
+        f"{GAP * 2}reproduce with --seed {result['seed']}{settings}",
+    ]
+    return "\n".join(lines + [f"{GAP * 3}{line}" for line in result["script"]])
+
+
+# Helpers
+
+
+def _check_variants(subject: Subject, variants: Sequence[dict[str, Any]]) -> Problem | None:
+    for overrides in variants:
+        try:
+            sim = subject.start_run(**overrides)
+        except (ParameterError, ScenarioError):
+            continue  # The scenario may reject these parameters with an error message.
+        sim.finish(events=MAX_EVENTS)
+        if problem := _make_problem(sim, subject, overrides):
+            return problem
+    return None
+
+
+def _make_problem(sim: Simulation, subject: Subject, overrides: Mapping[str, Any] | None = None) -> Problem | None:
+    description = _describe_first_exception(sim) if sim.failures else _judge_safety(sim, subject)
+    return Problem(description, sim.seed, {**subject.params, **(overrides or {})}) if description else None
+
+
+def _judge_safety(sim: Simulation, subject: Subject) -> str:
+    """Add `sim` to the evidence. Describe its first violated safety invariant, or return an empty string."""
+    invariants = sim.invariants()
+    subject.judged_runs.append(evidence_of(sim, undecided_invariants(invariants)))
+    for invariant in invariants:
+        if invariant["kind"] == "safety" and invariant["holds"] is False:
+            return f"the invariant {invariant['name']} is {invariant['detail']}"
+    return ""
+
+
+def _describe_first_exception(sim: Simulation) -> str:
+    first = sim.failures[0]
+    return f"{first.agent or 'the scenario'} raises {first.error}, at event {first.event}"
+
+
+def _sets_agent_count(subject: Subject, parameter: str, default: int) -> bool:
+    """Return whether `parameter` determines the number of agents."""
+    try:
+        fewer, more = (len(subject.start_run(**{parameter: value}).agents) for value in (default, default + 1))
+    except (ParameterError, ScenarioError):
+        return False
+    return fewer != more
+
+
+def _digest_and_metrics(sim: Simulation) -> dict[str, Any]:
+    """Return the digest and metrics of `sim`, as they would be parsed from JSON."""
+    result: dict[str, Any] = json.loads(as_json({"digest": sim.digest, "metrics": sim.metrics()}))
+    return result
+
+
+def _run_in_subprocess(subject: Subject, hash_seed: str) -> dict[str, Any]:
+    start = "import sys; sys.path.insert(0, sys.argv.pop(1)); import swarmscope; sys.exit(swarmscope.main())"
+    options = [f"--seed={subject.seed}", f"--events={MAX_EVENTS}"]
+    options += [f"--param={name}={value}" for name, value in subject.params.items()]
+    process = subprocess.run(
+        [sys.executable, "-P", "-c", start, str(ROOT), "run", subject.name, "--json", *options],
+        env={**os.environ, "PYTHONHASHSEED": hash_seed},
+        capture_output=True,
+        check=False,
+    )
+    try:
+        outcome = json.loads(process.stdout)
+    except ValueError:
+        raise ScenarioError(
+            f"the scenario fails in another process: {process.stderr.decode(errors='replace').strip()}"
+        ) from None
+    return {"digest": outcome["digest"], "metrics": outcome["metrics"]}
+
+
+def _describe_difference(first: Mapping[str, Any], second: Mapping[str, Any], when: str) -> str:
+    if first["digest"] != second["digest"]:
+        return f"the events differ when the run is {when}"
+    changed = next(name for name, value in first["metrics"].items() if second["metrics"].get(name) != value)
+    return f"the metric {changed} differs when the run is {when}"

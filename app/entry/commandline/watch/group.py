@@ -1,0 +1,21 @@
+"""The `watch` command group."""
+
+from __future__ import annotations
+
+import click
+
+from app.entry.commandline.watch.attach import attach
+from app.entry.commandline.watch.http import http
+from app.entry.commandline.watch.mcp import mcp
+from app.entry.commandline.watch.otlp import otlp
+from app.entry.commandline.watch.redis import redis
+
+SUBCOMMANDS: tuple[click.Command, ...] = (mcp, attach, http, redis, otlp)
+
+
+@click.group(commands=SUBCOMMANDS, no_args_is_help=False)
+def watch() -> None:
+    """Watch a running agent system, and inject faults into it.
+
+    Credentials are redacted before anything is shown or recorded. A recording replays without the programs.
+    """

@@ -1,0 +1,205 @@
+"""Run the live screen without a terminal, to capture screenshots and animations."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from functools import partial
+from typing import Any
+
+import anyio
+from rich.cells import cell_len
+from rich.style import Style
+from textual.pilot import Pilot
+from textual.strip import Strip
+
+from app.runs.export.request import ALL_PANES, DEFAULT_FPS, DEFAULT_SIZE, MAX_FRAMES, PANES, ExportError, ExportRequest
+from app.runs.export.time_span import Progress, TimeSpan
+from app.runs.live.driver import Driver
+from app.runs.live.runs import Runs
+from app.runs.live.session import Session
+from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.layout_presets import MESSAGES
+from app.ui.screens.live.screen import LiveScreen
+from app.ui.settings.settings import Settings
+from app.ui.textual_internals import render_screen
+from engine.base.duration import SECOND, seconds
+from engine.base.plural import plural
+from engine.declarations.authoring.overrides import declared_by
+from widgets.messages.pane import VIEWS, MessagesPane
+
+Frame = list[Strip]
+"""The lines of the screen at one moment."""
+
+Cell = tuple[str, Style]
+"""A character and its style. The second cell of a wide character has an empty string."""
+
+OnFrame = Callable[[int, Frame], None]
+"""Receives the index of a frame, starting at 0, and its lines."""
+
+LAYOUT_PASSES = 2  # Passes of Textual's message queue that a new frame needs to be laid out.
+VIEW_ALIASES = {"calls": "exchanges"}
+
+
+class HeadlessApp(SwarmscopeApp):
+    """The application, showing runs that only the caller advances."""
+
+    def __init__(self, runs: Runs, speed: float, *, is_paused: bool) -> None:
+        super().__init__(
+            Session(runs.scenario.name, seed=runs.history.sim.seed), settings=Settings(), clock=lambda: 0.0
+        )
+        self.animation_level = "basic"  # "none" would replace the messages' trails with a list
+        self._runs = runs
+        self._shown_speed = speed
+        self._is_paused = is_paused
+
+    def create_driver(self, session: Session) -> Driver:
+        return _ManualDriver(self._runs, speed=self._shown_speed, paused=self._is_paused, clock=lambda: 0.0)
+
+
+class _ManualDriver(Driver):
+    """A driver that never advances the run, even while the screen shows it as playing."""
+
+    async def run(
+        self,
+        on_frame: Callable[[], None],
+        is_output_busy: Callable[[], bool] = lambda: False,
+        is_loop_busy: Callable[[], bool] = lambda: False,
+    ) -> None:
+        on_frame()
+        await anyio.sleep_forever()
+
+
+def run_headless(
+    span: TimeSpan, request: ExportRequest, capture: Callable[[HeadlessScreen], Awaitable[None]], *, is_paused: bool
+) -> None:
+    """Open the live screen with the size, pane and view of `request`, and await `capture` on it.
+
+    The screen shows the run at the speed of `request`, which sets the length of the messages' trails even in a pause.
+    """
+    view = VIEW_ALIASES.get(request.view or "", request.view) or VIEWS[0]
+    if view not in VIEWS:
+        raise ExportError(f"the Messages pane has no view {view!r}; choose one of {', '.join(VIEWS)}")
+    span.sim.record = True  # The charts need the metric history.
+
+    async def run() -> None:
+        app = HeadlessApp(span.runs, _speed_of(span, request), is_paused=is_paused)
+        async with app.run_test(size=request.size or DEFAULT_SIZE) as pilot:
+            headless = HeadlessScreen(app, pilot, span)
+            await headless.wait_for_layout()
+            pane = request.pane or ALL_PANES
+            app.screen.query_one(MessagesPane).view_name = view
+            if pane != ALL_PANES:
+                headless.screen.action_pane(PANES.index(pane) + 1)
+                headless.screen.action_zoom()
+            elif request.view is not None:
+                headless.screen.action_pane(MESSAGES)
+            await capture(headless)
+
+    asyncio.run(run())
+
+
+def _speed_of(span: TimeSpan, request: ExportRequest) -> float:
+    return request.speed or declared_by(span.runs.scenario).default_speed
+
+
+class HeadlessScreen:
+    """A handle for advancing and capturing the live screen of a `HeadlessApp`."""
+
+    def __init__(self, app: HeadlessApp, pilot: Pilot[Any], span: TimeSpan) -> None:
+        self.app = app
+        self._pilot = pilot
+        self._span = span
+
+    @property
+    def screen(self) -> LiveScreen:
+        """The live screen."""
+        assert isinstance(self.app.screen, LiveScreen)
+        return self.app.screen
+
+    async def go_to(self, moment: int, progress: Progress = lambda share, text: None) -> None:
+        """Advance the run to `moment` (µs) and redraw. The run cannot go backward.
+
+        If that takes long, `progress` gets the share of the way: half for the run, and half for its control.
+        """
+        sim, start = self._span.sim, self._span.sim.now
+
+        def report(now: int, done: float, text: str) -> None:
+            progress(done + min(1, max(0, now - start) / max(1, moment - start)) / 2, text)
+
+        self._span.go_to(moment, lambda: report(sim.now, 0, "replaying the run"))
+        self.screen.control.finish(lambda now: report(now, 0.5, "repeating the run without the fault"))
+        self.screen.draw(everything=True)
+        await self.wait_for_layout()
+        self.screen.metric_detail.finish_other_seed_runs()
+
+    async def wait_for_layout(self) -> None:
+        """Wait until the screen has laid out its changes."""
+        for _ in range(LAYOUT_PASSES):
+            await self._pilot.pause(0)
+
+    def lines(self) -> Frame:
+        """Return the rendered lines of the screen."""
+        return render_screen(self.screen)
+
+
+def split_into_cells(line: Strip) -> list[Cell]:
+    """Split a rendered line into cells."""
+    cells: list[Cell] = []
+    for text, style, control in line:
+        if control:
+            continue
+        style = Style.null() if style is None else style
+        for character in text:
+            width = cell_len(character)
+            if width:
+                cells.append((character, style))
+            if width == 2:
+                cells.append(("", style))
+    return cells
+
+
+class Animation:
+    """The frame times of an animation, and the loop that captures its frames."""
+
+    def __init__(self, span: TimeSpan, request: ExportRequest) -> None:
+        since, until = request.time_span(span.end)
+        self.size = request.size or DEFAULT_SIZE
+        self.fps = request.fps or DEFAULT_FPS
+        self.speed = _speed_of(span, request)
+        self._span = span
+        self._request = request
+        step = self.speed * SECOND / self.fps
+        count = int((until - since) / step) + 1
+        if count > MAX_FRAMES:
+            raise ExportError(
+                f"the animation would exceed {MAX_FRAMES:,} frames; shorten it with --from and --until, "
+                "increase --speed, or reduce --fps"
+            )
+        self.moments = [since + round(number * step) for number in range(count)]
+        if self.moments[-1] < until:
+            self.moments.append(until)
+
+    @property
+    def duration_s(self) -> float:
+        """The playing time in seconds."""
+        return len(self.moments) / self.fps
+
+    def run(self, on_frame: OnFrame, progress: Progress) -> None:
+        """Capture each frame and pass it to `on_frame`."""
+
+        def report(number: int, share: float, text: str) -> None:
+            progress((number + share) / len(self.moments), text)
+
+        async def capture(headless: HeadlessScreen) -> None:
+            for number, moment in enumerate(self.moments):
+                await headless.go_to(moment, partial(report, number))
+                on_frame(number, headless.lines())
+                report(number, 1, f"frame {number + 1:,} of {len(self.moments):,}")
+
+        run_headless(self._span, self._request, capture, is_paused=False)
+
+    def summary(self) -> str:
+        """Describe the time span, playing time and number of frames."""
+        first, last = seconds(self.moments[0]), seconds(self.moments[-1])
+        return f"{first:,g} s to {last:,g} s in {self.duration_s:,.3g} s, {plural(len(self.moments), 'frame')}"

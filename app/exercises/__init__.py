@@ -1,1 +1,0 @@
-"""Exercises: tutorials in text files. This package reads them, and plays them headless to find their mistakes."""

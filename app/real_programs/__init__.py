@@ -1,7 +1,0 @@
-"""Runs whose agents are real programs. Their scenarios are in `scenarios/real_programs`.
-
-realtime/   what all such runs share: the wall clock, processes and the screen's copy of the run
-virtual/    runs programs on the simulation's clock instead, for `swarmscope node --virtual-time`
-node/       `swarmscope node`
-watch/      `swarmscope watch`
-"""

@@ -1,1 +1,0 @@
-"""The parts of a recording that only real programs have: their output, and its place in a long session."""

@@ -1,0 +1,83 @@
+"""Adds the values of a control run to the rows of the Metrics pane."""
+
+from __future__ import annotations
+
+import math
+
+from msgspec.structs import replace
+
+from app.base.recovery.watchdog import raise_if_stuck
+from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.run import TOO_LARGE, ControlRun
+from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, PENDING, UNKNOWN
+from engine.base.viewdata.panes import ControlHeading, MetricView
+from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
+from engine.runtime.observers.fault_log import FaultPeriodLog
+from engine.views.metrics import with_whole_run
+
+Rows = tuple[MetricView, ...]
+
+
+def heading_of(log: FaultPeriodLog, key: str = "") -> ControlHeading:
+    """Return the heading of the control of the latest period in `log`. `key` opens the control beside the run."""
+    if len(log.periods) < 2:
+        return ControlHeading(key=key)
+    faults = log.periods[-1].faults
+    if len(faults) > 1:
+        return ControlHeading((f"last {len(faults):,} faults",), key=key)
+    return ControlHeading((faults[0], f"last {faults[0].split()[0]}", "last fault"), key=key)
+
+
+def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHeading, quoted: tuple[str, ...]) -> Rows:
+    """Return the run's `rows` with the values of its current control, if that stands at the same moment."""
+    control = controls.current
+    if control is None:
+        return rows
+    if not controls.has_caught_up:
+        return tuple([replace(row, control=PENDING, control_heading=heading) for row in rows])
+    return with_control(rows, control, heading, quoted)
+
+
+def with_control(rows: Rows, control: ControlRun, heading: ControlHeading, quoted: tuple[str, ...] = ()) -> Rows:
+    """Return the run's `rows` with the values of `control`.
+
+    The metrics in `quoted` cover the whole run, as in `Framer.quoted_metrics`.
+    """
+    if control.problem:
+        return _with_problem(rows, heading, control.problem)
+    sim = control.history.sim
+    try:
+        with raise_if_stuck(lambda: True):
+            counterparts = {row.name: row for row in with_whole_run(sim, sim.declared.metric_views(sim), quoted)}
+    except SCENARIO_ERRORS as error:
+        return _with_problem(rows, heading, f"the run without the fault failed: {format_error(error)}")
+    since = control.period.start.time
+    return tuple(
+        [replace(_with_counterpart(row, counterparts.get(row.name), since), control_heading=heading) for row in rows]
+    )
+
+
+def _with_counterpart(row: MetricView, counterpart: MetricView | None, since: int) -> MetricView:
+    """Return `row` with the control's value, and its samples from the time `since` (µs) on."""
+    if counterpart is None:
+        return replace(row, control=NO_VALUE)
+    series = counterpart.series
+    shared = min(len(series), len(series) * since // max(1, counterpart.span))
+    return replace(
+        row,
+        control=counterpart.value,
+        control_series=(math.nan,) * shared + tuple(series[shared:]),
+        series=row.series or (math.nan,) * len(series),  # the faults may have prevented its first value
+        span=row.span or counterpart.span,
+    )
+
+
+def _with_problem(rows: Rows, heading: ControlHeading, problem: str) -> Rows:
+    brief = "too large to compare" if problem == TOO_LARGE else "cannot compare"
+    heading = replace(heading, problem=(problem, f"{NO_FAULT}: {brief}", brief), key="")
+    return tuple(
+        [
+            replace(row, control=UNKNOWN, control_heading=heading, help=f"{problem}; {row.help or row.name}")
+            for row in rows
+        ]
+    )

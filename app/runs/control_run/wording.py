@@ -1,0 +1,101 @@
+"""The sentences of a verdict, for Events, the status line and `analyze`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+
+from app.runs.control_run.verdicts import Effect, Verdict, format_seconds
+from engine.base.plural import plural
+from engine.base.tone import Tone
+
+MAX_LISTED_FAULTS = 20
+MAX_NAMES_LENGTH = 60  # characters of commands that may precede the cost in Events
+
+_NAME_LIST = re.compile(r"[\w-]+(?:,[\w-]+){2,}")
+_NUMBERED_NAME = re.compile(r"(.*?)(\d{0,9})")
+
+
+def describe(verdict: Verdict) -> str:
+    """Return the whole verdict as a sentence without a full stop."""
+    return next(_sentences(verdict))
+
+
+def describe_for_events(verdict: Verdict) -> str:
+    """Return the sentence of `describe`, with a short name for the faults if their commands are long."""
+    whole, shorter, *_ = _sentences(verdict)
+    return whole if len(list_faults(verdict.faults)) <= MAX_NAMES_LENGTH else shorter
+
+
+def describe_at_several_lengths(verdict: Verdict) -> tuple[str, ...]:
+    """Return the sentence of `describe`, and then shorter ones. The names go first, and the worst effect last."""
+    return tuple(dict.fromkeys(_sentences(verdict)))
+
+
+def tone_of(verdict: Verdict) -> Tone:
+    """Return the tone that suits the worst effect."""
+    if not verdict.effects:
+        return "accent"
+    return "bad" if verdict.effects[0].kind in ("violation", "fraud", "exception") else "warn"
+
+
+def _short_name(faults: Sequence[str]) -> str:
+    """Return the first word of an only fault in quotes, or the number of faults."""
+    return f"“{faults[0].split()[0]}”" if len(faults) == 1 else plural(len(faults), "fault")
+
+
+def _sentences(verdict: Verdict) -> Iterator[str]:
+    so_far = "" if verdict.unknown or verdict.is_repaired else " so far"
+    whole, *shorter = _costs(verdict)
+    yield f"Cost of {list_faults(verdict.faults)}{so_far}: {whole}"
+    for cost in (whole, *shorter):
+        yield f"Cost of {_short_name(verdict.faults)}{so_far}: {cost}"
+    yield f"Cost{so_far}: {shorter[-1]}"
+
+
+def _costs(verdict: Verdict) -> Iterator[str]:
+    """Yield the part of the sentence after the colon at two or more lengths, the longest first."""
+    if not verdict.effects:
+        brief = "unknown" if verdict.unknown else verdict.no_less_work
+        whole = f"{brief}, because {verdict.unknown}" if verdict.unknown else brief
+        yield from ("; ".join(filter(None, (whole, verdict.remark))), whole, brief)
+    else:
+        after = verdict.resumed_after
+        resumed = "" if after is None else f"resumed within {format_seconds(after)}"
+        span = "" if verdict.compared_for is None else f" in the first {format_seconds(verdict.compared_for)}"
+        yield _list_effects(verdict.effects, span) + (resumed and f"; work {resumed} of the repair")
+        for count in range(len(verdict.effects), 0, -1):
+            yield _list_effects(verdict.effects[:count], span) + (resumed and f"; work {resumed}")
+            yield _list_effects(verdict.effects[:count], span) + (resumed and f"; {resumed}")
+        yield _list_effects(verdict.effects[:1], span)
+
+
+def _list_effects(effects: Sequence[Effect], after_less_work: str) -> str:
+    return "; ".join([one.text + (after_less_work if one.kind == "less work" else "") for one in effects])
+
+
+def list_faults(faults: Sequence[str]) -> str:
+    """List the commands in quotes. One that was repeated appears once, with its count."""
+    counts = {_with_ranges(fault): faults.count(fault) for fault in list(dict.fromkeys(faults))[:MAX_LISTED_FAULTS]}
+    names = [f"“{fault}”" + (f" ({count:,} times)" if count > 1 else "") for fault, count in counts.items()]
+    if rest := len(faults) - sum(counts.values()):
+        names.append(plural(rest, "more fault"))
+    return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
+
+
+def _with_ranges(command: str) -> str:
+    """Return `command` with each list of three or more consecutive names written as `a-01…a-08`."""
+    return _NAME_LIST.sub(lambda match: ",".join(_ranges(match[0].split(","))), command)
+
+
+def _ranges(names: Sequence[str]) -> Iterator[str]:
+    def range_key(entry: tuple[int, str]) -> object:
+        """Return a value that consecutive names share."""
+        position, name = entry
+        match = _NUMBERED_NAME.fullmatch(name)
+        return (match[1], int(match[2]) - position) if match and match[1] and match[2] else position
+
+    for _, entries in groupby(enumerate(names), range_key):
+        run = [name for _, name in entries]
+        yield from [f"{run[0]}…{run[-1]}"] if len(run) > 2 else run

@@ -1,0 +1,1 @@
+"""Reads and checks exercises, which are tutorials in text files."""

@@ -1,0 +1,120 @@
+"""Formats the progress and the result of a hunt as text, and its explanation also as data."""
+
+from __future__ import annotations
+
+import textwrap
+from typing import Any
+
+from app.base.system.platforms import quote_word
+from app.program import PROGRAM
+from app.runs.hunts import coverage
+from app.runs.hunts.exhaustive import ExhaustiveHunt
+from app.runs.hunts.runner import Hunt
+from engine.base.duration import seconds
+from engine.base.plural import plural
+from engine.runtime.observers.evidence import RepeatableRun
+from engine.tools.explanation.builder import ViolationReport
+from engine.tools.hunt.trial import TrialResult
+from widgets.kit.text import clean
+
+REMARK_WIDTH = 118  # characters
+
+
+def format_progress(search: Hunt | ExhaustiveHunt) -> str:
+    """Return the text beside the progress bar."""
+    return coverage.format_progress(search) if isinstance(search, ExhaustiveHunt) else _format_totals(search)
+
+
+def format_interruption(search: Hunt | ExhaustiveHunt) -> str:
+    """Return the message for a search that was interrupted before it found a violation."""
+    if isinstance(search, ExhaustiveHunt):
+        return f"interrupted after {plural(search.runs, 'run')}. {coverage.format_verdict(search.search)}"
+    return f"interrupted after {_format_totals(search)}; no violation found"
+
+
+def format_no_violation(search: Hunt | ExhaustiveHunt, options: str) -> str:
+    """Return the result of a search that has found no violation. `options` says how to repeat it."""
+    space, evidence = search.space, search.evidence
+    if isinstance(search, ExhaustiveHunt):
+        report = evidence.report(coverage.format_verdict(search.search))
+        return "\n".join([report, *_error_run_lines(search), *coverage.coverage_lines(search), options])
+    lines = [evidence.report(f"No violation found in {_format_totals(search)}"), *_error_run_lines(search)]
+    if space.variants.choices:
+        lines.append(f"Parameters varied: {', '.join(space.variants.choices)}")
+    lines.append(f"Enabled faults: {', '.join(evidence.enabled_faults)}")
+    return "\n".join([*lines, options])
+
+
+def _error_run_lines(search: Hunt | ExhaustiveHunt) -> list[str]:
+    """Return the options and the scripts with which `run` repeats an evaluation error and an undecided run."""
+    evidence = search.evidence
+    lines = []
+    if error := evidence.evaluation_error:
+        lines += _run_lines(f"The error occurs in: {PROGRAM} run {search.space.scenario.name}", error)
+    if evidence.search and (undecided := evidence.search.undecided_run):
+        lines += _run_lines("An undecided run:", undecided)
+    return lines
+
+
+def _run_lines(heading: str, run: RepeatableRun) -> list[str]:
+    settings = "".join([f" -p {name}={quote_word(value)}" for name, value in run.params.items()])
+    script = [f"    {line}" for line in run.script or ("(no faults needed)",)]
+    return [f"{heading} --seed {run.seed}{settings}", *script]
+
+
+def format_counterexample(
+    search: Hunt | ExhaustiveHunt,
+    counterexample: TrialResult,
+    explanation: ViolationReport,
+    options: str,
+    replay_command: str,
+) -> str:
+    """Return the violation, its script, how it was found and its `explanation`.
+
+    `options` says how to repeat the run. `replay_command` is empty if nothing was recorded.
+    """
+    violation = counterexample.violation
+    assert violation is not None
+    lines = [
+        f"✗ {violation}",
+        "",
+        *(f"    {line}" for line in counterexample.script or ("(no faults needed)",)),
+        "",
+        options,
+    ]
+    if isinstance(search, ExhaustiveHunt):
+        lines += coverage.counterexample_lines(search.search)
+    else:
+        lines.append(f"Found after {_format_totals(search)}")
+        if search.is_minimization_cut_short:
+            lines.append("The budget ended during minimization; a larger --budget may give a shorter script")
+    lines += ["", *_explanation_lines(explanation)]
+    if replay_command:
+        lines += ["", "Open the run at the violation, then press W to trace the cause:", f"    {replay_command}"]
+    return "\n".join(lines)
+
+
+def _explanation_lines(explanation: ViolationReport) -> list[str]:
+    times = [f"{seconds(step.event.time):,.3f}s" for step in explanation.summary]
+    width = max(map(len, times), default=0)
+    rows = [f"{time:>{width}}  {clean(step.text)}" for time, step in zip(times, explanation.summary, strict=True)]
+    return ["Why:", *[f"  {row}" for row in (*rows, *textwrap.wrap(clean(explanation.remark), REMARK_WIDTH))]]
+
+
+def explanation_data(explanation: ViolationReport | None) -> dict[str, Any] | None:
+    """Return the summary of `explanation` in the form that `--json` prints. Times are in seconds."""
+    if explanation is None:
+        return None
+    steps = [{"event": event.index, "time": seconds(event.time), "text": text} for event, text in explanation.summary]
+    return {"steps": steps, "remark": explanation.remark}
+
+
+def _format_totals(search: Hunt) -> str:
+    hunter = search.hunter
+    coverage = plural(len(hunter.coverage), "note pair")
+    if hunter.states:
+        coverage += f" and {plural(len(hunter.states), 'abstract state')}"
+    totals = f"{plural(hunter.runs, 'run')}, {plural(hunter.events, 'event')}, {coverage} covered"
+    if search.shrinker and search.shrinker.trials:
+        totals += f"; minimized in {plural(search.shrinker.trials, 'more run')}"
+    return totals

@@ -1,0 +1,168 @@
+"""Sessions: which run to play on the screen, and how."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Mapping
+from typing import TYPE_CHECKING, Any
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from app.base.storage.files import shell_quote
+from app.base.system.platforms import quote_word
+from app.program import PROGRAM
+
+if TYPE_CHECKING:
+    from app.runs.real_programs.realtime.run import RealTimeRun
+    from app.runs.recordings.recording import Recording
+    from app.runs.recordings.report import ReplayReport
+    from app.runs.rewinding.branches import DigestMark
+    from engine.base.commands.vocabulary import ScheduledCommand
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
+    from engine.simulation import Simulation
+
+
+class Replay(Struct, frozen=True):
+    """A recording to play, and the branch on which it opens."""
+
+    recording: Recording
+    branch: int = 1
+    report: ReplayReport | None = None
+    """How the replay differs from the recorded run. None until the recording has been checked."""
+    opens_at_end: bool = False
+    """Whether the run opens at the end of the branch, as that of a link does."""
+    reloaded_at: DigestMark | None = None
+    """Where the run opens if it repeats the commands of another with an edited scenario file. It is not saved yet."""
+    is_of_new_run: bool = False
+    """Whether those commands were given in a run that was not a replay. A reset then discards them."""
+
+
+class ViewingOptions(Struct, frozen=True):
+    """The terminal options, which apply to every run."""
+
+    mouse: bool = True
+    """Whether the application captures the mouse."""
+    read_only: bool = False
+    """Whether commands that change a run are disabled."""
+    fps: int = 30
+    """Frames per second while a run is playing."""
+
+
+class Bookmark(Struct, frozen=True):
+    """The step at which a tutorial resumes, and the virtual time (µs) at which that step started."""
+
+    step: int
+    moment: int
+    seen: Mapping[int, str] = {}
+    right: Mapping[int, int] = {}
+    chosen: Mapping[int, int] = {}
+    """The results so far, by step index: explanations, correct answers and the user's answers."""
+    seed: int = 0
+    params: Mapping[str, str] = {}
+    file: str = ""
+    """The recording of the run, `FILE#2` for its second branch."""
+    starts: Mapping[int, tuple[int, int]] = {}
+    """The event count and the virtual time (µs) at the start of each step so far. Earlier releases did not store it."""
+    answer: str = ""
+    """The text of the answer chosen at `step`. Unlike its index, it stays valid if the answers are reordered."""
+
+
+class LiveProgram(Struct, frozen=True):
+    """A real program that runs in virtual time, as the nodes of the scenario `kind`."""
+
+    kind: type[Scenario]
+    record: str | None = None
+    """The file in which to record the run, even if it exists."""
+    on_show: Callable[[Simulation], None] = lambda sim: None
+    """Called with the simulation on the screen, and again after each reset."""
+
+
+class Session(Struct, frozen=True):
+    """Everything needed to start or restart a run on the screen."""
+
+    scenario: str
+    """The scenario's name, or the path of its file."""
+    params: Mapping[str, Any] = {}
+    seed: int | None = None
+    """The seed; None until one is chosen."""
+    script: tuple[ScheduledCommand, ...] = ()
+    speed: float | None = None
+    """Virtual seconds per real second; infinity for max speed, and None for the scenario's default."""
+    paused: bool = False
+    experiment: str = ""
+    """The name of the experiment, if the run is one."""
+    tutorial: str = ""
+    """The name of the tutorial that guides the run, if any."""
+    bookmark: Bookmark | None = None
+    """Where the tutorial resumes, if it was left unfinished."""
+    ignores_bookmark: bool = False
+    """Whether the tutorial starts at its first step even if it has a bookmark."""
+    replay: Replay | None = None
+    """The recording that is played, if the run is not a new one."""
+    file: str = ""
+    """The path of the recording that the run comes from."""
+    found: str = ""
+    """The invariant that a fault search found violated at the point where the recording opens."""
+    real_time: RealTimeRun | None = None
+    """The run to serve and show, if its agents are real programs."""
+    program: LiveProgram | None = None
+    """The program that the user has named, if the agents are real programs in virtual time."""
+
+    @property
+    def differences(self) -> ReplayReport | None:
+        """How the replay differs from its recording. None for a new run and for an exact replay."""
+        report = None if self.replay is None else self.replay.report
+        return None if report is None or report.is_clean else report
+
+    def with_seed(self) -> Session:
+        """Return the session with a seed, choosing a random one of up to six digits if it has none."""
+        return replace(self, seed=random.SystemRandom().randrange(10**6)) if self.seed is None else self
+
+
+def experiment_session(
+    name: str,
+    kind: type[Scenario],
+    experiment: Experiment,
+    params: Mapping[str, Any] | None = None,
+    seed: int | None = None,
+    speed: float | None = None,
+    *,
+    paused: bool = False,
+) -> Session:
+    """Return the session for an experiment of the scenario `name`. An experiment with steps runs as a tutorial, with
+    its own seed and speed as defaults. `params` override the experiment's parameters."""
+    from scenarios.launch import read_script  # imported late, so that the menu opens without the engine
+
+    is_tutorial = bool(experiment.steps)
+    return Session(
+        name,
+        {**experiment.params, **(params or {})},
+        experiment.seed if is_tutorial and seed is None else seed,
+        () if experiment.is_by_hand else tuple(read_script(experiment.script, kind)),
+        speed or experiment.speed or None,
+        paused,
+        experiment.name,
+        experiment.name if is_tutorial else "",
+    )
+
+
+def play_command(
+    scenario: str,
+    params: Mapping[str, Any],
+    seed: int | None = None,
+    experiment: Experiment | None = None,
+    preset: str | None = None,
+) -> str:
+    """Return the shell command that plays this run."""
+    words = [PROGRAM, "play", shell_quote(scenario)]
+    if experiment is not None:
+        words += ["--tutorial" if experiment.steps else "--experiment", experiment.name]
+    if preset is not None:
+        words += ["--preset", preset]
+    if seed is not None:
+        words += ["--seed", str(seed)]
+    for name, value in params.items():
+        words += ["-p", quote_word(f"{name}={value}")]
+    return " ".join(words)

@@ -1,0 +1,104 @@
+"""Bookmarks: where the user left an unfinished tutorial. A bookmark refers to an autosaved recording of the run."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from hashlib import sha256
+from pathlib import Path
+from typing import Any
+
+from msgspec.structs import replace
+
+from app.base.storage.state import StateFile
+from app.runs.exercises.lookup import load_experiment
+from app.runs.exercises.names import is_exercise_file
+from app.runs.exercises.syntax import EXERCISE_FILE
+from app.runs.live.session import Bookmark, Replay, Session
+from app.runs.live.tutorials.progress import completed_tutorials
+from engine.base.errors import FileError, SwarmscopeError
+from scenarios.inputs.text import read_bytes
+
+BOOKMARKS = StateFile("bookmarks.json", dict[str, Bookmark])
+
+
+def load_bookmark(scenario: str, tutorial: str) -> Bookmark | None:
+    """Return a tutorial's bookmark, or None if the tutorial was never started or is complete."""
+    return (BOOKMARKS.read() or {}).get(_bookmark_name(scenario, tutorial))
+
+
+def _bookmark_name(scenario: str, tutorial: str) -> str:
+    """Return the key of a bookmark. An exercise is known by its contents, so it starts over after an edit."""
+    if is_exercise_file(tutorial):
+        with suppress(FileError):
+            tutorial = sha256(read_bytes(tutorial, EXERCISE_FILE)).hexdigest()[:16]
+    return f"{scenario} {tutorial}"
+
+
+class BookmarkWriter:
+    """Saves the bookmark of one session's tutorial. Create it when the tutorial opens.
+
+    The user may go back or restart, so a bookmark can replace a later step. It never replaces progress that another
+    instance made while this session was open.
+    """
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+        self._name = _bookmark_name(session.scenario, session.tutorial)
+        self._known = load_bookmark(session.scenario, session.tutorial)
+        self._was_completed = self._name in completed_tutorials()
+
+    def save(self, place: Bookmark, file: str) -> None:
+        """Save the place where the user left the tutorial. `file` is the recording of its run."""
+        place = replace(place, seed=self._session.seed or 0, params=_as_text(self._session.params), file=file)
+        is_completed = self._name in completed_tutorials()
+
+        def merge(stored: dict[str, Bookmark] | None) -> dict[str, Bookmark]:
+            stored = stored or {}
+            if self._is_outdated(place, stored.get(self._name), is_completed):
+                return stored
+            self._known = place
+            return {**stored, self._name: place}
+
+        BOOKMARKS.update(merge)
+
+    def clear(self) -> None:
+        """Remove the bookmark of a completed tutorial."""
+        BOOKMARKS.update(lambda stored: {name: place for name, place in (stored or {}).items() if name != self._name})
+
+    def _is_outdated(self, place: Bookmark, current: Bookmark | None, is_completed: bool) -> bool:
+        """Return True if another instance got further than `place` since this session opened."""
+        if self._session.ignores_bookmark:  # the user restarted; the run before the restart saved its bookmark since
+            return False
+        if current is None:
+            return is_completed and (self._known is not None or not self._was_completed)
+        return current != self._known and current.step > place.step
+
+
+def _as_text(params: Mapping[str, Any]) -> dict[str, str]:
+    return {name: str(value) for name, value in params.items()}
+
+
+def resume_session(session: Session) -> tuple[Session, str]:
+    """Return `session` at its tutorial's bookmark, and a notice for the user.
+
+    The tutorial starts from its first step if the seed or the parameters differ, or if the bookmark cannot be used.
+    """
+    saved = (
+        load_bookmark(session.scenario, session.tutorial) if session.tutorial and not session.ignores_bookmark else None
+    )
+    if saved is None or (saved.seed, saved.params) != (session.seed, _as_text(session.params)):
+        return session, ""
+    cannot_resume = f"Cannot resume the tutorial at step {saved.step + 1}"
+    if not Path(saved.file.partition("#")[0]).is_file():
+        return session, f"{cannot_resume}: its saved run was deleted."
+    from app.runs.recordings.loader import open_own
+
+    try:
+        recording, branch = open_own(saved.file, session.scenario)
+        steps = load_experiment(recording.kind, session.tutorial).steps
+    except SwarmscopeError as error:
+        return session, f"{cannot_resume}: {error}"
+    if not 0 <= saved.step < len(steps):
+        return session, f"{cannot_resume}: it has only {len(steps)} steps."
+    return replace(session, bookmark=saved, replay=Replay(recording, branch)), ""

@@ -1,0 +1,172 @@
+"""Copies a parsed JSON value without its credentials, up to a size limit."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection
+from itertools import chain, pairwise
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from app.runs.real_programs.watch.redaction.binary import binary_members, describe_data_url
+from app.runs.real_programs.watch.redaction.error_texts import error_members
+from app.runs.real_programs.watch.redaction.known import KnownSecrets
+from app.runs.real_programs.watch.redaction.names import NAME_LISTS, match_login
+from app.runs.real_programs.watch.redaction.schemas import SCHEMA_MAPS, holds_value, is_schema
+from app.runs.real_programs.watch.redaction.spans import REDACTED
+from app.runs.real_programs.watch.redaction.tables import (
+    HEADER_MEMBERS,
+    ROW_MEMBERS,
+    columns_of_first_row,
+    secret_columns,
+)
+from engine.base.partial_json import CUT
+
+if TYPE_CHECKING:
+    from app.runs.real_programs.watch.redaction.redactor import Redactor
+
+# After a long text has used up the characters, short members such as `id` and `isError` should still follow.
+SPARE_CHARS = 1_000
+MIN_TEXT_CHARS = 100
+
+_STREAMED_MEMBERS = ("text", "message")  # of A2A parts, and of MCP progress notifications
+
+
+class Bounds(NamedTuple):
+    """How much of a value is copied."""
+
+    text_chars: int  # of each text
+    values: float
+    depth: int
+    chars: float = math.inf  # of all values together
+
+
+class JsonCopy:
+    """Copies one JSON value. For the events of one stream, pass the same `contexts` each time."""
+
+    def __init__(
+        self, redactor: Redactor, known: KnownSecrets, bounds: Bounds, contexts: dict[str, str] | None
+    ) -> None:
+        self.is_cut = False
+        self._redactor = redactor
+        self._names = redactor.names
+        self._known = known
+        self._bounds = bounds
+        self._contexts = contexts
+        self._values_left = bounds.values
+        self._chars_left = bounds.chars
+        self._is_in_error = False  # whether the item being copied is part of an error, which may quote a traceback
+        self._artifact = ""  # the chunks of several A2A artifacts may alternate in one stream
+
+    def of(self, item: Any, name: str = "", depth: int = 0, *, is_secret_schema: bool = False) -> Any:
+        """Return the copy of `item`, which is the member `name` of its parent, and may be part of a secret's schema."""
+        self._values_left -= 1
+        self._chars_left -= 2
+        if isinstance(item, str):
+            return self._of_text(item, name)
+        if not isinstance(item, dict | list):
+            self._chars_left -= len(str(item)) - 1
+            return item
+        if depth > self._bounds.depth:
+            return self._cut()
+        if isinstance(item, list):
+            return self._of_array(item, name, depth + 1, is_secret_schema)
+        return self._of_object(item, name, depth + 1, is_secret_schema)
+
+    @property
+    def _is_full(self) -> bool:
+        return self._values_left <= 0 or self._chars_left < -SPARE_CHARS
+
+    def _cut(self) -> str:
+        self.is_cut = True
+        return CUT
+
+    def _of_text(self, text: str, name: str) -> str:
+        if text.startswith("data:"):
+            text = describe_data_url(text) or text
+        limit = int(min(self._bounds.text_chars, max(self._chars_left, MIN_TEXT_CHARS)))
+        if self._contexts is None or name not in _STREAMED_MEMBERS:
+            shown = (self._redactor.log_text if self._is_in_error else self._redactor.text)(text, limit)
+        else:
+            redact = self._redactor.log_chunk if self._is_in_error else self._redactor.chunk
+            shown, self._contexts[self._artifact] = redact(self._contexts.get(self._artifact, ""), text, limit)
+        self.is_cut |= shown.endswith(CUT) and max(len(text), len(shown)) >= limit
+        self._chars_left -= len(shown)
+        return shown
+
+    def _of_array(self, items: list[Any], name: str, depth: int, is_secret_schema: bool) -> list[Any]:
+        if len(items) > 1 and (columns := columns_of_first_row(items[0], self._names)):
+            items = [items[0], *self._without_columns(items[1:], columns)]
+        copy: list[Any] = []
+        for previous, item in pairwise(chain([None], items)):
+            if self._is_full:
+                return [*copy, self._cut()]
+            if name not in NAME_LISTS and self._names.is_secret_item(previous):
+                copy.append(self._redacted(item))
+            elif login := match_login(item, previous):
+                copy.append(login[1] + self._redacted(login[2]))
+            else:
+                copy.append(self.of(item, depth=depth, is_secret_schema=is_secret_schema))
+        return copy
+
+    def _of_object(self, members: dict[str, Any], parent: str, depth: int, is_secret_schema: bool) -> dict[str, Any]:
+        if is_secret_schema:
+            secret_names = {name for name in members if parent not in SCHEMA_MAPS and holds_value(name, members[name])}
+            schemas = members.keys() - secret_names
+        else:
+            secret_names = self._names.secret_members(members)
+            schemas = {name for name in secret_names if parent in SCHEMA_MAPS and is_schema(members[name])}
+            secret_names -= schemas
+            for name in secret_names:
+                self._remember(members[name])
+        if isinstance(artifact := members.get("artifactId"), str):
+            self._artifact = artifact
+        replacements = binary_members(members) | self._table_members(members)
+        errors = error_members(members, parent, is_top=depth == 1)
+        was_in_error = self._is_in_error
+        copy: dict[str, Any] = {}
+        for name, item in members.items():
+            if self._is_full:
+                return {**copy, CUT: self._cut()}
+            if name in secret_names:
+                shown = self._redacted(item)
+            else:
+                keyword = "" if name in schemas and parent in SCHEMA_MAPS else name  # a parameter may have any name
+                self._is_in_error = was_in_error or name in errors
+                shown = self.of(replacements.get(name, item), keyword, depth, is_secret_schema=name in schemas)
+                self._is_in_error = was_in_error
+            shown_name = self._redactor.text(name)
+            self._chars_left -= len(shown_name) + 3
+            copy[shown_name] = shown
+        return copy
+
+    def _table_members(self, members: dict[str, Any]) -> dict[str, Any]:
+        """Return the rows of an object such as `{"columns": …, "rows": …}` without the secret columns, by name."""
+        columns = [
+            one for name in members.keys() & HEADER_MEMBERS for one in secret_columns(members[name], self._names)
+        ]
+        if not columns:
+            return {}
+        tables = [name for name in ROW_MEMBERS if isinstance(members.get(name), list)]
+        return {name: self._without_columns(members[name], columns) for name in tables}
+
+    def _without_columns(self, rows: list[Any], columns: Collection[int]) -> list[Any]:
+        """Return as many of the `rows` as can still be copied, with the `columns` replaced."""
+        hidden = set(columns)
+        return [
+            [REDACTED if index in hidden and cell is not None else cell for index, cell in enumerate(row)]
+            if isinstance(row, list)
+            else row
+            for row in rows[: int(min(len(rows), max(self._values_left, 0) + 1))]
+        ]
+
+    def _remember(self, credential: Any) -> None:
+        if isinstance(credential, str):
+            self._known.add_credential(credential)
+        else:
+            self._known.add_parts(credential)
+
+    def _redacted(self, item: Any) -> Any:
+        """Return the replacement of a credential. A null is kept, because it shows that the credential is missing."""
+        self._values_left -= 1
+        self._chars_left -= 1
+        return None if item is None else REDACTED

@@ -1,0 +1,138 @@
+"""Turns the differences between two polls of a Redis server into commands."""
+
+from __future__ import annotations
+
+import json
+from bisect import bisect_left
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+
+import msgspec
+
+from app.base.config.watch_limits import MAX_EXCERPT_CHARS
+from app.runs.real_programs.watch.redaction import Redactor
+from app.runs.real_programs.watch.redis_streams.groups import GroupTracker, Outcomes
+from app.runs.real_programs.watch.redis_streams.snapshots import (
+    EntryId,
+    GroupSnapshot,
+    LastDelivery,
+    StreamSnapshot,
+    format_id,
+)
+from engine.base.commands.vocabulary import Duration, ScenarioCommand
+from engine.base.duration import MILLISECOND
+from engine.base.errors import abbreviate
+from engine.base.printable import clean
+from scenarios.real_programs.redis_streams.agents import GroupInfo, StreamInfo
+
+MAX_NAME_CHARS = 100
+MAX_DECODED_BYTES = 1_000_000  # of one field; much more than is shown, so that no secret is cut off from its name
+MAX_REMEMBERED_IDS = 20_000  # of one stream
+
+
+@dataclass
+class _Stream:
+    last_id: EntryId = (0, 0)
+    info: StreamInfo | None = None
+    entry_ids: list[EntryId] = field(default_factory=list)  # ascending; without those that were removed
+    groups: dict[bytes, GroupTracker] = field(default_factory=dict)
+
+
+class ChangeTracker:
+    """Remembers what the run has been told, and reports what is new. Names and fields are redacted."""
+
+    def __init__(self, redactor: Redactor) -> None:
+        self._redactor = redactor
+        self._streams: dict[bytes, _Stream] = {}
+        self._names: dict[bytes, str] = {}
+        self._taken_names: set[str] = set()
+
+    def commands(self, snapshots: Mapping[bytes, StreamSnapshot]) -> Iterator[ScenarioCommand]:
+        """Yield the commands that lead from the previous poll to `snapshots`."""
+        for key, stream in list(self._streams.items()):
+            if key not in snapshots or snapshots[key].last_id < stream.last_id:
+                del self._streams[key]
+                yield ScenarioCommand("deleted", (self.name(key),))
+        for key, snapshot in snapshots.items():
+            yield from self._stream_changes(self.name(key), self._streams.setdefault(key, _Stream()), snapshot)
+
+    def _stream_changes(self, name: str, stream: _Stream, snapshot: StreamSnapshot) -> Iterator[ScenarioCommand]:
+        stream.last_id = snapshot.last_id
+        if (info := self._info(snapshot)) != stream.info:
+            stream.info = info
+            yield ScenarioCommand("stream", (name, msgspec.json.encode(info).decode()))
+        for entry, fields in snapshot.new_entries.items():
+            yield ScenarioCommand("added", (name, format_id(entry), self._excerpt(fields)))
+        stream.entry_ids += snapshot.new_entries
+        del stream.entry_ids[:-MAX_REMEMBERED_IDS]
+        stream.groups = {key: group for key, group in stream.groups.items() if key in snapshot.groups}
+        for key, now in snapshot.groups.items():
+            names = (name, self.name(key))
+            if key in stream.groups:
+                yield from _outcome_commands(names, stream.groups[key].update(snapshot, now, stream.entry_ids))
+            else:
+                stream.groups[key] = GroupTracker(snapshot, now)
+            yield from self._deliveries(names, stream, stream.groups[key], now)
+        del stream.entry_ids[: bisect_left(stream.entry_ids, snapshot.first_id)]
+        if snapshot.remaining:
+            stream.entry_ids = [entry for entry in stream.entry_ids if not snapshot.may_lack(entry)]
+
+    def _deliveries(
+        self, names: tuple[str, str], stream: _Stream, group: GroupTracker, now: GroupSnapshot
+    ) -> Iterator[ScenarioCommand]:
+        for entry, delivery in now.pending.items():
+            if entry > stream.last_id:  # it was added during this poll, so the next one reports it
+                break
+            if _is_new_delivery(delivery, group.pending.get(entry)):
+                idle = Duration(max(0, delivery.idle_ms) * MILLISECOND)
+                consumer = self.name(delivery.consumer)
+                yield ScenarioCommand("delivered", (*names, format_id(entry), consumer, delivery.deliveries, idle))
+            group.pending[entry] = delivery
+
+    def _info(self, snapshot: StreamSnapshot) -> StreamInfo:
+        groups = {
+            self.name(key): GroupInfo(
+                group.lag, group.pending_count, {self.name(name): count for name, count in group.consumers.items()}
+            )
+            for key, group in snapshot.groups.items()
+        }
+        return StreamInfo(snapshot.length, groups)
+
+    def name(self, raw: bytes) -> str:
+        """Return the text for a key, group or consumer. It never changes, and differs from that of any other."""
+        if raw not in self._names:
+            name = clean(self._redactor.text(_decode(raw), MAX_NAME_CHARS)) or "(empty)"
+            if name in self._taken_names:
+                name = f"{name}~{len(self._names)}"
+            self._names[raw] = name
+            self._taken_names.add(name)
+        return self._names[raw]
+
+    def _excerpt(self, fields: Mapping[bytes, bytes]) -> str:
+        redacted = self._redactor.json({_decode(name): _decode(value) for name, value in fields.items()})
+        text = json.dumps(redacted, ensure_ascii=False)
+        return abbreviate(text, MAX_EXCERPT_CHARS)
+
+
+def _outcome_commands(names: tuple[str, str], outcomes: Outcomes) -> Iterator[ScenarioCommand]:
+    if outcomes.lost:
+        yield ScenarioCommand("removed", (*names, outcomes.lost, "seen"))
+    if outcomes.unknown:
+        yield ScenarioCommand("unknown", (*names, outcomes.unknown))
+    if outcomes.trimmed:
+        yield ScenarioCommand("trimmed", (*names, outcomes.trimmed))
+    for entry in outcomes.acknowledged:
+        yield ScenarioCommand("acked", (*names, format_id(entry)))
+    for entry in outcomes.released:
+        yield ScenarioCommand("released", (*names, format_id(entry)))
+
+
+def _is_new_delivery(now: LastDelivery, before: LastDelivery | None) -> bool:
+    """Return whether the entry was delivered since the last poll. A claim with JUSTID resets only the idle time."""
+    if before is None:
+        return True
+    return (now.consumer, now.deliveries) != (before.consumer, before.deliveries) or now.idle_ms < before.idle_ms
+
+
+def _decode(raw: bytes) -> str:
+    return raw[:MAX_DECODED_BYTES].decode(errors="backslashreplace")

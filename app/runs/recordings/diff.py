@@ -1,0 +1,171 @@
+"""Find the first event at which two runs diverge, and compare two recordings."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from app.runs.recordings.format import default_params
+from app.runs.recordings.recording import Recording
+from app.runs.recordings.replay import go_to, start_replay
+from app.runs.rewinding.branches import Branch, DigestMark
+from app.runs.rewinding.history import History
+from engine.base.duration import NEVER, format_duration
+from engine.base.viewdata.formatting import format_metric
+from engine.declarations.params import named_values, read_params
+from engine.simulation import Simulation
+
+FIRST_STEP_EVENTS = 250
+MAX_STEP_EVENTS = 20_000  # The step between digest comparisons grows up to this size.
+
+
+class Divergence(NamedTuple):
+    """Where two runs diverge: the number of shared events, the time (µs), and each run's next event as text."""
+
+    shared: int
+    moment: int
+    left: str
+    right: str
+
+
+def find_divergence(
+    left: History, right: History, ends: Sequence[int], timeout_s: float = math.inf
+) -> Divergence | None:
+    """Return the first event at which two runs differ, or None. Both runs must start at a shared point.
+
+    The search advances both runs. It stops at the divergence, at the smaller of `ends` (event counts), or after
+    `timeout_s` real seconds.
+    """
+    deadline = left.clock() + timeout_s
+    end = min(ends)
+    shared = min(left.sim.events, right.sim.events)
+    step = FIRST_STEP_EVENTS
+    while shared < end:
+        left_notes, right_notes = (
+            _run_and_collect_notes(history, min(step, end - shared)) for history in (left, right)
+        )
+        if left.sim.digest != right.sim.digest or left_notes != right_notes:
+            for history in (left, right):
+                history.go_to(shared)
+            return _step_to_divergence(left, right, shared)
+        if left.sim.events == shared or left.clock() > deadline:
+            break
+        shared = left.sim.events
+        step = min(MAX_STEP_EVENTS, 4 * step)
+    return None
+
+
+def _run_and_collect_notes(history: History, events: int) -> list[tuple[int, str]]:
+    """Run up to `events` events, and return the event index and kind of each new note.
+
+    The digest does not cover message contents, so notes can reveal a divergence that it misses.
+    """
+    before = history.sim.trace.note_count
+    history.advance(NEVER, events)
+    trace = history.sim.trace
+    return [(note.index, note.kind) for note in islice(reversed(trace.notes), trace.note_count - before)][::-1]
+
+
+def _step_to_divergence(left: History, right: History, shared: int) -> Divergence:
+    while True:
+        left_notes, right_notes = (_run_and_collect_notes(history, 1) for history in (left, right))
+        if left.sim.digest != right.sim.digest:
+            moment = min(left.sim.now, right.sim.now)
+            return Divergence(shared, moment, _describe_last_event(left.sim), _describe_last_event(right.sim))
+        if left_notes != right_notes:
+            first, second = (", ".join(kind for _, kind in notes) or "no notes" for notes in (left_notes, right_notes))
+            return Divergence(
+                shared,
+                left.sim.now,
+                f"{_describe_last_event(left.sim)}: {first}",
+                f"{_describe_last_event(right.sim)}: {second}",
+            )
+        shared = left.sim.events
+
+
+def _describe_last_event(sim: Simulation) -> str:
+    event = sim.trace.event(sim.events)
+    if event is None:
+        return "no more events"
+    peer = f"from {event.peer}" if event.peer and event.peer_id != event.agent_id else ""
+    return " ".join(filter(None, [format_duration(event.time), event.kind, event.agent, peer, event.summary]))
+
+
+def compare(first: Recording, second: Recording, numbers: tuple[int, int] = (1, 1)) -> list[str]:
+    """Describe how branches `numbers` of two recordings differ: in setup, first diverging event and final metrics.
+
+    Returns no lines if they are the same run.
+    """
+    if first.scenario != second.scenario:
+        return [f"the scenarios differ: {first.scenario} | {second.scenario}"]
+    lines = []
+    if first.seed != second.seed:
+        lines.append(f"seed: {first.seed} | {second.seed}")
+    lines += _compare_params(first, second)
+    for side, run in enumerate(first.runs):
+        left = start_replay(first, numbers[0], side)
+        right = start_replay(second, numbers[1], side)
+        label = f"{run.label}: " if run.label else ""
+        lines += [label + line for line in _compare_runs(left, right)]
+    return lines
+
+
+def _compare_params(first: Recording, second: Recording) -> Iterator[str]:
+    """Compare parameters by value, so that 10s equals 10, and input files by their contents."""
+    left, right = (
+        named_values(read_params(recording.kind.Params, recording.params, recording.kind.name))
+        for recording in (first, second)
+    )
+    for name in dict.fromkeys([*first.params, *second.params]):
+        if name in first.inputs and name in second.inputs:
+            hashes = first.inputs[name].sha256, second.inputs[name].sha256
+            if hashes[0] != hashes[1]:
+                files = Path(left[name]).name, Path(right[name]).name
+                yield f"{name}: {files[0]} (SHA-256 {hashes[0][:8]}) | {files[1]} (SHA-256 {hashes[1][:8]})"
+        elif left.get(name) != right.get(name):
+            yield f"{name}: {_param_text(first, name)} | {_param_text(second, name)}"
+
+
+def _param_text(recording: Recording, name: str) -> str:
+    return recording.params.get(name, default_params(recording.kind).get(name, "")) or '""'
+
+
+def _compare_runs(left: History, right: History) -> Iterator[str]:
+    ends = [_advance_to_end(history) for history in (left, right)]
+    for history in (left, right):
+        history.go_to(0)
+    split_point = find_divergence(left, right, [end.events for end in ends])
+    if split_point is not None:
+        yield f"they share {split_point.shared:,} events, and diverge at {format_duration(split_point.moment)}:"
+        yield f"  {split_point.left}"
+        yield f"  {split_point.right}"
+    elif ends[0].events != ends[1].events:
+        yield f"one ends after event {ends[0].events:,}, the other after event {ends[1].events:,}"
+    for history, end in zip((left, right), ends, strict=True):
+        go_to(history, end, history.branch.number)
+    for name, first, second in differing_metrics(left.sim, right.sim):
+        yield f"{name}: {format_metric(first)} | {format_metric(second)}"
+
+
+def _advance_to_end(history: History) -> DigestMark:
+    """Advance to the last known point of the current branch, and return its digest."""
+    _seek_end(history, history.branch)
+    return DigestMark(history.sim.events, history.sim.now, history.sim.digest)
+
+
+def _seek_end(history: History, branch: Branch) -> None:
+    """Advance to the last known point of `branch`."""
+    index, now = branch.end_seek_target
+    history.seek_start(branch, index=index, now=now)
+    history.seek_step(index=index, now=now)
+
+
+def differing_metrics(left: Simulation, right: Simulation) -> Iterator[tuple[str, Any, Any]]:
+    """Yield the name and both values of each metric that differs between two runs."""
+    left_metrics, right_metrics = left.metrics(), right.metrics()
+    for name in dict.fromkeys([*left_metrics, *right_metrics]):
+        if left_metrics.get(name) != right_metrics.get(name):
+            yield name, left_metrics.get(name), right_metrics.get(name)

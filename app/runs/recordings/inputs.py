@@ -1,0 +1,123 @@
+"""Store a run's input files (ballots, traces, topologies) in its recording, and restore them for a replay."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import zlib
+from base64 import b64decode, b64encode
+from contextlib import suppress
+from functools import cache
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from platformdirs import user_cache_path
+
+from app.base.storage.files import FileError, replace_file
+from app.base.system.platforms import IS_WINDOWS, spellings_of_stored_path
+from app.runs.recordings.recording import Recording, RecordingError, StoredInput
+from engine.declarations.params import NetworkParams, all_file_parameters
+from scenarios.inputs.text import MEGABYTE, user_path
+
+MAX_EMBEDDED_BYTES = 5 * MEGABYTE
+
+
+def snapshot_inputs(params: NetworkParams) -> dict[str, StoredInput]:
+    """Read the files that `params` names, and return them by parameter name. Pipes and devices are left out."""
+    inputs = {}
+    for name in all_file_parameters(params):
+        path = user_path(getattr(params, name))
+        try:
+            if path.is_file():
+                inputs[name] = _snapshot_file(path)
+        except OSError:  # The scenario reports an unreadable file when it needs it.
+            continue
+    return inputs
+
+
+def _snapshot_file(path: Path) -> StoredInput:
+    size = path.stat().st_size
+    if size > MAX_EMBEDDED_BYTES:
+        return StoredInput(_sha256(path), size, path=str(path.absolute()))
+    content = path.read_bytes()
+    return StoredInput(hashlib.sha256(content).hexdigest(), len(content), b64encode(zlib.compress(content)).decode())
+
+
+def restore_inputs(recording: Recording, file: str) -> Recording:
+    """Return `recording`, read from `file`, with each input parameter pointing at the recorded contents.
+
+    Raises RecordingError if an input is missing or damaged. A large input that has changed gives a warning.
+    """
+    params = dict(recording.params)
+    warnings = list(recording.warnings)
+    for name, stored in recording.inputs.items():
+        given = params.get(name, str(getattr(recording.kind.Params(), name, "")))
+        original = _existing([user_path(spelling) for spelling in spellings_of_stored_path(given)])
+        if not stored.path:
+            if not _has_contents(original, stored):
+                params[name] = str(_extract(stored, original.name, file))
+            elif original != user_path(given):
+                params[name] = str(original)
+            continue
+        beside = _existing(
+            [Path(os.path.normpath(Path(file).parent / spelling)) for spelling in spellings_of_stored_path(stored.path)]
+        )
+        candidates = [path for path in (original, beside) if os.path.isfile(path)]  # noqa: PTH113 - never raises
+        if not candidates:
+            raise RecordingError(
+                f"{file} needs the input file {beside} ({stored.size:,} bytes), which was too large to embed; "
+                "copy that file there"
+            )
+        unchanged = next((path for path in candidates if _has_contents(path, stored)), None)
+        params[name] = str(unchanged or candidates[-1])
+        if unchanged is None:
+            warnings.append(f"The input file {params[name]} has changed since it was recorded.")
+    return recording._replace(params=params, warnings=tuple(warnings))
+
+
+def _existing(paths: list[Path]) -> Path:
+    """Return the first of `paths` that is a file, or else the last."""
+    return next(filter(os.path.isfile, paths), paths[-1])
+
+
+def _extract(stored: StoredInput, name: str, file: str) -> Path:
+    """Write an embedded input to the cache and return its path. `name` is kept because the suffix selects a reader."""
+    try:
+        content = zlib.decompressobj().decompress(b64decode(stored.data), MAX_EMBEDDED_BYTES)
+    except (ValueError, zlib.error):
+        content = b""
+    if hashlib.sha256(content).hexdigest() != stored.sha256:
+        raise RecordingError(f"{file}: the embedded input file {name} is damaged; use an unmodified copy of {file}")
+    relative = Path(stored.sha256[:16], re.sub(r"[^\w.-]", "_", name)[-60:].lstrip(".") or "input")
+    path = user_cache_path("swarmscope") / "inputs" / relative
+    if _has_contents(path, stored):
+        return path
+    with suppress(FileError):
+        replace_file(path, content)
+        return path
+    try:
+        fallback = Path(_temporary_folder().name) / relative
+        replace_file(fallback, content)
+    except (FileError, OSError):
+        advice = "make that folder writable" if IS_WINDOWS else "set XDG_CACHE_HOME to a writable folder"
+        raise RecordingError(f"cannot extract the input file of {file} to {path}; {advice}") from None
+    return fallback
+
+
+@cache
+def _temporary_folder() -> TemporaryDirectory[str]:
+    """Return a folder that is removed when the process exits."""
+    return TemporaryDirectory(prefix="swarmscope-")
+
+
+def _has_contents(path: Path, stored: StoredInput) -> bool:
+    try:
+        return path.is_file() and path.stat().st_size == stored.size and _sha256(path) == stored.sha256
+    except (OSError, ValueError):
+        return False
+
+
+def _sha256(path: Path) -> str:
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()

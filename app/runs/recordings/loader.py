@@ -1,0 +1,28 @@
+"""Load a recording file, ready to be checked and replayed."""
+
+from __future__ import annotations
+
+from app.base.config.settings_file import trusted_folders
+from app.runs.recordings.format import split_branch_suffix
+from app.runs.recordings.inputs import restore_inputs
+from app.runs.recordings.reader import read
+from app.runs.recordings.recording import Recording, RecordingError, explaining_errors
+from app.runs.recordings.trust import Trust
+
+
+def open_recording(name: str, trust: Trust) -> tuple[Recording, int]:
+    """Read the recording `name` (`FILE` or `FILE#2`) and restore its input files. Return it and the branch number.
+
+    Pass the result through `check.prepare` before showing it. Raises SwarmscopeError.
+    """
+    file, number = split_branch_suffix(name)
+    recording = read(file, trust.find)
+    if not 1 <= number <= len(recording.branches):
+        raise RecordingError(f"{file} has no branch {number}; it has {len(recording.branches)}, counted from 1")
+    with explaining_errors(recording.program, recording.edited_line):
+        return restore_inputs(recording, file), number
+
+
+def open_own(file: str, scenario: str | None = None) -> tuple[Recording, int]:
+    """Open a recording from inside the application. `scenario` is the one that the user ran, if that is known."""
+    return open_recording(file, Trust(scenario, folders=trusted_folders(), command="swarmscope replay"))

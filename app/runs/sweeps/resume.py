@@ -1,0 +1,296 @@
+"""Runs a sweep into a folder. A folder with rows only takes more if this release reproduces a sample of them and their
+input files are unchanged. Otherwise its rows are returned as they are, with an explanation."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from itertools import islice, product
+from typing import NamedTuple
+
+import msgspec
+from msgspec.structs import replace
+
+from app.base.reports.plaintext import print_error
+from app.base.reports.progress import ProgressLine
+from app.base.storage.files import FileError, shell_quote
+from app.base.system.worker_pool import WorkerError, WorkerPool, available_cores, workers_can_load
+from app.program import PROGRAM
+from app.runs.sweeps.cluster import DaskPool
+from app.runs.sweeps.execution import Sweep
+from app.runs.sweeps.fingerprint import files_fingerprint, hash_input_file, user_modules
+from app.runs.sweeps.folder import RowWriter, SweepFolder
+from app.runs.sweeps.results import SweepResults, UntrustedScenarioError, plan_stored_sweep
+from app.runs.sweeps.spec import SPEC_FILE, SweepSpec, newer_release_message, read_spec
+from app.runs.sweeps.trial import Row, format_params
+from engine.base.errors import CommandError, ScenarioError, SwarmscopeError
+from engine.tools.sweep.plan import Job, Point
+from scenarios.inputs.parameters import input_files, setup_warnings
+from scenarios.launch import read_script
+from scenarios.registry import is_file_name
+
+SAMPLE_SIZE = 4  # stored rows that are run again
+MAX_CANDIDATES = 10_000  # points from which they are chosen
+WARNING_POINTS = 100  # points that are checked for warnings
+
+RerunHint = Callable[[SweepSpec, SweepFolder, str], str]
+"""Returns what the user types to run the sweep of a folder into a new folder with the given name."""
+
+
+class SweepOutcome(NamedTuple):
+    """The rows in the folder after a sweep ended, or was refused."""
+
+    results: SweepResults
+    refusal: str = ""
+    """Why the folder was not resumed, and what to do instead."""
+    is_writable: bool = True
+    """Whether tables and charts may be written to the folder."""
+    is_interrupted: bool = False
+    failure: str = ""
+    """Why the worker processes or the cluster stopped before the end."""
+    input_warnings: tuple[str, ...] = ()
+
+    @property
+    def warnings(self) -> list[str]:
+        """The warnings about inputs and damaged lines, followed by the refusal."""
+        folder = self.results.folder
+        messages = [self.refusal] if self.refusal else []
+        if lines := sorted(folder.damaged_lines):
+            more = f" and {len(lines) - 1:,} more" if len(lines) > 1 else ""
+            messages.insert(0, f"{folder.results}, line {lines[0]}{more}: not a valid row, so it is ignored; remove it")
+        return [*self.input_warnings, *messages]
+
+
+def new_folder_command(spec: SweepSpec, folder: SweepFolder, new: str) -> str:
+    """Return the command line that runs the sweep into a new folder."""
+    return spec.as_command(new, str(folder.script))
+
+
+class SweepRunner:
+    """Runs sweeps into a folder with `jobs` processes, or on the Dask cluster at an address."""
+
+    def __init__(
+        self,
+        folder: SweepFolder,
+        jobs: int | None,
+        cluster: str | None,
+        progress: ProgressLine,
+        rerun_hint: RerunHint = new_folder_command,
+    ) -> None:
+        self._folder = folder
+        self._jobs = jobs
+        self._cluster = cluster
+        self._progress = progress
+        self._rerun_hint = rerun_hint
+
+    def resume(self) -> SweepOutcome:
+        """Run the sweep that the folder defines. Raises SwarmscopeError only if there are no rows to show."""
+        folder = self._folder
+        spec = read_spec(folder.path / SPEC_FILE)
+        sweep = None
+        try:
+            sweep = plan_stored_sweep(folder, spec)
+        except UntrustedScenarioError as error:
+            refusal = str(error)
+        except SwarmscopeError as error:
+            refusal = f"{folder.path} cannot be resumed: {error}"
+        else:
+            return self._run(sweep, lambda: SweepResults.from_stored_spec(folder, spec, sweep))
+        if spec.is_from_newer_release:
+            refusal = newer_release_message(folder.path / SPEC_FILE)
+        return self._refuse(SweepResults.from_stored_spec(folder, spec, None), refusal, is_writable=False)
+
+    def run(self, sweep: Sweep) -> SweepOutcome:
+        """Run a sweep, except for the rows that the folder already has. Raises SwarmscopeError if the folder holds
+        another sweep, or if it cannot be resumed and has no rows to show."""
+        return self._run(sweep, lambda: SweepResults.from_sweep(self._folder, sweep))
+
+    def _run(self, sweep: Sweep, stored_results: Callable[[], SweepResults]) -> SweepOutcome:
+        folder = self._folder
+        if (stored := self._stored_spec(sweep)) and stored.is_from_newer_release:
+            return self._refuse(stored_results(), newer_release_message(folder.path / SPEC_FILE), is_writable=False)
+        folder.check_nothing_is_overwritten(sweep.spec, _all_input_paths(sweep))
+        try:
+            writer = RowWriter(folder)
+        except FileError as error:
+            return self._refuse(stored_results(), str(error), is_writable=False)
+        with writer:
+            stored = self._stored_spec(sweep)  # another sweep may have written before the lock was taken
+            try:
+                if stored is not None and (
+                    reason := self._describe_changed_input(sweep, stored) or self._check_sample(sweep, stored)
+                ):
+                    rerun_hint = self._rerun_hint(sweep.spec, folder, folder.unused_name())
+                    refusal = (
+                        f"{folder.path} cannot be resumed: {reason}. To run the sweep in a new folder: {rerun_hint}"
+                    )
+                    return self._refuse(stored_results(), refusal)
+                self._add_missing_rows(sweep, stored, writer)
+            except KeyboardInterrupt:
+                return SweepOutcome(SweepResults.from_sweep(folder, sweep), is_interrupted=True)
+            except WorkerError as error:
+                return SweepOutcome(SweepResults.from_sweep(folder, sweep), failure=str(error))
+        return SweepOutcome(SweepResults.from_sweep(folder, sweep), input_warnings=_input_warnings(sweep))
+
+    def _add_missing_rows(self, sweep: Sweep, stored: SweepSpec | None, writer: RowWriter) -> None:
+        finished = sweep.find_finished_runs(self._folder)
+        missing = sweep.plan.runs - sum(map(len, finished.values()))
+        if stored is not None and not missing and _has_same_runs(stored, sweep.spec):
+            return
+        inputs = {path: hash_input_file(path) for path in _all_input_paths(sweep)}
+        writer.begin(replace(sweep.spec, inputs={**(stored.inputs if stored else {}), **inputs}))
+        if missing:
+            with self._cluster_for(sweep, self._cluster) if self._cluster else self._pool_for(sweep, missing) as pool:
+                sweep.execute(finished, writer.add, pool, self._progress.update)
+
+    def _pool_for(self, sweep: Sweep, runs: int) -> WorkerPool[Job, Row]:
+        scenario = sweep.trial.scenario
+        if isinstance(scenario, type) and not workers_can_load(scenario):
+            return WorkerPool(sweep.trial, 1)
+        return WorkerPool(sweep.trial, min(self._jobs or available_cores(), runs))
+
+    def _cluster_for(self, sweep: Sweep, address: str) -> DaskPool[Job, Row]:
+        fingerprint = partial(files_fingerprint, user_modules(sweep.scenario_class), _all_input_paths(sweep))
+        return DaskPool(sweep.trial, address, fingerprint, self._notify)
+
+    def _notify(self, message: str) -> None:
+        self._progress.clear()
+        print_error(message)
+
+    def _refuse(self, results: SweepResults, refusal: str, *, is_writable: bool = True) -> SweepOutcome:
+        if not results.count:
+            raise FileError(refusal)
+        return SweepOutcome(results, refusal, is_writable)
+
+    def _stored_spec(self, sweep: Sweep) -> SweepSpec | None:
+        """Return the definition of the stored rows. Raises FileError if they belong to another sweep."""
+        stored = self._folder.stored_spec()
+        spec = sweep.spec
+        if stored is None:
+            return None
+        if stored.scenario != spec.scenario and not (is_file_name(stored.scenario) and is_file_name(spec.scenario)):
+            difference = f"its scenario is {stored.scenario}"
+        elif stored.until != spec.until:
+            difference = "its runs end at another time"
+        elif not _has_same_script(sweep, stored.script):
+            difference = "it has a different script"
+        else:
+            return stored
+        path = str(self._folder.path)
+        raise FileError(
+            f"{path} holds another sweep: {difference}. Name a new folder, such as {self._folder.unused_name()}, or "
+            f"show the stored rows: {PROGRAM} sweep {shell_quote(path)}"
+        )
+
+    def _describe_changed_input(self, sweep: Sweep, stored: SweepSpec) -> str:
+        """Return which input file has changed since the rows were stored, or ""."""
+        if is_file_name(stored.scenario) and stored.source != sweep.spec.source:
+            return f"the scenario file {sweep.spec.scenario} has changed since its rows were stored"
+        for path, digest in stored.inputs.items():
+            try:
+                if hash_input_file(path) != digest:
+                    return f"the input file {path} has changed since its rows were stored"
+            except FileError as error:
+                return f"the input file {error}"
+        return ""
+
+    def _check_sample(self, sweep: Sweep, stored: SweepSpec) -> str:
+        """Run a sample of the stored rows again, and return how one of them differs, or ""."""
+        rows = _choose_rows_to_repeat(sweep, stored, self._folder)
+        jobs = [Job(row["params"], row["seed"]) for row in rows]
+        self._progress.update(0.0, f"checking {len(rows)} of the stored runs")
+        try:
+            with self._pool_for(sweep, len(jobs)) as pool:
+                for job, fresh in pool.map(jobs):
+                    if difference := _describe_difference(rows[jobs.index(job)], fresh):
+                        return f"the run with {format_params(job.params)}, seed {job.seed} {difference}"
+        except (ScenarioError, CommandError) as error:
+            return f"a stored run cannot be repeated ({error})"
+        return ""
+
+
+def _has_same_runs(first: SweepSpec, second: SweepSpec) -> bool:
+    return (first.params, first.seeds, first.seed, first.latin) == (
+        second.params,
+        second.seeds,
+        second.seed,
+        second.latin,
+    )
+
+
+def _has_same_script(sweep: Sweep, script: str) -> bool:
+    """Compare commands, not text, which depends on the release and on whether the script came from Python."""
+    try:
+        return read_script(script, sweep.scenario_class) == read_script(sweep.spec.script, sweep.scenario_class)
+    except CommandError:
+        return False
+
+
+def _describe_difference(stored: Row, fresh: Row) -> str:
+    """Describe how a repeated run differs from its stored row. Metrics and invariants added since do not count."""
+    fresh = msgspec.json.decode(msgspec.json.encode(fresh))  # as it would be stored: NaN becomes null
+    if stored["digest"] != fresh["digest"]:
+        return "now has a different digest"
+    for part in ("metrics", "invariants"):
+        for name, value in stored[part].items():
+            if name not in fresh[part]:
+                return f"no longer reports {name}"
+            if fresh[part][name] != value:
+                return f"now gives {name} = {fresh[part][name]} instead of {value}"
+    return ""
+
+
+def _choose_rows_to_repeat(sweep: Sweep, stored: SweepSpec, folder: SweepFolder) -> list[Row]:
+    """Choose the rows to run again, so that they cover as many parameter values as possible. Every input file without
+    a stored hash is covered too."""
+    by_point: dict[frozenset[object], Row] = {}
+    first_rows: list[Row] = []
+    for row in folder:
+        point = frozenset(row["params"].items())
+        if len(by_point) < MAX_CANDIDATES or point in by_point:
+            by_point[point] = row  # the last one, which a later release may have added
+        if len(first_rows) < SAMPLE_SIZE:
+            first_rows.append(row)
+    chosen = first_rows[:1]
+    covered = set(chosen[0]["params"].items())
+    remaining = [row for row in [*reversed(by_point.values()), *first_rows] if row is not chosen[0]]
+    while remaining and len(chosen) < SAMPLE_SIZE:
+        best = max(remaining, key=lambda row: len(row["params"].items() - covered))
+        chosen.append(best)
+        covered |= best["params"].items()
+        remaining = [row for row in remaining if row is not best]
+    checked = {*stored.inputs, *(path for row in chosen for path in _input_paths(sweep, row["params"]))}
+    for row in by_point.values():
+        if unchecked := _input_paths(sweep, row["params"]) - checked:
+            chosen.append(row)
+            checked |= unchecked
+    return chosen
+
+
+def _non_numeric_points(sweep: Sweep) -> Iterator[Point]:
+    """Yield one point for each combination of the parameters that are not numbers. Only those can select files."""
+    axes = sweep.plan.axes
+    choices = [axis.values if isinstance(axis.values[0], (str, bool)) else axis.values[:1] for axis in axes]
+    for values in product(*choices):
+        yield dict(zip([axis.name for axis in axes], values, strict=True))
+
+
+def _input_warnings(sweep: Sweep) -> tuple[str, ...]:
+    """Return the warnings about parameters and input files, for the first and last values of numeric parameters."""
+    points = list(islice(_non_numeric_points(sweep), WARNING_POINTS))
+    last_numbers = {
+        axis.name: axis.values[-1] for axis in sweep.plan.axes if not isinstance(axis.values[0], (str, bool))
+    }
+    points += [point | last_numbers for point in points]
+    return tuple(setup_warnings(sweep.scenario_class, points, read_script(sweep.spec.script, sweep.scenario_class)))
+
+
+def _all_input_paths(sweep: Sweep) -> list[str]:
+    return sorted({path for point in _non_numeric_points(sweep) for path in _input_paths(sweep, point)})
+
+
+def _input_paths(sweep: Sweep, point: Point) -> set[str]:
+    try:
+        return {str(path) for path in input_files(sweep.scenario_class, point).values()}
+    except ScenarioError:  # the run reports invalid parameters
+        return set()

@@ -1,0 +1,108 @@
+"""Executes one run of a sweep, in any process, and returns its row."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from app.base.recovery.watchdog import raise_if_stuck
+from app.base.reports.output import run_result_data
+from engine.base.errors import CommandError, ScenarioError
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.theory import Theory
+from engine.runtime.observers.evidence import Use, evidence_of
+from engine.tools.sweep.plan import Job, Point
+from engine.tools.sweep.ranges import format_value
+from scenarios.launch import launch, read_script
+from scenarios.registry import find, load_file
+
+if TYPE_CHECKING:
+    from engine.base.commands.vocabulary import ScheduledCommand, ScriptLocation
+    from engine.declarations.scenario import Scenario
+    from engine.simulation import Simulation
+
+Row = dict[str, Any]
+"""The result of a run, with the keys that `_result_row` gives it."""
+
+
+class JobRunner(Struct, frozen=True):
+    """The settings that all runs of a sweep share.
+
+    `source` is the content of the user's scenario file when the sweep started. The file may change, and other machines
+    do not have it. `locations` says where the user's script file has each command of `script`, if it came from one.
+    """
+
+    scenario: str | type[Scenario]
+    source: bytes | None = None
+    script: str = ""
+    until: float | None = None
+    locations: tuple[ScriptLocation | None, ...] = ()
+
+    def __call__(self, job: Job) -> Row:
+        """Run `job` to its end. Raises ScenarioError, naming the job, if its parameters or its script are invalid."""
+        scenario_class, commands = _load(self)
+        try:
+            sim = launch(scenario_class, job.params, job.seed, commands)
+            with raise_if_stuck(lambda: sim.events):
+                sim.finish(self.until)
+        except (ScenarioError, CommandError) as error:
+            raise ScenarioError(f"with {format_params(job.params)}, seed {job.seed}: {error}") from None
+        return _result_row(sim, job.params)
+
+
+@lru_cache(maxsize=4)
+def _load(trial: JobRunner) -> tuple[type[Scenario], tuple[ScheduledCommand, ...]]:
+    """Load the scenario and parse the script, once per process."""
+    if not isinstance(trial.scenario, str):
+        scenario_class = trial.scenario
+    elif trial.source is None:
+        scenario_class = find(trial.scenario)
+    else:
+        scenario_class = load_file(Path(trial.scenario), trial.source)
+    commands = read_script(trial.script, scenario_class)
+    for index, location in enumerate(trial.locations):
+        commands[index] = replace(commands[index], location=location)
+    return scenario_class, tuple(commands)
+
+
+def _result_row(sim: Simulation, params: Point) -> Row:
+    summary = run_result_data(sim)
+    return {
+        "params": params,
+        "seed": sim.seed,
+        "digest": summary["digest"],
+        "metrics": summary["metrics"],
+        "invariants": {invariant["name"]: invariant["holds"] for invariant in summary["invariants"]},
+        "exercised": _exercised(sim),
+        "events": sim.events,
+        "failures": max(len(summary["failed"]), sim.failure_count),
+        "theory": _theory_values(sim, summary["metrics"]),
+    }
+
+
+def _exercised(sim: Simulation) -> dict[str, bool]:
+    """Return whether each invariant has checked anything. It is empty if a metric raises, which is a failure."""
+    try:
+        return {name: one.use != Use.NEVER for name, one in evidence_of(sim, {}).invariants.items()}
+    except ScenarioError:
+        return {}
+
+
+def _theory_values(sim: Simulation, measured: dict[str, Any]) -> dict[str, float]:
+    """Return the theoretical value of each metric that has a numeric one for this run."""
+    try:
+        theories = sim.declared.theories(sim, measured)
+    except SCENARIO_ERRORS:
+        return {}
+    if theories is None:
+        theories = {spec.name: Theory(words=spec.theory) for spec in sim.scenario.metrics}
+    return {name: theory.number for name, theory in theories.items() if theory.number is not None}
+
+
+def format_params(params: Point) -> str:
+    """Format parameters for a message: `agents=40, loss=0.1`."""
+    return ", ".join(f"{name}={format_value(value)}" for name, value in params.items()) or "default parameters"

@@ -1,1 +1,0 @@
-"""The operating system: platform differences, signals and worker processes."""

@@ -1,1 +1,0 @@
-"""Terminal input and output: the drivers, the parser, the key queue, ASCII fallbacks and the clipboard."""

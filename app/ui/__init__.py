@@ -1,0 +1,1 @@
+"""The Textual application: its screens, keys, settings and terminal drivers."""

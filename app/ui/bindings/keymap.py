@@ -1,0 +1,124 @@
+"""Combines the user's key bindings with the defaults.
+
+A key that the user binds is removed from every default binding that would conflict with it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from textual.keys import Keys, key_to_character
+
+from app.ui.bindings.actions import ALIASES, CALL, INSPECT, LIVE, MERGED, PALETTE_KEY, SCREENS, SUSPEND
+from app.ui.bindings.pane_keys import SAME_KEYS_AS, hjkl_keys, pane_keys
+from app.ui.textual_internals import key_name
+
+RESERVED = {"ctrl+q": "quits Swarmscope", PALETTE_KEY: "opens the command palette"}
+_NAMED = frozenset(key.value for key in Keys)
+_MODIFIERS = frozenset(("alt", "ctrl", "hyper", "meta", "shift", "super"))
+
+
+class KeyBindings:
+    """The keys of every action, starting from the defaults. With `hjkl`, those letters also act as arrow keys."""
+
+    def __init__(self, *, hjkl: bool = False) -> None:
+        self._defaults = {SUSPEND.id: [SUSPEND.key]}
+        self._scopes: dict[str, set[str]] = {SUSPEND.id: set()}
+        for screen in SCREENS:
+            self._scopes[SUSPEND.id].add(screen[0].id)
+            for action in screen:
+                self._defaults[action.id] = action.key.split(",")
+                self._scopes[action.id] = {screen[0].id}
+        self._panes = pane_keys()
+        for action_id, keys in self._panes.items():
+            self._defaults[action_id] = keys.split(",")
+            self._scopes[action_id] = _screens_with_pane(_pane_of_action(action_id))
+        self._hjkl_keys = {name: keys.split(",") for name, keys in hjkl_keys().items()} if hjkl else {}
+        self._user_keys: dict[str, list[str]] = {}
+
+    @property
+    def action_ids(self) -> list[str]:
+        """The current id of every action that can be bound."""
+        return list(self._defaults)
+
+    def bind(self, name: str, keys: Sequence[str]) -> list[str]:
+        """Bind keys, as the user wrote them, to an action id or an alias. Return a warning for each ignored key."""
+        action_id = ALIASES.get(name, name)
+        accepted: list[str] = []
+        warnings: list[str] = []
+        for written in keys:
+            key = _normalize(written.strip())
+            if not key:
+                warnings.append(f"{written!r} is not a key; use a name such as x, F, ctrl+x, f5 or space")
+            elif key in RESERVED:
+                warnings.append(f"{key} always {RESERVED[key]}; bind {name} to another key")
+            elif conflicts := self._conflicting_actions(action_id, key, self._user_keys):
+                warnings.append(f"{written.strip()} is already bound to {conflicts[0]}; bind {name} to another key")
+            else:
+                accepted.append(key)
+        if accepted:
+            existing = self._user_keys.get(action_id, self._defaults[action_id] if name in MERGED else [])
+            self._user_keys[action_id] = list(dict.fromkeys([*accepted, *existing]))
+        return warnings
+
+    def changed_keys(self) -> dict[str, str]:
+        """Return the comma-separated keys of each action that is rebound or lost a key; "" where none is left."""
+        changed: dict[str, list[str]] = {}
+        for layer in (self._hjkl_keys, self._user_keys):
+            current = {**self._defaults, **changed}
+            displaced = {action_id: list(keys) for action_id, keys in current.items() if action_id not in layer}
+            for action_id, keys in layer.items():
+                for key in keys:
+                    for conflict in self._conflicting_actions(action_id, key, displaced):
+                        displaced[conflict].remove(key)
+                        changed[conflict] = displaced[conflict]
+            changed.update(layer)
+        for action_id, leader in SAME_KEYS_AS.items():
+            if leader in changed:
+                changed[action_id] = changed[leader]
+        return {action_id: ",".join(keys) for action_id, keys in changed.items()}
+
+    def _conflicting_actions(self, action_id: str, key: str, bindings: Mapping[str, Sequence[str]]) -> list[str]:
+        """Return the other actions in `bindings` that also have `key`. Defaults that share a key do so by design."""
+        return [
+            other
+            for other, keys in bindings.items()
+            if other != action_id
+            and key in keys
+            and self._are_active_together(action_id, other)
+            and not (key in self._defaults[action_id] and key in self._defaults[other])
+        ]
+
+    def _are_active_together(self, first: str, second: str) -> bool:
+        if first in self._panes and second in self._panes:  # only one pane has the focus
+            panes = {_pane_of_action(first), _pane_of_action(second)}
+            return len(panes) == 1 or panes in ({"inspector", "list"}, {"pending", "list"})
+        return not self._scopes[first].isdisjoint(self._scopes[second])
+
+
+def _pane_of_action(action_id: str) -> str:
+    return action_id.partition(".")[0]
+
+
+def _screens_with_pane(pane: str) -> set[str]:
+    """Return the screens that show a pane, each named by its first action. The inspector and a call are lists."""
+    live = LIVE[0].id
+    inspect, call = INSPECT[0].id, CALL[0].id
+    return {"inspector": {inspect}, "call": {call}, "list": {live, inspect, call}}.get(pane, {live})
+
+
+def _normalize(key: str) -> str:
+    """Return Textual's name for a key, or "" if there is no such key."""
+    if len(key) == 1:
+        return key_name(key) if key.isprintable() else ""
+    *others, last = key.split("+")
+    modifiers = sorted(modifier.lower() for modifier in others)
+    if len(last) > 1:
+        last = last.lower()
+    if not (len(last) == 1 or last in _NAMED or key_to_character(last)):
+        return ""
+    if len(set(modifiers)) < len(modifiers) or not _MODIFIERS.issuperset(modifiers):
+        return ""
+    if len(last) == 1 and modifiers == ["shift"]:  # the terminal sends the capital letter
+        return last.upper() if last.isalpha() else ""
+    return "+".join([*modifiers, last.lower()])

@@ -1,0 +1,48 @@
+"""Reads the markup of a guide's texts: `code` in backticks, and action ids in braces."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from typing import Literal, NamedTuple
+
+from app.ui.bindings.actions import BY_ID, Action
+
+_MARKUP = re.compile(r"`([^`]+)`|\{([\w.-]+)\}")
+_PARAMETER = re.compile(r"\{params\.(\w+)\}")
+
+
+class MarkupSpan(NamedTuple):
+    """A piece of a text, without its markup."""
+
+    text: str
+    kind: Literal["prose", "code", "key"]
+    target: str = ""
+    """For a key, the target of a click on it."""
+
+
+def with_parameters(text: str, params: object) -> str:
+    """Replace each `{params.NAME}` in `text` with the value of that parameter. An unknown name stays as it is."""
+
+    def value_of(match: re.Match[str]) -> str:
+        value = getattr(params, match[1], match[0])
+        return f"{value:g}" if isinstance(value, float) else str(value)
+
+    return _PARAMETER.sub(value_of, text)
+
+
+def spans(text: str, key_of: Callable[[Action], str], target: str = "") -> Iterator[MarkupSpan]:
+    """Split `text` at its markup. `key_of` returns an action's key, and `target` is the name for `{target}`.
+
+    Braces around anything else stay as they are.
+    """
+    text = text.replace("{target}", target or "the agent")
+    position = 0
+    for match in _MARKUP.finditer(text):
+        code, action_id = match.groups()
+        if code or action_id in BY_ID:
+            yield MarkupSpan(text[position : match.start()], "prose")
+            action = BY_ID.get(action_id)
+            yield MarkupSpan(code, "code") if action is None else MarkupSpan(key_of(action), "key", action.target)
+            position = match.end()
+    yield MarkupSpan(text[position:], "prose")

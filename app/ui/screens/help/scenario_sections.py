@@ -1,0 +1,151 @@
+"""The sections of the help that explain a scenario."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from app.ui.guides.instructions import instruction
+from app.ui.guides.markup import with_parameters
+from app.ui.screens.help.blocks import Block, Definitions, Heading, HelpSection, Paragraph
+from engine.base.commands.reference import BUILTIN
+from engine.base.viewdata.chart_guides import EVERY_CHART
+from engine.base.viewdata.guide import ChartGuide, Guide
+from engine.base.viewdata.main_view import MainViewPart
+from engine.declarations.authoring.overrides import declared_by
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.scenario import Scenario
+from engine.simulation import Simulation
+from engine.views.framing import Framer
+from scenarios.guides import guide_of
+from scenarios.presets import DEMO
+from scenarios.registry import REAL_TIME_SCENARIOS
+
+SYMBOL_CELLS = 7
+
+METRICS_LEGEND = (
+    "Totals cover the whole run, and a wide pane marks them “so far”. Rates, latencies and utilization cover a recent "
+    "window of virtual time. The small chart beside a value shows its latest samples, on a scale that starts at zero."
+)
+CONTROL_LEGEND = (
+    "After a fault, “no fault” shows the control run: the same run at the same moment, without the fault. After a "
+    "second fault, “without” shows the run that omits only that one. … means that the control run is catching up. "
+    "{compare} opens it side by side. At the repair, the status line gives the fault's cost. "
+    "The control is one run, not an average, so a difference can be luck, above all in mining."
+)
+
+
+class Topic(NamedTuple):
+    """The scenario to explain, with a run of each side. `notice` says how to reach the fault keys from here."""
+
+    kind: type[Scenario]
+    runs: Sequence[Simulation]
+    notice: str = ""
+
+
+def guide_sections(topic: Topic) -> list[HelpSection]:
+    """Return the sections that precede the keys. Some may be empty."""
+    kind, guide = topic.kind, guide_of(topic.kind)
+    return [
+        HelpSection("Scenario", kind.title, _paragraphs(guide.summary)),
+        HelpSection("Main view", "Reading the main view", list(_main_view_blocks(guide, topic.runs))),
+        HelpSection("Faults", "Faults to try", list(_fault_blocks(guide, topic))),
+        HelpSection("Metrics", "Metrics", list(_metric_blocks(topic))),
+    ]
+
+
+def reference_section(kind: type[Scenario]) -> HelpSection:
+    """Return the commands, and the scenario's other declarations."""
+    tables = {
+        f"{kind.title}: commands": [
+            (one.syntax, _with_example(one.help, one.example)) for one in declared_by(kind).user_command_specs()
+        ],
+        f"{kind.title}: Byzantine faults": [(mode.name, mode.help) for mode in kind.misbehaviours],
+        f"{kind.title}: invariants": [(spec.name, f"{spec.help} ({spec.kind})") for spec in kind.invariants],
+        f"{kind.title}: experiments": [(spec.title, f"{spec.watch} {spec.keys}") for spec in kind.experiments],
+        "Commands of every scenario": [(one.syntax, _with_example(one.help, one.example)) for one in BUILTIN],
+    }
+    blocks: list[Block] = [
+        Paragraph(
+            "Press {command} to type a command. WHO selects agents by name, pattern, role, share or count: "
+            "`a-01,a-02`, `a-*`, `30%`, `3` or `2 of miner`. MSG is a message in flight, such as `m4711`. Put "
+            "`at 4.2s` before a command to schedule it."
+        )
+    ]
+    for heading, rows in tables.items():
+        blocks += [Heading(heading), Definitions(rows)] if rows else []
+    if kind.sources:
+        blocks += [Heading("Sources"), *map(Paragraph, kind.sources)]
+    return HelpSection("Reference", "Reference", blocks)
+
+
+def _with_example(meaning: str, example: str) -> str:
+    return f"{meaning}: `{example}`" if example else meaning
+
+
+def _paragraphs(text: str) -> list[Block]:
+    return [Paragraph(paragraph) for paragraph in text.split("\n\n") if paragraph.strip()]
+
+
+def _main_view_blocks(guide: Guide, runs: Sequence[Simulation]) -> Iterator[Block]:
+    own = ChartGuide("", guide.main_view, guide.symbols)
+    shared = {chart.title: chart for chart in (*guide.charts, *_drawn_charts(runs), EVERY_CHART)}
+    for chart in (own, *shared.values()):
+        if chart.title:
+            yield Heading(chart.title)
+        yield from _paragraphs(chart.text)
+        if chart.symbols:
+            yield Definitions(list(chart.symbols.items()), SYMBOL_CELLS)
+
+
+def _drawn_charts(runs: Sequence[Simulation]) -> list[ChartGuide]:
+    parts: list[MainViewPart] = []
+    for sim in runs:
+        with suppress(*SCENARIO_ERRORS):  # the main view reports its own errors
+            view = Framer(sim).main_view()
+            parts += (*view.parts, *view.zoomed_parts)
+    return [part.guide for part in parts if part.guide]
+
+
+def _fault_blocks(guide: Guide, topic: Topic) -> Iterator[Block]:
+    if topic.kind.name not in REAL_TIME_SCENARIOS:
+        yield Paragraph(
+            "On the live screen, {next-fault} runs these faults in turn, and repairs each before the next. The last "
+            "line says what to watch. You can also inject them yourself:"
+        )
+    for fault in guide.faults:
+        yield Heading(fault.title)
+        params = topic.runs[0].params
+        steps = [
+            (instruction(step.command, topic.kind), with_parameters(step.effect, params)) for step in fault.steps()
+        ]
+        yield Definitions(
+            [("then" if number else "", " ".join(step)) for number, step in enumerate(steps)], len("then")
+        )
+    preset = (
+        "These effects are those of the `demo` preset, which the menu runs."
+        if DEMO in declared_by(topic.kind).presets
+        else ""
+    )
+    if guide.faults:
+        select = "To select an agent, click it, or press {agents} and use the arrow keys."
+        yield Paragraph(f"{topic.notice} {select} {preset}", is_remark=True)
+
+
+def _metric_blocks(topic: Topic) -> Iterator[Block]:
+    for label, sim in zip(declared_by(topic.kind).side_labels, topic.runs, strict=False):
+        rows = []
+        with suppress(*SCENARIO_ERRORS):  # the Metrics pane reports its own errors
+            rows = [
+                (view.label, f"{view.help} ({view.period})" if view.period else view.help)
+                for view in sim.declared.metric_views(sim)
+            ]
+        if rows and label:
+            yield Heading(label)
+        if rows:
+            yield Definitions(rows)
+    if topic.runs:
+        yield Paragraph(METRICS_LEGEND, is_remark=True)
+    if len(topic.runs) == 1 and not declared_by(topic.kind).external_commands:
+        yield Paragraph(CONTROL_LEGEND, is_remark=True)

@@ -1,0 +1,226 @@
+"""Explains the selection: its causal trace, the details of a message, or the inspector for an agent."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+
+from app.runs.rewinding.explainer import Explainer
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.inspector import InspectScreen
+from app.ui.screens.live.layout_presets import MAIN_VIEW, MESSAGES
+from app.ui.screens.live.message import MessageScreen, details_of_event, details_of_message
+from app.ui.screens.live.panes import LivePanes
+from app.ui.screens.live.playback import PlaybackController
+from app.ui.screens.live.selection import SelectedItem, SelectionController, TraceTarget
+from app.ui.screens.live.shown_run import ShownRun
+from app.ui.screens.live.violation import ViolationScreen
+from app.ui.screens.live.why import WhyScreen
+from engine.base.viewdata.main_view import Words
+from engine.base.viewdata.panes import Headline, MessageDetails
+from engine.declarations.authoring.validation import describe_scenario_error
+from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.runtime.events import CAUSE
+from engine.runtime.trace.trace import TraceEvent
+from engine.tools.explanation.symptom import Symptom, symptom_at, symptom_of, violated
+from engine.views.causal_chains import causal_chain, first_event_about, last_change_of_agent
+from engine.views.causes import events_of
+from engine.views.headline import BROKEN
+from widgets.inspector.message_details import item_lines, page_lines
+from widgets.kit.text import Line, format_count
+
+
+class CauseController:
+    """Shows the causes of the selection, first as numbers in the panes and then as a list in a dialog."""
+
+    NUMBERS_IN_PANES = True
+    """Whether the panes can number the causes. If not, the dialog opens at once."""
+    CAN_EXPORT = True
+
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        panes: LivePanes,
+        selection: SelectionController,
+        playback: PlaybackController,
+    ) -> None:
+        self._host = host
+        self._run = run
+        self._panes = panes
+        self._selection = selection
+        self._playback = playback
+
+    def trace_selection(self) -> None:
+        """Number the causes of the selection in the panes. If they are numbered already, list them in the dialog."""
+        if self._selection.traced is not None:
+            self._list_traced_causes(self._selection.traced)
+            return
+        item, target = self._selection.item, self._trace_target()
+        if item is not None and item.kind == "violation":
+            self._explain_violation(violated(self._run.sim, item.key))
+        elif target is None:
+            self._host.inform("A metric has no causal trace. Zoom it to see the commands marked on its chart.")
+        elif self.NUMBERS_IN_PANES:
+            self._number_causes(target)
+        else:
+            self.explain(target.event, target.description)
+
+    def _number_causes(self, target: TraceTarget) -> None:
+        """Number the causes of `target` in the panes, or list them if no visible pane has anything to number."""
+        panes, framer = self._panes, self._run.framer
+        framer.trace_back(target.key, target.event, self._run.find_event)
+        causes = framer.causes
+        if causes and causes[-1].is_proof:
+            target = target._replace(description=f"the proof of {causes[-1].thing}")
+        elif self._selection.item is None and causes and causes[-1].index != target.event:
+            target = target._replace(description=f"how it reached {target.key}")
+        is_visible = panes.is_shown(MAIN_VIEW) or (panes.is_shown(MESSAGES) and panes.messages.view_name == "network")
+        if is_visible and any(len(cause.way) > 1 or cause.is_proof for cause in causes):
+            self._selection.traced = target
+            panes.messages.sequence.causal_path = [cause.index for cause in causes]
+            self._host.draw(everything=True)
+        else:
+            self._list_traced_causes(target)
+            framer.forget_causes()
+
+    def inspect_selection(self) -> None:
+        """Show the details of the selection, or go to the selected violation. List the causes of other items."""
+        run, item, traced = self._run, self._selection.item, self._selection.traced
+        target = traced or (self._trace_target() if item is not None else None)
+        if item is not None and item.kind == "violation" and traced is None and run.sim.events != item.event:
+            self._playback.go_to_event(item.event)
+        elif item is not None and item.kind == "violation" and traced is None:
+            self._explain_violation(violated(run.sim, item.key))
+        elif target is None or (item is not None and item.kind == "pending" and item.key.startswith("timer")):
+            self._host.app.push_screen(InspectScreen(run, self._playback, self._selection.agent))
+        elif traced is not None:
+            self._list_traced_causes(traced)
+        elif item is not None and (details := self._message_details(item)):
+            self._show_page(partial(page_lines, details), lambda: self._list_causes(target))
+        elif item is not None and (words := self._item_details(item)):
+            self._show_page(partial(item_lines, words), lambda: self._list_causes(target))
+        else:
+            self._list_causes(target)
+
+    def inspect_event(self, index: int) -> None:
+        """Show the details of the message of the event `index`. For any other event, list its causes."""
+        if details := details_of_event(self._run.history, index):
+            self._show_page(partial(page_lines, details), lambda: self.explain(index))
+        else:
+            self.explain(index)
+
+    def _message_details(self, item: SelectedItem) -> MessageDetails | None:
+        """Return the details of `item` if it is a message in the Messages pane or in the main view."""
+        word, _, number = item.key.partition(" ")
+        if word == "message" and number.isdigit():
+            return details_of_message(self._run.history, int(number))
+        is_in_messages = item.kind == "event" and item.event == self._panes.messages.selected_event
+        return details_of_event(self._run.history, item.event) if is_in_messages else None
+
+    def _item_details(self, item: SelectedItem) -> Words | None:
+        """Return the scenario's details of an item of the main view, if they have lines for a dialog."""
+        sim = self._run.sim
+        try:
+            details = sim.declared.detail(sim, item.key) if item.kind == "main view" else None
+        except SCENARIO_ERRORS:  # the main view reports the error
+            return None
+        return details if details and details.dialog_lines else None
+
+    def _show_page(self, draw_page: Callable[[int], list[Line]], list_causes: Callable[[], None]) -> None:
+        dialog = MessageScreen(draw_page)
+        self._host.app.push_screen(dialog, lambda wants_causes: list_causes() if wants_causes else None)
+
+    def _list_causes(self, target: TraceTarget) -> None:
+        """List the causes of `target` without numbering them in the panes."""
+        if not self.NUMBERS_IN_PANES:
+            self.explain(target.event, target.description)
+            return
+        self._run.framer.trace_back(target.key, target.event, self._run.find_event)
+        self._list_traced_causes(target)
+        self._run.framer.forget_causes()
+
+    def explain_status_line(self, headline: Headline) -> None:
+        """Explain the violation or the stall that the status line reports, or list the causes of its event."""
+        run = self._run
+        symptom = None
+        if headline.index and headline.invariant:
+            symptom = symptom_of(run.sim, headline.invariant)
+        elif headline.index:
+            symptom = symptom_at(run.sim, headline.index)
+        if symptom is None and headline.rank == BROKEN:
+            symptom = symptom_of(run.sim, run.session.found)
+        if symptom is not None:
+            self._explain_violation(symptom)
+        elif headline.index:
+            self.explain(headline.index, headline.texts[-1])
+        else:
+            self._host.inform("The status line refers to no single event. Press w to trace the selection.")
+
+    def _explain_violation(self, symptom: Symptom) -> None:
+        export = self._host.export_trace if self.CAN_EXPORT else None
+        dialog = ViolationScreen(Explainer(self._run.history, symptom), export)
+        self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _trace_target(self) -> TraceTarget | None:
+        """Return the target of a trace of the selection, or None for a metric."""
+        trace = self._run.sim.trace
+        item = self._selection.item
+        agent = self._selection.agent
+        if item is None:
+            name = self._run.agent_name(agent)
+            return TraceTarget(f"what last changed {name}", name, last_change_of_agent(trace, agent))
+        if item.kind == "main view":
+            description = f"the causes of {self._selection.summary().name}"
+            return TraceTarget(description, item.key, self._item_event(item.key))
+        if item.kind == "metric":
+            return None
+        if item.kind == "message" and (message := self._panes.messages.selected_in_flight):
+            return TraceTarget(f"{message.label} m{message.number}, in flight", item.key, item.event)
+        if item.kind == "pending" and (pending := self._panes.messages.selected_pending):
+            if pending.is_timer:
+                return TraceTarget(f"the timer {pending.label} of {pending.agent}", "", item.event)
+            return TraceTarget(f"{pending.label} m{pending.number}, pending", item.key, item.event)
+        return TraceTarget(f"event {format_count(item.event)}", "", item.event)
+
+    def _item_event(self, key: str) -> int:
+        """Return the index of the event that explains the main view's item `key`, or 0 if none is known."""
+        sim = self._run.sim
+        word, _, number = key.partition(" ")
+        if word == "message" and number.isdigit() and (in_flight := sim.calendar.find(int(number))):
+            return in_flight[CAUSE]
+        try:
+            index = sim.declared.item_event(sim, key)
+        except SCENARIO_ERRORS as error:
+            self._host.inform(describe_scenario_error(sim.scenario, "item_event()", error))
+            index = 0
+        return index or first_event_about(sim.trace, key)
+
+    def _list_traced_causes(self, target: TraceTarget) -> None:
+        causes = self._run.framer.causes
+        events = events_of(causes, self._run.find_event)
+        if causes and causes[-1].is_proof and not events:
+            self._host.inform("This proof has no events to list: its facts are initial ones, or older than the trace.")
+        else:
+            self.explain(target.event, target.description, events)
+
+    def explain(self, index: int, description: str = "", events: list[TraceEvent] | None = None) -> None:
+        """Open the dialog with the causes of the event `index`: `events`, or by default its causal chain."""
+        run = self._run
+        events = events or causal_chain(index, run.find_event)
+        if not events:
+            self._host.inform(
+                f"Cannot trace event {format_count(index)}: it is older than the trace."
+                if index
+                else f"Cannot trace {description or 'this'}: it has not happened yet, or is older than the trace."
+            )
+            return
+        self._panes.messages.sequence.causal_path = [event.index for event in events]
+        description = description or f"event {format_count(index)}"
+        dialog = WhyScreen(run.sim, events, run.find_event, description, self._host.export_trace)
+        self._host.app.push_screen(dialog, self._go_to_chosen_event)
+
+    def _go_to_chosen_event(self, index: int | None) -> None:
+        if index is not None:
+            self._playback.go_to_event(index)
+        self._host.draw(everything=True)

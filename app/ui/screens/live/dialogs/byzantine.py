@@ -1,0 +1,94 @@
+"""The dialog that gives an agent a Byzantine fault."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from rich.table import Table
+from rich.text import Text
+from textual import on
+from textual.app import ComposeResult
+from textual.widgets import Input, OptionList
+from textual.widgets.option_list import Option
+
+from app.ui.screens.dialog import CommandDialog
+from app.ui.screens.form import Form, FormRow
+from engine.base.commands.values import quote
+from engine.declarations.misbehaviour import Dictated, Misbehaviour
+from engine.runtime.execution.executor import HONEST
+
+
+class ByzantineDialog(CommandDialog):
+    """Asks which of `modes` an agent should follow. `current` and `prefill` are mode names, with any arguments."""
+
+    HEADING = "Byzantine fault"
+
+    def __init__(self, agent: str, current: str, modes: Sequence[Misbehaviour], prefill: str = "") -> None:
+        super().__init__()
+        self.DESCRIPTION = f"Choose the behaviour of {agent}. Current behaviour: {current}."
+        self._agent = agent
+        self._current = current
+        self._modes = [Misbehaviour(HONEST, "follows the protocol"), *modes]
+        self._prefill = prefill
+        self._prefilled_name = prefill.partition(" ")[0]
+
+    def fields(self) -> ComposeResult:
+        """Yield the list of modes, and an input if one of them takes arguments."""
+        width = max(len(mode.name) for mode in self._modes)
+        yield OptionList(*(Option(_mode_row(mode, width), id=mode.name) for mode in self._modes), id="modes")
+        if any(isinstance(mode, Dictated) for mode in self._modes):
+            yield Form(FormRow("arguments", Input(id="mode-arguments", compact=True)))
+
+    def on_mount(self) -> None:
+        """Highlight the prefilled mode, or else the first fault. For a Byzantine agent the default is honest."""
+        options = self.query_one("#modes", OptionList)
+        names = [mode.name for mode in self._modes]
+        if self._prefilled_name in names:
+            options.highlighted = names.index(self._prefilled_name)
+        else:
+            options.highlighted = 1 if self._current == HONEST and len(names) > 1 else 0
+        options.call_after_refresh(options.scroll_to_highlight)
+        options.focus()
+
+    @property
+    def _highlighted_mode(self) -> Misbehaviour:
+        return self._modes[self.query_one("#modes", OptionList).highlighted or 0]
+
+    @on(OptionList.OptionHighlighted)
+    def _show_arguments(self) -> None:
+        """Show the prefilled or current arguments of the highlighted mode, or else its example."""
+        mode = self._highlighted_mode
+        name, _, arguments = (self._prefill or self._current).partition(" ")
+        for row in self.query(FormRow):
+            row.visible = isinstance(mode, Dictated)
+            if isinstance(mode, Dictated):
+                row.query_one(Input).value = arguments if arguments and name == mode.name else mode.words
+
+    @on(OptionList.OptionSelected)
+    def _accept_or_ask_for_arguments(self) -> None:
+        mode = self._highlighted_mode
+        if isinstance(mode, Dictated) and mode.name != self._prefilled_name:
+            self.query_one(Input).focus()
+        else:
+            self.action_accept()
+
+    def commands(self) -> list[str]:
+        mode = self._highlighted_mode
+        text = f"{mode.name} {self.query_one(Input).value.strip()}" if isinstance(mode, Dictated) else mode.name
+        return [f"byzantine {quote(self._agent)} {quote(text)}"]
+
+
+def is_listed(mode: str, modes: Sequence[Misbehaviour]) -> bool:
+    """Return whether a dialog that lists `modes` can give `mode`, a name with any arguments."""
+    name, _, arguments = mode.partition(" ")
+    return mode == HONEST or any(
+        one.name == name and arguments if isinstance(one, Dictated) else one.name == mode for one in modes
+    )
+
+
+def _mode_row(mode: Misbehaviour, name_width: int) -> Table:
+    table = Table.grid(padding=(0, 2), expand=True)
+    table.add_column(width=name_width)
+    table.add_column(ratio=1)
+    table.add_row(Text(mode.name), Text(mode.help))
+    return table

@@ -1,0 +1,80 @@
+"""The dialog that asks for the arguments of one command."""
+
+from __future__ import annotations
+
+from typing import ClassVar
+
+from rich.text import Text
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.content import Content
+from textual.widgets import Input, Select
+
+from app.runs.live.command_forms import AGENT_ARGUMENT_KINDS, CommandForm, is_keyword
+from app.ui.screens.dialog import CommandDialog
+from app.ui.screens.form import Form, FormRow
+from engine.base.commands.specs import ArgSpec
+
+OPTIONAL = "optional"
+
+
+class CommandFormDialog(CommandDialog):
+    """Shows the arguments of `form` with its values, and runs the command."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("enter", "accept_or_cancel", "Apply", priority=True)]
+
+    def __init__(self, form: CommandForm) -> None:
+        super().__init__()
+        self.HEADING = Content(form.title).markup
+        self.DESCRIPTION = form.help
+        self._form = form
+        self._controls = {
+            argument: _control_for(argument, value)
+            for argument, value in zip(form.args, form.values, strict=True)
+            if not is_keyword(argument)
+        }
+
+    def fields(self) -> ComposeResult:
+        with Form():
+            for argument, control in self._controls.items():
+                yield FormRow(argument.name.replace("_", " "), control, _hint_for(argument))
+
+    def on_mount(self) -> None:
+        """Focus the first required argument that is empty or is free text, or else the first that is no agent."""
+        required = [argument for argument in self._controls if not argument.optional]
+        to_write = [argument for argument in required if argument.kind == "text" or not self._value_of(argument)]
+        amounts = [argument for argument in required if argument.kind not in AGENT_ARGUMENT_KINDS]
+        if first := next(iter([*to_write, *amounts, *self._controls]), None):
+            self._controls[first].focus()
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """Leave enter to a list while it is open."""
+        return action != "accept_or_cancel" or not any(select.expanded for select in self.query(Select))
+
+    def commands(self) -> list[str]:
+        return [self._form._replace(values=tuple(map(self._value_of, self._form.args))).command()]
+
+    def _value_of(self, argument: ArgSpec) -> str:
+        control = self._controls.get(argument)
+        return control.value.strip() if control is not None and isinstance(control.value, str) else ""
+
+
+def _control_for(argument: ArgSpec, value: str) -> Input | Select[str]:
+    """Return a selector for an argument with choices, and otherwise a text input."""
+    control_id = f"argument-{argument.name}"
+    if not argument.choices:
+        return Input(value, placeholder=OPTIONAL if argument.optional else "", id=control_id, compact=True)
+    return Select(
+        [(Text(choice), choice) for choice in argument.choices],
+        value=value if value in argument.choices else Select.NULL,
+        prompt=OPTIONAL,
+        allow_blank=argument.optional,
+        id=control_id,
+        compact=True,
+    )
+
+
+def _hint_for(argument: ArgSpec) -> str:
+    """Return the help of an argument, or nothing if it only repeats the name, as in `key: the key`."""
+    words = [word for word in argument.help.casefold().split() if word not in ("a", "an", "the")]
+    return "" if words == argument.name.casefold().split("_") else argument.help

@@ -1,0 +1,111 @@
+"""The dialog that partitions the network."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import ClassVar
+
+from textual import events, on
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.widgets import Checkbox, SelectionList, Static
+
+from app.ui.screens.checkboxes import MarkedCheckbox, MarkedSelectionList
+from app.ui.screens.dialog import SPACIOUS_ROWS, CommandDialog
+from engine.base.commands.values import quote
+from engine.base.errors import CommandError
+from engine.base.plural import plural
+
+MIN_LIST_ROWS = 3
+MAX_LIST_ROWS = 20
+
+
+class PartitionDialog(CommandDialog):
+    """Asks which agents to separate from the others. It starts with `ticked`, or with the first half of `names`."""
+
+    HEADING = "Partition the network"
+    DESCRIPTION = "Ticked agents are separated from the others. Space moves an agent."
+    ACCEPT = "Partition"
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("1", "preset('halves')", "Halves", id="partition.halves"),
+        Binding("2", "preset('isolate')", "Isolate", id="partition.alone", tooltip="Isolate the selected agent"),
+        Binding("3", "preset('third')", "One third", id="partition.third"),
+        Binding("4", "preset('alternate')", "Alternate", id="partition.odd"),
+        Binding("o", "toggle_one_way", "One-way", id="partition.one_way"),
+        Binding("enter", "accept_or_cancel", "Partition", id="partition.cut", priority=True),
+        Binding("ctrl+s", "accept", "Apply", id="dialog.apply", show=False),
+    ]
+
+    def __init__(
+        self, names: Sequence[str], selected: str, ticked: Sequence[str] = (), *, one_way: bool = False
+    ) -> None:
+        super().__init__()
+        self._names = list(names)
+        self._selected_agent = selected
+        self._initially_ticked = set(ticked or names[: len(names) // 2])
+        self._initially_one_way = one_way
+
+    def fields(self) -> ComposeResult:
+        options = [(name, name, name in self._initially_ticked) for name in self._names]
+        yield MarkedSelectionList(*options, id="partition-agents", compact=True)
+        label = "One-way: drop only what ticked agents send"
+        yield MarkedCheckbox(label, self._initially_one_way, id="one-way", compact=True)
+        yield Static("", id="partition-summary", markup=False)
+
+    @property
+    def _agent_list(self) -> MarkedSelectionList:
+        return self.query_one(MarkedSelectionList)
+
+    @property
+    def _separator(self) -> str:
+        return ">" if self.query_one("#one-way", Checkbox).value else "|"
+
+    def on_mount(self) -> None:
+        self._update_summary()
+
+    def on_resize(self, event: events.Resize) -> None:
+        """Give the list the rows that the rest of the dialog leaves."""
+        other_rows = 16 if event.size.height >= SPACIOUS_ROWS else 12
+        self._agent_list.styles.max_height = max(MIN_LIST_ROWS, min(MAX_LIST_ROWS, event.size.height - other_rows))
+
+    @on(SelectionList.SelectedChanged)
+    @on(Checkbox.Changed)
+    def _update_summary(self) -> None:
+        sides = [f"{plural(len(names), 'agent')} ({_abbreviate(names)})" for names in self._split_agents()]
+        self.query_one("#partition-summary", Static).update(f"  {self._separator}  ".join(sides))
+
+    def _split_agents(self) -> tuple[list[str], list[str]]:
+        """Return the ticked agents and the others."""
+        ticked = set(self._agent_list.selected)
+        return [name for name in self._names if name in ticked], [name for name in self._names if name not in ticked]
+
+    def action_preset(self, preset: str) -> None:
+        """Tick the agents of a common partition."""
+        names = self._names
+        ticked = {
+            "halves": names[: len(names) // 2],
+            "isolate": [self._selected_agent],
+            "third": names[: max(1, len(names) // 3)],
+            "alternate": names[::2],
+        }[preset]
+        agent_list = self._agent_list
+        with self.prevent(SelectionList.SelectedChanged):
+            agent_list.deselect_all()
+            for name in ticked:
+                agent_list.select(name)
+        self._update_summary()
+
+    def action_toggle_one_way(self) -> None:
+        self.query_one("#one-way", Checkbox).toggle()
+
+    def commands(self) -> list[str]:
+        ticked, others = self._split_agents()
+        if not ticked or not others:
+            raise CommandError("Each side needs at least one agent. Press space to move one.")
+        return [f"partition {','.join(map(quote, ticked))} {self._separator} {','.join(map(quote, others))}"]
+
+
+def _abbreviate(names: Sequence[str]) -> str:
+    if len(names) <= 3:
+        return ", ".join(names) or "none"
+    return f"{names[0]}, {names[1]} … {names[-1]}"

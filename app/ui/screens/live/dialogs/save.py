@@ -1,0 +1,42 @@
+"""The dialog that saves the run as a recording."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from textual.app import ComposeResult
+from textual.widgets import Input
+
+from app.base.storage.files import check_new_file, expand_home
+from app.base.system.platforms import IS_BROWSER
+from app.ui.screens.dialog import Dialog
+from app.ui.screens.form import Form, FormRow
+from engine.base.errors import SwarmscopeError
+
+
+class SaveDialog(Dialog):
+    """Asks for a file name and passes it to `save`. It never accepts an existing file."""
+
+    HEADING = "Save the run as a recording"
+    DESCRIPTION = "A recording is a short text file. Replay it " + (
+        "by dropping it on this page." if IS_BROWSER else "with: swarmscope replay FILE"
+    )
+    ACCEPT = "Save"
+
+    def __init__(self, default_file: str, save: Callable[[str], None]) -> None:
+        super().__init__()
+        self._default_file = default_file
+        self._save = save
+
+    def fields(self) -> ComposeResult:
+        yield Form(FormRow("file", Input(self._default_file, id="save-file", compact=True)))
+
+    def action_accept(self) -> None:
+        file = expand_home(self.query_one("#save-file", Input).value.strip())
+        try:
+            check_new_file(file, "a recording")
+            self._save(file)
+        except SwarmscopeError as error:
+            self.show_error(str(error))
+        else:
+            self.dismiss()

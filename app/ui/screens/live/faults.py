@@ -1,0 +1,227 @@
+"""The fault keys: crash, restart, partition, heal, link faults, Byzantine faults and the scenario's own commands."""
+
+from __future__ import annotations
+
+from app.runs.live.command_forms import CommandForm, form_with, is_keyword
+from app.ui.guides.repairs import down_agents, link_resets
+from app.ui.screens.dialog import CommandDialog
+from app.ui.screens.live.commands import CommandController
+from app.ui.screens.live.dialogs.byzantine import ByzantineDialog, is_listed
+from app.ui.screens.live.dialogs.command_form import CommandFormDialog
+from app.ui.screens.live.dialogs.links import LinkDialog
+from app.ui.screens.live.dialogs.partition import PartitionDialog
+from app.ui.screens.live.filters import FilterController
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.selection import SelectionController
+from app.ui.screens.live.shown_run import ShownRun
+from engine.base.commands import vocabulary
+from engine.base.commands.grammar import parse
+from engine.base.commands.selection import REST
+from engine.base.commands.values import Selector, quote
+from engine.base.commands.vocabulary import Command, ScheduledCommand
+from engine.declarations.authoring.overrides import declared_by
+from engine.runtime.execution.conditions import agents_selected_by
+from engine.runtime.execution.executor import HONEST
+
+LinkCommand = (
+    vocabulary.SetLatency
+    | vocabulary.SetLoss
+    | vocabulary.SetDuplicate
+    | vocabulary.SetReorder
+    | vocabulary.SetBandwidth
+)
+PREFILLED_NOTICE = "Filled in by the tutorial: press enter"
+
+
+class FaultController:
+    """Turns a fault key into a command for the selected agent, or into a dialog that builds one."""
+
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        selection: SelectionController,
+        filters: FilterController,
+        commands: CommandController,
+    ) -> None:
+        self._host = host
+        self._run = run
+        self._selection = selection
+        self._filters = filters
+        self._commands = commands
+
+    def crash(self) -> None:
+        if self._host.refuse_if_read_only() or self._filters.refuse_if_agent_hidden():
+            return
+        name = self._selection.agent_name
+        if all(self._is_down_on_each_side(name)):
+            self._host.refuse(f"Cannot crash {name}: already down.")
+        else:
+            self._commands.run_and_draw(f"crash {quote(name)}")
+
+    def restart(self) -> None:
+        """Restart the only agent that is down, or else the selected one."""
+        if self._host.refuse_if_read_only():
+            return
+        name, down = self._selection.agent_name, down_agents(self._run.sims)
+        if len(down) == 1 and name not in down:
+            self._commands.run_and_draw(f"restart {quote(down[0])}")
+        elif self._filters.refuse_if_agent_hidden():
+            return
+        elif any(self._is_down_on_each_side(name)):
+            self._commands.run_and_draw(f"restart {quote(name)}")
+        else:
+            hint = f" Select one of the {len(down):,} agents that are down." if down else ""
+            self._host.refuse(f"Cannot restart {name}: already running.{hint}")
+
+    def _is_down_on_each_side(self, name: str) -> list[bool]:
+        """Return whether the agent with this name is down, for each side that has one."""
+        return [sim.lifecycle.is_down(sim.ids[name]) for sim in self._run.sims if name in sim.ids]
+
+    def heal(self) -> None:
+        """Heal the partitions. If there are none, repair the link faults."""
+        if self._host.refuse_if_read_only():
+            return
+        if any(sim.network.cuts for sim in self._run.sims):
+            self._commands.run_and_draw("heal")
+        elif resets := link_resets(self._run.sims):
+            self._commands.run_and_draw(*resets)
+        else:
+            self._host.inform("Nothing to heal: the network is not partitioned.")
+
+    def open_partition_dialog(self) -> None:
+        if self._host.refuse_if_read_only():
+            return
+        sim = self._run.driver.sim  # every side has the agents of the first one
+        names = [sim.names[agent] for agent in sim.present()]
+        if len(names) < 2:
+            self._host.refuse("Cannot partition the network: only one agent is left.")
+            return
+        selected = self._selection.agent_name
+        if selected not in names:
+            selected = names[0]
+        expected = self._expected_command()
+        match expected:
+            case vocabulary.Partition((side, other)) | vocabulary.OneWay(side, other) if self._is_split(side, other):
+                one_way = isinstance(expected, vocabulary.OneWay)
+                self._open_prefilled(PartitionDialog(names, selected, self._names_in(side), one_way=one_way))
+            case vocabulary.Partition() | vocabulary.OneWay():
+                self._open_prefilled(None)
+            case _:
+                self._commands.open_dialog(self._default_partition_dialog(names, selected))
+
+    def _default_partition_dialog(self, names: list[str], selected: str) -> PartitionDialog:
+        """Return the dialog with the scenario's partition preselected, or with halves if that leaves a side empty."""
+        sim = self._run.driver.sim
+        default = declared_by(self._run.scenario).default_partition(sim)
+        ticked = [sim.names[agent] for agent in sim.present() if agent in default.side]
+        if not 0 < len(ticked) < len(names):
+            return PartitionDialog(names, selected)
+        dialog = PartitionDialog(names, selected, ticked)
+        dialog.top_notice = f"Default: {default.description}"
+        return dialog
+
+    def open_link_dialog(self) -> None:
+        if self._host.refuse_if_read_only():
+            return
+        selected = self._selection.agent_name
+        expected = self._expected_command()
+        if isinstance(expected, LinkCommand):
+            self._open_prefilled(None if expected.links else LinkDialog(self._run.sim, selected, prefill=expected))
+        else:
+            self._commands.open_dialog(LinkDialog(self._run.sim, selected))
+
+    def open_dialog_for_link(self, first: int, second: int) -> None:
+        """Open the link dialog for the link between two agents."""
+        if not self._host.refuse_if_read_only():
+            link = self._run.agent_name(first), self._run.agent_name(second)
+            self._commands.open_dialog(LinkDialog(self._run.sim, self._selection.agent_name, link))
+
+    def open_byzantine_dialog(self) -> None:
+        if self._host.refuse_if_read_only():
+            return
+        scenario, sims = self._run.scenario, self._run.sims
+        modes = scenario.misbehaviours
+        name = self._selection.agent_name
+        expected = self._expected_command()
+        if isinstance(expected, vocabulary.Byzantine) and (
+            not is_listed(expected.mode, modes) or name not in self._names_in(expected.who)
+        ):
+            self._open_prefilled(None)
+            return
+        if not modes:
+            self._host.inform(f"{scenario.title} has no Byzantine faults. Use crash, freeze or slow.")
+            return
+        if all(self._is_down_on_each_side(name)):
+            self._host.refuse(f"Cannot make {name} Byzantine: it is down. Restart it, or select another agent.")
+            return
+        agents = [sim.agent(sim.ids[name]) for sim in sims if name in sim.ids]
+        current = next((agent.mode for agent in agents if agent.mode != HONEST), HONEST)
+        applicable = [mode for mode in modes if any(declared_by(mode).is_for(type(agent)) for agent in agents)]
+        if not applicable and current == HONEST:
+            eligible = [
+                agent
+                for sim in sims
+                for agent in sim.agents
+                if any(declared_by(mode).is_for(type(agent)) for mode in modes)
+            ]
+            roles = " or ".join(dict.fromkeys(agent.role for agent in eligible))
+            self._host.inform(f"{name} has no Byzantine faults. Select any {roles}.")
+            return
+        if isinstance(expected, vocabulary.Byzantine):
+            dialog = ByzantineDialog(name, current, applicable, expected.mode)
+            self._open_prefilled(dialog if is_listed(expected.mode, applicable) else None)
+        else:
+            self._commands.open_dialog(ByzantineDialog(name, current, applicable))
+
+    def open_command_form(self, form: CommandForm) -> None:
+        """Ask for the arguments of a command, or run it at once if it has none."""
+        if all(map(is_keyword, form.args)):
+            self._commands.run_and_draw(form.command())
+        else:
+            self._commands.open_dialog(CommandFormDialog(form))
+
+    # Tutorials
+
+    def open_expected_command(self) -> bool:
+        """Open the form of the scenario's command that the tutorial step asks for. Return False if it asks for none."""
+        expected = self._expected_command()
+        if not isinstance(expected, vocabulary.ScenarioCommand) or self._run.driver.runs.refusal:
+            return False
+        spec = self._commands.specs[expected.name]
+        is_offered = spec in declared_by(self._run.scenario).user_command_specs()
+        self._open_prefilled(CommandFormDialog(form_with(spec, expected.args)) if is_offered else None)
+        return True
+
+    def _expected_line(self) -> ScheduledCommand | None:
+        """Return the command that the current tutorial step asks for, with its time if it has one."""
+        tutorial = self._host.tutorial
+        return parse(tutorial.expected_command, self._commands.specs) if tutorial else None
+
+    def _expected_command(self) -> Command | None:
+        line = self._expected_line()
+        return line.command if line else None
+
+    def _open_prefilled(self, dialog: CommandDialog | None) -> None:
+        """Open `dialog`, which gives the step's command. If no dialog can give it, open the prompt with its text."""
+        line = self._expected_line()
+        assert line is not None
+        if dialog is None or line.has_trigger:
+            self._commands.open_prompt(str(line))
+        else:
+            dialog.top_notice = PREFILLED_NOTICE
+            self._commands.open_dialog(dialog)
+
+    def _is_split(self, side: Selector, other: Selector) -> bool:
+        """Return whether `side` names some of the agents, and `other` all the rest."""
+        sim = self._run.sim
+        ticked = set(self._names_in(side))
+        rest = {sim.names[agent] for agent in sim.present()} - ticked
+        return bool(ticked and rest) and (REST in other.items or set(self._names_in(other)) == rest)
+
+    def _names_in(self, selector: Selector) -> list[str]:
+        """Return the agents that `selector` names, or none if it picks any at random."""
+        if any(item.count is not None or item.share is not None for item in selector.items):
+            return []
+        sim = self._run.sim
+        return [self._run.agent_name(agent) for item in selector.items for agent in agents_selected_by(sim, item.name)]

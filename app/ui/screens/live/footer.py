@@ -1,0 +1,207 @@
+"""The footer of the live screen."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+from textual.binding import Binding
+from textual.widget import Widget
+
+from app.ui.bindings.actions import BY_ID, Action
+from app.ui.bindings.pane_keys import pane_bindings
+from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key, has_key
+from widgets.kit.clickable import clickable
+from widgets.kit.glyphs import OMITTED
+from widgets.kit.text import Line, cells, clean, clip_words, line_cells
+
+RESUME = "Resume"
+SPEED = "Speed"
+UNLABELLED_FIRST = ("pause",)
+"""The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
+BESIDE_CAPTION = ("pause", "peel", "help")
+BESIDE_PANE_KEYS = ("manual", "help", "back", "tour.back", "pause", "own", "command", "face", "export", "menu", "quit")
+"""The actions that follow the keys of a pane, the most useful first."""
+_SENTENCE_END = re.compile(r"(?<=\.) ")
+
+
+class Caption(NamedTuple):
+    """The effect of a suggested fault, after a `label` in the colour `ink` that says whether it has occurred."""
+
+    label: str
+    ink: str
+    text: str
+
+
+class LiveFooter(KeyHints):
+    """The main keys. Their positions depend only on the width and on the user's key bindings.
+
+    Actions of rank 0 are always shown. Unavailable keys are dimmed and keep their place.
+    A caption takes the place of the keys, except for those that fit at its right. A click on it acts as escape, so
+    that the keys can be restored without a keyboard. While the timeline has the focus, its legend comes first.
+    The keys of a focused pane take the place of the main keys and of a caption.
+    """
+
+    def __init__(self, actions: tuple[Action, ...]) -> None:
+        super().__init__(actions)
+        self._paused = False
+        self._unavailable: frozenset[str] = frozenset()
+        self._labels: Mapping[str, str] = {}
+        self._pane: type[Widget] | None = None
+        self._caption: Caption | None = None
+        self._legend: list[Line] = []
+
+    @property
+    def has_pane_keys(self) -> bool:
+        """Whether the footer shows the keys of a pane."""
+        return self._pane is not None
+
+    def show(
+        self, *, paused: bool, unavailable: frozenset[str], labels: Mapping[str, str], pane: type[Widget] | None
+    ) -> None:
+        """Update the label of the pause key, and dim the actions with the ids in `unavailable`.
+
+        `labels` replace those of the actions with these ids, and an empty one hides the key.
+        The keys of `pane` come first.
+        """
+        if (paused, unavailable, labels, pane) != (self._paused, self._unavailable, self._labels, self._pane):
+            self._labels = labels
+            self._pane = pane
+            self._paused = paused
+            self._unavailable = unavailable
+            self.redraw_changed()
+
+    def show_caption(self, caption: Caption | None) -> None:
+        """Draw `caption`, or only keys if it is None."""
+        if caption != self._caption:
+            self._caption = caption
+            self.redraw_changed()
+
+    def show_legend(self, entries: list[Line]) -> None:
+        """Draw these entries of the timeline's legend. Without any, draw the caption or the keys again."""
+        if entries != self._legend:
+            self._legend = entries
+            self.redraw_changed()
+
+    def _fill_line(self, line: Line, width: int) -> None:
+        if self._legend:
+            self._append_legend(line, width)
+        elif self._pane is not None:
+            self._append_pane_keys(line, self._pane, width)
+        elif self._caption is None:
+            self._append_keys(line, width)
+        else:
+            self._append_caption(line, self._caption, width)
+
+    def _hints(self) -> list[Hint]:
+        """Return the hints of the keys that are not hidden. The two keys for the speed share a label."""
+        hints = {hint.action.id: hint for hint in super()._hints() if self._labels.get(hint.action.id) != ""}
+        if "slower" in hints and "faster" in hints:
+            slower, faster = hints["slower"], hints.pop("faster")
+            hints["slower"] = Hint(f"{slower.key}/{faster.key}", slower.action._replace(label=SPEED))
+        return list(hints.values())
+
+    def _append_hints(self, line: Line, hints: Iterable[Hint]) -> None:
+        for hint in hints:
+            self._append_key(line, hint, GAP_CELLS)
+
+    def _append_legend(self, line: Line, width: int) -> None:
+        """Append the legend, and the keys that fit at its right. Entries that do not fit are counted."""
+        for count in range(len(self._legend), -1, -1):
+            legend = [piece for entry in self._legend[:count] for piece in (*entry, (" " * GAP_CELLS, "plain"))]
+            if hidden := len(self._legend) - count:
+                legend.append((f"{OMITTED} {hidden} more" + " " * GAP_CELLS, "dim"))
+            if (free := width - line_cells(legend)) >= -GAP_CELLS:
+                break
+        hints = self._hints_that_fit(free)
+        line += [*legend, (" " * (free + GAP_CELLS - sum([hint.width for hint in hints])), "plain")]
+        self._append_hints(line, hints)
+
+    def _append_caption(self, line: Line, caption: Caption, width: int) -> None:
+        free = width - cells(f"{caption.label} ")
+        text = _leading_sentences(clean(caption.text), free)
+        free -= cells(text)
+        hints: list[Hint] = []
+        for action in self._actions:
+            if action.id in BESIDE_CAPTION and has_key(self.app, action):
+                label = "Keys" if action.id == "peel" else self._with_current_label(action).label
+                hint = Hint(displayed_key(self.app, action), action._replace(label=label))
+                if hint.width <= free:
+                    hints.append(hint)
+                    free -= hint.width
+        line += clickable(BY_ID["peel"].target, [(caption.label, caption.ink), (f" {text}", "title")])
+        line.append((" " * (free + GAP_CELLS), "plain"))
+        self._append_hints(line, hints)
+
+    def _append_keys(self, line: Line, width: int) -> None:
+        hints = self._hints_that_fit(width)
+        gap = GAP_CELLS
+        essential = [action for action in self._actions if action.rank == 0 and has_key(self.app, action)]
+        if len(hints) < len(essential):
+            essential_hints = [
+                Hint(displayed_key(self.app, action), self._with_current_label(action)) for action in essential
+            ]
+            hints = _drop_labels(essential_hints, width)
+            gap = 1
+        for hint in hints:
+            self._append_key(line, hint, gap)
+
+    def _append_pane_keys(self, line: Line, pane: type[Widget], width: int) -> None:
+        """Append the keys of `pane`, and then the other keys that fit."""
+        others = [BY_ID[action_id] for action_id in BESIDE_PANE_KEYS if BY_ID[action_id] in self._actions]
+        actions = [*map(self._action_of, pane_bindings(pane)), *others]
+        hints = [Hint(displayed_key(self.app, action), self._with_current_label(action)) for action in actions]
+        hints = [hint for hint in hints if has_key(self.app, hint.action) and self._labels.get(hint.action.id) != ""]
+        free = width + GAP_CELLS
+        for hint in hints:
+            free -= hint.width
+            if free < 0:
+                break
+            self._append_key(line, hint, GAP_CELLS)
+
+    def _action_of(self, binding: Binding) -> Action:
+        display = self.app.get_key_display(Binding(binding.key.split(",")[0], ""))
+        return Action(binding.id or "", binding.key, binding.action, binding.description, "", "", 0, display)
+
+    def _append_key(self, line: Line, hint: Hint, gap: int) -> None:
+        key, action = hint
+        key_ink, label_ink = ("faint", "faint") if action.id in self._unavailable else ("accent!", "plain")
+        if action.label == SPEED:  # each of its two keys can be clicked
+            slower, action = displayed_key(self.app, action), BY_ID["faster"]._replace(label=SPEED)
+            line += [*clickable(BY_ID["slower"].target, [(slower, key_ink)]), ("/", "dim")]
+            key = displayed_key(self.app, action)
+        target = action.target if action.id in BY_ID else key  # a pane's binding is reached by its key
+        line += clickable(target, [(key, key_ink), (_padded_label(action), label_ink)])
+        line.append((" " * gap, "plain"))
+
+    def _with_current_label(self, action: Action) -> Action:
+        if action.id in self._labels:  # padded, so that the other keys stay in place
+            return action._replace(label=self._labels[action.id].ljust(len(action.label)))
+        if action.id != "pause":
+            return action
+        return action._replace(label=RESUME if self._paused else action.label.ljust(len(RESUME)))
+
+
+def _leading_sentences(text: str, width: int) -> str:
+    """Return as many sentences of `text` as fit in `width`. A long first sentence is cut after a word."""
+    sentences = _SENTENCE_END.split(text)
+    while len(sentences) > 1 and cells(" ".join(sentences)) > width:
+        sentences.pop()
+    return clip_words(" ".join(sentences), width)
+
+
+def _drop_labels(hints: list[Hint], width: int) -> list[Hint]:
+    """Remove labels from `hints` until they fit in `width` with one cell between them."""
+    action_ids = [hint.action.id for hint in hints]
+    for action_id in (*UNLABELLED_FIRST, *action_ids):
+        if sum([cells(key) + len(_padded_label(action)) + 1 for key, action in hints]) - 1 <= width:
+            break
+        if action_id in action_ids:
+            index = action_ids.index(action_id)
+            hints[index] = Hint(hints[index].key, hints[index].action._replace(label=""))
+    return hints
+
+
+def _padded_label(action: Action) -> str:
+    return f" {action.label}" if action.label else ""

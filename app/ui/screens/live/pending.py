@@ -1,0 +1,243 @@
+"""The keys of the pending view, and manual mode. They only give commands, so the run records what they do."""
+
+from __future__ import annotations
+
+from app.ui.bindings.actions import BY_ID
+from app.ui.screens.key_hints import displayed_key
+from app.ui.screens.live.causes import CauseController
+from app.ui.screens.live.commands import CommandController
+from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.layout import LayoutController
+from app.ui.screens.live.layout_presets import MESSAGES
+from app.ui.screens.live.playback import PlaybackController
+from app.ui.screens.live.selection import SelectionController
+from app.ui.screens.live.shown_run import ShownRun
+from engine.base.commands import vocabulary as c
+from engine.base.commands.values import ANY_KIND, MessagePattern, TimerPattern
+from engine.base.errors import CommandError
+from engine.base.viewdata.panes import PendingItem
+from engine.runtime.events import KIND, MESSAGE, NUMBER, TIME, Kind
+from engine.runtime.execution.matching import ARRIVING
+from engine.runtime.execution.message_edits import editable_fields
+from engine.runtime.execution.naming import EventCommands, find_pending
+from scenarios.registry import REAL_TIME_SCENARIOS
+from widgets.messages.pane import MessagesPane
+
+MESSAGE_VERBS = ("drop", "duplicate", "edit")
+"""The actions that do not apply to a timer."""
+
+
+class PendingController:
+    """Turns the keys of the pending view into commands, and runs the events that these release.
+
+    Manual mode has no state here. A run is in it while it holds all messages and timers.
+    """
+
+    def __init__(
+        self,
+        host: ScreenHost,
+        run: ShownRun,
+        messages: MessagesPane,
+        *,
+        layout: LayoutController,
+        selection: SelectionController,
+        commands: CommandController,
+        playback: PlaybackController,
+        causes: CauseController,
+    ) -> None:
+        self._host = host
+        self._run = run
+        self._messages = messages
+        self._list = messages.pending
+        self._layout = layout
+        self._selection = selection
+        self._commands = commands
+        self._playback = playback
+        self._causes = causes
+        self._is_real_time = run.scenario.name in REAL_TIME_SCENARIOS
+
+    @property
+    def is_manual(self) -> bool:
+        """Whether the run is in manual mode."""
+        return self._run.sim.holds.holds_everything
+
+    def key_labels(self) -> dict[str, str]:
+        """Return the labels that differ from the default ones at the moment, by action id."""
+        item = self._list.selected
+        labels = {"manual": "Auto"} if self.is_manual else {}
+        if item is not None and item.is_timer:
+            labels["pending.deliver"] = "Fire"
+        if item is not None and item.is_held and not self.is_manual:
+            labels["pending.hold"] = "Unhold"
+        return labels
+
+    def unavailable_keys(self) -> frozenset[str]:
+        """Return the ids of the view's keys that would have no effect now."""
+        item = self._list.selected
+        verbs = {"hold"} if self.is_manual or self._is_real_time else set()
+        if item is None or item.is_timer or self._run.driver.runs.refusal:
+            verbs.update(MESSAGE_VERBS)
+        if item is None or self._run.driver.runs.refusal:
+            verbs.update(("deliver", "hold"))
+        if item is None:
+            verbs.add("open")
+        return frozenset([f"pending.{verb}" for verb in verbs])
+
+    # Manual mode
+
+    def toggle_manual_mode(self) -> None:
+        """Hold everything, pause and show the view. In manual mode, end all holds and resume."""
+        if self._host.refuse_if_read_only():
+            return
+        try:
+            if self.is_manual:
+                self._leave_manual_mode()
+            else:
+                self._enter_manual_mode()
+        except CommandError as error:
+            self._host.refuse(error.message)
+        self._host.draw(everything=True)
+
+    def _enter_manual_mode(self) -> None:
+        """Hold everything. A message that is selected in a sequence diagram stays selected in the view."""
+        self._pause()
+        self._give(c.Hold(MessagePattern(ANY_KIND)))
+        self._give(c.Hold(TimerPattern()))
+        while self._is_start_due() and self._run.driver.step():  # an agent has no timers until it has started
+            pass
+        item = self._selection.item
+        noun, _, number = ("" if item is None else item.key).partition(" ")
+        self._show_view()
+        if not (noun in ("message", "timer") and number.isdecimal() and self._list.select(int(number))):
+            self._list.select_new_message()
+        self._selection.select_in_pane(self._messages)
+
+    def _leave_manual_mode(self) -> None:
+        self._give(c.Unhold())
+        self._selection.deselect_items()
+        self._run.driver.paused = False
+
+    def _is_start_due(self) -> bool:
+        sim = self._run.driver.sim
+        upcoming = next(iter(sim.calendar), None)
+        return upcoming is not None and upcoming[KIND] == Kind.START and upcoming[TIME] <= sim.now
+
+    # Selecting
+
+    def follow_selection(self) -> None:
+        """Pause the run, so that the item that the user has selected stays pending."""
+        self._pause()
+        self._selection.select_in_pane(self._messages)
+
+    def select_message(self, number: int) -> None:
+        """Pause the run, and select the message with this number in the view."""
+        self._pause()
+        self._undo_arrival(number)
+        self._show_view()
+        if self._list.select(number):
+            self._selection.select_in_pane(self._messages)
+        elif find_pending(self._run.sim, number) is None:
+            self._host.inform(f"m{number} has arrived or is lost. These messages and timers are still pending.")
+        else:
+            self._host.inform(f"m{number} is not in this list. Press {self._key('filter')} to filter by its receiver.")
+
+    def _undo_arrival(self, number: int) -> None:
+        """Rewind to just before the message arrived, if it did so between its last drawing and the click."""
+        sim = self._run.sim
+        if self._is_real_time or sim is not self._run.driver.sim or find_pending(sim, number) is not None:
+            return
+        arrivals = (index for index, event in sim.trace.ring.newest() if event[NUMBER] == number)
+        if (index := next(arrivals, 0)) and (event := sim.trace.ring.at(index)) and event[KIND] in ARRIVING:
+            self._run.driver.go_to(index - 1)
+
+    def _pause(self) -> None:
+        if not self._is_real_time:
+            self._run.driver.paused = True
+
+    def _show_view(self) -> None:
+        self._messages.view_name = "pending"
+        self._layout.go_to_pane(MESSAGES)
+        self._host.draw(everything=True)
+
+    # Acting on the selection
+
+    def act(self, verb: str) -> None:
+        """Deliver, drop, hold, duplicate, edit or open the selected item, or say why that is not possible."""
+        item = self._list.selected
+        if item is None:
+            self._host.inform("Select a message or a timer first, with the arrow keys or a click.")
+        elif verb == "open":
+            self._causes.inspect_selection()
+        elif not self._host.refuse_if_read_only():
+            try:
+                self._change(item, verb)
+            except CommandError as error:
+                self._host.refuse(error.message)
+            self._host.draw(everything=True)
+
+    def _change(self, item: PendingItem, verb: str) -> None:
+        target = self._commands_for(item, verb)
+        if verb == "deliver":
+            self._deliver(target)
+        elif verb == "edit":
+            self._open_edit_dialog(item, target)
+        else:
+            self._give({"drop": target.drop, "duplicate": target.duplicate, "hold": target.toggle_hold}[verb]())
+            self._run_released_events()
+
+    def _commands_for(self, item: PendingItem, verb: str) -> EventCommands:
+        """Return the commands on `item`. Raise CommandError if `verb` does not apply to it."""
+        sim = self._run.sim
+        event = find_pending(sim, item.number)
+        if event is None:
+            raise CommandError(f"{item.label} is no longer pending.")
+        if sim is not self._run.driver.sim:
+            raise CommandError("Only the messages and timers of the first side can be changed.")
+        if item.is_timer and verb in MESSAGE_VERBS:
+            raise CommandError(f"Cannot {verb} a timer. Fire it or hold it instead.")
+        if verb == "hold" and self.is_manual:
+            raise CommandError(f"Manual mode holds everything. Press {self._key('manual')} to leave it.")
+        return EventCommands(sim, event, by_number=self._is_real_time or self._run.is_side_by_side)
+
+    def _deliver(self, target: EventCommands) -> None:
+        sim = self._run.sim
+        release = sim.holds.released.get(target.event[NUMBER])
+        if release is None or release.due > sim.now:  # a rewind can stop between a command and its event
+            self._give(target.deliver_or_fire())
+        if self._is_real_time:
+            return
+        self._pause()
+        while find_pending(sim, target.event[NUMBER]) is not None and self._step_if_due():
+            pass
+        self._host.draw(everything=True)
+        self._list.select_new_message()
+        self._selection.select_in_pane(self._messages)
+
+    def _run_released_events(self) -> None:
+        while self._run.driver.paused and self._run.sim.holds.has_release_due and self._step_if_due():
+            pass
+
+    def _step_if_due(self) -> bool:
+        """Run the next event if it is due now, and summarize it in the status line. Return whether one ran."""
+        sim = self._run.sim
+        events, upcoming = sim.events, next(iter(sim.calendar), None)
+        if upcoming is not None and upcoming[TIME] <= sim.now:
+            self._playback.step_without_drawing()
+        return sim.events > events
+
+    def _open_edit_dialog(self, item: PendingItem, target: EventCommands) -> None:
+        values = editable_fields(target.event[MESSAGE])
+        if not values:
+            raise CommandError(f"{item.label} has no field that can be edited.")
+        self._pause()
+        self._commands.open_dialog(EditMessageDialog(f"{item.label} {item.sender} → {item.agent}", values, target))
+
+    def _give(self, command: c.Command) -> None:
+        text = str(command)
+        if (name := text.partition(" ")[0]) in self._commands.specs:
+            raise CommandError(f"This key needs the command {name}, which the scenario replaces with its own.")
+        self._commands.run(text)
+
+    def _key(self, action_id: str) -> str:
+        return displayed_key(self._host.app, BY_ID[action_id])

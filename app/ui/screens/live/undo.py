@@ -1,0 +1,25 @@
+"""The undo key, and its notifications."""
+
+from __future__ import annotations
+
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.shown_run import ShownRun
+from engine.base.errors import CommandError
+from engine.base.plural import plural
+from widgets.kit.text import clip_words
+
+MAX_COMMAND_CELLS = 60
+
+
+def undo_latest_action(host: ScreenHost, run: ShownRun) -> None:
+    """Undo the latest action and say so, or say why that is not possible."""
+    left = run.driver.history.branch.number
+    try:
+        first, *others = run.driver.undo()
+    except CommandError as error:
+        host.refuse(error.message)
+        return
+    more = f" and {plural(len(others), 'more command')}" if others else ""
+    kept = f" Branch {left} still has it." if left != run.driver.history.branch.number else ""
+    host.inform(f"Undid “{clip_words(first, MAX_COMMAND_CELLS)}”{more}.{kept}", timeout=6)
+    host.draw(everything=True)

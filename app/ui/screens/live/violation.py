@@ -1,0 +1,108 @@
+"""The dialog that explains a violation."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable, Iterator, Sequence
+from typing import ClassVar
+
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.containers import Vertical
+from textual.widgets import Static
+
+from app.runs.rewinding.explainer import Explainer
+from app.ui.screens.dialog_keys import DialogKeys
+from app.ui.screens.live.why import EventListScreen
+from engine.tools.explanation.builder import ViolationReport
+from widgets.kit.text import clean, clip, wrap
+
+SLICE_S = 0.03  # of replaying, between two checks for keys
+PAUSE_S = 0.001
+MAX_DETAIL_ROWS = 4
+FIXED_ROWS = 3  # the border and the title
+PADDING_CELLS = 4  # with the border
+
+
+class ViolationScreen(EventListScreen):
+    """The evidence of a violation and the faults that affected it. The replay that finds them ends with the dialog."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("w", "toggle_details", "Details", id="why.details")]
+
+    def __init__(self, explainer: Explainer, export: Callable[[Sequence[int]], None] | None = None) -> None:
+        super().__init__(explainer.sim, [], f"{explainer.symptom.title}: {explainer.symptom.detail}", export)
+        self._explainer = explainer
+        self._explanation = ViolationReport((), (), "")
+        self._shows_details = False
+        self._detail = Static(id="why-detail", markup=False)
+        self._remark = Static(id="why-remark", markup=False)
+
+    def compose(self) -> ComposeResult:
+        with Vertical(id="why-box"):
+            yield Static(f"Why: {clean(self._explainer.symptom.title)}", id="why-title", markup=False)
+            yield self._detail
+            yield self._diagram
+            yield self._causes
+            yield self._remark
+        yield DialogKeys()
+
+    def on_mount(self) -> None:
+        self._fit_height()
+        self.run_worker(self._replay())
+
+    async def _replay(self) -> None:
+        """Show the evidence as soon as it is known, and then mark the faults that were needed."""
+        explainer = self._explainer
+        if not await self._run_steps(explainer.replay(), lambda: f"Replaying the run: {explainer.progress:.0%}"):
+            return
+        self._explanation = explainer.report()
+        self._show()
+        if await self._run_steps(explainer.replay_without_faults(), lambda: "Replaying the run without each fault…"):
+            self._explanation = explainer.report()
+            self._show()
+
+    async def _run_steps(self, steps: Iterator[None], status: Callable[[], str]) -> bool:
+        """Run `steps` in slices, and show their `status`. Return False if the dialog is closed first."""
+        slice_end = time.perf_counter() + SLICE_S
+        for _ in steps:
+            if time.perf_counter() >= slice_end:
+                if (remark := status()) != self._explanation.remark:
+                    self._explanation = self._explanation._replace(remark=remark)
+                    self._fit_height()
+                await asyncio.sleep(PAUSE_S)
+                if self not in self.app.screen_stack:  # Textual removes the widgets before it cancels the worker.
+                    return False
+                slice_end = time.perf_counter() + SLICE_S
+        return True
+
+    def _show(self) -> None:
+        """Show the summary or the details. The cursor stays on its event if that is still listed."""
+        selected = self._events[self._causes.position].index if self._events else 0
+        steps = self._explanation.details if self._shows_details else self._explanation.summary
+        self._events = [step.event for step in steps]
+        position = next((at for at, event in enumerate(self._events) if event.index >= selected), 0)
+        self._show_events([step.text for step in steps], position)
+
+    def _fit_height(self) -> None:
+        """Give the sentences the rows that they need, and show the diagram only if it fits as well."""
+        width = max(1, self.size.width - PADDING_CELLS)
+        detail = wrap(clip(f"✗ {clean(self._explainer.symptom.detail)}", MAX_DETAIL_ROWS * width), width)
+        remark = wrap(self._explanation.remark, width) if self._explanation.remark and not self._shows_details else ()
+        self._detail.update("\n".join(detail))
+        self._remark.update("\n".join(remark))
+        self._remark.display = bool(remark)
+        rows = FIXED_ROWS + len(detail) + self._causes.height_for(self.size.width - 2) + len(remark)
+        with_diagram = rows + len(self._events) + 2  # its header and margin
+        self._diagram.display = bool(self._events) and with_diagram < self.size.height
+        height = with_diagram if self._diagram.display else rows
+        self.query_one("#why-box").styles.height = min(height, self.size.height - 1)
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
+        if action == "toggle_details":
+            return len(self._explanation.details) > len(self._explanation.summary)
+        return super().check_action(action, parameters)
+
+    def action_toggle_details(self) -> None:
+        self._shows_details = not self._shows_details
+        self._show()

@@ -1,0 +1,57 @@
+"""Arranges the sections of a list in columns."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import ceil
+
+from app.ui.screens.menu.entries import MenuEntry, Section
+
+Row = Section | MenuEntry | None
+"""A section's title, an entry, or a blank line."""
+
+
+def arrange(sections: Sequence[Section], count: int, max_height: int) -> list[list[Row]]:
+    """Return at most `count` columns of rows, as short as possible.
+
+    Sections stay whole if they then fit in `max_height` rows. Otherwise they continue in the next column, and the
+    columns may still be taller than `max_height`.
+    """
+    tallest = max((1 + len(section.entries) for section in sections), default=0)
+    for height in range(tallest, max_height + 1):
+        columns = _pack(sections, height)
+        if len(columns) <= count:
+            return columns
+    height = max(2, ceil(sum(len(section.entries) for section in sections) / count))
+    while len(columns := _fill_columns(sections, height)) > count:
+        height += 1
+    return columns
+
+
+def _pack(sections: Sequence[Section], height: int) -> list[list[Row]]:
+    """Put each section into the first column that has room for all of it."""
+    columns: list[list[Row]] = []
+    for section in sections:
+        rows: list[Row] = [section, *section.entries]
+        column = next((column for column in columns if len(column) + 1 + len(rows) <= height), None)
+        if column is None:
+            columns.append(rows)
+        else:
+            column += [None, *rows]
+    return columns
+
+
+def _fill_columns(sections: Sequence[Section], height: int) -> list[list[Row]]:
+    """Fill one column after the other. A title always stays with its first entry."""
+    columns: list[list[Row]] = []
+    for section in sections:
+        first, *others = section.entries
+        if columns and len(columns[-1]) + 3 <= height:
+            columns[-1] += [None, section, first]
+        else:
+            columns.append([section, first])
+        for entry in others:
+            if len(columns[-1]) == height:
+                columns.append([])
+            columns[-1].append(entry)
+    return columns

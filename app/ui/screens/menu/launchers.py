@@ -1,0 +1,160 @@
+"""Launchers turn a menu entry and the user's parameter overrides into a session or a shell command."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from msgspec.structs import replace
+
+from app.base.storage.files import shell_quote
+from app.program import PROGRAM
+from app.runs.live.session import Session, experiment_session, play_command
+from scenarios.inputs.access import listed_scenarios
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import SCENARIOS, find
+
+if TYPE_CHECKING:
+    from app.runs.live.recent import RecentRun
+    from engine.declarations.decorators import Experiment
+    from engine.declarations.scenario import Scenario
+
+
+class Overrides(NamedTuple):
+    """The valid values that the user changed in the parameter form."""
+
+    params: Mapping[str, str] = {}
+    seed: int | None = None
+
+
+UNCHANGED = Overrides()
+
+
+class Launcher(ABC):
+    """Starts one kind of run. Launchers with the same `key` share their overrides."""
+
+    def __init__(self, scenario: str, key: str, seed: int | None = None) -> None:
+        self.scenario = scenario
+        self.key = key
+        self.default_seed = seed
+
+    @property
+    def can_load(self) -> bool:
+        """Whether the scenario may be loaded for a preview. A user's Python file runs only when its run is started."""
+        return self.scenario in SCENARIOS or self.scenario in listed_scenarios()
+
+    @property
+    def kind(self) -> type[Scenario]:
+        """The scenario's class, imported on first use."""
+        return find(self.scenario)
+
+    @property
+    def title(self) -> str:
+        """The scenario's title."""
+        return self.kind.title
+
+    @abstractmethod
+    def default_params(self) -> Mapping[str, Any]:
+        """Return the parameter values that the run has without overrides."""
+
+    @abstractmethod
+    def session(self, overrides: Overrides) -> Session:
+        """Return the session to play. Raises SwarmscopeError if its script or recording cannot be read."""
+
+    @abstractmethod
+    def command(self, overrides: Overrides) -> str:
+        """Return the shell command that starts the same run."""
+
+    def params(self, overrides: Overrides) -> dict[str, Any]:
+        """Return the default parameter values with `overrides` applied."""
+        return {**self.default_params(), **overrides.params}
+
+    def seed(self, overrides: Overrides) -> int | None:
+        """Return the seed of the run, or None for a random one."""
+        return self.default_seed if overrides.seed is None else overrides.seed
+
+    def preview_params(self, overrides: Overrides) -> dict[str, Any]:
+        """Return the parameter values of the preview."""
+        return self.params(overrides)
+
+    def hunt_params(self, overrides: Overrides) -> dict[str, Any]:
+        """Return the parameter values that a fault search keeps fixed."""
+        return self.params(overrides)
+
+
+class DemoLauncher(Launcher):
+    """Runs a scenario with its demo preset."""
+
+    def __init__(self, scenario: str) -> None:
+        super().__init__(scenario, key=scenario)
+
+    def default_params(self) -> Mapping[str, Any]:
+        return with_preset(self.kind, DEMO, {})
+
+    def session(self, overrides: Overrides) -> Session:
+        return Session(self.scenario, self.params(overrides), overrides.seed)
+
+    def command(self, overrides: Overrides) -> str:
+        # `play` selects the demo preset by itself only when it gets no other option.
+        preset = None if overrides == UNCHANGED else DEMO
+        return play_command(self.scenario, overrides.params, overrides.seed, preset=preset)
+
+    def hunt_params(self, overrides: Overrides) -> dict[str, Any]:
+        """Return only the overrides: a fault search needs short runs, and the demo preset never ends."""
+        return dict(overrides.params)
+
+
+class ExperimentLauncher(Launcher):
+    """Runs an experiment: as a tutorial if it has steps, otherwise with its script."""
+
+    def __init__(self, scenario: str, experiment: Experiment) -> None:
+        if experiment.steps:
+            super().__init__(scenario, key=f"{scenario} tutorial {experiment.name}", seed=experiment.seed)
+        else:
+            super().__init__(scenario, key=f"{scenario} experiment {experiment.name}")
+        self.experiment = experiment
+
+    def default_params(self) -> Mapping[str, Any]:
+        return self.experiment.params
+
+    def session(self, overrides: Overrides) -> Session:
+        return experiment_session(self.scenario, self.kind, self.experiment, overrides.params, overrides.seed)
+
+    def command(self, overrides: Overrides) -> str:
+        return play_command(self.scenario, overrides.params, overrides.seed, self.experiment)
+
+    def preview_params(self, overrides: Overrides) -> dict[str, Any]:
+        """Return the demo preset: many experiments are idle until their script or the user acts."""
+        return with_preset(self.kind, DEMO, overrides.params)
+
+
+class SavedRunLauncher(Launcher):
+    """Replays a saved run. With overrides, it starts a new run that has the saved run's other parameters."""
+
+    def __init__(self, run: RecentRun) -> None:
+        super().__init__(run.scenario, key=run.file or repr(run.inputs), seed=run.seed)
+        self.run = run
+
+    @property
+    def title(self) -> str:
+        return self.run.title
+
+    def default_params(self) -> Mapping[str, Any]:
+        return self.run.params
+
+    def session(self, overrides: Overrides) -> Session:
+        from app.runs.live.replays import open_replay_session
+        from scenarios.launch import read_script
+
+        session = Session(self.scenario, self.params(overrides), self.seed(overrides))
+        if overrides != UNCHANGED:
+            return session
+        if self.run.file:
+            return open_replay_session(self.run.file_with_branch, self.scenario)
+        return replace(session, script=tuple(read_script("\n".join(self.run.script), self.kind)))
+
+    def command(self, overrides: Overrides) -> str:
+        if self.run.file and overrides == UNCHANGED:
+            return f"{PROGRAM} replay {shell_quote(self.run.file_with_branch)}"
+        return play_command(self.scenario, self.params(overrides), self.seed(overrides))

@@ -1,0 +1,68 @@
+"""Which list the menu shows: the current tab, or one scenario's tutorials or experiments on top of it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from app.ui.screens.menu.entries import EntrySource
+from app.ui.screens.menu.scenarios_tab import ScenarioSource
+
+SCENARIOS_TAB = "Scenarios"
+TUTORIALS_TAB = "Tutorials"
+SAVED_RUNS_TAB = "Saved runs"
+TABS = (SCENARIOS_TAB, TUTORIALS_TAB, SAVED_RUNS_TAB)
+
+
+@dataclass
+class Location:
+    """A list, and the key of the entry that was last selected in it."""
+
+    tab: str
+    source: EntrySource
+    selected: str | None = None
+
+
+class Navigation:
+    """Creates each tab's list on first use, and remembers its selection.
+
+    `shortcuts` are the keys of the featured scenarios, and `open_key` is the key that opens a file.
+    """
+
+    def __init__(self, shortcuts: Sequence[str], open_key: str) -> None:
+        self._open_key = open_key
+        self._tabs = {SCENARIOS_TAB: Location(SCENARIOS_TAB, ScenarioSource(shortcuts))}
+        self._parent: Location | None = None
+        self.current = self._tabs[SCENARIOS_TAB]
+
+    @property
+    def is_nested(self) -> bool:
+        """Whether the list is that of one scenario's tutorials or experiments."""
+        return self._parent is not None
+
+    def open_tab(self, tab: str) -> None:
+        if tab not in self._tabs:
+            self._tabs[tab] = Location(tab, self._create_source(tab))
+        self._parent = None
+        self.current = self._tabs[tab]
+
+    def open_experiments(self, scenario: str, *, as_tutorials: bool, selected: str | None = None) -> None:
+        """Show the tutorials or experiments of `scenario`, with the cursor on the one named `selected`."""
+        from app.ui.screens.menu.tutorials_tab import ExperimentSource, TutorialSource
+
+        source = TutorialSource(scenario) if as_tutorials else ExperimentSource(scenario)
+        self._parent = self._parent or self.current
+        self.current = Location(TUTORIALS_TAB, source, f"{scenario} {selected}" if selected else None)
+
+    def back(self) -> None:
+        """Return from a scenario's tutorials to the list that opened them, or from any tab to the first."""
+        self.open_tab(self._parent.tab if self._parent else SCENARIOS_TAB)
+
+    def _create_source(self, tab: str) -> EntrySource:
+        if tab == TUTORIALS_TAB:
+            from app.ui.screens.menu.tutorials_tab import CourseSource
+
+            return CourseSource()
+        from app.ui.screens.menu.saved_runs_tab import SavedRunSource
+
+        return SavedRunSource(self._open_key)

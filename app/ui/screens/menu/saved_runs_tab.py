@@ -1,0 +1,70 @@
+"""The Saved runs tab: recent runs and recordings, newest first."""
+
+from __future__ import annotations
+
+import time
+from itertools import groupby
+
+from app.base.system.platforms import IS_BROWSER
+from app.runs.live.recent import RecentRun, format_age, recent_runs
+from app.ui.screens.menu.entries import MenuEntry, Section, matches
+from app.ui.screens.menu.launchers import SavedRunLauncher
+from scenarios.inputs.access import is_visitor
+
+SCRIPT_LINES = 3  # commands of a run's script that the heading shows
+HINTS = (("menu.go-on", "Replay"), ("menu.compare", "Compare"), ("menu.open", "Open file"))
+
+
+class SavedRunSource:
+    """Lists the saved runs by day. `open_key` is the key that opens a file."""
+
+    def __init__(self, open_key: str) -> None:
+        self._open_key = open_key
+
+    def sections(self, query: str) -> list[Section]:
+        now = time.time()
+        runs = [
+            run for run in recent_runs() if matches(query, _run_label(run), run.scenario, run.file, *_run_details(run))
+        ]
+        days = groupby(runs, key=lambda run: format_age(run.at, now))
+        return [Section(day, [_menu_entry(run) for run in same_day]) for day, same_day in days]
+
+    def empty_text(self, query: str) -> str:
+        if query:
+            return f'No saved runs match "{query}".'
+        if IS_BROWSER:
+            return (
+                "No saved runs yet. Runs appear here after you leave them.\nDrop a recording on this page to open it."
+            )
+        if is_visitor():
+            return "No saved runs yet. Runs appear here after you leave them, until you close this tab."
+        return (
+            "No saved runs yet. Runs appear here after you leave them.\n"
+            f"Press {self._open_key} to open a recording or a sweep folder."
+        )
+
+
+def _menu_entry(run: RecentRun) -> MenuEntry:
+    launcher = SavedRunLauncher(run)
+    return MenuEntry(
+        key=launcher.key,
+        label=_run_label(run),
+        launcher=launcher,
+        title=run.title,
+        subtitle=f"seed {run.seed}",
+        summary=_run_details(run),
+        hints=HINTS,
+        note=(run.figure, "dim"),
+    )
+
+
+def _run_label(run: RecentRun) -> str:
+    return f"{run.title}, seed {run.seed}"
+
+
+def _run_details(run: RecentRun) -> tuple[str, ...]:
+    """Return the run's outcome, its parameters and the start of its script, one paragraph each."""
+    outcome = ", ".join(filter(None, [run.about, run.figure]))
+    params = " ".join(f"{name}={value}" for name, value in run.params.items())
+    script = "; ".join(run.script[:SCRIPT_LINES])
+    return tuple(filter(None, [outcome, params, script]))

@@ -1,0 +1,36 @@
+"""The search line above the menu's footer."""
+
+from __future__ import annotations
+
+from typing import ClassVar
+
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.containers import Horizontal
+from textual.widgets import Input, Label
+
+from app.ui.screens.key_hints import hint_content
+from app.ui.screens.menu.entry_list import EntryList
+
+
+class SearchBar(Horizontal):
+    """A text field that filters the list. Up and Down move the list's cursor while the field has the focus."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("up", "move(-1)", "Up", show=False, id="search.up"),
+        Binding("down", "move(1)", "Down", show=False, id="search.down"),
+    ]
+
+    def __init__(self, entries: EntryList, clear_key: str) -> None:
+        super().__init__()
+        self._entries = entries
+        self._clear_key = clear_key
+        self.input = Input(placeholder="name, description or tag", id="menu-find", compact=True)
+
+    def compose(self) -> ComposeResult:
+        yield Label("Search", id="menu-search-prompt")
+        yield self.input
+        yield Label(hint_content(f"`{self._clear_key}` Clear"), id="menu-search-hint")
+
+    def action_move(self, step: int) -> None:
+        self._entries.action_move(step)

@@ -1,0 +1,114 @@
+"""The screen for a sweep folder: a chart of the results, and a list of its points."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from textual import on
+from textual.app import ComposeResult
+from textual.binding import Binding
+
+from app.runs.live.session import Session
+from app.runs.sweeps.folder import SweepFolder
+from app.runs.sweeps.report import summarize
+from app.runs.sweeps.results import plan_stored_sweep, read_results
+from app.ui.screens.dialog_keys import DialogKeys
+from app.ui.screens.interfaces import app_services
+from app.ui.screens.sized import SizedScreen
+from engine.base.errors import SwarmscopeError
+from engine.base.plural import plural
+from engine.base.viewdata.formatting import format_metric
+from engine.base.viewdata.sweep import ChartPoint, PointRow, SweepChart, SweepPlot
+from engine.tools.sweep.charts import chart_point
+from engine.tools.sweep.plan import Job
+from engine.tools.sweep.ranges import format_value
+from engine.tools.sweep.samples import PointSummary, Samples
+from scenarios.launch import read_script
+from widgets.kit.line_list import LineList
+from widgets.kit.pane import Pane
+from widgets.sweep.points import ChartDrawing, PointList
+
+
+class SweepScreen(SizedScreen):
+    """Shows a stored sweep. Enter on a point plays its run that is closest to the median."""
+
+    BINDINGS = [Binding("escape,q,m", "close", "Back", id="swept.close")]  # noqa: RUF012
+
+    def __init__(self, folder: str) -> None:
+        """Raises SwarmscopeError for a folder without a sweep."""
+        super().__init__()
+        self._results = read_results(SweepFolder(Path(folder)))
+        report = summarize(self._results, None)
+        self._chart = report.chart
+        samples = report.samples
+        summaries = samples.summaries()
+        self._jobs = [_run_nearest_median(samples, point) for point in summaries]
+        self._points = tuple(
+            [_point_row(samples, point, job, self._chart) for point, job in zip(summaries, self._jobs, strict=True)]
+        )
+        self._title = f"{self._results.title}: {plural(report.runs, 'run')}"
+
+    def compose(self) -> ComposeResult:
+        yield from super().compose()
+        yield Pane(ChartDrawing(self._chart), title=self._title, id="sweep-picture")
+        yield Pane(PointList(self._points), title="Points", id="sweep-points")
+        yield DialogKeys()
+
+    def on_mount(self) -> None:
+        self.query_one("#sweep-points", Pane).set_hint("`enter` opens the run nearest to the median")
+        self.focus_default()
+        self._highlight(0)
+
+    def focus_default(self) -> None:
+        self.set_focus(self.query_one(PointList))
+
+    @on(LineList.Moved)
+    def _highlight_point_under_cursor(self, event: LineList.Moved) -> None:
+        self._highlight(event.index)
+
+    def _highlight(self, index: int) -> None:
+        if self._points:
+            self.query_one(ChartDrawing).highlight(self._points[index].chart_point)
+
+    @on(LineList.Activated)
+    def _play_run_of_point(self, event: LineList.Activated) -> None:
+        """Play the run of a point."""
+        job = self._jobs[event.index]
+        spec = self._results.spec
+        try:
+            sweep = plan_stored_sweep(self._results.folder, spec)
+        except SwarmscopeError as error:
+            self.notify(str(error), title="Cannot open this run", severity="error", timeout=15)
+            return
+        script = tuple(read_script(spec.script, sweep.scenario_class))
+        app_services(self.app).play(Session(spec.scenario, job.params, job.seed, script))
+
+    def action_close(self) -> None:
+        self.dismiss()
+
+
+def _run_nearest_median(samples: Samples, point: PointSummary) -> Job:
+    """Return the run of `point` whose value is closest to the median, or its first run if none has a value."""
+    seed = samples.plan.seeds[0]
+    if point.percentiles is not None:
+        runs = samples.values[tuple([point.params[name] for name in samples.names])]
+        median = point.percentiles.median
+        _, seed = min([(abs(value - median), seed) for seed, value in runs.items() if value is not None])
+    return Job({**{axis.name: axis.values[0] for axis in samples.plan.axes}, **point.params}, seed)
+
+
+def _point_row(samples: Samples, point: PointSummary, job: Job, chart: SweepChart | None) -> PointRow:
+    params = "  ".join([f"{name}={format_value(value)}" for name, value in point.params.items()])
+    value = format_metric(point.estimate and point.estimate.value, percent=samples.is_share)
+    if point.missing:
+        value += f" ({plural(point.missing, 'run')} without a value)"
+    dot = _chart_dot(point, chart) if isinstance(chart, SweepPlot) else None
+    return PointRow(params or "all runs", f"{samples.metric.label} {value}", f"opens seed {job.seed}", dot)
+
+
+def _chart_dot(point: PointSummary, plot: SweepPlot) -> ChartPoint | None:
+    """Return the chart's dot for `point`, or None if it has none or that dot combines several points."""
+    x_value = point.params[plot.x_label]
+    x = float(plot.categories.index(format_value(x_value))) if plot.categories else float(x_value)
+    expected = chart_point(x, point)
+    return next((dot for curve in plot.curves for dot in curve.points if dot == expected), None)

@@ -1,0 +1,62 @@
+"""Which parameters a form lists first, and which it folds away."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+from msgspec.structs import replace
+
+from app.ui.screens.fields import SEED
+from engine.base.errors import SwarmscopeError
+from engine.declarations.ignored_params import ignored_names
+from engine.declarations.params import NetworkParams, ParamSpec, read_params, read_value, specs
+from engine.runtime.topology.placement import overridden_params, size_parameters
+
+if TYPE_CHECKING:
+    from engine.declarations.scenario import Scenario
+
+
+class FormParameters:
+    """The seed and the parameters of the scenario `kind`, in a form that starts with `params` and `seed`."""
+
+    def __init__(self, kind: type[Scenario], params: Mapping[str, Any], seed: int | None) -> None:
+        self.kind = kind
+        self._params = params
+        try:
+            self.size_names = size_parameters(kind, params)
+        except SwarmscopeError:  # a saved run may have values that the scenario rejects
+            self.size_names = []
+        first = [SEED.name, *self.size_names]
+        defaults = {**params, SEED.name: "" if seed is None else seed}
+        every = [_with_default(spec, defaults) for spec in (SEED, *specs(kind.Params))]
+        self.specs = sorted(every, key=lambda spec: first.index(spec.name) if spec.name in first else len(first))
+        """The seed, the parameters that set the size, and then the others, each with its initial value as default."""
+
+    def values(self, texts: Mapping[str, str]) -> dict[str, Any]:
+        """Return the parameters, without the seed, after the user has typed `texts`. They may be invalid."""
+        return {**self._params, **{name: text for name, text in texts.items() if name != SEED.name}}
+
+    def without_effect(self, texts: Mapping[str, str]) -> set[str] | None:
+        """Return the parameters that have no effect after the user has typed `texts`, or None if a value is invalid."""
+        params = self.values(texts)
+        try:
+            values = read_params(self.kind.Params, params, self.kind.name)
+            overridden = overridden_params(self.kind, params)
+        except SwarmscopeError:
+            return None
+        return {*overridden, *(ignored_names(values) if isinstance(values, NetworkParams) else ())}
+
+
+def _with_default(spec: ParamSpec, defaults: Mapping[str, Any]) -> ParamSpec:
+    """Return `spec` with its value in `defaults`, in a form that its field can show.
+
+    A saved run stores yes/no values as text, and may have a choice that the scenario does not offer.
+    """
+    if spec.name not in defaults:
+        return spec
+    value = defaults[spec.name]
+    try:
+        return replace(spec, default=read_value(spec, value) if spec.type in ("yes/no", "choice") else value)
+    except SwarmscopeError:
+        return spec

@@ -1,0 +1,101 @@
+"""Tests of the differences on Windows. `.ci/windows` also tries whole commands there."""
+
+import io
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from app.base.config.settings_file import settings_file
+from app.base.storage.state import state_directory
+from app.base.system import platforms
+from app.base.system.platforms import is_terminal, quote_windows_word, quote_word
+from app.entry.commandline import cli
+from app.runs.recordings import inputs
+from tests.support.cli import command_error
+from tests.support.examples import RELAY
+
+BALLOTS = "# NUMBER ALTERNATIVES: 2\n# ALTERNATIVE NAME 1: Tea\n# ALTERNATIVE NAME 2: Coffee\n4: 1,2\n5: 2,1\n"
+
+
+@pytest.mark.parametrize(
+    ("word", "quoted"),
+    [
+        ("runs/größe-2.swarm", "runs/größe-2.swarm"),
+        ("loss=5%", "loss=5%"),
+        ("", '""'),
+        (r"runs\h.swarm", r'"runs\h.swarm"'),
+        ("agents=8,16", '"agents=8,16"'),
+        ("a&b's", '"a&b\'s"'),
+        ("my runs\\", r'"my runs\\"'),
+        ('input={"a": 1}', '"input={""a"": 1}"'),
+    ],
+)
+def test_a_word_is_quoted_for_the_shells_of_windows(word, quoted):
+    assert quote_windows_word(word) == quoted
+
+
+def test_the_systems_shell_passes_quoted_words_unchanged():
+    words = ["my run.swarm", "a'b", "a&b|c", 'input={"a": "b & c"}', "my runs\\", "1,2", ""]
+    command = [sys.executable, "-I", "-S", "-c", "import sys; print(sys.argv[1:])", *words]
+    result = subprocess.run(" ".join(map(quote_word, command)), shell=True, capture_output=True, text=True, check=True)
+    assert result.stdout == f"{words}\n"
+
+
+def test_the_null_device_is_not_a_terminal():
+    with Path(os.devnull).open(encoding="utf-8") as stream:
+        assert not is_terminal(stream)
+
+
+def test_the_tests_do_not_use_the_files_of_the_user(tmp_path_factory):
+    for path in (settings_file(), state_directory(), inputs.user_cache_path("swarmscope"), Path.home()):
+        assert path.is_relative_to(tmp_path_factory.getbasetemp())
+
+
+def test_redirected_output_on_windows_is_utf_8_with_line_feeds(monkeypatch):
+    output = io.TextIOWrapper(io.BytesIO(), encoding="cp1252", newline="\r\n")
+    monkeypatch.setattr(cli, "IS_WINDOWS", True)
+    monkeypatch.delenv("PYTHONIOENCODING", raising=False)
+    monkeypatch.setattr(sys, "stdout", output)
+    assert cli.main(["worksheet", "raft", "leader"]) == 0
+    text = output.buffer.getvalue().decode()
+    assert not text.isascii() and "\r" not in text
+
+
+@pytest.mark.parametrize(
+    "command", ["serve", "node -w echo -- python", "watch redis redis://127.0.0.1 --workers 1 -- python"]
+)
+def test_a_command_that_needs_posix_points_to_wsl(capsys, monkeypatch, command):
+    monkeypatch.setattr(platforms, "IS_WINDOWS", True)
+    assert command_error(capsys, *command.split()).endswith("on Windows, use WSL")
+
+
+@pytest.fixture(params=["/", "\\"])
+def separator(request, tmp_path, monkeypatch):
+    """Work in an empty folder, and store paths as this release does, or as 0.3.0 did on Windows."""
+    monkeypatch.chdir(tmp_path)
+    if request.param != "/":
+        monkeypatch.setattr("app.runs.recordings.header.portable_path", lambda path: path.replace("/", "\\"))
+    return request.param
+
+
+@pytest.mark.parametrize("embedded_bytes", [10, 10_000])
+def test_an_input_file_is_found_by_its_stored_path(run_cli, monkeypatch, separator, embedded_bytes):
+    monkeypatch.setattr(inputs, "MAX_EMBEDDED_BYTES", embedded_bytes)
+    Path("data").mkdir()
+    Path("data/lunch.soc").write_text(BALLOTS, encoding="utf-8")
+    run_cli(f"run voting -p profile={Path('data/lunch.soc')} --record run.swarm")
+    assert f"profile=data{separator}lunch.soc" in Path("run.swarm").read_text(encoding="utf-8")
+    run_cli("replay run.swarm --verify")
+
+
+def test_a_scenario_file_is_found_by_its_stored_path(run_cli, tmp_path, monkeypatch, separator):
+    monkeypatch.setattr("app.ui.settings.settings.settings_file", lambda: tmp_path / "settings.toml")
+    Path("settings.toml").write_text(f"[trust]\nfolders = ['{tmp_path}']", encoding="utf-8")
+    Path("mine").mkdir()
+    Path("mine/relay.py").write_text(RELAY, encoding="utf-8")
+    run_cli(f"run {Path('mine/relay.py')} --record run.swarm")
+    assert f"scenario mine{separator}relay.py" in Path("run.swarm").read_text(encoding="utf-8")
+    run_cli("replay run.swarm --verify")

@@ -1,0 +1,136 @@
+"""`swarmscope check`: each check passes a correct scenario and detects a planted bug."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+
+import pytest
+
+from app.entry.commandline import check
+from app.entry.commandline.check import CHECKS, Check, Subject
+from app.entry.commandline.cli import main
+from scenarios.registry import find
+
+SOUND = '''\
+"""Agents that pass words around."""
+
+from typing import Annotated
+
+from swarmscope import Agent, Experiment, InvariantSpec, MetricSpec, NetworkParams, Scenario, Step, param, world_of
+from swarmscope import FaultToTry, Guide
+
+SEEN = []
+
+
+class Params(NetworkParams, frozen=True, kw_only=True):
+    agents: Annotated[int, param("how many agents", low=2, high=1000)] = 5
+
+
+class Speaker(Agent):
+    durable = ("heard",)
+
+    def __init__(self):
+        self.heard = 0
+
+    def on_start(self):
+        self.say(["once", "upon", "a", "time"])
+
+    def on_message(self, sender, message):
+        self.heard += 1
+        self.say(message)
+
+    def say(self, words):
+        self.ctx.note("said", loud=False)
+        self.ctx.send(self.rng.below(self.ctx.agents_so_far), words)
+
+
+class Words(Scenario):
+    name = "words"
+    title = "Words"
+    description = "How words go around."
+    Params = Params
+    metrics = (MetricSpec("heard", "words heard"),)
+    invariants = (InvariantSpec("calm", "safety", "nobody is loud", "too_loud", on="said"),)
+    experiments = (Experiment("hear", "Hear", "", steps=(Step("words", "", "heard >= 9", "{heard} were heard."),)),)
+    guide = Guide(faults=(FaultToTry("Lose everything", "loss 100%", "The agents fall silent.", stops="said"),))
+
+    def population(self):
+        return [(f"s-{i + 1}", "speaker") for i in range(self.params.agents)]
+
+    def create(self, name, role):
+        return Speaker()
+
+    def measure(self, sim):
+        return {"heard": sum(agent.heard for agent in sim.agents)}
+
+    def too_loud(self, sim, note, memory):
+        return "it was loud" if note.data["loud"] else ""
+'''
+
+SAYS = "        self.say(message)"
+MISTAKES = {
+    "tours": ("heard >= 9", "heard < 0", "does not complete"),
+    "guide": ("loss 100%", "loss 0%", "'loss 0%' does not stop 'said'"),
+    "explained": ('"words heard"', '""', "the metric heard has no help"),
+    "displays": ('    durable =', '    from swarmscope import AgentDisplay, Field\n'
+                 '    display = AgentDisplay(Field("herd", "words heard"))\n    durable =', "did you mean 'heard'?"),
+    "undisturbed": ("loud=False", "loud=self.heard > 9", "the invariant calm is broken at"),
+    "repeatable": (SAYS, "        self.say(sorted({'a', 'b', 'c', 'd'}, key=hash))\n        "
+                   "self.ctx.set_timer('x', hash('x') % 999)", "run in another process; avoid `hash()`"),
+    "checkpoints": (SAYS, f"        SEEN.append(1)\n        if len(SEEN) % 7:\n    {SAYS}",
+                    "the events differ when the run is"),
+    "looking": ("    def too_loud", "    def agent_row(self, sim, agent):\n        sim.agents[0].heard += 1\n"
+                "        return super().agent_row(sim, agent)\n\n    def too_loud",
+                "the metric heard differs when the run is displayed"),
+    "messages": (SAYS, f"        message.append('more')\n{SAYS}", "modifies a list in flight"),
+    "topologies": ("self.rng.below(self.ctx.agents_so_far)", "self.ctx.neighbours[3]", "raises IndexError"),
+    "sizes": ("self.heard += 1", "self.heard += 1 // (self.ctx.agents_so_far - 2)", "raises ZeroDivisionError"),
+    "faults": ("    def say(", "    def on_restart(self):\n        self.lost\n\n    def say(", "raises AttributeError"),
+    "safety": ("loud=False", "loud=world_of(self).lifecycle.is_down(0)", "the invariant calm is broken at"),
+    "invariants": ('on="said"', 'on="says"', "listens for 'says' notes, which never occur"),
+}  # fmt: skip
+Write = Callable[[str, str], str]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("check", CHECKS, ids=lambda check: check.name)
+def test_each_check_passes_correct_code_and_detects_its_bug(check: Check, write: Write) -> None:
+    sound = write("sound.py", SOUND)
+    assert check.find(Subject(sound, find(sound), {})) is None
+    right, wrong, words = MISTAKES[check.name]
+    assert right in SOUND
+    mistaken = write("mistaken.py", SOUND.replace(right, wrong))
+    problem = check.find(Subject(mistaken, find(mistaken), {}))
+    assert problem is not None and words in problem.description
+
+
+@pytest.mark.integration
+def test_a_reported_script_reproduces_the_problem(write: Write, capsys: pytest.CaptureFixture[str]) -> None:
+    right, wrong, _ = MISTAKES["faults"]
+    file = write("mistaken.py", SOUND.replace(right, wrong))
+    assert main(["check", file, "-p", "agents=3", "--json"]) == 1
+    checks = {one["name"]: one for one in json.loads(capsys.readouterr().out)["checks"]}
+    assert [name for name, one in checks.items() if not one["passed"]] == ["faults"]
+    found = checks["faults"]
+    script = write("faults.txt", "\n".join(found["script"]))
+    assert main(["run", file, "-p", "agents=3", "--seed", str(found["seed"]), "--script", script, "--json"]) == 1
+    [failure, *_] = json.loads(capsys.readouterr().out)["failed"]
+    assert "AttributeError" in failure["error"]
+
+
+@pytest.mark.integration
+def test_an_infinite_loop_is_reported_and_ends_the_checks(
+    write: Write, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(check, "EVENT_TIMEOUT_S", 0.2)
+    file = write("circle.py", SOUND.replace("        self.heard += 1\n", "        while True:\n            pass\n"))
+    assert main(["check", file, "--json"]) == 1
+    *_, last = json.loads(capsys.readouterr().out)["checks"]
+    assert last["name"] == "undisturbed"
+    assert "is stuck in event" in last["problem"]
+
+
+def test_two_runs_side_by_side_are_not_checked(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["check", "finality"]) == 2
+    assert "check each of its scenarios separately" in capsys.readouterr().err

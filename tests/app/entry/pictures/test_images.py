@@ -1,0 +1,289 @@
+"""Screenshots and animations match the live screen, cell by cell."""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+from collections import Counter
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pyte
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+from PIL import Image
+from rich.style import Style
+from textual.strip import Segment, Strip
+
+from app.base.reports.cells import HEIGHT, WIDTH, box_arm_thicknesses, character_mask
+from app.entry.commandline.export import export
+from app.entry.pictures.cast import encode_frame_changes
+from app.entry.pictures.gif import LAST_FRAME_HOLD_S, TRANSPARENT_INDEX, CellStyle, Painter, Palette, resolve_style
+from app.entry.pictures.headless_app import Animation, Frame, split_into_cells
+from app.runs.export.request import ExportError, ExportRequest
+from app.runs.export.time_span import TimeSpan
+from app.runs.live.runs import Runs
+from app.runs.rewinding.branches import DigestMark
+from engine.base.duration import MILLISECOND, SECOND
+from engine.simulation import Simulation
+from scenarios.launch import launch
+from tests.support.glyphs import drawn_glyphs
+
+SMALL = (80, 24)
+
+
+def silent(share: float, words: str) -> None:
+    """Ignore a progress report."""
+
+
+def run() -> Simulation:
+    return launch("gossip", {"agents": 8}, 3, "at 2s crash a-03\nat 2500ms partition a-01,a-02 | a-0[4-8]\n")
+
+
+def end() -> DigestMark:
+    sim = run()
+    sim.run_to(3 * SECOND)
+    return DigestMark(sim.events, sim.now, sim.digest)
+
+
+def exported(path: Path, form: str, **options: Any) -> Path:
+    """Export the test run to `path` and return that path."""
+    export(run(), end(), ExportRequest(form, str(path), **options), silent)
+    return path
+
+
+def frames_of(**options: Any) -> tuple[Animation, list[Frame]]:
+    """Return an animation and the frames that it captures."""
+    animation = Animation(TimeSpan(Runs(run(), lambda: 0.0), end()), ExportRequest("cast", "", **options))
+    frames: list[Frame] = []
+    animation.run(lambda number, lines: frames.append(lines), silent)
+    return animation, frames
+
+
+def text_of(frame: Frame) -> list[str]:
+    return [line.text.rstrip() for line in frame]
+
+
+# --- the animation timing --------------------------------------------------------------------------
+
+
+def animation(**options: Any) -> Animation:
+    return Animation(TimeSpan(Runs(run(), lambda: 0.0), end()), ExportRequest("gif", "", **options))
+
+
+def test_frames_cover_the_time_span() -> None:
+    moments = animation(since=SECOND, until=2 * SECOND, fps=4, speed=0.5).moments
+    assert moments == [SECOND + number * 125 * MILLISECOND for number in range(9)]
+
+
+def test_the_end_time_always_gets_a_frame() -> None:
+    assert animation(since=0, until=250 * MILLISECOND, fps=10, speed=1.0).moments[-2:] == [
+        200 * MILLISECOND,
+        250 * MILLISECOND,
+    ]
+
+
+def test_the_default_speed_is_the_scenarios() -> None:
+    assert animation().speed == run().scenario.default_speed
+
+
+@pytest.mark.integration
+def test_each_frame_shows_the_run_at_its_moment() -> None:
+    shot, frames = frames_of(since=SECOND, until=2 * SECOND, fps=2, speed=1.0, size=SMALL)
+    assert [float(re.search(r"time ([0-9.]+)s", text_of(frame)[0])[1]) for frame in frames] == [  # type: ignore[index]
+        moment / SECOND for moment in shot.moments
+    ]
+    assert all("▶" in text_of(frame)[0] for frame in frames)
+
+
+def test_an_animation_stops_at_the_end_of_the_recording() -> None:
+    span = TimeSpan(Runs(run(), lambda: 0.0), end())
+    span.go_to(9 * SECOND)
+    assert (span.sim.events, span.sim.now, span.sim.digest) == end()
+
+
+# --- SVG ------------------------------------------------------------------------------------------
+
+
+def words_of(image: Path) -> str:
+    text = re.sub(r"<[^>]*>", " ", image.read_text(encoding="utf-8"))
+    return text.replace("&#160;", " ")
+
+
+@pytest.mark.integration
+def test_a_screenshot_shows_the_requested_time(tmp_path: Path) -> None:
+    words = words_of(exported(tmp_path / "a.svg", "svg", at=2 * SECOND))
+    assert "2.00s" in words and "PAUSED" in words
+    assert all(title in words for title in ("Propagation", "Messages", "Metrics", "Events"))
+
+
+@pytest.mark.integration
+def test_a_screenshot_has_no_external_resources(tmp_path: Path) -> None:
+    text = exported(tmp_path / "a.svg", "svg").read_text(encoding="utf-8")
+    assert set(re.findall(r"https?://[^\s\"']+", text)) == {"http://www.w3.org/2000/svg"}
+    assert "@font-face" not in text
+
+
+@pytest.mark.integration
+def test_a_single_pane_can_be_exported(tmp_path: Path) -> None:
+    words = words_of(exported(tmp_path / "a.svg", "svg", pane="metrics"))
+    assert "coverage" in words and "Events" not in words
+
+
+@pytest.mark.integration
+def test_the_messages_view_can_be_selected(tmp_path: Path) -> None:
+    words = words_of(exported(tmp_path / "a.svg", "svg", pane="messages", view="log"))
+    assert "deliver" in words or "→" in words
+
+
+@pytest.mark.integration
+def test_calls_is_an_alias_of_the_exchanges_view(tmp_path: Path) -> None:
+    assert "exchanges" in words_of(exported(tmp_path / "a.svg", "svg", view="calls"))
+
+
+def test_an_unknown_view_is_rejected(tmp_path: Path) -> None:
+    with pytest.raises(ExportError, match="has no view 'back'"):
+        exported(tmp_path / "a.svg", "svg", view="back")
+    assert not (tmp_path / "a.svg").exists()
+
+
+# --- asciicast ------------------------------------------------------------------------------------
+
+
+@pytest.mark.integration
+def test_a_cast_played_in_a_terminal_shows_each_frame(tmp_path: Path) -> None:
+    options: dict[str, Any] = {"since": SECOND, "until": 3 * SECOND, "fps": 4, "speed": 1.0, "size": SMALL}
+    path = exported(tmp_path / "a.cast", "cast", **options)
+    head, *events = [json.loads(line) for line in path.read_text(encoding="utf-8").splitlines()]
+    assert (head["version"], head["width"], head["height"]) == (2, *SMALL)
+    assert [time for time, _, _ in events] == sorted(time for time, _, _ in events)
+    assert {kind for _, kind, _ in events} == {"o", "m"}
+    events = [event for event in events if event[1] == "o"]
+    screen = pyte.Screen(*SMALL)
+    stream = pyte.Stream(screen)
+    shot, frames = frames_of(**options)
+    for number, frame in enumerate(frames):
+        while events and events[0][0] <= number / shot.fps + 1e-9:
+            stream.feed(events.pop(0)[2])
+        assert [line.rstrip() for line in screen.display] == text_of(frame)
+    assert [data for _, _, data in events] == ["\x1b[0m\x1b[?25h"]
+
+
+STYLES = [Style.parse(text) for text in ("red", "bold #00ff00 on blue", "reverse", "not bold")]
+lines = st.lists(
+    st.tuples(st.text(alphabet="ab │⣿漢", min_size=1, max_size=6), st.sampled_from(STYLES)), min_size=1, max_size=4
+).map(lambda parts: Strip([Segment(*part) for part in parts]).crop(0, 12).extend_cell_length(12))
+
+
+@pytest.mark.integration
+@settings(deadline=None)
+@given(st.lists(st.lists(lines, min_size=3, max_size=3), min_size=1, max_size=4))
+def test_incremental_output_equals_a_full_redraw(frames: list[Frame]) -> None:
+    one, other = pyte.Screen(12, 3), pyte.Screen(12, 3)
+    stream = pyte.Stream(one)
+    before: Frame = []
+    for frame in frames:
+        stream.feed(encode_frame_changes(before, frame))
+        other.reset()
+        pyte.Stream(other).feed(encode_frame_changes([], frame))
+        assert one.buffer == other.buffer
+        assert [line.rstrip() for line in other.display] == text_of(frame)
+        assert encode_frame_changes(frame, frame) == ""
+        before = frame
+
+
+# --- GIF ------------------------------------------------------------------------------------------
+
+
+@pytest.mark.integration
+def test_a_gif_shows_each_frame_for_its_time(tmp_path: Path) -> None:
+    options: dict[str, Any] = {"since": SECOND, "until": 3 * SECOND, "fps": 5, "speed": 1.0, "size": SMALL}
+    shot, frames = frames_of(**options)
+    with Image.open(exported(tmp_path / "a.gif", "gif", **options)) as image:
+        assert image.size == (SMALL[0] * WIDTH, SMALL[1] * HEIGHT)
+        assert image.info["loop"] == 0
+        painted = []
+        for number in range(image.n_frames):  # type: ignore[attr-defined]
+            image.seek(number)
+            painted += [np.asarray(image.convert("RGB"))] * round(image.info["duration"] * shot.fps / 1000)
+    assert len(painted) == len(frames) + LAST_FRAME_HOLD_S * shot.fps
+    for frame, pixels in zip(frames, painted, strict=False):
+        assert same_cells(frame, pixels)
+
+
+def same_cells(frame: Frame, pixels: Any) -> bool:
+    """Return whether equal cells have equal pixels, and most different cells have different pixels."""
+    seen: dict[CellStyle, bytes] = {}
+    for row, line in enumerate(frame):
+        for column, cell in enumerate(split_into_cells(line)):
+            y, x = row * HEIGHT, column * WIDTH
+            cell_style = resolve_style(cell)
+            tile = pixels[y : y + HEIGHT, x : x + WIDTH].tobytes()
+            if seen.setdefault(cell_style, tile) != tile:
+                return False
+            if (
+                cell_style.character == " "
+                and len(np.unique(pixels[y : y + HEIGHT - 2, x : x + WIDTH].reshape(-1, 3), axis=0)) > 1
+            ):
+                return False
+    return len(set(seen.values())) > len(seen) // 2
+
+
+def test_a_static_animation_has_one_frame(tmp_path: Path) -> None:
+    black = CellStyle(" ", (255, 255, 255), (0, 0, 0), False, False, 1)
+    palette = Palette(Counter([black]))
+    painter = Painter((1, 1), palette)
+    data = painter.encode_header() + b"".join(painter.encode_frame({(0, 0): black}, 100)) + b";"
+    with Image.open(io.BytesIO(data)) as image:
+        assert image.n_frames == 1  # type: ignore[attr-defined]
+        assert image.convert("RGB").getcolors() == [(WIDTH * HEIGHT, (0, 0, 0))]
+
+
+def test_the_palette_prefers_cell_colours_to_antialiasing_colours() -> None:
+    common = CellStyle("a", (250, 250, 250), (0, 0, 0), False, False, 1)
+    rare = [CellStyle("b", (number, 99, 7), (0, 0, 0), False, False, 1) for number in range(200)]
+    palette = Palette(Counter([common] * 1000 + rare))
+    assert len(palette.colours) == TRANSPARENT_INDEX
+    assert {cell_style.fore for cell_style in rare} <= set(palette.colours)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("bold", [False, True])
+def test_every_glyph_of_the_screen_can_be_painted(bold: bool) -> None:
+    nothing = character_mask("\U0010ffff").tobytes()  # what a font shows for what it does not have
+    characters = [
+        *sorted(drawn_glyphs() - {"\u2800"}),
+        *map(chr, range(0x2500, 0x25A0)),
+        *map(chr, range(0x2801, 0x2900)),
+        *"äéσ²₁≤√–…",
+    ]
+    shapes = {character: character_mask(character, bold).tobytes() for character in characters}
+    assert [character for character, shape in shapes.items() if shape == nothing or not any(shape)] == []
+    braille = {shape for character, shape in shapes.items() if 0x2801 <= ord(character) < 0x2900}
+    assert len(braille) == 255
+
+
+def test_lines_and_blocks_meet_those_of_the_next_cell() -> None:
+    for character, edges in {
+        "─": "lr",
+        "│": "ud",
+        "┌": "rd",
+        "┼": "lrud",
+        "┛": "lu",
+        "╰": "ru",
+        "█": "lrud",
+        "▄": "lrd",
+    }.items():
+        pixels = np.asarray(character_mask(character))
+        touched = {"l": pixels[:, 0], "r": pixels[:, -1], "u": pixels[0], "d": pixels[-1]}
+        assert {edge for edge, line in touched.items() if line.any()} == set(edges)
+
+
+def test_the_arms_of_a_line_are_read_from_its_name() -> None:
+    assert box_arm_thicknesses("LIGHT DOWN AND RIGHT") == {"DOWN": 1, "RIGHT": 1}
+    assert box_arm_thicknesses("DOWN HEAVY AND HORIZONTAL LIGHT") == {"DOWN": 3, "LEFT": 1, "RIGHT": 1}
+    assert box_arm_thicknesses("LIGHT LEFT AND HEAVY RIGHT") == {"LEFT": 1, "RIGHT": 3}
+    assert box_arm_thicknesses("VERTICAL SINGLE AND RIGHT DOUBLE") == {"UP": 1, "DOWN": 1, "RIGHT": 3}

@@ -1,0 +1,257 @@
+"""The verdict on a fault: when it comes, what it charges, and in which order."""
+
+import re
+
+import pytest
+
+from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.report import fault_costs
+from app.runs.control_run.verdicts import Effect, Verdict
+from app.runs.control_run.wording import describe, describe_at_several_lengths, describe_for_events, list_faults
+from app.runs.live.driver import Driver
+from app.ui.guides.walkthrough import Walkthrough
+from engine.base.duration import SECOND
+from engine.base.errors import CommandError
+from engine.declarations.work import work_of
+from scenarios.guides import guide_of
+from swarmscope import Agent, Role, Scenario, command
+from tests.app.runs.control_run.support import history_of, verdicts_of
+
+
+def kinds(verdict):
+    return [effect["kind"] for effect in verdict["effects"]]
+
+
+def done(name, seed, script, seconds):
+    return work_of(history_of(name, seed, script, seconds).sim).done
+
+
+def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
+    outage = "at 2s crash r1,r2; at 6s restart *"
+    missing = done("pbft", 1, "", 6) - done("pbft", 1, outage, 6)
+    cost = f"Cost of “crash r1,r2”: stalled for 4 s; {missing} requests fewer"
+    so_far, at_repair, resumed = verdicts_of("pbft", 1, outage, 16)
+    assert (so_far["time"], so_far["text"].partition(":")[0]) == (5, "Cost of “crash r1,r2” so far")
+    assert (at_repair["time"], at_repair["text"]) == (6, cost)
+    assert resumed["text"] == f"{cost}; work resumed within 0.3 s of the repair"
+
+
+def test_a_violation_comes_first_and_falsified_updates_are_not_work():
+    verdict = verdicts_of("gossip", 2, "at 7s byzantine a-05 liar; at 20s byzantine a-05 honest", 21)[-1]
+    assert kinds(verdict) == ["violation", "fraud", "less work"]
+
+
+def test_a_violation_that_the_control_has_too_is_not_charged():
+    script = "at 1s byzantine a-05 liar; at 8s byzantine a-05 honest; at 20s slow a-01 1.1x; at 20.1s slow a-01 1x"
+    assert verdicts_of("gossip", 2, script, 21)[-1]["text"] == (
+        "Cost of “slow a-01 1.1x”: no fewer deliveries made; one-text-per-version is violated without this fault too"
+    )
+
+
+@pytest.mark.integration
+def test_denied_tasks_are_not_work():
+    verdict = verdicts_of("security", 1, "at 5s skew w-* +60s; at 35s skew w-* +0s", 35)[-1]
+    assert kinds(verdict) == ["stall", "failed work", "less work"]
+
+
+def test_more_work_than_the_control_is_no_cost():
+    script = "at 14s hashpower miner-1 0.9; at 40s hashpower miner-1 0.125"
+    assert done("pow", 1, script, 40) > done("pow", 1, "", 40)
+    assert "less work" not in kinds(verdicts_of("pow", 1, script, 40)[-1])
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_later_luck_in_mining_is_not_charged_to_a_brief_crash(seed):
+    (verdict,) = verdicts_of("pow", seed, "at 34s crash miner-3; at 35s restart miner-3", 200)
+    assert (verdict["time"], verdict["text"]) == (35, "Cost of “crash miner-3”: no fewer blocks added to the chain")
+
+
+@pytest.mark.integration
+def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
+    script = "at 50s partition miner-[1-4] | *; at 179s heal"
+    *_, at_repair, later = verdicts_of("pow", 3, script, 204)
+    assert (at_repair["time"], kinds(at_repair), kinds(later)) == (179, ["less work"], ["failed work", "less work"])
+    depth = history_of("pow", 3, script, 204).sim.metrics()["max_reorg_depth"]
+    assert later["effects"][0]["text"] == f"{depth} blocks reverted after the repair"
+    assert later["effects"][1] == at_repair["effects"][0]
+
+
+def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
+    verdicts = verdicts_of("auction", 4, "at 14s crash c-03; at 15s restart c-03", 28)
+    assert [one["text"].partition(": ")[2] for one in verdicts] == ["no fewer tasks completed", "1 lease lost so far"]
+
+
+def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
+    assert re.fullmatch(
+        r"Cost of “leave r1,r2”: stalled for 12 s so far; \d+ requests fewer in the first 3 s",
+        verdicts_of("pbft", 3, "at 2s leave r1,r2", 14)[-1]["text"],
+    )
+
+
+def test_a_fault_that_is_over_at_once_names_the_time_of_its_count():
+    fault = "at 5s leave 5 of worker"
+    missing = done("workflow", 1, "", 15) - done("workflow", 1, fault, 15)
+    assert f": {missing} tasks fewer in the first 10 s" in verdicts_of("workflow", 1, fault, 20)[0]["text"]
+
+
+def test_an_overload_costs_its_backlog():
+    spike = "at 10s spike 5x for 10s"
+    own, normal = (work_of(history_of("scaling", 1, script, 20).sim).waiting for script in (spike, ""))
+    assert verdicts_of("scaling", 1, spike, 21)[0]["text"].endswith(
+        f": backlog reached {own} tasks instead of {normal}"
+    )
+
+
+def test_a_run_that_finishes_late_is_charged_the_delay():
+    script, params = "at 0s latency 300ms", {"requests": 4}
+    verdict = verdicts_of("pbft", 1, script, 30, params)[-1]
+    assert kinds(verdict) == ["delay"]
+    assert re.fullmatch(r"finished the same work [\d.]+ s later", verdict["effects"][0]["text"])
+
+
+def test_the_control_omits_every_edited_message():
+    edits = ("edit m19 amount=1000", "edit m20 amount=1250", "edit m17 amount=1500")
+    params = {"mode": "single-item", "contractors": 3, "tasks": 1}
+    history = history_of("auction", 0, "; ".join(f"at 0.07s {edit}" for edit in edits), 2, params)
+    controls = ControlRuns(history)
+    assert controls.catch_up(1)
+    assert controls.current.history.sim.digest == history_of("auction", 0, "", 2, params).sim.digest
+    assert fault_costs(history)[0]["faults"] == list(edits)
+
+
+def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
+    script = "at 2s slow r3 1.01x; at 2.1s hold request; at 4s fire c-1; at 8s slow r3 1x"
+    assert done("pbft", 1, script, 8) < done("pbft", 1, "", 8) - 10
+    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "Cost of “slow r3 1.01x”: no fewer requests committed"
+
+
+@pytest.mark.parametrize(
+    ("script", "shown", "gone"),
+    [
+        ("at 2s crash r3; at 2.5s restart r3", 3, 3.1),
+        ("at 2s leave r3", 7.9, 8.1),
+        ("at 2s leave r1,r2", 30, None),
+    ],
+)
+def test_the_control_is_shown_while_the_run_is_stalled_or_for_as_long_as_the_fault_lasted(script, shown, gone):
+    assert ControlRuns(history_of("pbft", 3, script, shown)).current is not None
+    assert gone is None or ControlRuns(history_of("pbft", 3, script, gone)).current is None
+
+
+def test_names_are_shortened_first_and_the_worst_effect_goes_last():
+    effects = (Effect("stall", "", "stalled for 4 s"), Effect("less work", "", "11 requests fewer"))
+    verdict = Verdict(0, 0, ("crash r1", "loss 5%", "crash r1"), True, effects)
+    assert describe(verdict).startswith("Cost of “crash r1” (2 times) and “loss 5%”: stalled for 4 s; 11 requests")
+    assert describe_at_several_lengths(verdict)[1:] == (
+        "Cost of 3 faults: stalled for 4 s; 11 requests fewer",
+        "Cost of 3 faults: stalled for 4 s",
+        "Cost: stalled for 4 s",
+    )
+
+
+@pytest.mark.parametrize(
+    ("fault", "name"),
+    [
+        ("partition a-01,a-02,a-03,a-04 | a-05,a-06,a-09,a-10,a-11", "“partition a-01…a-04 | a-05,a-06,a-09…a-11”"),
+        ("crash r1,r2,c-3,r3", "“crash r1,r2,c-3,r3”"),
+        ("crash 1,2,3", "“crash 1,2,3”"),
+    ],
+)
+def test_consecutive_agents_are_named_as_a_range(fault, name):
+    assert list_faults([fault]) == name
+
+
+def test_events_has_no_long_list_of_names_before_the_cost():
+    odd = ",".join(f"a-{number:02}" for number in range(1, 30, 2))
+    verdict = Verdict(0, 0, (f"partition {odd} | *",), True, (Effect("stall", "", "stalled for 4 s"),))
+    assert describe_for_events(verdict) == "Cost of “partition”: stalled for 4 s"
+
+
+def test_gossip_is_charged_deliveries():
+    script = "at 8s crash a-0[1-8]; at 20s restart *"
+    missing = done("gossip", 811, "", 20) - done("gossip", 811, script, 20)
+    assert f" {missing} deliveries fewer" in verdicts_of("gossip", 811, script, 20)[-1]["text"]
+
+
+@pytest.mark.integration
+def test_reverted_blocks_within_chance_are_not_charged():
+    verdicts = verdicts_of("pow", 815, "at 50s loss 2%; at 150s loss 0%", 150)
+    assert verdicts
+    assert not any("reverted" in verdict["text"] for verdict in verdicts)
+
+
+@pytest.mark.integration
+def test_a_hold_by_number_is_charged_itself():
+    verdict = verdicts_of("pbft", 7, "at 1s crash r3; at 3060ms hold m399; at 6s restart r3", 6.01)[-1]
+    assert verdict["text"].startswith("Cost of “crash r3” and “hold m399”")
+
+
+def test_the_cost_does_not_depend_on_the_order_of_a_fault_and_a_shared_command():
+    first, second = (
+        verdicts_of("pbft", 7, f"at 1s {one}; at 1s {other}; at 5s restart *", 5.01, {"requests": 0, "loss": 0.3})[-1]
+        for one, other in (("crash r1,r2", "loss 0%"), ("loss 0%", "crash r1,r2"))
+    )
+    assert first == second
+
+
+def test_the_cost_is_unknown_if_the_control_refuses_a_shared_command():
+    class Plant(Scenario):
+        name, title, roles = "plant", "Plant", (Role("m{}", Agent, 2),)
+
+        @command("salvage")
+        def salvage(self, sim):
+            """take the parts of a crashed machine"""
+            if len(sim.alive(Agent)) == 2:
+                raise CommandError("no machine has crashed")
+
+    verdict = verdicts_of(Plant, 1, "at 1s crash m1; at 2s salvage; at 3s restart m1", 3, {})[-1]
+    assert verdict["unknown"] == "the run without the fault refused “salvage”"
+
+
+WORST_EFFECTS = {
+    "gossip": [{"less work"}, {"less work"}, {"violation"}],
+    "auction": [{"failed work"}, {"failed work", "less work"}, {"failed work"}],
+    "pow": [{"failed work"}, {"failed work"}, {"fraud"}],
+    "pbft": [{"less work"}, {"stall"}, {"less work"}],
+    "scaling": [{"less work"}, {"delay", "less work", None}, {"failed work"}],
+}
+"""The possible first effects in the last verdict on each suggested fault. Scaling can retire a slow worker in time."""
+
+
+def follow_suggested_faults(name, seed):
+    """Press N until no fault is left. Wait for each effect, and for 15 s on the screen after each repair."""
+    driver = Driver(history_of(name, seed, "", 0), paused=True, clock=lambda: 0.0)
+    sim = driver.sim
+    walkthrough = Walkthrough(driver, guide_of(type(sim.scenario)).faults)
+
+    def play(seconds):
+        driver.history.seek_step(now=sim.now + round(seconds * sim.scenario.default_speed * SECOND))
+
+    play(10)
+    while walkthrough.offer:
+        walkthrough.advance()
+        has_effect_to_wait_for = walkthrough.is_waiting
+        if has_effect_to_wait_for:
+            walkthrough.advance()
+        play(3 if has_effect_to_wait_for else 15)
+    return driver.history
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("name", "seed"), [*[(name, 1) for name in WORST_EFFECTS], ("scaling", 2)])
+def test_each_suggested_fault_gets_a_verdict_that_names_its_harm(name, seed):
+    history = follow_suggested_faults(name, seed)
+    periods = fault_costs(history)
+    assert len(periods) == len(WORST_EFFECTS[name])
+    for period, expected in zip(periods, WORST_EFFECTS[name], strict=True):
+        assert next(iter(kinds(period["verdicts"][-1])), None) in expected, period
+
+    first, commands = periods[0], history.sim.commands
+    work = [line for line in commands if re.search(r" (rumour|announce|pay) ", line)]
+    times = {line: entry.now for line, entry in zip(commands, history.branch.given, strict=True)}
+    without = "; ".join(f"at {times[line]}us {re.sub(r'^at (event )?[^ ]+ ', '', line)}" for line in work)
+    expected_work = done(name, seed, without, first["repaired"])
+    history.go_to_time(round(first["repaired"] * SECOND))
+    less = [effect["amount"] for effect in first["verdicts"][-1]["effects"] if effect["kind"] == "less work"]
+    assert less == [expected_work - work_of(history.sim).done]

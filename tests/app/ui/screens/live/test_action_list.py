@@ -1,0 +1,127 @@
+"""The list of actions offers what the run accepts, and finds it by ordinary words."""
+
+import pytest
+
+from app.runs.live.command_forms import CommandForm
+from app.ui.bindings.entries import search
+from app.ui.screens.live.dialogs.action_list import ActionListDialog
+from scenarios.registry import find, names
+from tests.support.app import NARROW, choose_action, forward, open_live_screen, play_to, press, screen_text, write
+
+pytestmark = pytest.mark.integration
+ALWAYS_TESTED = ("pow", "scaling", "crdt", "finality")
+
+
+async def entries_of(pilot):
+    await press(pilot, "i")
+    entries = pilot.app.screen.entries
+    await press(pilot, "escape")
+    return entries
+
+
+def titles(entries):
+    return [entry.title for entry in entries if entry.group]
+
+
+def commands(screen):
+    return [text.split(" ", 3 if "event" in text else 2)[-1] for text in screen.sim.commands]
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=() if name in ALWAYS_TESTED else pytest.mark.slow) for name in names()]
+)
+async def test_the_run_accepts_every_command_that_the_list_offers(name):
+    async with open_live_screen(find(name).presets["demo"], scenario=name, size=NARROW) as (screen, pilot):
+        await play_to(screen, pilot, 5, everything=False)
+        screen.driver.runs.follow()
+        screen.open_command_form = lambda form: screen.run_command(CommandForm.command(form))
+        before = [sim.digest for sim in screen.run.sims]
+        offered = [entry for entry in await entries_of(pilot) if entry.group not in ("", "Controls")]
+        assert [sim.digest for sim in screen.run.sims] == before
+        for entry in [entry for entry in offered if entry.action is None]:
+            entry.run()
+            assert screen.driver.undo_log, entry.title
+            screen.driver.undo()
+            assert [sim.digest for sim in screen.run.sims] == before, entry.title
+
+
+async def test_ordinary_words_find_the_right_entry_first():
+    wishes = {
+        "slow it down": "Slower",
+        "slower": "Slower",
+        "slow motion": "Slow motion",
+        "back": "Back one event",
+        "go back": "Back one event",
+        "look inside": "Inspect w-1",
+        "take a fault back": "Undo",
+        "wake": "Thaw w-1",
+        "add an agent": "Add an agent",
+        "load": "Spike",
+        "raise the load": "Spike",
+        "start again with 40 agents": "Change parameters",
+        "freeze": "Freeze another agent",
+        "pause": "Pause",
+        "40 agents": "Change parameters",
+        "add 3 agents": "Add an agent",
+        "save": "Save",
+    }
+    async with open_live_screen(find("scaling").presets["demo"], scenario="scaling") as (screen, pilot):
+        forward(screen, 50)
+        await choose_action(pilot, "freeze")
+        entries = await entries_of(pilot)
+        assert {wish: search(entries, wish)[0].title for wish in wishes} == wishes
+        assert "Faster" not in [entry.title for entry in search(entries, "double spend")]
+
+
+async def test_an_active_fault_offers_its_repair_first():
+    async with open_live_screen() as (screen, pilot):
+        assert "Thaw a-01" not in titles(await entries_of(pilot))
+        await choose_action(pilot, "freeze")
+        assert "Freeze a-01" not in titles(await entries_of(pilot))
+        await press(pilot, "i", "enter")
+        assert commands(screen) == ["freeze a-01", "thaw a-01"]
+        for command in ("crash a-01,a-02", "loss 5%", "partition a-03 | *", "slow a-04 2x", "hold timers"):
+            screen.run_command(command)
+        repairs = [entry for entry in await entries_of(pilot) if entry.group == "Repairs"]
+        assert [(entry.title, entry.action and entry.action.key) for entry in repairs] == [
+            ("Restart a-01", "r"),
+            ("Restart 2 agents", None),
+            ("Speed up a-04", None),
+            ("Heal", "h"),
+            ("Restore the links", None),
+            ("End the holds", None),
+        ]
+
+
+async def test_a_refused_command_is_found_only_by_a_search_which_gives_the_reason():
+    async with open_live_screen(find("pow").presets["demo"], scenario="pow") as (screen, pilot):
+        entries = await entries_of(pilot)
+        assert "Release" not in titles(entries) and "is not eclipsed" in search(entries, "release")[0].help
+        screen.run_command("eclipse miner-4 miner-2")
+        await choose_action(pilot, "release")
+        await press(pilot, "enter")
+        assert commands(screen)[-1] == "release miner-4"
+
+
+async def test_a_read_only_run_lists_only_controls():
+    async with open_live_screen() as (screen, pilot):
+        screen.driver.runs.refusal = "Read-only."
+        listed = titles(await entries_of(pilot))
+        assert listed[:2] == ["Inspect a-01", "Slower"] and not {"Manual mode", "Undo"} & set(listed)
+
+
+async def test_the_list_shows_keys_counts_hidden_entries_and_survives_a_search_without_results():
+    async with open_live_screen(size=(60, 18)) as (screen, pilot):
+        await press(pilot, "i")
+        text, listed = screen_text(pilot.app), titles(pilot.app.screen.entries)
+        assert "▸    c  Crash a-01" in text
+        hidden = [title for title in listed if f"  {title} " not in text]
+        assert f"↓ {len(hidden)} more" in text.splitlines()[-2]
+        await write(pilot, "[/zzz")
+        await press(pilot, "down", "enter")
+        assert isinstance(pilot.app.screen, ActionListDialog) and "No action matches" in screen_text(pilot.app)
+        await press(pilot, "ctrl+u", "down")
+        [marked] = [line for line in screen_text(pilot.app).splitlines() if "▸" in line]
+        assert "Freeze a-01" in marked
+        await press(pilot, "enter")
+        assert commands(screen) == ["freeze a-01"]

@@ -1,0 +1,32 @@
+"""The bar of a running timer."""
+
+import pytest
+
+from engine.base.viewdata.main_view import Countdown
+from widgets.kit.sheet import Sheet
+from widgets.main_view.shared import countdown
+
+
+def text(remaining_ms, duration_ms, width=18):
+    sheet = Sheet(30, 1)
+    countdown.draw(sheet, Countdown(round(remaining_ms * 1000), duration_ms * 1000), 300_000, 0, 0, width)
+    return "".join(sheet.cells[0]).rstrip()
+
+
+@pytest.mark.parametrize(
+    ("remaining_ms", "duration_ms", "expected"),
+    [
+        (300, 300, "━━━━━━━━━━  300 ms"),
+        (135, 300, "━━━━╸─────  135 ms"),
+        (135, 180, "━━━━╸─      135 ms"),
+        (0.2, 180, "╸─────        1 ms"),
+        (0, 180, "──────     expired"),
+        (1500, 3000, "━━━━━─────   1.5 s"),
+    ],
+)
+def test_timers_share_a_scale_unless_they_are_too_long(remaining_ms, duration_ms, expected):
+    assert text(remaining_ms, duration_ms) == expected
+
+
+def test_a_narrow_timer_has_only_its_bar():
+    assert text(150, 300, width=10) == "━━━━━─────"

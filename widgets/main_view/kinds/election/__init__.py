@@ -1,0 +1,1 @@
+"""An election and its voting rules."""

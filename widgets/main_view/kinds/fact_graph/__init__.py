@@ -1,0 +1,1 @@
+"""A knowledge graph and its inferences."""

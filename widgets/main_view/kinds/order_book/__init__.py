@@ -1,0 +1,1 @@
+"""An order book, with supply and demand."""

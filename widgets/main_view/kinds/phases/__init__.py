@@ -1,0 +1,1 @@
+"""The votes of replicas in each phase."""

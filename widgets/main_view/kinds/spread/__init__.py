@@ -1,0 +1,1 @@
+"""The propagation of an update, and the ring of its agents."""

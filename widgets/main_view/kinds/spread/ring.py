@@ -1,0 +1,138 @@
+"""Draw the agents of a propagation as a ring that shows which are informed or down, and the messages between them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from engine.base.tone import Health
+from engine.base.viewdata.main_view import Hearing, RingMember, Spread
+from widgets.kit.glyphs import HEALTH, LOST, SHADES, shade
+from widgets.kit.legend import LegendEntry
+from widgets.kit.sheet import Sheet
+from widgets.kit.text import cells, clean, format_count
+from widgets.kit.viewport import CAUSE_INK, Hotspot, Viewport
+from widgets.main_view.kinds.spread.ring_places import RingPlaces, arrange, partition_sides
+from widgets.main_view.kinds.spread.ring_trails import (
+    INFECTION_LEGEND,
+    MESSAGE_LEGEND,
+    PathStep,
+    draw_messages,
+    draw_steps,
+)
+
+MIN_WIDTH = 24
+MIN_HEIGHT = 7
+INFORMED = "●"
+UNINFORMED = "○"
+PARTITION_LEGEND = LegendEntry("╱", "bad", "partition")
+_AGENT_LEGEND = (LegendEntry(INFORMED, "accent!", "informed"), LegendEntry(UNINFORMED, "dim", "not yet"))
+_GROUP_LEGEND = (
+    LegendEntry(SHADES[-1], "accent", "informed"),
+    LegendEntry(SHADES[1:-1], "accent", "partly"),
+    LegendEntry(SHADES[0], "dim", "not yet"),
+)
+_FROZEN_LEGEND = LegendEntry(HEALTH[Health.FROZEN], "warn", "frozen")
+
+
+def natural_width(height: int) -> int:
+    """Return the columns of a ring that looks round in `height` rows, with room for its names."""
+    return max(41, 5 * height // 2 + 12)
+
+
+def legend(part: Spread, width: int, height: int, viewport: Viewport) -> list[LegendEntry]:
+    """Return the legend of a ring of this size, with the entries first that are hardest to guess."""
+    ring = arrange(part.members, width, height)
+    entries = [*(_AGENT_LEGEND if len(ring.marks) == len(part.members) else _GROUP_LEGEND), INFECTION_LEGEND]
+    has_messages = viewport.has_motion and bool(part.messages)
+    if has_messages:
+        entries.append(MESSAGE_LEGEND)
+    if ring.wall is not None:
+        entries.append(PARTITION_LEGEND)
+    if any(member.frozen for member in part.members):
+        entries.append(_FROZEN_LEGEND)
+    if meanings := ["down"] * any(member.down for member in part.members) + ["lost"] * has_messages:
+        entries.append(LegendEntry(LOST, "bad", " or ".join(meanings)))
+    return entries
+
+
+def draw(sheet: Sheet, part: Spread, viewport: Viewport, *, shows_total: bool) -> list[Hotspot]:
+    """Draw the ring. Return the agents and then the messages that can be selected.
+
+    The sides of a partition always count their informed agents. An undivided ring does so only if it `shows_total`.
+    """
+    ring = arrange(part.members, sheet.width, sheet.height)
+    selected = next((member for member in part.members if member.name == viewport.selected), None)
+    shows_steps = bool(viewport.causes or (selected and viewport.selected_here))
+    informed = {hearing.agent for hearing in part.hearings}
+    if ring.wall is not None:
+        for y in range(sheet.height):
+            sheet.put(ring.wall, y, PARTITION_LEGEND.sample, "bad!")
+    for (x, y), members in ring.marks.items():
+        glyph, ink = _agent_mark(members, informed, is_shared=len(ring.marks) < len(part.members))
+        sheet.put(x - ring.inwards(members[0].agent), y, " ", "dim")  # a blank with an ink keeps the lines away
+        if glyph == LOST:
+            sheet.put(x + 1, y, " ", ink)
+        sheet.put(x, y, glyph, CAUSE_INK if shows_steps and selected in members else ink)
+    _draw_names(sheet, ring, selected)
+    if shows_total or ring.wall is not None:
+        _draw_counts(sheet, ring, part.members, informed)
+    agents = [Hotspot(y, x, 1, members[0].name) for (x, y), members in ring.marks.items()]
+    if shows_steps:
+        draw_steps(sheet, ring, [step for step in _steps(part, viewport) if step.target in ring.placement.positions])
+        return agents
+    return agents + draw_messages(sheet, part, ring, viewport)
+
+
+def propagation_path(part: Spread, name: str) -> list[Hearing]:
+    """Return the deliveries by which an update reached the agent with this name, starting at its origin."""
+    by_agent = {hearing.agent: hearing for hearing in part.hearings}
+    hearing = next((hearing for hearing in part.hearings if hearing.name == name), None)
+    path: list[Hearing] = []
+    while hearing is not None and hearing not in path:
+        path.append(hearing)
+        hearing = by_agent.get(hearing.teller)
+    return path[::-1]
+
+
+def _agent_mark(members: Sequence[RingMember], informed: set[int], *, is_shared: bool) -> tuple[str, str]:
+    running = [member for member in members if not member.down]
+    if not running:
+        return LOST, "bad!"
+    if all(member.frozen for member in running):
+        return HEALTH[Health.FROZEN], "warn!"
+    share = sum([member.agent in informed for member in running]) / len(running)
+    if is_shared:
+        return shade(share), "accent" if share else "dim"
+    return (INFORMED, "accent!") if share else (UNINFORMED, "dim")
+
+
+def _draw_names(sheet: Sheet, ring: RingPlaces, selected: RingMember | None) -> None:
+    """Write the names that fit outside the ring. If that of the selected agent does not, it goes inside."""
+    placement = ring.placement
+    for agent, (x, y, name) in placement.names.items():
+        sheet.put_text(x, y, name, "chosen!" if selected and agent == selected.agent else "dim")
+    if selected is None or selected.agent in placement.names:
+        return
+    name = clean(selected.name)
+    x, y = placement.positions[selected.agent]
+    left = x + 2 if ring.inwards(selected.agent) > 0 else x - 1 - cells(name)
+    if rows := [row for row in (y, y + 1, y - 1) if sheet.is_free(left, row, cells(name))]:
+        sheet.put_text(left, rows[0], name, "chosen!")
+
+
+def _draw_counts(sheet: Sheet, ring: RingPlaces, members: Sequence[RingMember], informed: set[int]) -> None:
+    """Count the running agents that are informed: in the middle of the ring, or of each side of a partition."""
+    centre, offset = (sheet.width - 1) // 2, 0 if ring.wall is None else sheet.width // 5
+    for side, middle in zip(partition_sides(members), (centre - offset, centre + offset), strict=False):
+        running = [member.agent for member in side if not member.down]
+        text = f" {format_count(len(informed.intersection(running)))} of {format_count(len(running))} "
+        if sheet.is_free(middle - cells(text) // 2, sheet.height // 2, cells(text)):
+            sheet.put(middle - cells(text) // 2, sheet.height // 2, text, "title!")
+
+
+def _steps(part: Spread, viewport: Viewport) -> list[PathStep]:
+    """Return the steps of the causal trace, or else the path of the update to the selected agent."""
+    if viewport.causes:
+        return [PathStep(number, cause.way[0], cause.way[-1]) for number, cause in viewport.numbered]
+    path = enumerate(propagation_path(part, viewport.selected), 1)
+    return [PathStep(number, hearing.teller, hearing.agent) for number, hearing in path]
