@@ -83,8 +83,8 @@ class Flooding(TraceDetector):
         if _count_sends(unprompted) - _count_deferred_requests(window, agent, unprompted) < limit:
             return None
         typical = median_low(map(len, peers))
-        are_peers_held_back = window.is_network_degraded or not typical
-        if are_peers_held_back and _rate(window, own) < FLOOD_RATIO * self._peaks.get(role, 0.0):
+        are_peers_slowed = window.is_network_degraded or not typical
+        if are_peers_slowed and _rate(window, own) < FLOOD_RATIO * self._peaks.get(role, 0.0):
             return None
         text = (
             f"{window.sim.names[agent]} is flooding: it sent {plural(len(own), 'message')} "

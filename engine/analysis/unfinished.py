@@ -25,7 +25,7 @@ MAX_TASKS_PER_REQUEST = 1.1  # above this, a message is a batch, which may also 
 MIN_REQUESTS_IF_DEGRADED = 4  # a degraded network makes requests outdated, often several in a row
 MIN_PEER_RESULTS = 4  # while the second half of those requests arrive
 COMPARED_REQUESTS = 16  # the latest of an agent, to recognize a repeat
-MAX_PENDING = 1_000  # requests of one agent
+MAX_UNANSWERED = 1_000  # requests of one agent
 
 
 class _Form(NamedTuple):
@@ -64,7 +64,7 @@ class UnfinishedRequests:
         self._settled: Counter[_Form] = Counter()  # messages that a result of their receiver has followed
         self._finished: Counter[Activity] = Counter()
         self._result_times: dict[Activity, deque[int]] = defaultdict(partial(deque, maxlen=MIN_PEER_RESULTS))
-        self._pending: dict[int, list[_Request]] = defaultdict(list)
+        self._unanswered: dict[int, list[_Request]] = defaultdict(list)
         self._has_degraded = False
 
     def read(self, window: Window) -> None:
@@ -89,14 +89,14 @@ class UnfinishedRequests:
                 self._add_result(event, work)
 
     def keep_only(self, agents: Collection[int]) -> None:
-        """Forget the pending requests of all but `agents`."""
-        for agent in [agent for agent in self._pending if agent not in agents]:
-            del self._pending[agent]
+        """Forget the unanswered requests of all but `agents`."""
+        for agent in [agent for agent in self._unanswered if agent not in agents]:
+            del self._unanswered[agent]
 
     @property
     def agents(self) -> Collection[int]:
-        """The agents that have pending requests."""
-        return self._pending.keys()
+        """The agents that have unanswered requests."""
+        return self._unanswered.keys()
 
     def unlikely_backlogs(self) -> Iterator[Backlog]:
         """Yield the backlogs of which a healthy agent would almost certainly have finished a part."""
@@ -104,8 +104,8 @@ class UnfinishedRequests:
         for activity in dict.fromkeys(asking.values()):
             backlogs = [
                 Backlog(agent, activity, requests[0].arrival, len(requests))
-                for agent, pending in self._pending.items()
-                if (requests := [request for request in pending if asking.get(request.form) == activity])
+                for agent, unanswered in self._unanswered.items()
+                if (requests := [request for request in unanswered if asking.get(request.form) == activity])
             ]
             finished = self._finished[activity]
             asked = sum([self._settled[form] for form in asking if asking[form] == activity])
@@ -119,7 +119,7 @@ class UnfinishedRequests:
         """Return whether the network is sound, or the peers have kept finishing tasks while `backlog` grew."""
         if not self._has_degraded:
             return True
-        second_half = self._pending[backlog.agent][-max(1, backlog.requests // 2)].arrival.time
+        second_half = self._unanswered[backlog.agent][-max(1, backlog.requests // 2)].arrival.time
         peer_results = sum([time > second_half for time in self._result_times[backlog.activity]])
         return backlog.requests >= MIN_REQUESTS_IF_DEGRADED and peer_results >= MIN_PEER_RESULTS
 
@@ -134,16 +134,16 @@ class UnfinishedRequests:
 
     def _add_message(self, window: Window, arrival: TracePoint, event: Event) -> None:
         agent, message, form = event[TARGET], event[MESSAGE], _form_of(window, event)
-        if form not in self._activity_of or len(pending := self._pending[agent]) >= MAX_PENDING:
+        if form not in self._activity_of or len(unanswered := self._unanswered[agent]) >= MAX_UNANSWERED:
             return
         # Requests without fields are all equal, so a repeat cannot be told from a new one.
-        if not _field_names(message) or all(message != one.message for one in pending[-COMPARED_REQUESTS:]):
-            pending.append(_Request(arrival, form, message))
+        if not _field_names(message) or all(message != one.message for one in unanswered[-COMPARED_REQUESTS:]):
+            unanswered.append(_Request(arrival, form, message))
 
     def _add_result(self, timer: Event, activity: Activity) -> None:
         self._finished[activity] += 1
         self._result_times[activity].append(timer[TIME])
-        for arrival, form, _ in self._pending.pop(timer[TARGET], ()):
+        for arrival, form, _ in self._unanswered.pop(timer[TARGET], ()):
             self._settled[form] += 1
             self._started[form] += arrival.event == timer[CAUSE]
             self._passed_over[form] += arrival.event < timer[CAUSE]

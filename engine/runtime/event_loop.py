@@ -170,7 +170,7 @@ class EventLoop:
         handlers_by_kind = self._handlers_by_kind
         if sim.lifecycle.crash_points.waiting:  # only a command adds one, so no event needs this test
             handlers, handlers_by_kind = _StoppableHandlers(sim), [self._on_stoppable_event] * len(Kind)
-        pending = self.digest.pending
+        unhashed = self.digest.unhashed
         pack = RECORD.pack if self.with_digest else None
         invariants = sim.invariant_checker
         has_event_checks = bool(invariants.event_checks)
@@ -186,7 +186,7 @@ class EventLoop:
                     calendar.index = index = index + 1
                     slots[index & MASK] = event
                     if pack is not None:
-                        pending += pack(now, number, target, source, kind)
+                        unhashed += pack(now, number, target, source, kind)
                     elif target < 0:  # `pack` would have raised for it too
                         raise IndexError(target)
                     if kind:
@@ -212,7 +212,7 @@ class EventLoop:
                 is_stopped = should_stop and should_stop(event)
             finally:
                 ring.total = calendar.index
-            if len(pending) >= BLOCK:
+            if len(unhashed) >= BLOCK:
                 self.digest.hash_full_blocks()
             if is_stopped:
                 return True

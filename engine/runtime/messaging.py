@@ -30,7 +30,7 @@ class IncomingRequest(Struct, frozen=True):
     correlation: int
 
 
-class PendingRequest(Struct, frozen=True):
+class UnansweredRequest(Struct, frozen=True):
     """A request or an acknowledged message that has not been answered yet."""
 
     purpose: Literal["request", "acked"]
@@ -54,7 +54,7 @@ class RequestState:
 
     def __init__(self) -> None:
         self.last_correlation = 0  # survives a crash, or old replies would answer new requests
-        self.waiting: dict[int, PendingRequest] = {}
+        self.waiting: dict[int, UnansweredRequest] = {}
         self.seen: dict[tuple[int, int], None] = {}  # in order of arrival, so that the oldest is forgotten first
 
     def record_if_new(self, origin: int, correlation: int) -> bool:
@@ -120,7 +120,7 @@ class Messaging:
             raise CommunicationError("a request needs a timeout of at least 1us, no fewer than 0 retries, backoff ≥ 1")
         requests = ctx.requests
         requests.last_correlation += 1
-        requests.waiting[requests.last_correlation] = PendingRequest(purpose, to, message, timeout, retries, backoff)
+        requests.waiting[requests.last_correlation] = UnansweredRequest(purpose, to, message, timeout, retries, backoff)
         self._send(ctx, to, Envelope(purpose, message, requests.last_correlation))
         ctx.set_timer(Retry(requests.last_correlation), timeout)
         return requests.last_correlation
@@ -132,7 +132,7 @@ class Messaging:
             return
         if waiting.retries:
             longer = round(waiting.timeout * waiting.backoff)
-            ctx.requests.waiting[correlation] = PendingRequest(
+            ctx.requests.waiting[correlation] = UnansweredRequest(
                 waiting.purpose, waiting.to, waiting.body, longer, waiting.retries - 1, waiting.backoff
             )
             self._send(ctx, waiting.to, Envelope(waiting.purpose, waiting.body, correlation))

@@ -178,11 +178,11 @@ class Reasoner:
     def delete_with_dependents(self, facts: list[Fact]) -> dict[Fact, Proof | None]:
         """Delete `facts` and every fact whose proof rests on one. Return them all with their former proofs."""
         deleted = {}
-        pending = list(facts)
-        while pending:
-            fact = pending.pop()
+        unvisited = list(facts)
+        while unvisited:
+            fact = unvisited.pop()
             if fact in self.proofs:
-                pending += self._dependents.pop(fact, ())
+                unvisited += self._dependents.pop(fact, ())
                 deleted[fact] = self.remove(fact)
         return deleted
 

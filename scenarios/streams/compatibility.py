@@ -36,14 +36,14 @@ def incompatibility(old: str, new: str, compatibility: str) -> str:
 @lru_cache(maxsize=256)
 def read_problem(reader: str, writer: str) -> str:
     """Return why the schema `reader` cannot read every value of `writer`, or an empty string. Both are JSON texts."""
-    pending: list[_Comparison] = [(parse_schema(reader), parse_schema(writer), "the value")]
+    comparisons: list[_Comparison] = [(parse_schema(reader), parse_schema(writer), "the value")]
     compared: set[tuple[Schema, Schema]] = set()  # ends the comparison of recursive types
     try:
-        while pending:
-            reader_type, writer_type, where = pending.pop()
+        while comparisons:
+            reader_type, writer_type, where = comparisons.pop()
             if (reader_type, writer_type) not in compared:
                 compared.add((reader_type, writer_type))
-                pending += _compare(reader_type, writer_type, where)
+                comparisons += _compare(reader_type, writer_type, where)
     except _UnreadableError as error:
         return str(error)
     return ""

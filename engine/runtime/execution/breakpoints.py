@@ -182,7 +182,7 @@ class Breakpoints:
     def load(self, state: dict[str, Any]) -> None:
         """Restore each breakpoint's progress from a checkpoint."""
         for stop in self._all_breakpoints():
-            held, counts = state.get(stop.text, (None, [0] * len(stop.notes)))
+            was_true, counts = state.get(stop.text, (None, [0] * len(stop.notes)))
             for part, count in zip(stop.notes, counts, strict=True):
                 part.count = count
-            stop.was_true = held
+            stop.was_true = was_true

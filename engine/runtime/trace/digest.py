@@ -17,41 +17,41 @@ BLOCK = 1024 * RECORD.size
 
 
 class Digest:
-    """A hash chain over event records. Append records to `pending`, and call `hash_full_blocks` from time to time."""
+    """A hash chain over event records. Append records to `unhashed`, and call `hash_full_blocks` from time to time."""
 
-    __slots__ = ("chain", "pending")
+    __slots__ = ("chain", "unhashed")
 
     def __init__(self) -> None:
         self.chain = b""
-        self.pending = bytearray()
+        self.unhashed = bytearray()
 
     def hash_full_blocks(self) -> None:
         """Hash all full blocks."""
-        pending = self.pending
+        unhashed = self.unhashed
         start = 0
-        while len(pending) - start >= BLOCK:
+        while len(unhashed) - start >= BLOCK:
             hasher = blake2b(self.chain, digest_size=32)
-            hasher.update(pending[start : start + BLOCK])
+            hasher.update(unhashed[start : start + BLOCK])
             self.chain = hasher.digest()
             start += BLOCK
-        del pending[:start]
+        del unhashed[:start]
 
     def add_command(self, now: int, text: str) -> None:
         """Add the record of a command executed at `now` (µs). It includes a checksum of the command's `text`."""
-        self.pending += RECORD.pack(now, 0, NOBODY, crc32(text.encode()), Kind.COMMAND)
+        self.unhashed += RECORD.pack(now, 0, NOBODY, crc32(text.encode()), Kind.COMMAND)
 
     def hexdigest(self) -> str:
         """Return the digest of all events so far, as 32 hexadecimal digits."""
         self.hash_full_blocks()
         hasher = blake2b(self.chain, digest_size=16)
-        hasher.update(self.pending)
+        hasher.update(self.unhashed)
         return hasher.hexdigest()
 
     def state(self) -> tuple[bytes, bytes]:
-        """Return the hash chain and the pending records for a checkpoint."""
-        return self.chain, bytes(self.pending)
+        """Return the hash chain and the unhashed records for a checkpoint."""
+        return self.chain, bytes(self.unhashed)
 
     def load(self, state: tuple[bytes, bytes]) -> None:
-        """Restore the hash chain and the pending records from a checkpoint."""
+        """Restore the hash chain and the unhashed records from a checkpoint."""
         self.chain = state[0]
-        self.pending[:] = state[1]  # in place, because the event loop holds a reference
+        self.unhashed[:] = state[1]  # in place, because the event loop holds a reference

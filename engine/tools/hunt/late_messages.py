@@ -1,8 +1,8 @@
 """Late messages: delays the messages of one agent until the other agents have moved on.
 
 A partition destroys messages, so it cannot show what an agent does with an outdated one. A random delay rarely ends
-in the short period in which that message does harm. A probe therefore holds the messages back and records the notable
-moments that follow. Each replay then shortens the delay so that a held message arrives at one of those moments.
+in the short period in which that message does harm. A probe therefore gives the messages a long delay, and records the
+notable moments that follow. Each replay then shortens the delay so that a message arrives at one of them.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from engine.tools.hunt.schedule import Fault, Schedule
 from engine.tools.hunt.search_space import TrialSetup
 from engine.tools.hunt.trial import TrialResult, run_trial
 
-HOLD_WINDOWS = 8  # the probe's delay; it outlasts the probe's faults, but not the liveness timeout
+DELAY_WINDOWS = 8  # the probe's delay; it outlasts the probe's faults, but not the liveness timeout
 REPLAYS = 3
 OUTSIDER_REQUESTS = 4
 REJOIN_COMMANDS = 2  # attempts to give the title to the delayed agent
@@ -38,15 +38,15 @@ class LateMessageProbe(FaultChain):
 
     def __init__(self, setup: TrialSetup, sim: Simulation, stream: Stream, planned: tuple[Fault, ...]) -> None:
         super().__init__(setup, sim, stream, planned=planned)
-        self._hold_time = HOLD_WINDOWS * self._generator.round_time(self._window)
-        self._hold_command = f"latency {format_duration(self._hold_time)} "
+        self._probe_delay = DELAY_WINDOWS * self._generator.round_time(self._window)
+        self._delay_command = f"latency {format_duration(self._probe_delay)} "
 
     def trials(self) -> Iterator[TrialResult]:
         """Yield the result of the probe, and then those of its replays."""
         agent = self._choose_delayed_agent()
         allies = self._choose_allies(agent)
         self._separate(agent, allies)
-        held = self._held_messages(agent)
+        delayed = self._delayed_messages(agent)
         self._run_for(self._window, self._new_holder_trigger())
         regained_at = None
         if self._stream.chance(0.7 if allies else 0.4):
@@ -54,15 +54,15 @@ class LateMessageProbe(FaultChain):
         else:
             self._send_requests(agent)
         moments = self._notable_moments(agent)
-        held = held or self._held_messages(agent)
+        delayed = delayed or self._delayed_messages(agent)
         probe = self._finish()
         yield probe
-        for _ in range(REPLAYS if held else 0):
-            sent = self._choose_time(held, after=-1)
+        for _ in range(REPLAYS if delayed else 0):
+            sent = self._choose_time(delayed, after=-1)
             if sent is not None and (moment := self._choose_time(moments, after=sent)) is not None:
                 yield self._replay(probe.schedule, sent, moment)
         if regained_at is not None:  # it may now mistake a reply from its previous term for a current one
-            for (is_to_agent, _), (sent,) in held.items():
+            for (is_to_agent, _), (sent,) in delayed.items():
                 if is_to_agent and sent < regained_at:
                     yield self._replay(probe.schedule, sent, regained_at)
 
@@ -92,10 +92,10 @@ class LateMessageProbe(FaultChain):
     def _separate(self, agent: int, allies: list[int]) -> None:
         """Hold the messages to `agent`, and soon all between its side and the rest, so that replies are among them."""
         stream = self._stream
-        self._set_links(self._hold_command, self._peers(agent), ">", [agent])
+        self._set_links(self._delay_command, self._peers(agent), ">", [agent])
         if stream.chance(0.5):
             self._run_for(stream.below(1 + (self._window >> stream.between(2, 4))))
-        self._set_links(self._hold_command, [agent, *allies], "-", self._peers(agent, without=allies))
+        self._set_links(self._delay_command, [agent, *allies], "-", self._peers(agent, without=allies))
         self._run_for(self._reaction_time)
 
     def _rejoin(self, agent: int, allies: list[int]) -> int | None:
@@ -138,13 +138,13 @@ class LateMessageProbe(FaultChain):
 
     # The replays
 
-    def _held_messages(self, agent: int) -> TimesByKind:
-        """Return the send time of the first held message of each type, to `agent` and to the other agents."""
-        held: TimesByKind = defaultdict(list)
+    def _delayed_messages(self, agent: int) -> TimesByKind:
+        """Return the send time of the first delayed message of each type, to `agent` and to the other agents."""
+        delayed: TimesByKind = defaultdict(list)
         for event in self._sim.calendar:
-            if event[KIND] in IN_FLIGHT and event[TIME] - event[SENT] >= self._hold_time:
-                held[event[TARGET] == agent, type(event[MESSAGE]).__name__].append(event[SENT])
-        return {kind: [min(times)] for kind, times in held.items()}
+            if event[KIND] in IN_FLIGHT and event[TIME] - event[SENT] >= self._probe_delay:
+                delayed[event[TARGET] == agent, type(event[MESSAGE]).__name__].append(event[SENT])
+        return {kind: [min(times)] for kind, times in delayed.items()}
 
     def _notable_moments(self, agent: int) -> TimesByKind:
         """Return the times of the commands, and of each kind of note from `agent` and from its peers."""
@@ -169,7 +169,9 @@ class LateMessageProbe(FaultChain):
         command = f"latency {format_duration(max(1, delay))} "
         end = self._generator.round_time(sent + delay + REPLAY_DELAYS * setup.survey.message_delay + MILLISECOND)
         faults = [
-            Fault(fault.at, fault.text.replace(self._hold_command, command)) for fault in probe.faults if fault.at < end
+            Fault(fault.at, fault.text.replace(self._delay_command, command))
+            for fault in probe.faults
+            if fault.at < end
         ]
         schedule = replace(probe, faults=tuple(faults), repair_at=end)
         return run_trial(setup.space.start_simulation(schedule), schedule, self._final_options)

@@ -31,7 +31,7 @@ from engine.tools.hunt.trial import (
     schedule_fault,
 )
 
-HOLD_OUTAGES = (1, 2, 2, 4)  # the faults of a probe stay active for one of these multiples of the long outage
+PROBE_OUTAGES = (1, 2, 2, 4)  # the faults of a probe stay active for one of these multiples of the long outage
 SIMPLE_COMMANDS = 2  # a newer schedule with this many commands before its note replaces an older one, for variety
 MAX_PRIOR_COMMANDS = 5
 MAX_PRIOR_UNITS = 8  # of `Survey.time_unit`; a plan runs several times up to its note
@@ -96,7 +96,7 @@ class LocalSearch:
         sim = self._setup.space.start_simulation(entry.schedule)
         run_faults(sim, entry.prior_faults, entry.time, options)
         collector = SiteCollector(sim, self._setup, self._faults)
-        collector.run_until(entry.time + outages.long * self._stream.choice(HOLD_OUTAGES))
+        collector.run_until(entry.time + outages.long * self._stream.choice(PROBE_OUTAGES))
 
         events_before_repairs = sim.events
         repair_at = max(sim.now, entry.time) + 1

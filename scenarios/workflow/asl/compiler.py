@@ -64,11 +64,11 @@ def definition_from_text(text: str, name: str) -> Definition:
 
 
 def _reachable(start: str, successors: Callable[[str], Iterable[str]]) -> set[str]:
-    seen, pending = {start}, [start]
-    while pending:
-        unseen = set(successors(pending.pop())) - seen
+    seen, unvisited = {start}, [start]
+    while unvisited:
+        unseen = set(successors(unvisited.pop())) - seen
         seen |= unseen
-        pending += unseen
+        unvisited += unseen
     return seen
 
 

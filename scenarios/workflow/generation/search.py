@@ -57,14 +57,14 @@ class _Search:
         self._work = work  # that is left
         self._reached: set[Feature] = set()  # by any trial
         self._has_happy_path = False
-        self._pending: deque[Trial] = deque()
+        self._unexpanded: deque[Trial] = deque()
         self._tried: dict[object, Trial] = {}
         self._attempts: Counter[Feature] = Counter()
 
     def explore(self) -> None:
         """Start from the usual samples, and try to reach each goal from each case that has reached something new."""
         self._try(self._mutator.first_case())
-        self._expand_pending()
+        self._expand_trials()
 
     def wander(self, states: Iterable[str]) -> None:
         """Combine changes at random, for the `states` that only a combination of branches leads to."""
@@ -77,7 +77,7 @@ class _Search:
                 goals = [goal for goal in self._mutator.goals_of(trial) if goal not in trial.features]
                 if goals and (cases := list(self._mutator.towards(stream.choice(goals), trial))):
                     trial = self._try(stream.choice(cases))
-            self._expand_pending()
+            self._expand_trials()
 
     def vary_items(self) -> None:
         """Repair the remaining cases that fail because all items of an array are alike."""
@@ -88,9 +88,9 @@ class _Search:
                 goal = next(feature for feature in trial.features if feature not in self.valid)
                 self._try_until(self._mutator.item_repairs(trial), goal, may_repair=True)
 
-    def _expand_pending(self) -> None:
-        while self._pending and self._work > 0:
-            trial = self._pending.popleft()
+    def _expand_trials(self) -> None:
+        while self._unexpanded and self._work > 0:
+            trial = self._unexpanded.popleft()
             if not trial.is_valid and not self.valid.issuperset(trial.features):
                 self._try_until(self._mutator.repairs(trial), None)
             for goal in self._mutator.goals_of(trial):
@@ -125,7 +125,7 @@ class _Search:
         if not known.issuperset(trial.features) or (is_happy and not self._has_happy_path):
             self.trials.append(trial)
             # Valid cases go first: their variants are more likely to be valid, and end sooner.
-            (self._pending.appendleft if trial.is_valid else self._pending.append)(trial)
+            (self._unexpanded.appendleft if trial.is_valid else self._unexpanded.append)(trial)
             self._reached.update(trial.features)
             known.update(trial.features)
             self._has_happy_path |= is_happy

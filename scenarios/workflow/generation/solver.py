@@ -48,10 +48,10 @@ def solve(goals: Sequence[Goal]) -> Iterator[Edits]:
     for _ in range(MAX_STEPS):
         if not stack:
             return
-        pending, choices = stack.pop()
-        if pending:
-            ways = _ways(*pending[0], choices)
-            stack += reversed([((*added, *pending[1:]), chosen) for added, chosen in ways])
+        unsolved, choices = stack.pop()
+        if unsolved:
+            ways = _ways(*unsolved[0], choices)
+            stack += reversed([((*added, *unsolved[1:]), chosen) for added, chosen in ways])
         else:
             yield {slot: choice.edit for slot, choice in choices.items()}
 

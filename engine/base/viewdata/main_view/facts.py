@@ -63,13 +63,13 @@ class FactGraph(MainViewPart, frozen=True):
     def stated_support(self, fact: GraphFact) -> list[GraphFact]:
         """Return the stated facts that the proof of `fact` rests on, oldest first."""
         by_text = {other.text: other for other in self.facts}
-        pending = list(fact.premises)
+        unvisited = list(fact.premises)
         reached = set()
-        while pending:
-            text = pending.pop()
+        while unvisited:
+            text = unvisited.pop()
             if text in by_text and text not in reached:
                 reached.add(text)
-                pending += by_text[text].premises
+                unvisited += by_text[text].premises
         support = [other for text, other in by_text.items() if text in reached and not other.is_inferred]
         return sorted(support, key=lambda other: other.time)
 

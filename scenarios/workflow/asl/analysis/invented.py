@@ -130,12 +130,12 @@ class InventedFields:
 def _layers(symbol: Symbol) -> list[Symbol]:
     """Return what `symbol` may be, and the objects that those have added fields to."""
     layers = dict.fromkeys(leaves(symbol))
-    pending = list(layers)
-    while pending:
-        if isinstance(layer := pending.pop(), Record) and layer.base:
+    unvisited = list(layers)
+    while unvisited:
+        if isinstance(layer := unvisited.pop(), Record) and layer.base:
             new = [base for base in leaves(layer.base) if base not in layers]
             layers |= dict.fromkeys(new)
-            pending += new
+            unvisited += new
     return list(layers)
 
 

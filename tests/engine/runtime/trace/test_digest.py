@@ -18,7 +18,7 @@ def record(number: int, *, time: int = 0, target: int = 1, source: int = 2, kind
 def digest_of(records: list[bytes], folds: set[int]) -> str:
     digest = Digest()
     for at, one in enumerate(records):
-        digest.pending += one
+        digest.unhashed += one
         if at in folds:
             digest.hash_full_blocks()
     return digest.hexdigest()
@@ -28,7 +28,7 @@ def test_the_digest_of_known_records_is_stable() -> None:
     # Whoever sees this fail has made every recorded digest worthless.
     digest = Digest()
     for number in range(3_000):
-        digest.pending += record(number, time=number * 7)
+        digest.unhashed += record(number, time=number * 7)
     digest.add_command(21_000, "crash a-1")
     assert digest.hexdigest() == "9053a34a314ebef0a45fa7ba6d6f29ea"
     assert Digest().hexdigest() == "cae66941d9efbd404e4d88758ea67670"
@@ -58,8 +58,8 @@ def test_every_field_of_an_event_affects_the_digest() -> None:
 def test_reading_the_digest_does_not_change_it() -> None:
     asked, silent = Digest(), Digest()
     for number in range(2_500):
-        asked.pending += record(number)
-        silent.pending += record(number)
+        asked.unhashed += record(number)
+        silent.unhashed += record(number)
         if number % 700 == 0:
             asked.hexdigest()
     assert asked.hexdigest() == asked.hexdigest() == silent.hexdigest()
@@ -68,22 +68,22 @@ def test_reading_the_digest_does_not_change_it() -> None:
 def test_the_pending_buffer_stays_small() -> None:
     digest = Digest()
     for number in range(5_000):
-        digest.pending += record(number)
+        digest.unhashed += record(number)
     digest.hash_full_blocks()
-    assert len(digest.pending) < BLOCK
+    assert len(digest.unhashed) < BLOCK
 
 
 def test_state_can_be_saved_in_the_middle_of_a_block() -> None:
     digest = Digest()
     for number in range(1_500):
-        digest.pending += record(number)
+        digest.unhashed += record(number)
     digest.hash_full_blocks()  # one block is hashed, the rest waits
     state = digest.state()
     other = Digest()
     other.load(state)
     for number in range(1_500, 3_000):
-        digest.pending += record(number)
-        other.pending += record(number)
+        digest.unhashed += record(number)
+        other.unhashed += record(number)
     assert other.hexdigest() == digest.hexdigest()
     back = digest
     back.load(state)
