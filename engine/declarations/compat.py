@@ -58,7 +58,8 @@ class MovedModules:
         old = module.__name__
         new = _new_module_name(old)
         if old not in MODULE_ALIASES:
-            warn(old, new.replace("engine.protocols", "swarmscope.protocols"))
+            package, _, name = new.replace("engine.protocols", "swarmscope.protocols").rpartition(".")
+            warn(old, _import_line(package, name))
         sys.modules[old] = import_module(new)
 
 
@@ -70,6 +71,11 @@ def _new_module_name(name: str) -> str:
     return MOVED_MODULES.get(name, "")
 
 
+def _import_line(module: str, name: str) -> str:
+    """Return the statement that imports `name` from `module`, quoted for a warning."""
+    return f"`from {module} import {name}`"
+
+
 def deprecated_view_type(module: str, name: str) -> Any:
     """Return the view type that `module` exported as `name` in the first release.
 
@@ -77,9 +83,10 @@ def deprecated_view_type(module: str, name: str) -> Any:
     """
     new = RENAMED_VIEWS.get(name, name)
     for part in ("tone", "viewdata.main_view", "viewdata.panes") if name[:1].isupper() else ():
-        namespace = vars(import_module(f"engine.base.{part}"))
-        if new in namespace:
-            warn(f"{module}.{name}", "an import from swarmscope" if new == name else f"swarmscope.{new}", stacklevel=3)
+        home = f"engine.base.{part}"
+        if new in (namespace := vars(import_module(home))):
+            is_public = new in vars(import_module("engine.api"))
+            warn(f"{module}.{name}", _import_line("swarmscope" if is_public else home, new), stacklevel=3)
             return namespace[new]
     raise AttributeError(f"module {module!r} has no attribute {name!r}")
 

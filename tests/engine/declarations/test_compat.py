@@ -3,9 +3,11 @@
 import importlib
 import subprocess
 import sys
+import warnings
 
 import pytest
 
+import engine.views
 import swarmscope
 from app.runs.hunts.runner import HuntSpec
 from engine.base.errors import CommandError
@@ -35,21 +37,39 @@ def sim():
     return simulate(Pair)
 
 
+def import_as_suggested(warning):
+    """Execute the import statement in the text of `warning`, and return what it imports."""
+    _, statement, _ = str(warning.message).split("`")
+    namespace = {}
+    with warnings.catch_warnings(action="error"):
+        exec(statement, namespace)
+    return namespace[statement.split()[-1]]
+
+
 @pytest.mark.parametrize(("old", "new"), compat.RENAMED_VIEWS.items())
 def test_a_renamed_view_type_is_the_new_one(old, new):
-    with pytest.warns(DeprecationWarning, match=f"swarmscope.{old} is deprecated; use swarmscope.{new}") as caught:
-        assert getattr(swarmscope, old) is getattr(swarmscope, new)
+    with pytest.warns(DeprecationWarning, match=f"swarmscope.{old} is deprecated") as caught:
+        assert getattr(swarmscope, old) is getattr(swarmscope, new) is import_as_suggested(caught[0])
     assert caught[0].filename == __file__
 
 
-@pytest.mark.parametrize(
-    ("old", "new"), [pair for pair in compat.MOVED_MODULES.items() if pair[0] not in compat.MODULE_ALIASES]
-)
-def test_a_moved_module_is_the_new_one(old, new, monkeypatch):
+@pytest.mark.parametrize(("name", "module"), [("Health", "swarmscope"), ("Frame", "engine.base.viewdata.panes")])
+def test_the_warning_for_a_moved_view_type_has_its_import_statement(name, module):
+    with pytest.warns(DeprecationWarning, match=f"use `from {module} import {name}`") as caught:
+        assert getattr(engine.views, name) is import_as_suggested(caught[0])
+
+
+@pytest.mark.parametrize("old", [*sorted(compat.MOVED_MODULES.keys() - compat.MODULE_ALIASES), "engine.judge.models"])
+def test_the_warning_for_a_moved_module_has_its_import_statement(old, monkeypatch):
     monkeypatch.delitem(sys.modules, old, raising=False)
-    replacement = "swarmscope.protocols." if new.startswith("engine.protocols.") else new
-    with pytest.warns(DeprecationWarning, match=f"use {replacement}"):
-        assert importlib.import_module(old) is importlib.import_module(new)
+    with pytest.warns(DeprecationWarning, match=f"{old} is deprecated") as caught:
+        assert importlib.import_module(old) is import_as_suggested(caught[-1])
+
+
+def test_the_warning_for_a_moved_building_block_names_the_public_module(monkeypatch):
+    monkeypatch.delitem(sys.modules, "engine.signing", raising=False)
+    with pytest.warns(DeprecationWarning, match="use `from swarmscope.protocols import signing` instead"):
+        importlib.import_module("engine.signing")
 
 
 def test_chain_accepts_now():
@@ -172,7 +192,8 @@ def test_a_step_takes_its_text_under_either_name():
     assert swarmscope.Step("goal", text="Wait.").says == "Wait."
 
 
-def test_a_module_in_a_moved_package_is_loaded_once():
+def test_a_module_in_a_moved_package_is_loaded_once(monkeypatch):
+    monkeypatch.delitem(sys.modules, "engine.judge.models", raising=False)
     with pytest.warns(DeprecationWarning, match="engine.checkers"):
         assert importlib.import_module("engine.judge.models").Register is swarmscope.Register
 
