@@ -149,6 +149,19 @@ def test_a_slow_agent_takes_longer_to_send() -> None:
     assert arrivals(sim, 1)[1:] == [1_002_500, 1_002_500]
 
 
+def test_a_withheld_message_does_not_change_the_delays_of_later_messages() -> None:
+    def delays(*earlier: Any) -> list[int]:
+        sim = puppet_run(latency=0.05, latency_model="uniform")
+        sim.apply("byzantine p-1 withhold:parcel")
+        send(sim, 0, 1, *earlier, "a", "b", "c")
+        sim.run(until=1)
+        assert sorted(received_messages(sim, 1)) == ["a", "b", "c"]
+        return arrivals(sim, 1)
+
+    assert len(set(delays())) == 3
+    assert delays(Parcel()) == delays()
+
+
 # --- loss -----------------------------------------------------------------------------------------
 
 

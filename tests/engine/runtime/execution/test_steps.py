@@ -92,6 +92,15 @@ def test_when_counts_notes_from_its_turn_and_keeps_the_count_in_a_checkpoint():
     assert other.commands[-1] == "at event 6 restart *"
 
 
+@pytest.mark.parametrize(("time", "expected"), [("500ms", ["restart p-1"]), ("1s", []), ("1.5s", [])])
+def test_a_condition_whose_time_is_past_counts_the_notes_after_that_time(time, expected):
+    sim = scripted("at 1s crash p-1")
+    sim.run(until=2)
+    sim.apply(f"at {time} when crash restart p-1")
+    sim.run(until=3)
+    assert executed(sim) == ["crash p-1", *expected]
+
+
 def test_a_refused_step_names_its_line_and_passes_the_turn_on():
     sim = scripted("parcel p-1 p-2 1 1\nedit parcel colour=red\ncrash p-1")
     with pytest.raises(CommandError, match=r"script, line 2: .*no field 'colour'"):
