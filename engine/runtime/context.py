@@ -319,20 +319,20 @@ class Context(compat.DeprecatedContext):
             delay = altered_delay
         self.set_timer(name, delay)
         self.works[name] = max(delay, 0)
-        held = self._sim.lifecycle.held.get(self.id)
-        if self.drift or held is not None:
+        queued = self._sim.lifecycle.frozen_queues.get(self.id)
+        if self.drift or queued is not None:
             event = self.timers[name]
             self.calendar.remove(event)
-            if held is None:
+            if queued is None:
                 self.calendar.add(self.resume_timer(event, event[NUMBER]))
             else:  # a command started the work while the agent is frozen
-                held.append(event)
+                queued.append(event)
 
     def remaining_work(self, name: Hashable) -> int:
         """Return the remaining duration of the work `name`, in µs at normal speed; 0 if there is no such work."""
         if name not in self.works:
             return 0
-        if self.id in self._sim.lifecycle.held:
+        if self.id in self._sim.lifecycle.frozen_queues:
             return self.works[name]
         remaining = max(0, self.timers[name][TIME] - self.calendar.now)  # a held timer is overdue
         return min(self.works[name], ceil_div(remaining * 1000, self.slowness))
@@ -368,7 +368,7 @@ class Context(compat.DeprecatedContext):
             self._sim.trace.work.add(self.calendar.index, self.calendar.now, event, is_done=False)
         return event is not None and (
             self.calendar.remove(event)
-            or self._sim.lifecycle.remove_held_timer(self.id, event)
+            or self._sim.lifecycle.remove_queued_timer(self.id, event)
             or self._sim.holds.discard_timer(event)
         )
 

@@ -229,7 +229,7 @@ class EventLoop:
             if envelope is None or not self._sim.messaging.deliver(event, envelope):
                 lifecycle.drop_current_message()
         elif lifecycle.is_frozen(target):
-            lifecycle.hold_current_event()
+            lifecycle.queue_until_thaw()
         else:
             lifecycle.drop_current_message()
 
@@ -248,7 +248,7 @@ class EventLoop:
     def _on_timer(self, event: Event) -> None:
         sim = self._sim
         if sim.lifecycle.is_frozen(event[TARGET]):
-            sim.lifecycle.hold_current_event()
+            sim.lifecycle.queue_until_thaw()
             return
         sim.network.not_delivered += 1
         agent = sim.agents[event[TARGET]]
@@ -272,7 +272,7 @@ class EventLoop:
             sim.upgrades.run_step(event)
             return
         if sim.lifecycle.is_frozen(agent):
-            sim.lifecycle.hold_current_event()
+            sim.lifecycle.queue_until_thaw()
             return
         sim.network.not_delivered += 1
         if sim.lifecycle.consume_pending_start(agent):

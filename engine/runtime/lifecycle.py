@@ -47,7 +47,7 @@ class Lifecycle:
         self.left: set[int] = set()
         self.joined: dict[int, int] = {}  # id → join time (µs), for agents that joined after the start
         self.departures: dict[int, int] = {}  # id → time (µs) at which the agent left
-        self.held: dict[int, list[Event]] = {}  # id → events queued for a frozen agent
+        self.frozen_queues: dict[int, list[Event]] = {}  # id → events queued for a frozen agent
         self.roles: list[str] = []  # by agent id
         self.contexts: list[Context] = []  # the originals, in case an agent overwrites its `ctx` or `rng`
         self.streams: list[Stream] = []
@@ -234,8 +234,8 @@ class Lifecycle:
         if self.health[agent] in DOWN or self.health[agent] == Health.FROZEN:
             return
         self.health[agent] = Health.FROZEN
-        self.held[agent] = self._sim.agent(agent).ctx.stop_work()
-        self._sim.handlers[agent] = self._hold_message
+        self.frozen_queues[agent] = self._sim.agent(agent).ctx.stop_work()
+        self._sim.handlers[agent] = self._queue_message
         self._sim.fault_effects.add("freeze")
         self._sim.note(agent, "freeze", {})
 
@@ -243,11 +243,11 @@ class Lifecycle:
         """Resume a frozen agent. Its work continues, and its queued events run now, in order of arrival."""
         if self.health[agent] != Health.FROZEN:
             return
-        held = self.held.pop(agent)
+        queued = self.frozen_queues.pop(agent)
         self._mark_up(agent)
         self._sim.note(agent, "thaw", {})
         calendar = self._sim.calendar
-        for event in held:
+        for event in queued:
             number = calendar.next_number()
             if event[KIND] == Kind.TIMER:
                 calendar.add(self._sim.agent(agent).ctx.resume_timer(event, number))
@@ -373,7 +373,7 @@ class Lifecycle:
         ctx.requests.clear()
         sim.messaging.unsubscribe_all(agent)
         self._to_start.discard(agent)
-        for event in self.held.pop(agent, ()):
+        for event in self.frozen_queues.pop(agent, ()):
             if event[KIND] in IN_FLIGHT:
                 sim.network.dropped += 1
         sim.handlers[agent] = self._drop_message
@@ -446,21 +446,21 @@ class Lifecycle:
         assert event is not None
         ring.put(index, (*event[:TARGET], NOBODY, event[SOURCE], int(Kind.DROPPED), *event[MESSAGE:]))
 
-    def _hold_message(self, source: int, message: Any) -> None:
-        self.hold_current_event()
+    def _queue_message(self, source: int, message: Any) -> None:
+        self.queue_until_thaw()
 
-    def hold_current_event(self) -> None:
+    def queue_until_thaw(self) -> None:
         """Queue the current event until its agent thaws."""
         event = self._relabel_current_event(Kind.HELD)
-        self.held[event[TARGET]].append(event)
+        self.frozen_queues[event[TARGET]].append(event)
         self._sim.network.not_delivered += 1
 
-    def remove_held_timer(self, agent: int, event: Event) -> bool:
+    def remove_queued_timer(self, agent: int, event: Event) -> bool:
         """Remove a timer `event` from the queue of a frozen agent. Return False if it is not queued."""
-        held = self.held.get(agent, [])
-        if event not in held:
+        queued = self.frozen_queues.get(agent, [])
+        if event not in queued:
             return False
-        held.remove(event)
+        queued.remove(event)
         return True
 
     def _relabel_current_event(self, kind: Kind) -> Event:
@@ -506,7 +506,7 @@ class Lifecycle:
             "left": sorted(self.left),
             "joined": self.joined,
             "departures": self.departures,
-            "held": self.held,
+            "frozen queues": self.frozen_queues,
             "to start": sorted(self._to_start),
             "interceptors": self.interceptors,
             "misbehaved": sorted(self.misbehaved),
@@ -523,7 +523,7 @@ class Lifecycle:
         """Restore health, membership and handlers from a checkpoint. The agents must be restored first."""
         self.health = list(state["health"])
         self.left = set(state["left"])
-        self.held = state["held"]
+        self.frozen_queues = state["frozen queues"]
         self._to_start = set(state["to start"])
         self.joined, self.departures = dict(state["joined"]), dict(state["departures"])
         self.interceptors = state["interceptors"]
@@ -534,7 +534,7 @@ class Lifecycle:
             if health is Health.UP:
                 handlers[agent] = self._message_handler(instance) if agent in self.misbehaved else instance.on_message
             else:
-                handlers[agent] = self._hold_message if health is Health.FROZEN else self._drop_message
+                handlers[agent] = self._queue_message if health is Health.FROZEN else self._drop_message
 
 
 def _as_list(result: Any) -> Sequence[Any]:

@@ -210,7 +210,7 @@ def _dropped_batches(sim: Simulation) -> list[int]:
         return []
     in_flight = {
         _batch_key(event[SOURCE], event[MESSAGE].sequence)
-        for event in chain(sim.calendar, *sim.lifecycle.held.values())
+        for event in chain(sim.calendar, *sim.lifecycle.frozen_queues.values())
         if isinstance(event[MESSAGE], Produce)
     }
     return [key for key in table if key not in in_flight]

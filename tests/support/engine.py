@@ -397,7 +397,7 @@ def in_flight(sim: Simulation) -> list[Event]:
 
 def held(sim: Simulation) -> Iterator[Event]:
     """Yield the messages that are queued for frozen agents."""
-    for events in sim.lifecycle.held.values():
+    for events in sim.lifecycle.frozen_queues.values():
         yield from (event for event in events if event[4] in (Kind.DELIVER, Kind.ENVELOPE))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, ClassVar, NamedTuple
 
-from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, PENDING, UNKNOWN, WHOLE_RUN
+from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, UNKNOWN, WHOLE_RUN
 from engine.base.viewdata.panes import ControlHeading, MetricView
 from widgets.kit.glyphs import CURSOR, DIFFERS, EQUAL
 from widgets.kit.line_list import LineList
@@ -300,7 +300,7 @@ def _label_and_value(metric: MetricView, width: int, *, marks_totals: bool) -> t
 
 def _label_and_both_values(metric: MetricView, widths: Widths) -> tuple[Line, Line]:
     """Return a row's label, its value and the value without the fault. Values that differ are bold."""
-    differs = metric.control not in ("", PENDING, UNKNOWN, metric.value)
+    differs = metric.control not in ("", NOT_READY, UNKNOWN, metric.value)
     controls = [SAME] if metric.control == metric.value else value_forms(metric.control)
     if widths.control >= CONTROL_WIDTH:
         controls = [with_unit(metric, value) for value in controls]

@@ -200,10 +200,10 @@ def _replace_non_breaking_spaces(line: str) -> str:
 
 
 def _flatten(data: dict[str, Any], prefix: Name) -> Iterator[tuple[Name, Any]]:
-    pending = [((*prefix, name), value) for name, value in reversed(data.items())]
-    while pending:
-        name, value = pending.pop()
+    unvisited = [((*prefix, name), value) for name, value in reversed(data.items())]
+    while unvisited:
+        name, value = unvisited.pop()
         if isinstance(value, dict):
-            pending += [((*name, part), inner) for part, inner in reversed(value.items())]
+            unvisited += [((*name, part), inner) for part, inner in reversed(value.items())]
         else:
             yield name, value

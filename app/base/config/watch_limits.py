@@ -12,7 +12,7 @@ MAX_BODIES_CHARS = 100_000_000
 """The size of the bodies that are kept beside the commands."""
 MAX_UNREDACTED_BYTES = 100_000_000
 """The size of the bodies that may wait for their redaction."""
-MAX_HELD_BYTES = 256_000_000
+MAX_DELAYED_BYTES = 256_000_000
 """How much traffic a proxy holds back for delays."""
 MIN_HISTORY_ENTRIES, DEFAULT_HISTORY_ENTRIES, MAX_HISTORY_ENTRIES = 100, 100_000, 150_000
 """The range of `--history-limit`. With the rows of a snapshot, the most must fit in a `CallLog`."""

@@ -128,11 +128,11 @@ class WorkerPool(Generic[T, R]):
         if self._jobs == 1:
             yield from ((item, self._work(item)) for item in items)
             return
-        pending = iter(items)
+        unsent = iter(items)
         retries: deque[list[T]] = deque()
         deaths = 0
         while True:
-            while self._idle and (batch := retries.popleft() if retries else list(islice(pending, self._batch_size))):
+            while self._idle and (batch := retries.popleft() if retries else list(islice(unsent, self._batch_size))):
                 self._send(self._idle.pop(), batch)
             yield from self._drain_finished()  # after sending, so that the workers do not wait for the caller
             if not self._busy:

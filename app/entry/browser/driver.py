@@ -19,7 +19,7 @@ from app.ui.textual_internals import PatchedApp
 SCREEN_MODES = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?1004h\x1b[?2004h"
 """The alternate screen, without a cursor or line wrapping, and with focus reports and bracketed paste."""
 MOUSE_MODES = "\x1b[?1003;1006"  # all movements, in SGR encoding
-MAX_PENDING_WRITES = 2
+MAX_UNACKNOWLEDGED_WRITES = 2
 
 
 class PageDriver(Driver):
@@ -34,7 +34,7 @@ class PageDriver(Driver):
         self._escape_timer: asyncio.TimerHandle | None = None
         self._has_mouse = True
         self._output: list[str] = []
-        self._pending_writes = 0
+        self._unacknowledged_writes = 0
         app.terminal_driver = self
 
     @property
@@ -44,7 +44,7 @@ class PageDriver(Driver):
     @property
     def is_backlogged(self) -> bool:
         """Whether earlier output is still waiting for the terminal."""
-        return self._pending_writes >= MAX_PENDING_WRITES
+        return self._unacknowledged_writes >= MAX_UNACKNOWLEDGED_WRITES
 
     @property
     def has_mouse(self) -> bool:
@@ -74,12 +74,12 @@ class PageDriver(Driver):
 
     def flush(self) -> None:
         if self._output:
-            self._pending_writes += 1
+            self._unacknowledged_writes += 1
             self._host.write("".join(self._output))
             self._output.clear()
 
     def acknowledge_write(self) -> None:
-        self._pending_writes -= 1
+        self._unacknowledged_writes -= 1
 
     def resize(self, columns: int, rows: int) -> None:
         size = Size(columns, rows)

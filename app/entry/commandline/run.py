@@ -288,7 +288,7 @@ def _writing_files(
         raise
 
 
-def _no_pending_signal() -> int:
+def _no_deferred_signal() -> int:
     return 0
 
 
@@ -319,7 +319,7 @@ def _run(
     from app.base.system.interrupts import defer_signals
 
     sim.stop_at(None if until is None else seconds(until), events)
-    with ProgressLine() as progress, defer_signals() if observers else nullcontext(_no_pending_signal) as interrupted:
+    with ProgressLine() as progress, defer_signals() if observers else nullcontext(_no_deferred_signal) as interrupted:
         while _advance(advance, RECORDING_CHUNK_EVENTS if observers else CHUNK_EVENTS, refused):
             for observer in observers:
                 observer()

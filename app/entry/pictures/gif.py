@@ -23,7 +23,7 @@ from app.runs.export.time_span import Progress, TimeSpan
 RGB = tuple[int, int, int]
 LEVELS = 6  # Anti-aliasing steps between background and foreground.
 TRANSPARENT_INDEX = 255  # The palette index of pixels that keep their previous colour.
-LAST_FRAME_HOLD_S = 1.0  # The last frame stays this long before the animation loops.
+LAST_FRAME_S = 1.0  # The last frame stays this long before the animation loops.
 MAX_DELAY_CS = 60_000  # Per frame, in hundredths of a second.
 FOREGROUND = (214, 219, 227)
 BACKGROUND = (16, 19, 25)  # Used when a style sets no colour.
@@ -77,7 +77,7 @@ class GifAnimation:
             self._size, Palette(Counter(cell_style for _, change in changes for cell_style in change.values()))
         )
         file.write(painter.encode_header())
-        ends = [number / self._fps for number, _ in changes[1:]] + [self._frames / self._fps + LAST_FRAME_HOLD_S]
+        ends = [number / self._fps for number, _ in changes[1:]] + [self._frames / self._fps + LAST_FRAME_S]
         elapsed = 0  # Hundredths of a second.
         for index, ((_, change), end) in enumerate(zip(changes, ends, strict=True)):
             delay = min(MAX_DELAY_CS, max(1, round(100 * end) - elapsed))

@@ -162,8 +162,8 @@ class ShivizLog:
 
     def _prune_clocks(self) -> None:
         """Drop the clocks that no message carries, whether in flight or held for a frozen agent."""
-        held = (event for events in self._sim.lifecycle.held.values() for event in events)
-        carried = {(event[CAUSE], event[SOURCE]) for event in (*self._sim.calendar, *held)}
+        queued = (event for events in self._sim.lifecycle.frozen_queues.values() for event in events)
+        carried = {(event[CAUSE], event[SOURCE]) for event in (*self._sim.calendar, *queued)}
         self._carried_clocks = {step: clock for step, clock in self._carried_clocks.items() if step in carried}
 
 

@@ -87,12 +87,12 @@ class DaskPool(Generic[T, R]):
         Dask repeats the batches of a lost worker. Raises WorkerError if the scheduler is lost, if a batch loses its
         worker too often, or if a worker has different code.
         """
-        pending = iter(items)
+        unsent = iter(items)
         batch_size = 1
         submitted: dict[Any, list[T]] = {}
         while True:
             capacity = BATCHES_PER_THREAD * max(1, self._count_threads())
-            while len(submitted) < capacity and (batch := list(islice(pending, batch_size))):
+            while len(submitted) < capacity and (batch := list(islice(unsent, batch_size))):
                 with self._translate_dask_errors():
                     future = self._client.submit(
                         self._task, self._session, self._setup, pickle.dumps(batch), pure=False

@@ -69,15 +69,15 @@ def user_modules(scenario: type[Scenario]) -> list[str]:
     These are the modules that define the class and its bases, and those that they import at the top level,
     transitively. Third-party libraries are excluded.
     """
-    pending = [cls.__module__ for cls in scenario.__mro__]
-    packages = {name.partition(".")[0] for name in pending}
+    unvisited = [cls.__module__ for cls in scenario.__mro__]
+    packages = {name.partition(".")[0] for name in unvisited}
     modules: dict[str, ModuleType] = {}
-    while pending:
-        name = pending.pop()
+    while unvisited:
+        name = unvisited.pop()
         module = sys.modules.get(name)
         if module is not None and name not in modules and _is_user_module(name, module, packages):
             modules[name] = module
-            pending += _imported_modules(module)
+            unvisited += _imported_modules(module)
     # A script's classes and a scenario file are sent to the workers.
     return sorted(name for name, module in modules.items() if name != "__main__" and not hasattr(module, SOURCE))
 

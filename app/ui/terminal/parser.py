@@ -54,9 +54,9 @@ class TolerantParser:
                 yield from self._end_paste()
             return
         if quiet >= constants.ESCAPE_DELAY:
-            held, self._partial, self._in_string = self._partial, "", False
-            if len(held) <= 2:  # the escape key, or a key with alt
-                yield from self._escape_or_alt_key(held)
+            sequence, self._partial, self._in_string = self._partial, "", False
+            if len(sequence) <= 2:  # the escape key, or a key with alt
+                yield from self._escape_or_alt_key(sequence)
 
     def _consume_character(self, character: str) -> Iterator[Message]:
         if self._pasted is not None:
@@ -79,30 +79,30 @@ class TolerantParser:
 
     def _continue_sequence(self, character: str) -> Iterator[Message]:
         """Handle the next `character` of an escape sequence."""
-        held = self._partial
+        sequence = self._partial
         if character == ESC:  # a new sequence starts
             self._partial = ESC
-            if len(held) == 1:
-                yield from self._escape_or_alt_key(held)
+            if len(sequence) == 1:
+                yield from self._escape_or_alt_key(sequence)
             return
-        self._partial = held = held + character
-        if len(held) == 2:
+        self._partial = sequence = sequence + character
+        if len(sequence) == 2:
             if character in "[O" or character in STRINGS:
                 return
             self._partial = ""
-            yield from self._escape_or_alt_key(held)
-        elif held[1] in STRINGS:
+            yield from self._escape_or_alt_key(sequence)
+        elif sequence[1] in STRINGS:
             self._in_string = True
             self._partial = ""
             yield from self._consume_character(character)
-        elif _is_complete(held):
+        elif _is_complete(sequence):
             self._partial = ""
-            yield from self._handle_sequence(held)
+            yield from self._handle_sequence(sequence)
         elif character < " " or character == "\x7f":  # a key interrupts the sequence
             self._partial = ""
             yield from self._consume_character(character)
-        elif len(held) > MAX_SEQUENCE_LENGTH:  # too long: drop the rest of it
-            self._partial = held[:MAX_SEQUENCE_LENGTH]
+        elif len(sequence) > MAX_SEQUENCE_LENGTH:  # too long: drop the rest of it
+            self._partial = sequence[:MAX_SEQUENCE_LENGTH]
 
     def _handle_sequence(self, sequence: str) -> Iterator[Message]:
         """Handle a complete control `sequence`."""
@@ -124,13 +124,13 @@ class TolerantParser:
             sequence = plain if is_keypad_text or ":" in sequence else sequence
         yield from self._forward_to_parser(sequence)
 
-    def _escape_or_alt_key(self, held: str) -> Iterator[Message]:
+    def _escape_or_alt_key(self, sequence: str) -> Iterator[Message]:
         """Yield the escape key, or a key pressed with alt."""
-        if held == ESC:
+        if sequence == ESC:
             yield events.Key("escape", ESC)
-        elif held:
+        elif sequence:
             parser = XTermParser(self._debug)
-            yield from parser.feed(held)
+            yield from parser.feed(sequence)
             yield from parser.feed("")  # the end of the input has the effect of a timeout
 
     def _forward_to_parser(self, text: str) -> Iterator[Message]:

@@ -10,7 +10,7 @@ NO_VALUE = "–"
 """Shown for a metric that has no value."""
 NO_FAULT = "no fault"  # the label of a control run
 WITHOUT = "without"  # and of one that omits only the latest faults
-PENDING = "…"  # the value of a control run that has not caught up
+NOT_READY = "…"  # the value of a control run that has not caught up
 UNKNOWN = "?"  # and of one that has failed
 WHOLE_RUN = "so far"
 """Follows the label of a value that covers the whole run."""

@@ -48,7 +48,7 @@ class AgentState(Struct, frozen=True):
     has_left: bool
     draws: tuple[Count, Count, Count]  # the positions of its own, link and fault streams
     clock: tuple[int, int, int, Annotated[int, Meta(gt=0)]]
-    held: list[SavedEvent]  # while it is frozen
+    held: list[SavedEvent]  # its queue while it is frozen; recordings store this name
     attributes: dict[str, Any]  # a dict is a list of pairs, because JSON has only strings as keys
 
 
@@ -150,7 +150,7 @@ def _capture_agent(sim: Simulation, agent: Agent, message_type: type | None) -> 
         agent.id in sim.lifecycle.left,
         (agent.rng.position, ctx.link.position, ctx.faults.position),
         (ctx.ahead, ctx.set_by, ctx.drift, ctx.slowness),
-        _capture_events(sim.lifecycle.held.get(agent.id, ()), message_type),
+        _capture_events(sim.lifecycle.frozen_queues.get(agent.id, ()), message_type),
         {name: list(value.items()) if isinstance(value, dict) else value for name, value in attributes.items()},
     )
 
@@ -181,11 +181,11 @@ def _capture_events(events: Iterable[Event], message_type: type | None) -> list[
 
 
 def _restore_events(sim: Simulation, snapshot: Snapshot, message_type: type | None) -> None:
-    """Restore the pending events, the agents' health, and the events that frozen agents hold."""
+    """Restore the pending events, the agents' health, and the queues of frozen agents."""
     pending = [_read_event(sim, event, message_type) for event in snapshot.events]
     if any(event[TIME] < sim.now for event in pending):
         raise CommandError("the snapshot has an event in the past")
-    held = {
+    queued = {
         agent: [_read_event(sim, event, message_type) for event in saved.held]
         for agent, saved in enumerate(snapshot.agents)
         if saved.health == Health.FROZEN
@@ -195,13 +195,13 @@ def _restore_events(sim: Simulation, snapshot: Snapshot, message_type: type | No
     for event in pending:
         sim.calendar.add(event)
     to_start = []
-    for event in chain(pending, *held.values()):
+    for event in chain(pending, *queued.values()):
         if event[KIND] == Kind.TIMER:
             sim.agents[event[TARGET]].ctx.timers[event[MESSAGE]] = event
         elif event[KIND] == Kind.START:
             to_start.append(event[TARGET])
     health = [saved.health for saved in snapshot.agents]
-    sim.lifecycle.load(sim.lifecycle.state() | {"health": health, "held": held, "to start": to_start})
+    sim.lifecycle.load(sim.lifecycle.state() | {"health": health, "frozen queues": queued, "to start": to_start})
 
 
 def _read_event(sim: Simulation, event: Event, message_type: type | None) -> Event:

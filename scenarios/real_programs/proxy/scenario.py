@@ -263,7 +263,7 @@ class HttpProxy(ProxiedTraffic):
 def messages_in_transit(sim: Simulation) -> set[int]:
     """Return the numbers of the messages that may still be forwarded."""
     pending = sim.calendar.created_before(NEVER)  # faster than iterating, which sorts every bucket
-    contents = (event[MESSAGE] for event in chain(pending, *sim.lifecycle.held.values()))
+    contents = (event[MESSAGE] for event in chain(pending, *sim.lifecycle.frozen_queues.values()))
     return {packet.message.number for packet in contents if isinstance(packet, Packet)} | set(_proxy(sim).held)
 
 

@@ -344,7 +344,7 @@ def test_a_crashed_or_frozen_agent_can_leave(before: str) -> None:
     sim.run(until=1)
     assert sim.present() == [0, 2]
     assert sim.messages == {"sent": 2, "delivered": 0, "dropped": 2, "duplicated": 0}
-    assert sim.lifecycle.held == {}
+    assert sim.lifecycle.frozen_queues == {}
 
 
 def test_names_must_be_unique() -> None:

@@ -19,7 +19,7 @@ _MAX_NAME_WIDTH = 12
 _MAX_BAR_WIDTH = 60
 _QUEUE_WIDTH = 17  # of a queue beside its bar
 _MAX_ROW_HEIGHT = 3  # the bar, the queue and a blank line
-_HELD, _HELD_BY_DEAD, _FREE = "█", "▒", "·"
+_USED, _USED_BY_DEAD, _FREE = "█", "▒", "·"
 
 
 def natural_width(part: Allocations, height: int) -> int:
@@ -34,7 +34,7 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
     hidden = len(part.rows) - len(shown) + part.others
     more = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
     is_stuck = any(holder.is_down for row in shown for holder in row.holders)
-    stuck = [LegendEntry(_HELD_BY_DEAD, "bad", "stuck")] if is_stuck else []
+    stuck = [LegendEntry(_USED_BY_DEAD, "bad", "stuck")] if is_stuck else []
     put_title(sheet, part.title, [*more, *stuck, LegendEntry(_FREE, "dim", "free")])
     if not shown:
         sheet.put(0, 1, "none", "dim")
@@ -64,7 +64,7 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
 
 def _draw_bar(sheet: Sheet, row: AllocationRow, left: int, y: int, width: int) -> None:
     used = round(row.used * width)
-    sheet.put(left, y, _HELD * used, "dim")
+    sheet.put(left, y, _USED * used, "dim")
     sheet.put(left + used, y, _FREE * (width - used), "dim")
     start, share = 0, 0.0
     for holder in row.holders:
@@ -77,9 +77,9 @@ def _draw_bar(sheet: Sheet, row: AllocationRow, left: int, y: int, width: int) -
 def _draw_holder(sheet: Sheet, holder: Allocation, x: int, y: int, width: int) -> None:
     ink = "bad" if holder.is_down else f"@{holder.agent}"
     if holder.is_down:
-        sheet.put(x, y, _HELD_BY_DEAD * width, ink)
+        sheet.put(x, y, _USED_BY_DEAD * width, ink)
     else:  # with a background of the same colour, so that the bar is as high as its label in any font
-        sheet.put(x, y, _HELD * width, f"{ink}/{ink}~00")
+        sheet.put(x, y, _USED * width, f"{ink}/{ink}~00")
     name = f"{glyphs.HEALTH[Health.CRASHED]} " * holder.is_down + clean(holder.name)
     labels = [f" {name}: {clean(holder.text)} " if holder.text else f" {name} ", f" {name} ", name]
     sheet.put_text(x, y, next((label for label in labels if cells(label) <= width), ""), f"{ink}!/reverse")

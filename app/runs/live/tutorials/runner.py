@@ -120,8 +120,8 @@ class TutorialRunner:
             return None
         words = [word.strip() for word in attempt.step.select.split(",")]
         remaining = attempt.remaining_commands
-        pending = target_agents(remaining[0].command, self.sim) if remaining else frozenset()
-        listed = [agent for word in words for agent in agents_selected_by(self.sim, word) if agent in pending]
+        targets = target_agents(remaining[0].command, self.sim) if remaining else frozenset()
+        listed = [agent for word in words for agent in agents_selected_by(self.sim, word) if agent in targets]
         if not listed and attempt.matched_count < len(words):
             listed = agents_selected_by(self.sim, words[attempt.matched_count])
         return listed[0] if listed else None

@@ -98,7 +98,7 @@ class NodeProcesses(Source):
     def on_tick(self) -> None:
         run = self._run
         self._busy.update(run, is_counted=current_phase(run.sim) == Phase.LOAD)
-        while run.is_live and not run.is_held and (phase := due_phase(run.sim)):
+        while run.is_live and not run.is_at_limit and (phase := due_phase(run.sim)):
             run.submit([ScenarioCommand("phase", (str(phase),))])
             run.is_idle_time_skipped = False
         if current_phase(run.sim) == Phase.END:

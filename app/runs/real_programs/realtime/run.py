@@ -128,7 +128,7 @@ class RealTimeRun:
         self._clock = clock
         self._origin = clock()  # the real time at virtual time 0
         self._deferred: list[tuple[Iterable[Command], Callable[[], bool]]] = []  # submitted during a pause or a hold
-        self._held_at = NEVER  # the virtual time in µs that the run must not pass
+        self._limit = NEVER  # the virtual time in µs that the run must not pass
         self._wakeup = asyncio.Event()
         self._sleeps_until = 0  # virtual time in µs
         sim.note_listeners.append(self._pass_note_to_source)
@@ -229,10 +229,10 @@ class RealTimeRun:
         try:
             with self._running():
                 remaining = iter(commands)
-                while not self.is_held and (command := next(remaining, None)) is not None:
+                while not self.is_at_limit and (command := next(remaining, None)) is not None:
                     if not self._execute(command, is_obsolete):
                         remaining = chain([command], remaining)
-                if self.is_held:
+                if self.is_at_limit:
                     self._deferred.append((remaining, is_obsolete))
         except Exception as error:  # the caller is a callback of the event loop, which would only log it
             self.end(error)
@@ -259,18 +259,18 @@ class RealTimeRun:
             self._reset_clock()
             self._submit_deferred()
 
-    def hold_at(self, moment: int) -> None:
+    def set_limit(self, moment: int) -> None:
         """Let the run advance only up to `moment` (µs), so that commands can be scheduled for just after that.
 
         The outside world and the clock continue, and the run catches up with them after the next call.
         """
-        self._held_at = moment
+        self._limit = moment
         self._submit_deferred()
 
     @property
-    def is_held(self) -> bool:
-        """Whether the run has reached the time of `hold_at`. Commands are then deferred."""
-        return self.sim.now >= self._held_at
+    def is_at_limit(self) -> bool:
+        """Whether the run has reached the time of `set_limit`. Commands are then deferred."""
+        return self.sim.now >= self._limit
 
     def _submit_deferred(self) -> None:
         deferred, self._deferred = self._deferred, []
@@ -328,7 +328,7 @@ class RealTimeRun:
         if self.is_paused or self.source.is_mirror or (self.is_idle_time_skipped and not self.sim.calendar):
             self._reset_clock()
             return self.sim.now
-        return max(self.sim.now, min(self._held_at, round((self._clock() - self._origin) * SECOND)))
+        return max(self.sim.now, min(self._limit, round((self._clock() - self._origin) * SECOND)))
 
     def _reset_clock(self) -> None:
         self._origin = self._clock() - self.sim.now / SECOND
@@ -356,7 +356,7 @@ class RealTimeRun:
         self._advance_to(moment - 1)
         while self.is_live and self.sim.next_command_time == moment:  # the script's command goes first
             self._advance_to(moment)
-            if self.is_held:
+            if self.is_at_limit:
                 return False
             moment += 1
         if not self.is_live or is_obsolete():

@@ -10,7 +10,7 @@ from scenarios.course import COURSE, Chapter
 
 COMPLETED: Piece = ("✓", "good")
 CURRENT: Piece = ("→", "accent")
-PENDING: Piece = (" ", "dim")
+NOT_STARTED: Piece = (" ", "dim")
 
 
 class ChapterProgress(NamedTuple):
@@ -53,4 +53,4 @@ def progress_mark(*, completed: bool, current: bool = False) -> Piece:
     """Return the glyph and ink for the state of a chapter or tutorial."""
     if completed:
         return COMPLETED
-    return CURRENT if current else PENDING
+    return CURRENT if current else NOT_STARTED

@@ -21,7 +21,7 @@ from textual.strip import Segment, Strip
 from app.base.reports.cells import HEIGHT, WIDTH, box_arm_thicknesses, character_mask
 from app.entry.commandline.export import export
 from app.entry.pictures.cast import encode_frame_changes
-from app.entry.pictures.gif import LAST_FRAME_HOLD_S, TRANSPARENT_INDEX, CellStyle, Painter, Palette, resolve_style
+from app.entry.pictures.gif import LAST_FRAME_S, TRANSPARENT_INDEX, CellStyle, Painter, Palette, resolve_style
 from app.entry.pictures.headless_app import Animation, Frame, split_into_cells
 from app.runs.export.request import ExportError, ExportRequest
 from app.runs.export.time_span import TimeSpan
@@ -209,7 +209,7 @@ def test_a_gif_shows_each_frame_for_its_time(tmp_path: Path) -> None:
         for number in range(image.n_frames):  # type: ignore[attr-defined]
             image.seek(number)
             painted += [np.asarray(image.convert("RGB"))] * round(image.info["duration"] * shot.fps / 1000)
-    assert len(painted) == len(frames) + LAST_FRAME_HOLD_S * shot.fps
+    assert len(painted) == len(frames) + LAST_FRAME_S * shot.fps
     for frame, pixels in zip(frames, painted, strict=False):
         assert same_cells(frame, pixels)
 

@@ -172,16 +172,16 @@ def _proof_rows(part: FactGraph, root: GraphFact, room: int) -> list[_ProofRow]:
     """Return the proof of `root`, expanded breadth-first for as long as it fits into `room` rows."""
     by_text = {fact.text: fact for fact in part.facts}
     rows = [_ProofRow(root)]
-    pending = deque(rows)
-    while pending:
-        row = pending.popleft()
+    unvisited = deque(rows)
+    while unvisited:
+        row = unvisited.popleft()
         premises = [by_text[text] for text in row.fact.premises if text in by_text]
         if premises and len(rows) + len(premises) <= room:
             children = [_ProofRow(premise, f"{row.indent}├ ", f"{row.indent}│ ") for premise in premises[:-1]]
             children.append(_ProofRow(premises[-1], f"{row.indent}└ ", f"{row.indent}  "))
             index = rows.index(row)
             rows[index : index + 1] = [row._replace(is_expanded=True), *children]
-            pending += children
+            unvisited += children
     return rows
 
 

@@ -54,7 +54,7 @@ class LiveCluster(Simulation):
             folder = stack.enter_context(program.folders.new_folder())
             self._source = _SearchedProcesses(program.command, program.init_timeout_s, cwd=folder)
             self._run = RealTimeRun(self, self._source, is_headless=True)
-            self._run.hold_at(0)
+            self._run.set_limit(0)
             self._event_loop = asyncio.new_event_loop()
             stack.callback(self._event_loop.close)
             self._serving = self._event_loop.create_task(self._run.serve())
@@ -95,13 +95,13 @@ class LiveCluster(Simulation):
     async def _follow_clock(self, until: int, last_event: int) -> None:
         run = self._run
         await asyncio.sleep(0)  # At the first call, this lets the run open its source.
-        run.hold_at(until)
+        run.set_limit(until)
         sleep_s = 0.0
         while run.is_live:
             run.submit(())
             should_stop = bool(self._should_stop(self))
             self._check_delays(sleep_s, is_last=should_stop)
-            if should_stop or run.is_held or self.events >= last_event:
+            if should_stop or run.is_at_limit or self.events >= last_event:
                 return
             sleep_s = min(POLL_INTERVAL_S, seconds(until - self.now)) if self.has_started else POLL_INTERVAL_S
             await asyncio.sleep(sleep_s)

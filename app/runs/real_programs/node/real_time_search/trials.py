@@ -140,15 +140,15 @@ class TrialRunner:
         run = self._run if keeps_doubtful else self._run_until_certain
         remaining = iter(trials)
         cancelled = threading.Event()
-        pending: set[Future[RealTimeResult]] = set()
+        running: set[Future[RealTimeResult]] = set()
         with ThreadPoolExecutor(self.throttle.most) as threads:
             try:
                 while should_continue():
-                    added = islice(remaining, max(0, self.throttle.limit - len(pending)))
-                    pending |= {threads.submit(run, trial, cancelled) for trial in added}
-                    if not pending:
+                    added = islice(remaining, max(0, self.throttle.limit - len(running)))
+                    running |= {threads.submit(run, trial, cancelled) for trial in added}
+                    if not running:
                         return
-                    done, pending = wait(pending, POLL_INTERVAL_S, FIRST_COMPLETED)
+                    done, running = wait(running, POLL_INTERVAL_S, FIRST_COMPLETED)
                     yield from (future.result() for future in done)
             finally:
                 cancelled.set()

@@ -207,7 +207,7 @@ class Exchange:
         async for failure in self._gateway.offer(replies[0], size).deliveries():
             self._is_answered = True
             return _error_response(self._call, failure) if failure else None
-        await _hold()
+        await _keep_open()
         return None
 
     def _record_replies(self, response: aiohttp.ClientResponse, replies: list[Observed]) -> None:
@@ -316,7 +316,7 @@ class Exchange:
             self._record_headers(response)
         await events.forward(response.content, stream)
         if events.is_reply_missing:
-            await _hold()
+            await _keep_open()
         self._report_close("before the server closed it", is_stream=True)
         return stream
 
@@ -349,6 +349,6 @@ def _error_response(call: Observed, failure: Failure) -> web.Response:
     return web.Response(status=status, body=call.injected_error(failure), headers=failure.http_headers)
 
 
-async def _hold() -> None:
+async def _keep_open() -> None:
     """Keep the connection open until the client closes it."""
     await asyncio.Event().wait()

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from app.base.config.watch_limits import (
     DEFAULT_BODY_CHARS,
-    MAX_HELD_BYTES,
+    MAX_DELAYED_BYTES,
     MAX_MESSAGE_BYTES,
     HistoryBudget,
 )
@@ -72,7 +72,7 @@ class Gateway(WatchSource):
         self.is_idle.set()
         self._has_ended = False
         self._transits: dict[int, Transit] = {}
-        self._held_bytes = 0
+        self._delayed_bytes = 0
         self._notices: set[str] = set()
         self.bodies = BodyKeeper(redactor, self.notify, body_limit)
 
@@ -119,12 +119,12 @@ class Gateway(WatchSource):
     def offer(self, observed: Observed, size: int, deliver: Deliver | None = None) -> Transit:
         """Send a message of `size` bytes through the simulation. Without a fault, it is delivered during this call."""
         transit = Transit(size, deliver)
-        if self._held_bytes + size > MAX_HELD_BYTES:
-            self.notify(f"More than {MAX_HELD_BYTES // 1_000_000} MB are delayed, so further messages pass at once")
+        if self._delayed_bytes + size > MAX_DELAYED_BYTES:
+            self.notify(f"More than {MAX_DELAYED_BYTES // 1_000_000} MB are delayed, so further messages pass at once")
             self.record(observed)
         elif self._admit(text := self._attach_body(observed).to_json()):
             self._transits[observed.message.number] = transit
-            self._held_bytes += size
+            self._delayed_bytes += size
             self.is_idle.clear()
             self._run.submit([ScenarioCommand("says", (observed.sender, text))])
             if self._run.is_live:  # otherwise `close` delivers it
@@ -227,7 +227,7 @@ class Gateway(WatchSource):
 
     def _settle(self, number: int) -> None:
         transit = self._transits.pop(number)
-        self._held_bytes -= transit.size
+        self._delayed_bytes -= transit.size
         transit.settle()
         if not self._transits:
             self.is_idle.set()
