@@ -103,7 +103,7 @@ def layout(agents: int, clusters: int | None = None, seed: int = 7) -> Layout:
         heads = [group[0] for group in members]
         edges = {(a, b) for a, b in zip(heads, heads[1:] + heads[:1], strict=True) if a < b}
         named = tuple((f"c{at + 1}", tuple(group)) for at, group in enumerate(members))
-        return Layout(1, positions, tuple(sorted(edges)), edges_total=agents * 4, clusters=named)
+        return Layout(1, positions, tuple(sorted(edges)), clusters=named)
     for agent in range(agents):
         angle = math.tau * agent / agents
         wobble = 0.82 + 0.18 * draw.random() if agents > 12 else 1.0
@@ -115,7 +115,7 @@ def layout(agents: int, clusters: int | None = None, seed: int = 7) -> Layout:
             a, b = sorted((agent, (agent + step) % agents))
             if a != b:
                 edges.add((a, b))
-    return Layout(1, positions, tuple(sorted(edges)), edges_total=len(edges))
+    return Layout(1, positions, tuple(sorted(edges)))
 
 
 def network_view(

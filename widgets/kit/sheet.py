@@ -58,13 +58,6 @@ class Sheet:
             self.cells[row][x : x + other.width] = cells
             self.inks[row][x : x + other.width] = inks
 
-    def underlay(self, other: Sheet) -> None:
-        """Fill the blank cells of this sheet from another one of the same size."""
-        for cells, inks, other_cells, other_inks in zip(self.cells, self.inks, other.cells, other.inks, strict=True):
-            for x, character in enumerate(other_cells):
-                if character != " " and cells[x] == " " and inks[x] == "plain":
-                    cells[x], inks[x] = character, other_inks[x]
-
     def is_free(self, x: int, y: int, width: int) -> bool:
         """Return whether the `width` cells from (x, y) on are inside the sheet and blank."""
         return (

@@ -82,12 +82,6 @@ class LogPane(LineList):
         """The index of the selected event, or None."""
         return self._selected.index if self._selected is not None else None
 
-    @property
-    def newest_event(self) -> int | None:
-        """The index of the newest event shown."""
-        lines = self._lines
-        return lines[-1].index if len(lines) else None
-
     def show(self, view: LogView) -> None:
         """Draw `view`, keeping the scroll position unless the log is following new events."""
         old = self._view

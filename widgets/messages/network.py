@@ -17,7 +17,7 @@ from widgets.messages.traffic.composition import Composition, Playback
 from widgets.messages.traffic.placement import nearest_towards
 from widgets.messages.traffic.regions import division_key
 
-_EMPTY = NetworkView(Layout(version=-1, positions={}, edges=(), edges_total=0), nodes=(), names=(), now=0)
+_EMPTY = NetworkView(Layout(version=-1, positions={}, edges=()), nodes=(), names=(), now=0)
 
 
 class NetworkPane(CachedDrawing, can_focus=True):

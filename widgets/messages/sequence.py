@@ -88,11 +88,6 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
         return item if isinstance(item, SequenceArrow) and not item.index else None
 
     @property
-    def newest_event(self) -> int | None:
-        """The index of the newest event shown."""
-        return max((item.index for item in self._diagram.items), default=0) or None
-
-    @property
     def causal_path(self) -> frozenset[int]:
         """The indices of the events on the highlighted causal path."""
         return self._path

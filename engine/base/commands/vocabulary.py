@@ -419,9 +419,6 @@ MessageStep: TypeAlias = DropMatching | DeliverMatching | DuplicateMatching | Ed
 Step: TypeAlias = MessageStep | Fire | When
 """The commands that wait, and so delay the untimed lines below them in a script."""
 
-SchedulingChoice: TypeAlias = Hold | Unhold | Fire | DeliverMatching
-"""The commands that choose the order of events. They are not faults, unless they have a message number."""
-
 
 # --- a scenario's own commands --------------------------------------------------------------------
 

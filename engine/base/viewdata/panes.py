@@ -140,14 +140,13 @@ class Layout(Struct, frozen=True):
     """The agents' positions in the network diagram. `version` grows when positions or edges change, so panes can cache.
 
     In a large network, `clusters` holds the label and the member ids of each cluster. `edges` are the id pairs to draw,
-    ascending; they are empty if there are too many, and `edges_total` is their number. During a partition, `sides` are
-    placed from left to right with gaps between them.
+    ascending; they are empty if there are too many. During a partition, `sides` are placed from left to right with gaps
+    between them.
     """
 
     version: int
     positions: Mapping[int, tuple[float, float]]
     edges: tuple[tuple[int, int], ...]
-    edges_total: int
     clusters: tuple[tuple[str, tuple[int, ...]], ...] = ()
     is_round: bool = False  # whether the agents are on a circle, or on arcs of one
     sides: tuple[Side, ...] = ()

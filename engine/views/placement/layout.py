@@ -44,7 +44,6 @@ def make_layout(topology: Topology, version: int, name_of: Callable[[int], str] 
         version=version,
         positions=positions,
         edges=tuple(topology.edges()) if total <= min(MAX_EDGES, MAX_AVERAGE_DEGREE * len(positions) // 2) else (),
-        edges_total=total,
         clusters=tuple(clusters),
         is_round=not clusters
         and not isinstance(topology, (Star, Grid, BalancedTree, Hybrid, RandomRegular, FileTopology)),

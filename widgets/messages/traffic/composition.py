@@ -11,7 +11,6 @@ from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Passage
 from widgets.kit.routing import Point
 from widgets.kit.text import Line, clean, fit_line, line_cells
-from widgets.messages.traffic.flows import is_in_flight
 from widgets.messages.traffic.lanes import LaneTable
 from widgets.messages.traffic.message_list import ListedMessage, MessageList, cause_line, latest_entries
 from widgets.messages.traffic.picture import AgentPicture
@@ -116,7 +115,7 @@ class Composition:
             message = trail and trail.message
         else:
             message = self._list.message_at((x, y - self._list_top))
-        return (message, is_in_flight(message)) if message else None
+        return (message, message.fate == "moving") if message else None
 
 
 def _listed_period(view: NetworkView, window: ReadingWindow, playback: Playback) -> range:

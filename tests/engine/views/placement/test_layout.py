@@ -35,8 +35,7 @@ def assert_sound(layout: Layout, topology: Topology) -> None:
     assert set(layout.positions) == set(topology.members)
     assert len(set(layout.positions.values())) == topology.size
     assert all(NEAR <= x <= FAR and NEAR <= y <= FAR for x, y in layout.positions.values())
-    assert layout.edges_total == topology.edge_count
-    few = layout.edges_total <= min(MAX_EDGES, MAX_AVERAGE_DEGREE * topology.size // 2)
+    few = topology.edge_count <= min(MAX_EDGES, MAX_AVERAGE_DEGREE * topology.size // 2)
     assert list(layout.edges) == (list(topology.edges()) if few else [])
     if layout.clusters:
         clustered = [agent for _, members in layout.clusters for agent in members]
