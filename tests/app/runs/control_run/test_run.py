@@ -15,6 +15,7 @@ from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from swarmscope import Agent, Message, Role, Scenario
+from tests.support.engine import PuppetScenario
 
 
 def history_of(script="", name="pbft", params=None, clock=lambda: 0.0):
@@ -88,6 +89,19 @@ def test_a_seek_stops_at_its_deadline_and_has_no_position_until_it_is_finished()
     assert slices > 3
     assert (control.history.sim.digest, control.history.sim.pending) == (expected.sim.digest, [])
     assert (history.position, history.sim.digest) == before
+
+
+@pytest.mark.parametrize(
+    ("later", "problem"),
+    [("", ""), ("at 4s send p-1 p-2 stumble", "the run without the fault failed: ValueError: stumbled")],
+)
+def test_a_control_fails_only_by_an_exception_after_the_fault(later, problem):
+    history = history_of(f"at 1s send p-1 p-3 stumble\nat 2s restart p-3\nat 3s crash p-2\n{later}", PuppetScenario)
+    history.go_to_time(5 * SECOND)
+    assert history.sim.failure_count == 1
+    control = ControlRun(history, history.sim.fault_log.open_period)
+    assert follow(control, history)
+    assert control.problem == problem
 
 
 class Frame(Message):
