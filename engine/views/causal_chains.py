@@ -132,6 +132,8 @@ def _describe_event(event: TraceEvent, summary: str, reason: str) -> str:
             return f"command “{summary}”"
         case "deliver":
             return f"{who} receives {summary} from {peer}, sent {brief_duration(event.time - event.sent)} before"
+        case "dropped" if event.agent_id == NOBODY:
+            return f"{peer}'s {summary} is dropped, because its receiver is not an agent"
         case _:
             reason = reason or describe_fate(_UNDELIVERED.get(event.kind, "dropped"), who)
             return (

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import swarmscope
+from engine.tools.explanation.plain_text import event_lines
 from engine.tools.explanation.symptom import symptom_at, symptom_of
 from tests.support.textbook.bugs import Bug
 
@@ -45,8 +46,9 @@ def sheet_of(protocol: Any, find: Any) -> str:
     """Return the sheet for the counterexample `find`."""
     symptom = symptom_of(find.sim, find["invariant"]) or symptom_at(find.sim, find.sim.events)
     heading = [f"Why: {symptom.title}", f"✗ {symptom.detail}"] if symptom else []
-    steps = [f"{step['time']:,.3f}s  {step['text']}" for step in find["explanation"]["steps"]]
-    explanation = "\n".join([*heading, *steps, find["explanation"]["remark"]])
+    report = find["explanation"]
+    steps = [(step["time"], step["text"], step["main"]) for step in report["steps"]]
+    explanation = "\n".join([*heading, *event_lines(steps, report["scope"]), report["remark"]])
     title = f"# {protocol.title} ({kind_of(protocol, find['invariant'])})"
     return "\n\n".join([title, describe_protocol(protocol), f"```text\n{explanation}\n```", QUESTION]) + "\n"
 

@@ -20,7 +20,7 @@ from engine.tools.explanation.symptom import symptom_of
 from scenarios.launch import launch
 
 _MISSED = re.compile(r"(?P<sender>\S+)'s (?P<label>\S+).* to (?P<receiver>\S+) is (?P<fate>(dropped|queued) .*)")
-_RECEIVED = re.compile(r"(?P<receiver>\S+) receives (?P<label>\S+).*? from (?P<sender>[\w-]+)")
+_RECEIVED = re.compile(r"(?P<receiver>\S+) receives (?P<label>\S+).*? from (?P<sender>[\w-]+(, [\w-]+(?=,))*)")
 _ANSWERED = re.compile(r"(?P<sender>\S+) (acknowledges|answers) (?P<receiver>\w+)")
 _FATES = {
     "cut": "dropped by the partition",
@@ -44,8 +44,12 @@ def played(scenario, params, seed, script, seconds) -> History:
 
 
 def checked_summary(history: History, invariant: str) -> list[str]:
-    """Return the sentences of the summary of `checked_report`."""
-    return [text for _, text in checked_report(history, invariant).summary]
+    """Return the sentences of the selected events of `checked_report`."""
+    return selected_texts(checked_report(history, invariant))
+
+
+def selected_texts(report: ViolationReport) -> list[str]:
+    return [text for event, text in report.summary if event.index in report.selected]
 
 
 def checked_report(history: History, invariant: str) -> ViolationReport:
@@ -53,7 +57,7 @@ def checked_report(history: History, invariant: str) -> ViolationReport:
     digest = history.sim.digest
     explanation = Explainer(history, symptom_of(history.sim, invariant)).finish()
     assert history.sim.digest == digest
-    assert 0 < len(explanation.summary) <= 12
+    assert 0 < len(explanation.selected) <= 12
     for shown, text in explanation.details:
         event = history.event(shown.index)
         assert (event.time, event.kind, event.summary) == (shown.time, shown.kind, shown.summary)
@@ -63,7 +67,8 @@ def checked_report(history: History, invariant: str) -> ViolationReport:
             assert event.kind == "command" and text.startswith(f"Fault: {re.sub(r' m[0-9]+.*', '', command)}")
         elif match := _MISSED.match(text) or _RECEIVED.match(text) or _ANSWERED.match(text):
             stated = match.groupdict()
-            assert (stated["sender"], stated["receiver"]) == (event.peer, event.agent), text
+            assert event.peer in stated["sender"].split(", ") or " more, " in text, text
+            assert event.agent == stated["receiver"], text
             assert stated.get("label") in (None, label_of(event.transmitted)), text
             assert re.match(_FATES[event.kind], stated["fate"]) if "fate" in stated else event.kind == "deliver", text
     for shown, text in explanation.summary:

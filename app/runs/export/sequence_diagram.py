@@ -91,7 +91,7 @@ def _traced_events(span: TimeSpan, request: ExportRequest, until: int) -> Sequen
     """Return the events that `request` lists, or those that explain its subject at the time `until` (µs)."""
     span.go_to(until)
     if request.why in span.sim.invariant_checker.broken and request.why not in span.sim.ids:
-        explanation = Explainer(span.history, violated(span.sim, request.why)).finish()
+        explanation = Explainer(span.history, violated(span.sim, request.why)).finish(with_list=False)
         if not explanation.details:
             raise ExportError(f"{request.why} was violated before the first event, so it has no trace")
         return [step.event for step in explanation.details]

@@ -14,6 +14,7 @@ from engine.base.duration import seconds
 from engine.base.plural import plural
 from engine.runtime.observers.evidence import RepeatableRun
 from engine.tools.explanation.builder import ViolationReport
+from engine.tools.explanation.plain_text import event_lines
 from engine.tools.hunt.trial import TrialResult
 from widgets.kit.text import clean
 
@@ -95,9 +96,8 @@ def format_counterexample(
 
 
 def _explanation_lines(explanation: ViolationReport) -> list[str]:
-    times = [f"{seconds(step.event.time):,.3f}s" for step in explanation.summary]
-    width = max(map(len, times), default=0)
-    rows = [f"{time:>{width}}  {clean(step.text)}" for time, step in zip(times, explanation.summary, strict=True)]
+    steps = [(seconds(event.time), text, event.index in explanation.selected) for event, text in explanation.summary]
+    rows = map(clean, event_lines(steps, explanation.summary_scope))
     return ["Why:", *[f"  {row}" for row in (*rows, *textwrap.wrap(clean(explanation.remark), REMARK_WIDTH))]]
 
 
@@ -105,8 +105,11 @@ def explanation_data(explanation: ViolationReport | None) -> dict[str, Any] | No
     """Return the summary of `explanation` in the form that `--json` prints. Times are in seconds."""
     if explanation is None:
         return None
-    steps = [{"event": event.index, "time": seconds(event.time), "text": text} for event, text in explanation.summary]
-    return {"steps": steps, "remark": explanation.remark}
+    steps = [
+        {"event": event.index, "time": seconds(event.time), "text": text, "main": event.index in explanation.selected}
+        for event, text in explanation.summary
+    ]
+    return {"steps": steps, "remark": explanation.remark, "scope": explanation.summary_scope}
 
 
 def _format_totals(search: Hunt) -> str:

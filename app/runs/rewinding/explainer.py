@@ -85,15 +85,15 @@ class Explainer:
         if self.symptom.index in self._log:
             yield from self._fault_replays.steps()
 
-    def report(self) -> ViolationReport:
+    def report(self, *, with_list: bool = True) -> ViolationReport:
         """Return the explanation, with what is known so far about the faults. `replay` must have finished."""
         if self.symptom.index not in self._log:
             return ViolationReport((), (), "A replay of the run does not include this event.")
-        report = explain(self._log, self._fault_replays.needed)
+        report = explain(self._log, self._fault_replays.needed, with_list=with_list)
         return report._replace(remark=f"{report.remark} {self._fault_replays.remark}".strip())
 
-    def finish(self) -> ViolationReport:
-        """Run all replays, and return the explanation."""
+    def finish(self, *, with_list: bool = True) -> ViolationReport:
+        """Run all replays, and return the explanation. Without the list, it has only the selected events."""
         for _ in chain(self.replay(), self.replay_without_faults()):
             pass
-        return self.report()
+        return self.report(with_list=with_list)

@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
+from engine.declarations.envelope import Envelope
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.messaging import Retry
 from engine.tools.explanation.run_log import RunLog
@@ -16,17 +17,20 @@ MAX_MESSAGES = 2  # with different contents
 MAX_TIMERS = 2
 
 
-def describe_actions(log: RunLog, index: int, shown: Collection[int], subjects: Sequence[TracedSubject]) -> list[str]:
+def describe_actions(
+    log: RunLog, index: int, shown: Collection[int], subjects: Sequence[TracedSubject], *, is_brief: bool = False
+) -> list[str]:
     """Describe the actions of the event `index` in one sentence, or in none if they do not matter.
 
     All of them matter if the event changed nothing or leads to a stall. Otherwise, those matter that are about
     `subjects` or lead to one of the `shown` events. A message that the next shown event receives is left out.
+    With `is_brief`, so are the engine's acks, and the statement that nothing was sent.
     """
     agent = log[index][TARGET]
     is_whole = log.is_idle(index) or log.symptom.is_overdue
     effects = [log[other] for other in shown if log[other][CAUSE] == index]
     following = [log[other] for other in sorted(shown) if other > index and index not in log.faults.interruptions][:1]
-    sent = log.sent_during(index)
+    sent = [message for message in log.sent_during(index) if not (is_brief and is_ack(message))]
     ranks = {id(one): (one not in effects, not is_about(log, one, subjects)) for one in sent}
     messages = [one for one in sent if is_whole or not all(ranks[id(one)])]
     if following and following[0] in sent:
@@ -49,9 +53,14 @@ def describe_actions(log: RunLog, index: int, shown: Collection[int], subjects: 
     phrases += _spawning(log, index)
     if "leave" in stops:
         phrases.append("retires")
-    if not (sent or phrases) and (log.is_idle(index) or (is_whole and log.is_message(index))):
+    if not (sent or phrases or stops or is_brief) and (log.is_idle(index) or (is_whole and log.is_message(index))):
         phrases.append("sends nothing")
     return [f"{log.sim.name_of(agent)} {_joined(phrases)}"] if phrases else []
+
+
+def is_ack(message: Event) -> bool:
+    """Return whether `message` is the engine's ack of an acknowledged message."""
+    return isinstance(message[MESSAGE], Envelope) and message[MESSAGE].purpose == "ack"
 
 
 def describe_recovery(log: RunLog, agent: int, crash: int, restart: int) -> list[str]:
@@ -78,14 +87,16 @@ def _sending(log: RunLog, messages: Sequence[Event], sent: Sequence[Event]) -> l
     receivers: dict[str, set[int]] = {}
     for message in messages:
         receivers.setdefault(describe_message(log, message), set()).add(message[TARGET])
-    phrases = [
-        f"sends {abbreviate(text)} to {abbreviate_list([log.sim.name_of(agent) for agent in sorted(agents)])}"
-        for text, agents in receivers.items()
-    ]
+    phrases = [f"sends {abbreviate(text)} to {_names(log, agents)}" for text, agents in receivers.items()]
     if len(phrases) <= MAX_MESSAGES:
         return phrases
     total = len({(describe_message(log, message), message[TARGET]) for message in sent})  # without duplicates
     return [f"{phrases[0]} (and {plural(total - len(next(iter(receivers.values()))), 'other message')})"]
+
+
+def _names(log: RunLog, receivers: set[int]) -> str:
+    names = [log.sim.names[agent] for agent in sorted(filter(log.sim.network.is_agent, receivers))]
+    return abbreviate_list(names if len(names) == len(receivers) else [*names, "an invalid id"])
 
 
 def _spawning(log: RunLog, index: int) -> list[str]:

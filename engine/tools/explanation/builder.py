@@ -1,17 +1,19 @@
-"""Selects the few events that explain a violation."""
+"""Selects the few events that explain a violation, and adds the list of what happened to its agents."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import islice
 from typing import NamedTuple
 
 from engine.base.plural import plural
-from engine.runtime.events import SOURCE, TARGET, TIME
+from engine.runtime.events import CAUSE, KIND, SOURCE, TARGET, TIME, Kind
+from engine.runtime.trace.trace import TraceEvent
 from engine.tools.explanation import causes
-from engine.tools.explanation.draft import ExplainedEvent, ReportDraft
+from engine.tools.explanation.draft import ReportDraft
 from engine.tools.explanation.fault_summary import FaultSummary
+from engine.tools.explanation.listing import list_events
 from engine.tools.explanation.operations import checked_operations
 from engine.tools.explanation.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
 from engine.tools.explanation.run_log import RunLog
@@ -31,20 +33,58 @@ MAX_CAUSES_WITH_SUBJECT = 10
 MAX_EVENTS_WITH_CONTEXT = 10
 
 
-class ViolationReport(NamedTuple):
-    """The `summary` of a violation, oldest event first. `details` adds the other messages and faults.
+class ExplainedEvent(NamedTuple):
+    event: TraceEvent
+    text: str
 
-    `remark` says what the summary leaves out.
+
+class ViolationReport(NamedTuple):
+    """The `summary` of a violation, oldest event first. `details` adds the other events and faults.
+
+    The summary is the whole list of `listing` if that is short, and otherwise only the `selected` events.
     """
 
     summary: tuple[ExplainedEvent, ...]
     details: tuple[ExplainedEvent, ...]
     remark: str
+    """The final states, and what the summary leaves out."""
+    selected: frozenset[int] = frozenset()
+    """The indices of the events that seem most relevant."""
+    summary_scope: str = ""
+    """The events that the summary has without exception. It is empty if the summary is only a selection."""
+    details_scope: str = ""
 
 
-def explain(log: RunLog, needed: Mapping[int, bool]) -> ViolationReport:
+def explain(log: RunLog, needed: Mapping[int, bool], *, with_list: bool = True) -> ViolationReport:
     """Explain the symptom with which `log` ends. `needed` says, by event index, whether the faults were needed."""
-    return _Builder(log, needed).build()
+    draft = _Builder(log, needed).build()
+    selected = {index: draft.text_of(index) for index in draft.summary}
+    listing = list_events(draft) if with_list else None
+    lines, scope, is_listed = listing or ({}, "", False)
+    if draft.omitted_faults and not is_listed:
+        draft.remarks.append(f"The summary omits {plural(len(draft.omitted_faults), 'other command')}.")
+    return ViolationReport(
+        summary=_in_order(log, selected | lines if is_listed else selected),
+        details=_in_order(log, draft.details | selected | lines),
+        remark=" ".join([*draft.remarks, *_describe_limits(log)]),
+        selected=frozenset(selected),
+        summary_scope=scope if is_listed else "",
+        details_scope=scope,
+    )
+
+
+def _in_order(log: RunLog, texts: Mapping[int, str]) -> tuple[ExplainedEvent, ...]:
+    return tuple(ExplainedEvent(event, texts[index]) for index in sorted(texts) if (event := log.find(index)))
+
+
+def _describe_limits(log: RunLog) -> Iterator[str]:
+    """Yield a sentence for each part of a long run that was not examined."""
+    if log.symptom.is_overdue and log.skipped < log.states_start < log.symptom.index:
+        yield f"Changes of state before {time_of(log, log.states_start)} were not examined."
+    if log.skipped:
+        yield f"Events before {time_of(log, log.skipped + 1)} were not examined."
+    if earlier := log.skipped_commands:
+        yield f"The last command before then was “{earlier[-1]}”."
 
 
 class _Builder:
@@ -57,7 +97,7 @@ class _Builder:
         if not log.symptom.is_overdue:
             self._draft.values = causes.subject_of(log, log.symptom.index)
 
-    def build(self) -> ViolationReport:
+    def build(self) -> ReportDraft:
         log, draft = self._log, self._draft
         scenario = log.sim.scenario
         find = scenario.evidence_requests if isinstance(scenario, RequestEvidence) else checked_operations
@@ -68,17 +108,13 @@ class _Builder:
             add_stall(draft)
         else:
             self._add_conflict()
+        if not self._symptom.invariant:
+            self._add_failure()
         FaultSummary(draft, self._needed).add()
         self._add_context(requests)
         if not draft.summary:
             draft.add(self._symptom.index, self._symptom.detail)
-        if self._symptom.is_overdue and log.skipped < log.states_start < self._symptom.index:
-            draft.remarks.append(f"Changes of state before {time_of(log, log.states_start)} were not examined.")
-        if log.skipped:
-            draft.remarks.append(f"Events before {time_of(log, log.skipped + 1)} were not examined.")
-        if earlier := log.skipped_commands:
-            draft.remarks.append(f"The last command before then was “{earlier[-1]}”.")
-        return ViolationReport(*draft.finish(), " ".join(draft.remarks))
+        return draft
 
     def _add_requests(self, requests: Sequence[EvidenceRequest]) -> None:
         """Add the outcome of each request, and the most relevant of its messages that a fault affected."""
@@ -169,6 +205,14 @@ class _Builder:
             messages = [index for index in causes.chain_of(self._log, request.end)[:-1] if self._log.is_message(index)]
             if messages and request.client not in self._log.link_of(messages[-1]):
                 self._draft.add_event(messages[-1])
+
+    def _add_failure(self) -> None:
+        """Add the error to its event. A message to an invalid id fails on arrival, so add the event that sent it."""
+        log, index = self._log, self._symptom.index
+        for failure in [failure for failure in log.sim.failures if failure.event == index][:1]:
+            self._draft.endings[index] = f"{failure.agent or 'The scenario'} fails: {failure.error}"
+        if log[index][KIND] == Kind.DROPPED and log[index][CAUSE] in log:
+            self._draft.add_step(log[index][CAUSE])
 
     def _add_conflict(self) -> None:
         """Add the violating event, the events that it conflicts with, and the most relevant of their causes."""

@@ -17,6 +17,7 @@ from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import TARGET, Event
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.tools.explanation.reads import Reads, recorded_reads
 from engine.tools.explanation.states import StateLog, Versions
 from engine.tools.explanation.symptom import Symptom
 
@@ -31,6 +32,8 @@ class Conflict:
         """The earlier event that changed the invariant's memory, or else those that changed agents, newest first."""
         self.notes: list[Noted] = []
         """The note that the invariant rejected, and the earlier one that it had remembered, as far as they exist."""
+        self.reads: Reads = {}
+        """The attributes that the failed check read."""
         self._sim = sim
         self._symptom = symptom
         self._states = states
@@ -72,6 +75,8 @@ class Conflict:
         latest = len(self._memory.indices) - 1
         if self._memory.load(latest) is None or self._passes(subject, latest):
             return  # the check depends on something that was not recorded
+        with recorded_reads(self._sim.agents) as self.reads:
+            self._passes(subject, latest)
         if version := _first_failing(self._memory, partial(self._passes, subject)):
             self.events.append(self._memory.indices[version])
             self.notes += filter(None, [self._memory_notes[version]])

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import NamedTuple
 
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
-from engine.runtime.trace.trace import TraceEvent
 from engine.tools.explanation.actions import describe_actions
 from engine.tools.explanation.causes import Value, agents_of
 from engine.tools.explanation.effects import describe_handling, describe_notes
@@ -18,11 +16,6 @@ from engine.tools.explanation.subjects import TracedSubject, message_fields, sub
 MAX_DETAILED_RETRIES = 20
 
 _HANDLED_KINDS = (Kind.DELIVER, Kind.ENVELOPE, Kind.TIMER, Kind.START)
-
-
-class ExplainedEvent(NamedTuple):
-    event: TraceEvent
-    text: str
 
 
 class ReportDraft:
@@ -41,8 +34,12 @@ class ReportDraft:
         """The values in the notes of the violation."""
         self.handled: set[int] = set()
         """The events for which the summary says what their agent did."""
-        self.repeated: set[int] = set()
-        """The events that stand for a series of equal ones."""
+        self.repeated: dict[int, list[int]] = {}
+        """The events that stand for a series of equal ones, with that series."""
+        self.omitted_faults: list[int] = []
+        """The commands that only the details have."""
+        self.described_restarts: set[tuple[int, int]] = set()
+        """The agents and the events of the restarts whose changes are described with the crash."""
         self.endings: dict[int, str] = {}
         """A last sentence for some events."""
 
@@ -114,19 +111,12 @@ class ReportDraft:
                 return True
         return False
 
-    def finish(self) -> tuple[tuple[ExplainedEvent, ...], tuple[ExplainedEvent, ...]]:
-        """Return the summary and the details, oldest event first."""
-        summary = {index: ". ".join(self._sentences(index)) for index in self.summary}
-        return self._in_order(summary), self._in_order(self.details | summary)
-
-    def _sentences(self, index: int) -> list[str]:
+    def text_of(self, index: int) -> str:
+        """Return all sentences about the event `index` of the summary. The selection must be complete."""
         log, sentences = self.log, list(self.summary[index])
         is_handled = index in self.handled and log[index][KIND] in _HANDLED_KINDS
         if is_handled and log.states.changes(log[index][TARGET], index) is not None:
             subjects = subjects_at(log, index, self.subjects)
             sentences += describe_handling(log, index, self.summary, subjects, is_repeated=index in self.repeated)
             sentences += describe_actions(log, index, self.summary, self.subjects)
-        return [*sentences, self.endings[index]] if index in self.endings else sentences
-
-    def _in_order(self, texts: dict[int, str]) -> tuple[ExplainedEvent, ...]:
-        return tuple(ExplainedEvent(event, texts[index]) for index in sorted(texts) if (event := self.log.find(index)))
+        return ". ".join([*sentences, self.endings[index]] if index in self.endings else sentences)

@@ -18,7 +18,6 @@ from engine.views.summaries import Summary
 
 MAX_VALUE_LENGTH = 44
 MAX_CHANGES_LENGTH = 140  # characters
-MAX_CHANGES_LENGTH_AFTER_NOTE = 80  # a note already says what matters
 MAX_ATTRIBUTES = 3  # up to which unchanged ones are added
 MAX_DEPTH = 3  # of a change within nested values
 MAX_PARTS_LENGTH = 90  # of the changed entries or fields of one value
@@ -76,7 +75,7 @@ def _kept_attributes(log: RunLog, index: int, room: int) -> list[str]:
     values = {one.field.path: one.value for one in fields if isinstance(one.value, int | str | tuple)}
     differing = [name for name, value in values.items() if name in state and not is_equal(value, state[name])]
     is_key_event = not changed or log.symptom.is_overdue or any(note.index == index for note in log.conflict.notes)
-    variables = states.variables(agent)
+    variables = states.variables(agent) if log.symptom.invariant else state  # a constant can cause an exception
     read = [name for name in states.reads.get(index, ()) if is_key_event and name in variables]
     names = [name for name in dict.fromkeys([*differing, *read]) if name not in changed]
     return names[: max(room, 1 if set(differing) - changed else 0)]
@@ -102,9 +101,10 @@ def describe_changes(
     changes = sorted([one for one in states.changes(agent, first, last) or () if one.attribute in rarity], key=rank)
     changes = [_with_relevant_items_first(change, subjects) for change in changes]
     texts = [_describe_change(log, agent, change, change.attribute) for change in changes]
-    length = MAX_CHANGES_LENGTH_AFTER_NOTE if describe_notes(log, first) else MAX_CHANGES_LENGTH
-    while len(texts) > 1 and len("; ".join(texts)) > length:
+    while len(texts) > 1 and len("; ".join(texts)) > MAX_CHANGES_LENGTH:
         texts.pop()
+    if others_changed := [change.attribute for change in changes[len(texts) :]]:
+        texts.append(f"{abbreviate_list(others_changed)} also {'changes' if len(others_changed) == 1 else 'change'}")
     return "; ".join(texts)
 
 

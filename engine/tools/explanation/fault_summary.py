@@ -61,9 +61,8 @@ class FaultSummary:
             else:
                 notes = [text for text in draft.summary.get(fault, ()) if text != describe_event(log, fault)]
                 draft.summary[fault] = [draft.details[fault], *notes]
-        if omitted := len(faults.commands) - len(shown):
-            draft.remarks.append(f"The summary omits {plural(omitted, 'other command')}.")
-        elif not (faults.commands or affected or log.skipped):
+        draft.omitted_faults = [fault for fault in faults.commands if fault not in shown]
+        if not (faults.commands or affected or log.skipped):
             draft.remarks.append("No fault was injected.")
 
     def _has_effect(self, index: int) -> bool:
@@ -112,7 +111,9 @@ class FaultSummary:
         sentences = [describe_fault(log, fault) + self._verdict(fault)]
         losses = {}
         with_changed_state = set()
+        restarts = {}
         for agent, crash, restart in self._faults.crashes_by(fault):
+            restarts[agent] = restart
             first = crash if crash == fault else crash + 1  # the handler's own changes are not losses
             changes = describe_changes(log, agent, first, restart, draft.summary, draft.subjects) if restart else ""
             state = [f"State of {log.sim.names[agent]}: {changes}"] if changes else []
@@ -123,6 +124,7 @@ class FaultSummary:
         for position, agent in enumerate(agents[:MAX_CRASHED_AGENTS]):
             if position == 0 or (agent in draft.agents and (log.symptom.is_overdue or agent in with_changed_state)):
                 sentences += losses[agent]
+                draft.described_restarts.add((agent, restarts[agent]))
         return ". ".join(sentences)
 
     def _other_faults(self, commands: Sequence[int], direct: set[int], with_effects: Container[int]) -> list[int]:

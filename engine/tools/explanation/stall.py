@@ -148,7 +148,7 @@ def _add_event(draft: ReportDraft, index: int) -> None:
     draft.add_step(index)
     if len(series) > 1 and index not in log.faults.disturbances:
         draft.summary[index][0] += f", {len(series):,} times since {time_of(log, series[0])}"
-        draft.repeated.add(index)
+        draft.repeated[index] = series
 
 
 def _has_successor(draft: ReportDraft, index: int) -> bool:

@@ -109,6 +109,12 @@ class StateLog:
             self._changes[agent, old, new] = [change_of(name, before.get(name), after.get(name)) for name in names]
         return self._changes[agent, old, new]
 
+    def known_since(self, agent: int) -> int:
+        """Return the last event whose changes of `agent` are unknown because of its size or contents, or 0."""
+        versions = self.versions[agent]
+        oldest = versions.oldest_known(len(versions.indices) - 1)
+        return [*versions.indices, NEVER][oldest] if oldest else 0
+
     def changed_attributes(self, agent: int, index: int) -> set[str]:
         """Return the attributes of `agent` that the event `index` is known to have changed."""
         return {change.attribute for change in self.changes(agent, index) or ()}

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from typing import Any, NamedTuple
 
 from engine.declarations.notes import ENGINE_NOTE_KINDS
-from engine.runtime.events import KIND, MESSAGE, TARGET, Event, Kind
+from engine.runtime.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
 from engine.runtime.trace.timer_labels import split_timer_name
 from engine.runtime.trace.trace import Noted
 from engine.runtime.trace.value_text import SCALARS, record_fields
@@ -105,7 +105,7 @@ class TracedSubject(NamedTuple):
 
 def message_fields(log: RunLog, message: Any, receiver: int) -> list[tuple[str, Any]]:
     """Return the names and values of the fields of `message`, without those of its envelope."""
-    content = Summary.of(log.sim, message, receiver).layers()[-1]
+    content = Summary.of(log.sim, message, receiver if log.sim.network.is_agent(receiver) else NOBODY).layers()[-1]
     if isinstance(content, Mapping):
         return [(str(name), value) for name, value in content.items()]
     return [] if isinstance(content, SCALARS) else record_fields(content) or []

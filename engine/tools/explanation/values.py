@@ -8,6 +8,7 @@ from typing import Any
 from msgspec.structs import asdict
 
 from engine.declarations.display import Format
+from engine.runtime.events import NOBODY
 from engine.runtime.trace.value_text import MAX_LISTED, ValueFormatter, ordered_items
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.subjects import COLLECTIONS, TracedSubject
@@ -31,7 +32,8 @@ class _StateFormatter(_Formatter, frozen=True):
 
 def formatter_for(log: RunLog, agent: int, *, is_state: bool = False) -> ValueFormatter:
     """Return the formatter for the messages to `agent`, or for its state."""
-    fields = asdict(ValueFormatter.for_agent(log.sim, agent)) | {"is_compact": True, "times": log.times}
+    receiver = agent if log.sim.network.is_agent(agent) else NOBODY  # a message in flight may have an invalid id
+    fields = asdict(ValueFormatter.for_agent(log.sim, receiver)) | {"is_compact": True, "times": log.times}
     return (_StateFormatter if is_state else _Formatter)(**fields)
 
 

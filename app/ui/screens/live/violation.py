@@ -15,7 +15,9 @@ from textual.widgets import Static
 from app.runs.rewinding.explainer import Explainer
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.live.why import EventListScreen
-from engine.tools.explanation.builder import ViolationReport
+from engine.base.duration import seconds
+from engine.tools.explanation.builder import ExplainedEvent, ViolationReport
+from engine.tools.explanation.plain_text import event_lines
 from widgets.kit.text import clean, clip, wrap
 
 SLICE_S = 0.03  # of replaying, between two checks for keys
@@ -36,12 +38,14 @@ class ViolationScreen(EventListScreen):
         self._explanation = ViolationReport((), (), "")
         self._shows_details = False
         self._detail = Static(id="why-detail", markup=False)
+        self._scope = Static(id="why-scope", markup=False)
         self._remark = Static(id="why-remark", markup=False)
 
     def compose(self) -> ComposeResult:
         with Vertical(id="why-box"):
             yield Static(f"Why: {clean(self._explainer.symptom.title)}", id="why-title", markup=False)
             yield self._detail
+            yield self._scope
             yield self._diagram
             yield self._causes
             yield self._remark
@@ -77,22 +81,41 @@ class ViolationScreen(EventListScreen):
         return True
 
     def _show(self) -> None:
-        """Show the summary or the details. The cursor stays on its event if that is still listed."""
-        selected = self._events[self._causes.position].index if self._events else 0
-        steps = self._explanation.details if self._shows_details else self._explanation.summary
+        """Show the summary or the details. The cursor starts on the first relevant event, and then stays on its own."""
+        steps, relevant = self._steps, self._explanation.selected
+        is_new = not self._events
+        current = min(relevant, default=0) if is_new else self._events[self._causes.position].index
         self._events = [step.event for step in steps]
-        position = next((at for at, event in enumerate(self._events) if event.index >= selected), 0)
-        self._show_events([step.text for step in steps], position)
+        position = next((at for at, event in enumerate(self._events) if event.index >= current), 0)
+        self._show_events([step.text for step in steps], position, relevant if len(relevant) < len(steps) else set())
+        if is_new:  # the events before it are mostly routine
+            self.call_after_refresh(lambda: self._causes.scroll_rows(self._causes.cursor or 0))
+
+    @property
+    def _steps(self) -> tuple[ExplainedEvent, ...]:
+        return self._explanation.details if self._shows_details else self._explanation.summary
+
+    @property
+    def _scope_text(self) -> str:
+        return clean(self._explanation.details_scope if self._shows_details else self._explanation.summary_scope)
+
+    def _list_text(self) -> str:
+        selected = self._explanation.selected
+        steps = [(seconds(event.time), clean(text), event.index in selected) for event, text in self._steps]
+        return "\n".join(event_lines(steps, self._scope_text))
 
     def _fit_height(self) -> None:
         """Give the sentences the rows that they need, and show the diagram only if it fits as well."""
         width = max(1, self.size.width - PADDING_CELLS)
         detail = wrap(clip(f"✗ {clean(self._explainer.symptom.detail)}", MAX_DETAIL_ROWS * width), width)
         remark = wrap(self._explanation.remark, width) if self._explanation.remark and not self._shows_details else ()
+        scope = wrap(self._scope_text, width) if self._scope_text else ()
+        self._scope.update("\n".join(scope))
+        self._scope.display = bool(scope)
         self._detail.update("\n".join(detail))
         self._remark.update("\n".join(remark))
         self._remark.display = bool(remark)
-        rows = FIXED_ROWS + len(detail) + self._causes.height_for(self.size.width - 2) + len(remark)
+        rows = FIXED_ROWS + len(detail) + len(scope) + self._causes.height_for(self.size.width - 2) + len(remark)
         with_diagram = rows + len(self._events) + 2  # its header and margin
         self._diagram.display = bool(self._events) and with_diagram < self.size.height
         height = with_diagram if self._diagram.display else rows

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Sequence, Set
 from typing import ClassVar, NamedTuple
 
 from textual import on
@@ -44,6 +44,7 @@ class _Row(NamedTuple):
     position: int
     text: str
     is_first: bool
+    is_bold: bool
 
 
 class CauseList(LineList, inherit_bindings=False):
@@ -62,11 +63,18 @@ class CauseList(LineList, inherit_bindings=False):
         self._events: list[TraceEvent] = []
         self._sentences: list[str] = []
         self._wrapped: list[_Row] = []
+        self._relevant: Set[int] = frozenset()
 
-    def show(self, events: list[TraceEvent], sentences: list[str], position: int) -> None:
-        """Show a sentence for each event, with the cursor on the event at `position`."""
+    def show(
+        self, events: list[TraceEvent], sentences: list[str], position: int, relevant: Set[int] = frozenset()
+    ) -> None:
+        """Show a sentence for each event, with the cursor on the event at `position`.
+
+        The events whose indices are `relevant` are bold. By default, the last event is.
+        """
         self._events = events
         self._sentences = sentences
+        self._relevant = relevant
         self._wrap()
         self.cursor = self._first_row_of(position)
         self.reveal(self.rows - 1 if position == len(events) - 1 else self.cursor)
@@ -103,8 +111,9 @@ class CauseList(LineList, inherit_bindings=False):
         return wrap(clean(sentence), max(10, width - MARGIN_CELLS - self._time_cells))
 
     def _wrap(self) -> None:
+        bold = self._relevant or {event.index for event in self._events[-1:]}
         self._wrapped = [
-            _Row(position, text, is_first=index == 0)
+            _Row(position, text, is_first=index == 0, is_bold=self._events[position].index in bold)
             for position, sentence in enumerate(self._sentences)
             for index, text in enumerate(self._wrap_sentence(sentence, self.size.width))
         ]
@@ -123,21 +132,28 @@ class CauseList(LineList, inherit_bindings=False):
         super().on_resize()
 
     def draw_header(self, y: int, width: int) -> Line:
-        """Return the rule that separates the list from the diagram."""
-        return [(" " + "─" * max(0, width - 2), "faint")]
+        """Return the rule above the list, with the legend of the bold events."""
+        if not self._relevant:
+            return [(" " + "─" * max(0, width - 2), "faint")]
+        count = f"{format_count(len(self._relevant))} of {format_count(len(self._events))} events"
+        legend = f": a heuristic picked {count}; the others may matter too "
+        return [(" ── ", "faint"), ("Bold", "title!"), (legend, "dim"), ("─" * (width - len(legend) - 9), "faint")]
+
+    def header_key(self) -> tuple[int, int]:
+        return len(self._relevant), len(self._events)
 
     def row_key(self, index: int) -> _Row:
         return self._wrapped[index]
 
     def draw_row(self, index: int, width: int) -> Line:
-        position, text, is_first = self._wrapped[index]
+        position, text, is_first, is_bold = self._wrapped[index]
         event = self._events[position]
         time = format_seconds(event.time, 3) + "s" if is_first else ""
         glyph = event_glyph(event.kind) if is_first else " "
         return [
             (" " + fit(time, self._time_cells, "right") + "  ", "dim"),
             (glyph + " ", EVENT_TONE.get(event.kind, "plain")),
-            (text, "title!" if position == len(self._events) - 1 else "plain"),
+            (text, "title!" if is_bold else "plain"),
         ]
 
 
@@ -178,12 +194,12 @@ class EventListScreen(ModalScreen[int | None]):
         self._diagram.can_focus = False
         self._causes.focus()
 
-    def _show_events(self, sentences: list[str], position: int) -> None:
-        """Show the events with their `sentences`, and put the cursor on the one at `position`."""
+    def _show_events(self, sentences: list[str], position: int, relevant: Set[int] = frozenset()) -> None:
+        """Show the events with their `sentences`, and put the cursor on the one at `position`. See `CauseList.show`."""
         self._diagram.styles.height = len(self._events) + 1  # with its header; the stylesheet sets a limit
         self._diagram.show(sequence_of(self._sim, self._events))
-        self._diagram.causal_path = [event.index for event in self._events]
-        self._causes.show(self._events, sentences, position)
+        self._diagram.causal_path = sorted(relevant) or [event.index for event in self._events]
+        self._causes.show(self._events, sentences, position, relevant)
         self._fit_height()
         self._select_in_diagram()
         self.refresh_bindings()
@@ -217,7 +233,10 @@ class EventListScreen(ModalScreen[int | None]):
         self._causes.go_to(position)
 
     def action_copy(self) -> None:
-        self.app.copy_to_clipboard(self.get_selected_text() or f"Why: {self._subject}\n{self._causes.text}")
+        self.app.copy_to_clipboard(self.get_selected_text() or f"Why: {self._subject}\n{self._list_text()}")
+
+    def _list_text(self) -> str:
+        return self._causes.text
 
     def action_export(self) -> None:
         if self._export is not None:

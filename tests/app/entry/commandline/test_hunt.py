@@ -51,8 +51,11 @@ def test_the_recording_opens_at_the_violation(capsys: pytest.CaptureFixture[str]
     assert sim.invariant_checker.broken["atomicity"].index == sim.events
     assert len(sim.commands) == len(result["script"])
     on_screen = Explainer(history, violated(sim, "atomicity")).finish()
-    steps = [{"event": event.index, "time": event.time / 1e6, "text": text} for event, text in on_screen.summary]
-    assert result["explanation"] == {"steps": steps, "remark": on_screen.remark}
+    steps = [
+        {"event": event.index, "time": event.time / 1e6, "text": text, "main": event.index in on_screen.selected}
+        for event, text in on_screen.summary
+    ]
+    assert result["explanation"] == {"steps": steps, "remark": on_screen.remark, "scope": on_screen.summary_scope}
 
 
 @pytest.mark.integration

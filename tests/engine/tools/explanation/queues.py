@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import Annotated
 
 from swarmscope import MILLISECOND, SECOND, Agent, Message, NetworkParams, Note, Role, Scenario, liveness, param, safety
-from tests.support.explanations import checked_report, played
+from tests.support.explanations import checked_report, played, selected_texts
 
 JOBS = 3
 
@@ -133,7 +133,7 @@ class Jobs(Scenario):
 
 
 def explained(script, invariant="all-done", seconds=20, **params):
-    """Return the sentences of the summary, followed by the remark."""
+    """Return the sentences of the selected events, followed by the remark."""
     params = {"latency": 0.01, "latency_model": "constant", **params}
     report = checked_report(played(Jobs, params, 0, script.replace("; ", "\n"), seconds), invariant)
-    return [*[text for _, text in report.summary], report.remark]
+    return [*selected_texts(report), report.remark]

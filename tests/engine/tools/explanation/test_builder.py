@@ -76,13 +76,13 @@ def test_among_many_faults_without_verdicts_the_summary_keeps_those_of_involved_
     history = run_with_bug("gossip", "ForgetsFacts", {"agents": 3, "rumours": 2}, 0, script, 6)
     explanation = explainer.Explainer(history, violated(history.sim, "state-is-durable"))
     list(explanation.replay())
-    summary, details, remark = explanation.report()
+    summary, details, remark, *_ = explanation.report(with_list=False)
     assert_tells([step.text for step in summary], "Fault: crash a-01, until 5.000s", "Fault: byzantine a-02")
     assert (
         remark
         == f"The summary omits {sum('skew' in step.text for step in details if step not in summary)} other commands."
     )
-    faults = [text for _, text in explanation.finish().summary if text.startswith("Fault")]
+    faults = [text for _, text in explanation.finish(with_list=False).summary if text.startswith("Fault")]
     assert len(faults) == 1 and faults[0].startswith(
         "Fault: crash a-01, until 5.000s (needed). State of a-01: facts [f1"
     )

@@ -27,14 +27,15 @@ def test_a_conflict_in_the_memory_has_both_notes_and_the_message_between_them(se
 @pytest.mark.parametrize("seed", range(3))
 def test_a_conflict_between_agents_has_the_event_of_each(seed):
     history = played(Locking, {}, seed, STALE_RELEASE, 10)
+    sentences = checked_summary(history, "one-worker")
     sim = history.simulation_at(history.sim.invariant_checker.broken["one-worker"].index)
     first, second = sorted([one for one in sim.agents[1:] if one.is_working], key=lambda one: one.token)
     assert_tells(
-        checked_summary(history, "one-worker"),
+        sentences,
         f"{first.name} receives Grant token={first.token} .* is_working no → yes",
         f"{second.name} receives Grant token={second.token} .* is_working no → yes",
     )
-    assert_tells(checked_summary(history, "one-worker"), "lock receives Release .* is_held yes → no")
+    assert_tells(sentences, "lock receives Release .* is_held yes → no")
 
 
 @pytest.mark.parametrize("invariant", ["newest-token", "one-worker"])

@@ -16,6 +16,8 @@ from app.ui.application import SwarmscopeApp
 from app.ui.screens.live.violation import ViolationScreen
 from app.ui.settings.settings import Settings
 from engine.runtime.observers.invariants import FirstViolation
+from engine.tools.explanation.symptom import symptom_of
+from tests.engine.tools.explanation.meters import metered
 from tests.support.app import (
     NARROW,
     WIDE,
@@ -159,6 +161,19 @@ async def test_a_selected_violation_is_explained_and_its_text_is_not_markup():
         assert f"✗ {name}" in screen_text(pilot.app).splitlines()[-2]
         assert f"invariant {name} is violated ✗ [b]made up[/]" in await explained(pilot, "w")
         assert pilot.app.screen.events[-1].index == 20
+
+
+async def test_a_list_opens_at_its_first_bold_event_with_the_legend_and_is_copied_with_a_word():
+    history = metered("at 20.005s drop reading", readings=24, is_noisy=True)
+    async with open_live_screen(scenario="pbft", size=NARROW) as (_, pilot):
+        await pilot.app.push_screen(ViolationScreen(Explainer(history, symptom_of(history.sim, "all-counted"))))
+        text = await explained(pilot)
+        assert "Includes all changes to meter, the messages it ignored, and the faults." in text
+        assert re.search(r"Bold: a heuristic picked \d of \d\d events", text), text
+        assert "Reading number=24 " in text and "Reading number=1 " not in text, text
+        await press(pilot, "y")
+        copied = pilot.app.clipboard.splitlines()
+        assert_tells(copied, ".*marked “main”", r" +1\.010s  meter receives", r"main  24\.010s  meter receives")
 
 
 async def test_an_exception_is_explained():

@@ -1,0 +1,146 @@
+"""A short run is explained by a list of what happened to the agents that the invariant reads."""
+
+import pytest
+
+from app.runs.rewinding.explainer import Explainer
+from engine.tools.explanation import listing, run_log, states
+from engine.tools.explanation.plain_text import event_lines
+from engine.tools.explanation.symptom import symptom_at
+from swarmscope import SECOND, Agent, Message, Role, Scenario
+from tests.engine.tools.explanation.meters import metered
+from tests.support.explanations import assert_tells, checked_report, played, selected_texts
+
+pytestmark = pytest.mark.integration
+
+LOST_READING = "at 6.005s drop reading"
+
+
+def texts(steps):
+    return [text for _, text in steps]
+
+
+def test_the_list_has_the_irregular_change_between_the_folded_ones():
+    report = checked_report(metered(LOST_READING, readings=16), "all-counted")
+    assert report.summary_scope == "Includes all changes to meter, the messages it ignored, and the faults."
+    assert_tells(
+        texts(report.summary),
+        "meter receives Reading number=1 ",
+        r"meter receives Reading number=5 .* last 4 → 5.* The last of 4 such events since 2\.010s$",
+        r".*Reading number=6 .* is dropped by the drop fault \(needed\)",
+        "meter receives Reading number=7 .* last 5 → 7; total 25 → 30$",
+        r"meter receives Reading number=15 .* The last of 6 such events since 10\.010s$",
+        "meter receives Reading number=16 ",
+    )
+    assert 0 < len(report.selected) < len(report.summary)
+
+
+def test_ignored_messages_are_listed_and_routine_requests_are_not():
+    history = metered("at 3.005s deliver reading in 1.5s")
+    report = checked_report(history, "all-counted")
+    assert_tells(texts(report.summary), "meter receives Reading number=3 .* State unchanged: last 4")
+    assert_tells(texts(report.summary), r"meter receives Ping from sensor, 1\d times since 1\.010s\. None of them")
+    assert not any("Status" in text for event, text in report.summary if event.index not in report.selected)
+
+
+def test_a_safety_invariant_lists_the_other_agents_that_it_reads():
+    report = checked_report(metered("at 2.005s drop reading", readings=4), "same-total")
+    assert report.summary_scope.startswith("Includes all changes to meter and sensor,")
+    assert_tells(texts(report.summary), "meter receives Reading number=3 .* last 1 → 3")
+
+
+def test_if_those_agents_change_too_often_the_list_has_the_violating_agent():
+    report = checked_report(metered(LOST_READING, readings=20, is_noisy=True), "same-total")
+    assert report.summary_scope.startswith("Includes all changes to sensor,")
+    assert sum("timer “read” of sensor expires. State:" in text for text in texts(report.summary)) == 20
+
+
+def test_a_long_list_is_among_the_details():
+    report = checked_report(metered(LOST_READING, readings=50, is_noisy=True), "all-counted")
+    assert texts(report.summary) == selected_texts(report) and not report.summary_scope
+    assert report.details_scope.startswith("Includes all changes to meter,")
+    assert sum("meter receives Reading" in text for text in texts(report.details)) == 49
+
+
+@pytest.mark.parametrize(
+    ("module", "limit", "value"), [(listing, "MAX_DESCRIBED", 4), (run_log, "MAX_OVERDUE_STATE_EVENTS", 20)]
+)
+def test_a_list_that_lacks_the_start_of_the_run_says_so(monkeypatch, module, limit, value):
+    monkeypatch.setattr(module, limit, value)
+    report = checked_report(metered(LOST_READING), "all-counted")
+    assert report.details_scope.startswith(
+        ("Includes all changes to meter after 8.", "Includes all changes to meter after 9.")
+    )
+    assert_tells(texts(report.details), "meter receives Reading number=9 ")
+
+
+def test_there_is_no_list_if_the_states_are_unknown(monkeypatch):
+    monkeypatch.setattr(states, "MAX_BYTES", -1)
+    report = checked_report(metered(LOST_READING), "all-counted")
+    assert not report.details_scope and texts(report.summary) == selected_texts(report)
+
+
+def test_the_list_has_every_fault_so_none_is_called_omitted():
+    skews = "; ".join(f"at {second}s skew meter +{second}ms" for second in range(1, 6))
+    report = checked_report(metered(f"{skews}; {LOST_READING}"), "all-counted")
+    assert sum(text.startswith("Fault: skew") for text in texts(report.summary)) == 5
+    assert "omits" not in report.remark
+
+
+def test_plain_text_marks_the_selected_events_with_a_word_and_explains_it():
+    assert event_lines([(9.5, "one", False), (10, "two", True)], "Includes all.") == [
+        "Includes all.",
+        "A heuristic picked the events marked “main”; the others may matter too.",
+        "       9.500s  one",
+        "main  10.000s  two",
+    ]
+    assert event_lines([(10, "two", True)], "") == ["10.000s  two"]
+
+
+class Hello(Message):
+    pass
+
+
+class Goodbye(Message):
+    pass
+
+
+class Orphan(Agent):
+    """Sends two messages to its parent, although it has none."""
+
+    def __init__(self, params):
+        self.parent = None
+
+    def on_start(self):
+        self.ctx.set_timer("greet", SECOND)
+
+    def on_timer(self, name):
+        self.ctx.send(self.parent, Hello())
+        self.ctx.send(self.parent, Goodbye())
+
+
+class Divider(Orphan):
+    def on_timer(self, name):
+        self.ctx.set_timer("greet", SECOND // len(self.parent or ()))
+
+
+def explained_failure(agent):
+    class Failing(Scenario):
+        name = "failing"
+        roles = (Role("child", agent, 1),)
+
+    history = played(Failing, {}, 0, "", 2)
+    return texts(Explainer(history, symptom_at(history.sim, history.sim.failures[0].event)).finish().summary)
+
+
+def test_an_exception_is_told_with_its_event_and_the_state_that_the_handler_read():
+    assert_tells(
+        explained_failure(Divider), "timer “greet” of child expires. State unchanged: parent None. child fails: ZeroDiv"
+    )
+
+
+def test_a_message_to_an_invalid_id_is_told_with_the_event_that_sent_it():
+    assert_tells(
+        explained_failure(Orphan),
+        r"timer “greet” of child expires. State unchanged: parent None. child sends \w+ to an invalid id",
+        r"child's \w+ is dropped, because its receiver is not an agent. child fails: .*sent a message to None",
+    )
