@@ -92,7 +92,7 @@ def test_an_input_file_is_found_by_its_stored_path(run_cli, monkeypatch, separat
 
 
 def test_a_scenario_file_is_found_by_its_stored_path(run_cli, tmp_path, monkeypatch, separator):
-    monkeypatch.setattr("app.ui.settings.settings.settings_file", lambda: tmp_path / "settings.toml")
+    monkeypatch.setattr("app.base.config.settings_file.settings_file", lambda: tmp_path / "settings.toml")
     Path("settings.toml").write_text(f"[trust]\nfolders = ['{tmp_path}']", encoding="utf-8")
     Path("mine").mkdir()
     Path("mine/relay.py").write_text(RELAY, encoding="utf-8")

@@ -324,7 +324,7 @@ def test_a_link_to_a_custom_scenario_verifies_with_the_file_that_the_user_names(
 
 def test_link_reports_a_mistake_in_the_settings_that_should_name_the_site(monkeypatch, capsys):
     Path("settings.toml").write_text(f"[links]\nsite = {SITE}\n")
-    monkeypatch.setattr("app.ui.settings.settings.settings_file", lambda: Path("settings.toml"))
+    monkeypatch.setattr("app.base.config.settings_file.settings_file", lambda: Path("settings.toml"))
     assert main(["link", "run.swarm"]) == 2
     assert "settings.toml, line 2" in capsys.readouterr().err
 
