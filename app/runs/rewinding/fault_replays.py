@@ -7,11 +7,12 @@ from collections.abc import Generator, Iterator
 from app.runs.rewinding.branches import UNKNOWN, Input
 from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
-from engine.base.duration import MILLISECOND, SECOND, format_duration
+from engine.base.duration import MILLISECOND, format_duration
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.events import KIND, MESSAGE, NUMBER, TIME, Kind
-from engine.runtime.liveness.follow_up import CHEAP_EVENTS, WATCHED_EVENTS, Conclusion
-from engine.runtime.liveness.outlook import look_ahead
+from engine.runtime.liveness.follow_up import Conclusion, horizon_of
+from engine.runtime.liveness.outlook import can_look_ahead
+from engine.runtime.liveness.verdict import judge_liveness
 from engine.simulation import Simulation
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import time_of
@@ -20,6 +21,7 @@ from engine.tools.explanation.symptom import is_present
 MAX_FAULTS = 12  # the latest ones
 STEP_EVENTS = 256
 # Without a fault, the violation may only come later. A replay therefore runs on to the horizon, within these limits.
+# For a liveness invariant, it stops at the time of the violation, and the follow-up decides.
 EVENTS_FACTOR = 2  # times the events before the violation
 EXTRA_EVENTS = 5_000
 
@@ -37,6 +39,7 @@ class FaultReplays:
         self._symptom = log.symptom
         self._ends: list[int] = []  # the times (µs) up to which the replays without a violation ran
         self._unsettled: list[int] = []  # the faults without which the invariant holds, but does not keep holding
+        self._outcome = Conclusion.UNKNOWN  # of the follow-up with all faults, for a liveness invariant
 
     def steps(self) -> Iterator[None]:
         """Run the replays, and yield after each few events."""
@@ -48,9 +51,10 @@ class FaultReplays:
             obstacle = "Swarmscope does not test this for real programs"
         elif self._log.skipped:
             obstacle = "the run is too long to repeat"
-        elif not (yield from self._replay(0)):
-            outcome = "leave the invariant pending" if self._symptom.is_overdue else "repeat the failure"
-            obstacle = f"a replay with all of them does not {outcome}"
+        elif not (is_violated := (yield from self._replay(0))):
+            obstacle = "a replay with all of them does not repeat the failure"
+            if self._symptom.is_overdue and is_violated is False:
+                obstacle = "the run satisfies the invariant later, even with all of them"
         if obstacle:
             self.remark = f"Which faults were needed is unknown: {obstacle}."
             return
@@ -68,63 +72,55 @@ class FaultReplays:
         self.remark = " ".join(remarks)
 
     def _describe_success(self) -> str:
-        if cycle := self._log.progress.cycle:
-            return f"satisfies the invariant from {time_of(self._log, cycle[-2])} up to this moment"
         if self._symptom.is_overdue:
-            return "satisfies the invariant"
+            return "satisfies the invariant in the end"
         return f"has no such failure up to {format_duration(min(self._ends) // MILLISECOND * MILLISECOND)}"
 
     def _replay(self, omitted: int) -> Generator[None, None, bool | None]:
-        """Replay without the command `omitted`. Return whether the symptom appears, or None if that is undecided.
-
-        An overdue invariant must stay pending from the time of the symptom on. One that keeps failing again must be
-        pending at some time during its last cycle.
-        """
+        """Replay without the command `omitted`. Return whether the symptom appears, or None if that is undecided."""
         symptom = self._symptom
         last = EVENTS_FACTOR * symptom.index + EXTRA_EVENTS
         try:
             replay = History(self._history.new_simulation(), self._history.clock)
             replay.branch.given += self._inputs(omitted)
             sim = replay.sim
-            if cycle := self._log.progress.cycle:
-                return (yield from self._is_pending_after(replay, self._log[cycle[-2]][TIME], last))
-            for end in (symptom.time, max(symptom.time, round(sim.declared.horizon * SECOND))):
-                has_more = True
-                while has_more and sim.events < last:
-                    has_more = replay.advance(end, STEP_EVENTS) == STEP_EVENTS
-                    if not symptom.is_overdue and is_present(sim, symptom):
-                        return True
-                    if symptom.is_overdue and sim.now >= symptom.time and not is_present(sim, symptom):
-                        if not self._fails_again(sim):
-                            return False
-                        self._unsettled.append(omitted)
-                        return None
-                    yield
+            has_follow_up = symptom.is_overdue and can_look_ahead(sim)
+            end = symptom.time if has_follow_up else max(symptom.time, horizon_of(sim))
+            has_more = True
+            while has_more and sim.events < last:
+                has_more = replay.advance(end, STEP_EVENTS) == STEP_EVENTS
+                if not symptom.is_overdue and is_present(sim, symptom):
+                    return True
+                yield
         except SCENARIO_ERRORS:
             return None
         if sim.now < symptom.time:
             return None
+        if symptom.is_overdue:
+            return (yield from self._is_never_satisfied(sim, omitted))
         self._ends.append(sim.now)
-        return symptom.is_overdue
-
-    def _fails_again(self, sim: Simulation) -> bool:
-        """Return whether the invariant, which holds in the replay `sim`, later fails again and does not settle."""
-        outcome, _, pending, _ = look_ahead(sim, CHEAP_EVENTS, WATCHED_EVENTS)
-        is_unsettled = outcome in (Conclusion.RELAPSING, Conclusion.STUCK)
-        return is_unsettled and pending is not None and pending.invariant == self._symptom.invariant
-
-    def _is_pending_after(self, replay: History, start: int, last: int) -> Generator[None, None, bool | None]:
-        """Return whether the invariant is pending between `start` (µs) and the symptom, or None after event `last`."""
-        for end, events in ((start, STEP_EVENTS), (self._symptom.time, 1)):
-            has_more = True
-            while has_more:
-                if replay.sim.events >= last:
-                    return None
-                if events == 1 and is_present(replay.sim, self._symptom):
-                    return True
-                has_more = replay.advance(end, events) == events
-                yield
         return False
+
+    def _is_never_satisfied(self, sim: Simulation, omitted: int) -> Generator[None, None, bool | None]:
+        """Follow up the replay `sim`. Return whether it ends as badly as the run does, or None if that is undecided."""
+        steps = judge_liveness(sim, self._symptom.invariant)
+        try:
+            while True:
+                next(steps)
+                yield
+        except StopIteration as end:
+            outcome: Conclusion = end.value.outcome
+        if outcome is Conclusion.SETTLED:
+            return False
+        if not omitted:  # a search may have proved with a longer follow-up what this one leaves undecided
+            self._outcome = outcome
+            return True
+        if outcome is Conclusion.LOADED and self._outcome is not Conclusion.LOADED:
+            return False
+        if outcome is Conclusion.RELAPSING and self._outcome is not Conclusion.RELAPSING:
+            self._unsettled.append(omitted)
+            return None
+        return True if outcome in (Conclusion.STUCK, Conclusion.RELAPSING) else None
 
     def _inputs(self, omitted: int) -> Iterator[Input]:
         """Yield the run's other commands at their times. Their event numbers would differ in the replay."""

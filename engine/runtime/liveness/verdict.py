@@ -22,6 +22,7 @@ from engine.runtime.liveness.follow_up import (
 from engine.runtime.liveness.outlook import can_look_ahead, copy_of
 
 if TYPE_CHECKING:
+    from engine.declarations.scenario import Scenario
     from engine.simulation import Simulation
 
 
@@ -30,7 +31,7 @@ class LivenessVerdict(NamedTuple):
 
     outcome: Conclusion
     time: int | None = None
-    """The time (µs) of the event after which a pending invariant holds for good, if there is one."""
+    """The time (µs) of the event after which a pending invariant holds for good. An endless run has none."""
 
     @property
     def status(self) -> Literal["holds", "stuck", "relapses", "unknown"]:
@@ -42,6 +43,11 @@ class LivenessVerdict(NamedTuple):
         return "stuck" if self.outcome is Conclusion.STUCK else "unknown"
 
 
+def liveness_invariants(scenario: type[Scenario]) -> list[str]:
+    """Return the names of the liveness invariants of `scenario`."""
+    return [spec.name for spec in scenario.invariants if spec.kind == "liveness"]
+
+
 def judge_liveness(
     sim: Simulation, invariant: str, commands: Sequence[ScheduledCommand] = ()
 ) -> Generator[int, None, LivenessVerdict]:
@@ -50,8 +56,9 @@ def judge_liveness(
     Yield the number of events after each short step. A new exception in the scenario's code ends the follow-up.
     """
     if not can_look_ahead(sim):
-        is_pending = invariant in sim.invariant_checker.pending_liveness()
-        return LivenessVerdict(Conclusion.UNKNOWN if is_pending else Conclusion.SETTLED)
+        if invariant not in sim.invariant_checker.pending_liveness():
+            return LivenessVerdict(Conclusion.SETTLED)
+        return LivenessVerdict(Conclusion.STUCK if sim.over else Conclusion.UNKNOWN)
     steps = _follow_up(sim, invariant, commands)
     while True:
         try:
@@ -89,7 +96,7 @@ def _follow_up(
         follow_up.advance()
         yield copy.events - events
     _, settled_event = follow_up.settled_at
-    if follow_up.outcome is not Conclusion.SETTLED or settled_event == first_event:
+    if follow_up.outcome is not Conclusion.SETTLED or settled_event == first_event or copy.declared.is_endless:
         return LivenessVerdict(follow_up.outcome)
     time = yield from _settling_time(_copy_with(sim, commands), invariant, settled_event)
     return LivenessVerdict(follow_up.outcome, time)
