@@ -1,4 +1,4 @@
-"""A scenario file that tests edit while it runs."""
+"""Scenario files that tests edit while they run."""
 
 from pathlib import Path
 
@@ -60,6 +60,38 @@ class Tickets(Scenario):
 '''
 FIX = "DURABLE = ()", 'DURABLE = ("ticket",)'
 OUTAGE = "at 2.5s crash server\nat 3.5s restart server"
+
+COUNTDOWN = '''
+from swarmscope import SECOND, Agent, Role, Scenario, liveness
+
+START, STEP = 10, 10
+STOP = 5
+
+
+class Counter(Agent):
+    def __init__(self, params):
+        self.left = START
+
+    def on_start(self):
+        self.ctx.set_timer("step", round(STEP * SECOND))
+
+    def on_timer(self, name):
+        self.left -= 1
+        if self.left > STOP:
+            self.on_start()
+
+
+class Countdown(Scenario):
+    """A counter counts down, and stops before it reaches zero."""
+
+    name, title = "countdown", "Countdown"
+    roles = (Role("counter", Counter, 1),)
+
+    @liveness
+    def done(self, sim):
+        """The counter eventually reaches zero."""
+        return f"{sim.agents[0].left} left" if sim.agents[0].left else ""
+'''
 
 
 def write_scenario(folder: Path) -> Path:

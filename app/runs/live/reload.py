@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import chain
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from msgspec.structs import replace
 
 from app.base.recovery.watchdog import StuckError
 from app.runs.live.edited_file import EditedFile
+from app.runs.live.liveness_comparison import LivenessComparison, compare_verdicts, judge_branches
 from app.runs.live.runs import Runs
 from app.runs.live.session import Replay, Session
 from app.runs.recordings.carry_over import ChangedCode, carry_over, is_same_value
@@ -35,6 +36,8 @@ from scenarios.launch import read_script
 
 STEP_EVENTS = 128  # between two chances for a key, even if the edited handlers are slow
 
+T = TypeVar("T")
+
 
 class ReloadReport(NamedTuple):
     """How the run with the edited file differs from the one before."""
@@ -47,25 +50,33 @@ class ReloadReport(NamedTuple):
     """The results at the ends of the branches that end elsewhere, if a verdict has changed there."""
     warnings: tuple[str, ...]
     has_same_events: bool
+    liveness: tuple[LivenessComparison, ...]
+    """How the runs end. These comparisons replace the status of a liveness invariant at one moment."""
 
     @property
     def changed_verdicts(self) -> list[str]:
         """A sentence for each verdict that has changed."""
-        return [
+        liveness = {one.invariant for one in self.liveness}
+        safety = [
             f"{row.name}{f' in {results.place}' if results.place else ''} at {brief_duration(results.recorded.now)}: "
             f"{row.recorded} → {row.replayed}"
             for results in (*self.at_moment, *self.at_ends)
             for row in results.changed_verdicts()
+            if row.name not in liveness
         ]
+        return [*safety, *[str(one) for one in self.liveness if one.is_changed]]
 
     def describe(self) -> list[str]:
-        """Return the changed verdicts, or that there are none, and then the warnings."""
+        """Return the changed verdicts, the liveness invariants that may still be violated, and the warnings."""
         verdicts = self.changed_verdicts
+        unresolved = [str(one) for one in self.liveness if one.is_unresolved]
         if verdicts:
             sentences = [f"{plural(len(verdicts), 'verdict')} changed:", *[f"  {text}" for text in verdicts]]
+            sentences += unresolved
         else:
+            which = "No other" if any(one.is_undecided for one in self.liveness) else "No"
             events = "The events are the same as before." if self.has_same_events else "The events differ."
-            sentences = [f"No verdict changed up to {brief_duration(self.now)}. {events}"]
+            sentences = [*unresolved, f"{which} verdict changed up to {brief_duration(self.now)}. {events}"]
         sentences += self.warnings[:MAX_WARNINGS]
         if len(self.warnings) > MAX_WARNINGS:
             sentences.append(f"{plural(len(self.warnings) - MAX_WARNINGS, 'more warning')} not shown.")
@@ -125,15 +136,18 @@ class Reload:
         for results in chain.from_iterable(comparisons):
             _check_invariants(results)
         runs = [self._with_valid_future(run) for run in after.runs]
+        edited = after._replace(runs=tuple(runs))
+        liveness = yield from self._compare_liveness(edited)
         moment = after.branches[-1].end
         replay = Replay(
-            after._replace(runs=tuple(runs)),
+            edited,
             self._branch,
             ReplayReport(__version__),
             reloaded_at=moment,
             is_of_new_run=self._is_of_new_run,
         )
-        session = replace(self._session, replay=replay, paused=True, file="", found="", tutorial="", bookmark=None)
+        found = self._session.found if self._is_at_same_violation(liveness) else ""
+        session = replace(self._session, replay=replay, paused=True, file="", found=found, tutorial="", bookmark=None)
         return Reloaded(
             session,
             ReloadReport(
@@ -142,6 +156,7 @@ class Reload:
                 at_ends=tuple([one for results in comparisons for one in results[:-1] if one.changed_verdicts()]),
                 warnings=tuple(dict.fromkeys([*report.warnings, *self._warnings])),
                 has_same_events=not report.mismatches,
+                liveness=tuple(liveness),
             ),
         )
 
@@ -150,8 +165,33 @@ class Reload:
         session = self._session
         return session.replay is None or session.replay.is_of_new_run or session.bookmark is not None
 
+    def _compare_liveness(self, edited: Recording) -> Steps[list[LivenessComparison]]:
+        """Follow up each branch before and after the edit. `edited` has no branch for the moment of the reload."""
+        runs = [run._replace(branches=run.branches[:-1]) for run in self._recording.runs]
+        before = yield from judge_branches(self._recording._replace(runs=tuple(runs)))
+        after = yield from self._with_edited_code(judge_branches(edited))
+        return compare_verdicts(before, after)
+
+    def _is_at_same_violation(self, liveness: Sequence[LivenessComparison]) -> bool:
+        """Return whether the run is at the end of a hunt's recording, and the edit leaves its invariant stuck."""
+        first, *_, moment = self._recording.runs[0].branches
+        is_at_end = (moment.parent, moment.end) == (first.number, first.end)
+        hunted = next((one for one in liveness if one.invariant == self._session.found), None)
+        return is_at_end and hunted is not None and hunted.is_violated
+
+    def _with_edited_code(self, steps: Steps[T]) -> Steps[T]:
+        """Take `steps` with the edited code, whose modules are active only during each step."""
+        try:
+            while True:
+                with self._edited.active():
+                    events = next(steps)
+                yield events
+        except StopIteration as end:
+            result: T = end.value
+            return result
+
     def _check_edited(self, new_replay: NewReplay) -> Steps[CheckedRecording]:
-        """Replay the recording with the edited code, whose modules are active only during each step."""
+        """Replay the recording with the edited code. Raise ScenarioError at a new exception."""
         sims: list[Simulation] = []
 
         def watched_replay(recording: Recording, side: int) -> RunReplay:
@@ -161,11 +201,10 @@ class Reload:
             sims.append(replay.sim)
             return replay
 
-        steps = check_in_steps(self._recording._replace(kind=self._edited.kind), watched_replay)
+        steps = self._with_edited_code(check_in_steps(self._recording._replace(kind=self._edited.kind), watched_replay))
         try:
             while True:
-                with self._edited.active():
-                    events = next(steps)
+                events = next(steps)
                 for sim in sims:
                     self._check_failures(sim)
                 yield events

@@ -22,6 +22,7 @@ from app.runs.rewinding.results import OK, BranchResults, collect_results
 from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
+from engine.runtime.liveness.verdict import judge_liveness, liveness_invariants
 from engine.simulation import Simulation
 from scenarios.inputs.parameters import input_files
 from scenarios.launch import launch_side, read_script
@@ -113,15 +114,18 @@ def check_in_steps(recording: Recording, new_replay: NewReplay | None = None) ->
             if name not in recording.inputs
         ),
     )
-    found = _still_violated_invariant(recording.found, runs[0]) if report.mismatches else recording.found
+    found = recording.found
+    if found and report.mismatches and not (yield from _is_still_violated(found, replays[0].sim)):
+        found = ""
     return CheckedRecording(recording._replace(runs=tuple(runs), found=found), report)
 
 
-def _still_violated_invariant(invariant: str, run: RecordedRun) -> str:
-    """Return the `invariant` that a hunt found violated, or an empty string if it holds at the end of `run`."""
-    results = run.branches[0].results
-    outcome = results[1].invariants.get(invariant) if results else None
-    return "" if outcome is not None and outcome.status == OK else invariant
+def _is_still_violated(invariant: str, sim: Simulation) -> Steps[bool]:
+    """Return whether the `invariant` that a hunt found violated may still be so in `sim`, at the recording's end."""
+    if invariant in liveness_invariants(type(sim.scenario)):
+        return (yield from judge_liveness(sim, invariant)).status != "holds"
+    result = collect_results(sim, ()).invariants.get(invariant)
+    return result is None or result.status != OK
 
 
 class _Waypoint(NamedTuple):

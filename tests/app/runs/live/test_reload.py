@@ -5,19 +5,26 @@ import sys
 import time
 
 import pytest
+from msgspec.structs import replace
 
 from app.base.recovery import watchdog
 from app.runs.live.edited_file import load_if_edited
 from app.runs.live.launch import start_session
 from app.runs.live.reload import Reload
 from app.runs.live.session import Session
+from app.runs.recordings.check import check
+from app.runs.recordings.format import FORMAT
+from app.runs.recordings.in_memory import recorded_run
+from app.runs.recordings.recording import Recording
+from app.version import __version__
 from engine.base.duration import SECOND
 from engine.base.errors import SwarmscopeError
 from engine.runtime.events import IN_FLIGHT, KIND, NUMBER, SOURCE
+from engine.runtime.liveness import verdict
 from scenarios.launch import launch, read_script
 from scenarios.registry import find
 from tests.support.app import Clock
-from tests.support.edited_scenario import FIX, OUTAGE, edit, write_scenario
+from tests.support.edited_scenario import COUNTDOWN, FIX, OUTAGE, edit, write_scenario
 
 pytestmark = pytest.mark.integration
 
@@ -29,6 +36,17 @@ def path(tmp_path, monkeypatch):
     for name, module in list(sys.modules.items()):
         if str(vars(module).get("__file__")).startswith(str(tmp_path)):
             del sys.modules[name]
+
+
+@pytest.fixture
+def short_follow_ups(monkeypatch):
+    monkeypatch.setattr(verdict, "CHEAP_EVENTS", 2_000)
+
+
+@pytest.fixture
+def countdown(path, short_follow_ups):
+    path.write_text(COUNTDOWN)
+    return path
 
 
 class Run:
@@ -133,14 +151,87 @@ def test_a_scenario_command_that_is_gone_is_reported_whether_it_has_run_or_not(p
     assert skipped == ["Skipped “at 1s skip”", "Skipped “at 9s skip”"]
 
 
-def test_an_added_invariant_is_reported(path):
+STUCK, FINISHES = "STOP = 5", "STOP = 0"
+NO_CHANGE = "verdict changed up to 6s. The events"
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        (STUCK, FINISHES, ["1 verdict changed:", "  done: stuck → finishes at 100s"]),
+        (FINISHES, STUCK, ["1 verdict changed:", "  done: finishes at 100s → stuck"]),
+        (STUCK, "STOP = 0; STEP = 0.5", ["1 verdict changed:", "  done: stuck → OK"]),
+        (STUCK, "STOP = 4", ["done: stuck → still stuck", f"No {NO_CHANGE} are the same as before."]),
+        (FINISHES, "STOP = 0; STEP = 0.5", [f"No {NO_CHANGE} differ."]),
+        (
+            STUCK,
+            "STOP = 0; START = 10**9",
+            [
+                "done: stuck → unknown (still making progress at the event limit)",
+                f"No other {NO_CHANGE} are the same as before.",
+            ],
+        ),
+        (
+            STUCK,
+            "STOP = None",
+            [
+                "done: stuck → unknown (the code raises an exception later)",
+                f"No other {NO_CHANGE} are the same as before.",
+            ],
+        ),
+    ],
+)
+def test_a_liveness_invariant_is_judged_by_how_the_runs_end(countdown, before, after, expected):
+    edit(countdown, STUCK, before)
+    run = Run(countdown)
+    edit(countdown, before, after)
+    assert run.reload().describe() == expected
+    assert run.driver.sim.now == 6 * SECOND
+
+
+def test_each_branch_is_judged_with_its_later_commands(countdown):
+    run = Run(countdown, "at 2s freeze counter\nat 200s thaw counter")
+    run.go_to(1)
+    run.give("crash counter")
+    edit(countdown, STUCK, FINISHES)
+    assert run.reload().describe()[:3] == [
+        "1 verdict changed:",
+        "  done in branch 1: stuck → finishes at 290s",
+        "done in branch 2: stuck → still stuck",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("after", "moment", "found"), [("STOP = 4", 70, "done"), ("STOP = 4", 3, ""), (FINISHES, 70, "")]
+)
+def test_the_violation_of_a_hunt_stays_marked_only_if_the_run_is_still_stuck(countdown, after, moment, found):
+    run = Run(countdown, until=70)
+    run.session = replace(run.session, found="done")
+    run.go_to(moment)
+    edit(countdown, STUCK, after)
+    run.reload()
+    assert (run.session.found, run.driver.sim.now) == (found, moment * SECOND)
+
+
+@pytest.mark.parametrize(("after", "found"), [("STOP = 4; STEP = 11", "done"), ("STOP = 0; STEP = 11", "")])
+def test_the_recording_of_a_hunt_is_violated_with_edited_code_only_if_it_is_still_stuck(countdown, after, found):
+    run = Run(countdown, until=70)
+    side = recorded_run(run.driver.history, "")
+    edit(countdown, STUCK, after)
+    edited = load_if_edited(str(countdown), type(run.driver.sim.scenario))
+    edited.install()
+    recording = Recording(FORMAT, __version__, str(countdown), edited.kind, "", 3, {}, {}, (side,), True)
+    assert check(recording._replace(found="done")).recording.found == found
+
+
+def test_an_added_invariant_is_reported(path, short_follow_ups):
     run = Run(path)
     edit(
         path,
         "    @safety",
         '    @liveness\n    def ends(self, sim):\n        "Ends."\n        return "no"\n\n    @safety',
     )
-    assert run.reload().changed_verdicts == ["ends at 6s: – → pending"]
+    assert run.reload().changed_verdicts == ["ends: – → stuck"]
 
 
 @pytest.mark.parametrize(

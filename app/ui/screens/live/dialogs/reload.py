@@ -66,7 +66,8 @@ class ReloadDialog(Dialog):
         if report.changed_verdicts or report.warnings:
             app.push_screen(ReloadReportDialog(report))
         else:
-            app.notify(report.describe()[0], title=f"Reloaded {self._edited.name}", timeout=10, markup=False)
+            text = "\n".join(map(clean, report.describe()))
+            app.notify(text, title=f"Reloaded {self._edited.name}", timeout=10, markup=False)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
         return action != "accept" and super().check_action(action, parameters)
