@@ -38,6 +38,7 @@ from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, NOBODY, NUMBER, TARG
 from engine.runtime.observers.evidence import Evidence, evidence_of, undecided_invariants
 from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
+from engine.tools.hunt.survey import joins_empty_role
 from engine.views.display_check import agent_class_problems, message_class_problems, run_problems
 from engine.views.framing import Framer
 from scenarios.guides import declared_guide
@@ -335,8 +336,9 @@ BENIGN_FAULTS = (
 )
 """Faults that a protocol must tolerate without violating safety. They include no Byzantine agents or clock skew."""
 
+JOIN = "join 1"
 OTHER_FAULTS = (
-    "join 1",
+    JOIN,
     "slow {agent} x3",
     "skew {agent} +200ms",
     "leave {agent}",
@@ -361,12 +363,15 @@ def _run_with_random_faults(
         rng = Stream(seed, "check")
         script = []
         framer = Framer(sim)
+        skipped = JOIN if joins_empty_role(sim) else None
         for _ in range(FAULTS_PER_RUN):
             sim.run(events=MAX_EVENTS // FAULTS_PER_RUN)
             agent = sim.names[rng.choice(sim.present())]
             mode = rng.choice(modes)
             example = rng.choice(examples)
             text = rng.choice(faults).format(agent=agent, mode=mode, scenario_command=example)
+            if text == skipped:
+                continue
             try:
                 sim.apply(text)
             except CommandError:

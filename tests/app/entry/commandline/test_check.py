@@ -11,6 +11,7 @@ from app.entry.commandline import check
 from app.entry.commandline.check import CHECKS, Check, Subject
 from app.entry.commandline.cli import main
 from scenarios.registry import find
+from tests.support.spawning import Delegation
 
 SOUND = '''\
 """Agents that pass words around."""
@@ -134,3 +135,11 @@ def test_an_infinite_loop_is_reported_and_ends_the_checks(
 def test_two_runs_side_by_side_are_not_checked(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "finality"]) == 2
     assert "check each of its scenarios separately" in capsys.readouterr().err
+
+
+@pytest.mark.integration
+def test_no_agent_joins_a_role_that_starts_with_none(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(check, "FAULT_RUNS", 10)
+    assert check.check_faults(Subject("spawning", Delegation, {})) is None
+    monkeypatch.setattr(check, "joins_empty_role", lambda sim: False)
+    assert check.check_faults(Subject("spawning", Delegation, {})) is not None
