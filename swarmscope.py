@@ -174,7 +174,8 @@ def hunt(
 ) -> HuntResult:
     """Search for faults that violate an invariant. Return an empty list, or a list with one counterexample.
 
-        assert not hunt("./mine.py", budget=2_000, strict=True)
+        result = hunt("./mine.py", budget=2_000, strict=True)
+        assert not result, result.report
 
     `budget` is a duration such as `"60s"`, or a number of runs, which makes the result reproducible from `seed`.
     `invariant` limits the search to one invariant, and `faults` to some fault kinds. `byzantine` is the maximum number
@@ -187,7 +188,8 @@ def hunt(
     `exhaustive=K` tries every combination of up to K faults, after the commands of `script` and before the virtual time
     `until` (seconds). The result's `exhaustive["complete"]` says whether the budget was enough.
 
-    The result's `evidence` says what was checked. With `strict`, a search without a counterexample raises StrictError
+    The result's `report` has the invariant, the script, the options that repeat it and the explanation, as text.
+    Its `evidence` says what was checked. With `strict`, a search without a counterexample raises StrictError
     if it is inconclusive, if it is exhaustive and ran out of budget, or if a workflow had an evaluation error.
 
     A counterexample is a dict with `invariant`, the lines of the minimized `script`, `seed`, `params`, `digest`, the

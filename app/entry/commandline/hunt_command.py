@@ -17,7 +17,7 @@ from app.entry.commandline.options import print_warnings
 from app.entry.commandline.search_options import SearchOptions, given_options
 from app.entry.commandline.strict import strict_status
 from app.program import EXIT_FAILED, EXIT_INTERRUPTED, PROGRAM
-from app.runs.hunts.counterexample import explain_violation, record_violation, time_to_repeat
+from app.runs.hunts.counterexample import explain_violation, record_violation
 from app.runs.hunts.exhaustive import ExhaustiveHunt, new_hunt
 from app.runs.hunts.fault_model_advice import fault_model_advice
 from app.runs.hunts.input_warnings import hunt_warnings
@@ -27,10 +27,10 @@ from app.runs.hunts.report import (
     format_interruption,
     format_no_violation,
     format_progress,
+    format_run_options,
+    parameter_options,
 )
 from app.runs.hunts.runner import Hunt, HuntSpec
-from engine.declarations.params import parameter_text
-from engine.runtime.liveness.endings import until_option
 from engine.tools.hunt.search_space import SearchSpace
 from engine.tools.hunt.trial import TrialResult
 from scenarios.registry import is_file_name
@@ -103,15 +103,11 @@ class HuntCommand:
 
     def run_options(self, params: Mapping[str, Any]) -> list[str]:
         """Return the options that give the runs of the search these `params`, quoted for the shell."""
-        return [f"-p {name}={quote_word(parameter_text(value))}" for name, value in params.items()]
+        return parameter_options(params)
 
     def how_to_repeat(self, counterexample: TrialResult) -> str:
         """Return the text that follows the script of `counterexample`."""
-        schedule = counterexample.schedule
-        options = [f"Options: --seed {schedule.seed}", *self.run_options(schedule.params)]
-        if until := time_to_repeat(counterexample, self._spec):
-            options.append(until_option(until))
-        return " ".join(options)
+        return format_run_options(counterexample, self._spec)
 
     def recording_name(self) -> str:
         """Return the first part of the default name of the recording."""

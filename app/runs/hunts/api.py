@@ -12,8 +12,9 @@ from app.base.system.worker_pool import workers_can_load
 from app.runs.hunts.budget import Budget
 from app.runs.hunts.counterexample import explain_violation, replay_to_violation
 from app.runs.hunts.exhaustive import new_hunt
+from app.runs.hunts.fault_model_advice import fault_model_advice
 from app.runs.hunts.input_warnings import hunt_warnings
-from app.runs.hunts.report import explanation_data
+from app.runs.hunts.report import explanation_data, format_counterexample, format_run_options
 from app.runs.hunts.runner import HuntSpec
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import ParameterError, StrictError
@@ -56,7 +57,8 @@ class HuntResult(list[CounterexampleRow]):
     """The result of `hunt`: an empty list, or a list with one counterexample. `runs` is the number of runs searched.
 
     After an exhaustive search, `exhaustive` is what it covered, with the keys of `hunt --json`. Otherwise it is None.
-    `evidence` is what the runs have checked, also as in `hunt --json`.
+    `evidence` is what the runs have checked, also as in `hunt --json`. `report` is the result as text: for a
+    counterexample, what `hunt` prints.
     """
 
     def __init__(
@@ -65,17 +67,19 @@ class HuntResult(list[CounterexampleRow]):
         runs: int,
         exhaustive: dict[str, Any] | None = None,
         evidence: Evidence | None = None,
+        report: str = "",
     ) -> None:
         super().__init__(finds)
         self._evidence = evidence or Evidence()
         self.evidence = self._evidence.as_data()
         self.runs = runs
         self.exhaustive = exhaustive
+        self.report = report or self._evidence.report(self._headline())
 
     def _repr_html_(self) -> str:
         if self:
             return self[0]._repr_html_()
-        return "".join([f"<p>{escape(line)}</p>" for line in self._evidence.report(self._headline()).splitlines()])
+        return "".join([f"<p>{escape(line)}</p>" for line in self.report.splitlines()])
 
     def _headline(self) -> str:
         if self.exhaustive is None:
@@ -106,9 +110,12 @@ def run_hunt(spec: HuntSpec, budget: Budget, jobs: int, *, strict: bool = False)
             raise StrictError(hunt.strict_problem)
         return HuntResult([], hunt.runs, coverage, hunt.evidence)
     sim = replay_to_violation(counterexample, hunt.space.scenario)
-    data = {**hunt.as_data(digest=sim.digest), "explanation": explanation_data(explain_violation(counterexample, spec))}
+    explanation = explain_violation(counterexample, spec)
+    data = {**hunt.as_data(digest=sim.digest), "explanation": explanation_data(explanation)}
     row = CounterexampleRow(data, counterexample.violation, sim)
-    return HuntResult([row], hunt.runs, coverage, hunt.evidence)
+    options = "\n".join([*fault_model_advice(hunt.space, counterexample), format_run_options(counterexample, spec)])
+    report = format_counterexample(hunt, counterexample, explanation, options, replay_command="")
+    return HuntResult([row], hunt.runs, coverage, hunt.evidence, report)
 
 
 def exhaustive_options(

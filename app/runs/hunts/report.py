@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import textwrap
+from collections.abc import Mapping
 from typing import Any
 
 from app.base.system.platforms import quote_word
 from app.program import PROGRAM
 from app.runs.hunts import coverage
+from app.runs.hunts.counterexample import time_to_repeat
 from app.runs.hunts.exhaustive import ExhaustiveHunt
-from app.runs.hunts.runner import Hunt
+from app.runs.hunts.runner import Hunt, HuntSpec
 from engine.base.duration import seconds
 from engine.base.plural import plural
+from engine.declarations.params import parameter_text
+from engine.runtime.liveness.endings import until_option
 from engine.runtime.observers.evidence import RepeatableRun
 from engine.tools.explanation.builder import ViolationReport
 from engine.tools.explanation.plain_text import event_lines
@@ -61,6 +65,20 @@ def _run_lines(heading: str, run: RepeatableRun) -> list[str]:
     settings = "".join([f" -p {name}={quote_word(value)}" for name, value in run.params.items()])
     script = [f"    {line}" for line in run.script or ("(no faults needed)",)]
     return [f"{heading} --seed {run.seed}{settings}", *script]
+
+
+def parameter_options(params: Mapping[str, Any]) -> list[str]:
+    """Return the options that set `params`, quoted for the shell."""
+    return [f"-p {name}={quote_word(parameter_text(value))}" for name, value in params.items()]
+
+
+def format_run_options(counterexample: TrialResult, spec: HuntSpec) -> str:
+    """Return the line of options with which `run` repeats the script of `counterexample`."""
+    schedule = counterexample.schedule
+    options = [f"Options: --seed {schedule.seed}", *parameter_options(schedule.params)]
+    if until := time_to_repeat(counterexample, spec):
+        options.append(until_option(until))
+    return " ".join(options)
 
 
 def format_counterexample(

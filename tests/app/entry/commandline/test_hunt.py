@@ -78,6 +78,15 @@ def test_python_returns_the_same_counterexample_with_a_diagram(capsys: pytest.Ca
     assert "atomicity violated" in rows._repr_html_() and "<svg" in rows._repr_html_()
     nothing = swarmscope.hunt(type(swarmscope.simulate("gossip", events=1).scenario), budget=5, jobs=1)
     assert nothing == [] and "5 runs" in nothing._repr_html_()
+    assert nothing.report.startswith("No violation found in 5 runs.")
+
+
+@pytest.mark.integration
+def test_the_report_in_python_is_what_the_command_prints(capsys: pytest.CaptureFixture[str], faulty: str) -> None:
+    printed = command_output(capsys, "hunt", faulty, "--budget", "500", "--jobs", "1", status=1)
+    report = swarmscope.hunt(faulty, budget=500, jobs=1).report
+    assert report == printed.partition("\n\nOpen the run")[0]
+    assert report.startswith("✗ atomicity violated") and "\nOptions: --seed " in report and "\nWhy" in report
 
 
 @pytest.mark.integration
