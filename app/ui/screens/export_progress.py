@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import asyncio
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, ClassVar
 
+import anyio
 from textual import on
 from textual.app import App, ComposeResult
 from textual.binding import Binding, BindingType
@@ -61,10 +61,22 @@ class Exports:
         return "\n".join(lines)
 
     async def _run(self, job: ExportJob, recording: str, folder: TemporaryDirectory[str]) -> None:
+        try:
+            async with anyio.create_task_group() as group:
+                group.start_soon(self._redraw_periodically)
+                await self._export(job, recording)
+                group.cancel_scope.cancel()
+        finally:
+            del self.progress[job.out]
+            folder.cleanup()
+        self._draw()
+
+    async def _export(self, job: ExportJob, recording: str) -> None:
+        """Run the export, and show its summary or its error."""
+
         def record_progress(share: float) -> None:
             self.progress[job.out] = share
 
-        drawing = asyncio.create_task(self._redraw_periodically())
         try:
             summary = await run_export(job, recording, record_progress, self._start_process)
             if is_visitor():
@@ -74,16 +86,11 @@ class Exports:
             self._app.notify(str(error), title="Export failed", severity="error", timeout=10)
         else:
             self._app.notify(summary, title="Exported", timeout=10)
-        finally:
-            drawing.cancel()
-            del self.progress[job.out]
-            folder.cleanup()
-        self._draw()
 
     async def _redraw_periodically(self) -> None:
         while True:
             self._draw()
-            await asyncio.sleep(REFRESH_INTERVAL_S)
+            await anyio.sleep(REFRESH_INTERVAL_S)
 
     def _draw(self) -> None:
         """Show the bar on the screen that is in front, not counting dialogs."""

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+import anyio
 from textual.app import App, ComposeResult
 from textual.widgets import ProgressBar
 
@@ -29,7 +29,7 @@ async def run_between_frames(steps: Steps[T], bar: ProgressBar) -> T:
             deadline = time.perf_counter() + SLICE_S
             while time.perf_counter() < deadline:
                 bar.advance(next(steps))
-            await asyncio.sleep(PAUSE_S)
+            await anyio.sleep(PAUSE_S)
     except StopIteration as end:
         result: T = end.value
         return result

@@ -15,6 +15,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from typing import Any
 
+import anyio
 from textual.app import ScreenStackError
 from textual.dom import DOMNode
 from textual.errors import NoWidget
@@ -118,18 +119,18 @@ class Keystrokes:
         path = [node for node in target.ancestors_with_self if isinstance(node, MessagePump)]
         await self._deliver(event)
         if isinstance(event, MouseUp):
-            with suppress(TimeoutError):
-                await asyncio.wait_for(self._wait_for_effect(path, typed=False), KEY_TIMEOUT_S)
+            with anyio.move_on_after(KEY_TIMEOUT_S):
+                await self._wait_for_effect(path, typed=False)
 
     async def _handle(self, event: Key | Paste) -> None:
-        with suppress(TimeoutError):  # a key is never lost, however slow the machine is
-            await asyncio.wait_for(self._wait_for_top_screen(), KEY_TIMEOUT_S)
+        with anyio.move_on_after(KEY_TIMEOUT_S):  # a key is never lost, however slow the machine is
+            await self._wait_for_top_screen()
         target = self._app.focused
         typed = isinstance(event, Key) and belongs_to_field(target, event)
         path = [node for node in (target or self._app.screen).ancestors_with_self if isinstance(node, MessagePump)]
         await self._deliver(event)
-        with suppress(TimeoutError):
-            await asyncio.wait_for(self._wait_for_effect(path, typed=typed), KEY_TIMEOUT_S)
+        with anyio.move_on_after(KEY_TIMEOUT_S):
+            await self._wait_for_effect(path, typed=typed)
 
     async def _wait_for_effect(self, path: list[Any], *, typed: bool) -> None:
         """Wait until a key or a click that bubbled along `path` has had its effect."""
@@ -147,7 +148,7 @@ class Keystrokes:
         for _ in range(MAX_YIELDS_BEFORE_UPDATE):
             if self._waiting or not has_ready_callbacks():
                 break
-            await asyncio.sleep(0)
+            await anyio.sleep(0)
         if not self._waiting:
             update_without_delay(self._app.screen)
 
@@ -163,7 +164,9 @@ async def _wait_until_ready(screen: Screen[Any]) -> None:
     """Wait until `screen`, which was just opened or uncovered, is mounted and has the focus."""
     for _ in range(ROUNDS):
         await _drain([screen])  # a screen handles no message before it is mounted
-        await asyncio.gather(*(_drain([node]) for node in screen.walk_children(DOMNode)))
+        async with anyio.create_task_group() as group:
+            for node in screen.walk_children(DOMNode):
+                group.start_soon(_drain, [node])
         await _drain([screen.app])
 
 

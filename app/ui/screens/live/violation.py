@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import ClassVar
 
+import anyio
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Vertical
@@ -74,7 +74,7 @@ class ViolationScreen(EventListScreen):
                 if (remark := status()) != self._explanation.remark:
                     self._explanation = self._explanation._replace(remark=remark)
                     self._fit_height()
-                await asyncio.sleep(PAUSE_S)
+                await anyio.sleep(PAUSE_S)
                 if self not in self.app.screen_stack:  # Textual removes the widgets before it cancels the worker.
                     return False
                 slice_end = time.perf_counter() + SLICE_S

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import asyncio
+from functools import cached_property
 from typing import TYPE_CHECKING
 
+import anyio
 from textual import on
 from textual.app import ComposeResult
 from textual.containers import Container, Vertical
@@ -59,7 +60,6 @@ class MenuScreen(SizedScreen):
         self._heading = EntryHeading()
         self._search: SearchBar | None = None
         self._details: EntryDetails | None = None
-        self._loading = asyncio.Lock()
         self.entries = EntryList()
 
     @property
@@ -104,9 +104,14 @@ class MenuScreen(SizedScreen):
 
     # The list and the page
 
+    @cached_property
+    def _details_lock(self) -> anyio.Lock:
+        """Created on first use, because that imports anyio's backend, which the first paint does not need."""
+        return anyio.Lock()
+
     async def _load_details(self) -> EntryDetails:
         """Mount the details on first use. They import the selected scenario, which the first paint does not need."""
-        async with self._loading:
+        async with self._details_lock:
             if self._details is None:
                 from app.ui.screens.menu.details import EntryDetails
 

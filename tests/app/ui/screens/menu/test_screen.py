@@ -631,4 +631,4 @@ asyncio.run(main())
 def test_the_first_paint_imports_neither_click_nor_the_engine_nor_a_scenario() -> None:
     text, modules = subprocess.check_output([sys.executable, "-c", FIRST_PAINT], encoding="utf-8").splitlines()
     assert "Dynamic scaling" in text and "Demers" in text
-    assert not {"click", "engine.simulation", "engine.declarations.scenario"} & set(modules.split())
+    assert not {"anyio._backends", "click", "engine.simulation", "engine.declarations.scenario"} & set(modules.split())
