@@ -285,6 +285,19 @@ class Collector(Agent):
             self.missing.discard(page.page)
 
 
+class TickingCollector(Collector):
+    """Also counts the ticks of a timer, so its events never run out."""
+
+    def on_start(self):
+        super().on_start()
+        self.ticks = 0
+        self.ctx.set_timer("tick", 3 * SECOND)
+
+    def on_timer(self, name):
+        self.ticks += self.params.counts
+        self.ctx.set_timer("tick", 3 * SECOND)
+
+
 class Renderer(Agent):
     """Works on all pages at once. Each takes one step longer than the one before."""
 
@@ -312,3 +325,10 @@ class Collect(Scenario):
     def complete(self, sim):
         """Every page eventually arrives."""
         return "pages are missing" if sim.agents[0].missing else ""
+
+
+class TickingCollect(Collect):
+    """The collector has a timer that does not help it."""
+
+    Params = PollParams
+    roles = (Role("collector", TickingCollector, 1), Role("renderer", Renderer, 1))

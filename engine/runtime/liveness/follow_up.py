@@ -9,6 +9,7 @@ from collections.abc import Callable, Hashable, Iterable
 from contextlib import suppress
 from enum import Enum, auto
 from functools import cached_property
+from itertools import pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import MILLISECOND, NEVER, SECOND
@@ -32,6 +33,7 @@ MAX_HORIZONS = 4096  # bounds any wait
 BASELINE_FACTOR = 4  # a run with faults gets this many times what the run without faults needs
 CHECKS = 128  # a follow-up checks the invariants after each such fraction of its time so far
 SAMPLES = 8  # the same for comparing the agents' state, which costs more
+LONG_DELAY_FACTOR = 2  # the random lengths of a timer that repeats rarely differ by more
 EVENTS_PER_STEP = 512  # between two checks for a safety violation
 WATCHED_EVENTS = 400  # for which invariants that hold are watched, in a run whose state keeps changing
 LONG_WATCH_EVENTS = 5_000  # the same after a relapse, and for a run that is not one of many
@@ -257,6 +259,7 @@ class _Wait:
         self._compares_state = not (sim.declared.is_endless or sim.declared.hunt_window)  # a load always changes it
         self._suspicion = suspicion
         self._first_seen: dict[Hashable, Pending] = dict.fromkeys(self._pending.items(), suspicion)
+        self._delays = [(self._longest_timer, suspicion)]  # the longest delay (µs) that was running at each check
         self._state: list[Hashable] = []  # the marks of the agents at the latest sample
         self._previous_state: list[Hashable] = []
         self._last_progress = self._last_activity = self._next_sample = self._start
@@ -278,7 +281,18 @@ class _Wait:
             span = min((sim.now - self._start) // 4, 2 * self._baseline.time if self._baseline else NEVER)
             limit = max(self._start + span, 0 if self._is_recent(self._last_progress) else self._last_progress)
             moments = [moment for moment in moments if moment.time <= limit]
-        return max(moments, key=lambda moment: moment.time, default=self._suspicion)
+        return max([*moments, self._after_long_delays()], key=lambda moment: moment.time)
+
+    def _after_long_delays(self) -> Pending:
+        """Return the moment after the last timer, job or message that took much longer than those that keep repeating.
+
+        Its effect may be the deciding one although it changes no state, such as a reply that is ignored.
+        """
+        usual = max([delay for delay, moment in self._delays if self._is_recent(moment.time)], default=NEVER)
+        ends = [after.time for (delay, _), (_, after) in pairwise(self._delays) if delay > LONG_DELAY_FACTOR * usual]
+        if not ends:
+            return self._suspicion
+        return next((moment for _, moment in self._delays if moment.time >= ends[-1] + usual), self._delays[-1][1])
 
     def postpone_sampling(self) -> None:
         """Copy no state until the timers have expired, because the wait is likely to be one of many short ones."""
@@ -331,6 +345,7 @@ class _Wait:
             self._last_progress = sim.now
         if not self._compares_state:
             return
+        self._delays.append((timer, now))
         if is_active:
             self._last_activity = sim.now
             self._quiet_at = sim.now + max(sim.now - self._start, MIN_TIMER_PERIODS * timer)

@@ -16,6 +16,7 @@ from tests.support.slow_and_stuck import (
     LateReply,
     LazyCopy,
     Reconcile,
+    TickingCollect,
 )
 
 RESTART = "at 3s crash origin\nat 4s restart origin"
@@ -55,6 +56,15 @@ def test_a_run_whose_events_run_out_is_stuck_at_its_last_event(size):
     assert result.outcome is Conclusion.STUCK
     assert (result.pending.event, result.pending.time) == (whole_run.events, whole_run.now)
     assert whole_run.now > size * 50 * SECOND
+
+
+@pytest.mark.parametrize("counts", [False, True])
+@pytest.mark.parametrize("size", [1, 2])
+def test_a_run_that_polls_is_not_stuck_before_its_last_long_job_has_ended(size, counts):
+    baseline = Baseline(SECOND, 10)
+    result = followed(TickingCollect, baseline=baseline, size=size, unit=100, bug="last-page", counts=counts)
+    assert result.outcome is Conclusion.STUCK
+    assert size * 100 + 0.1 < result.pending.time / SECOND < size * 150
 
 
 @pytest.mark.parametrize("kind", [Copy, FlaggedCopy])
