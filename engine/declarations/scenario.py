@@ -225,9 +225,9 @@ class Scenario(compat.DeprecatedScenario):
 
     def finished(self, sim: Simulation) -> str:
         """Return why the run is over, or an empty string while it continues."""
-        pending = (method_named(self, one.method)(sim) for one in self.invariants if one.kind == "liveness")
+        unmet = (method_named(self, one.method)(sim) for one in self.invariants if one.kind == "liveness")
         goal = declared_by(self).goal
-        return "" if not goal or any(pending) else goal
+        return "" if not goal or any(unmet) else goal
 
     if TYPE_CHECKING:
 

@@ -110,4 +110,4 @@ def _operations(sim: Simulation) -> Work | None:
     counts = [method_named(scenario, spec.name)(sim) or 0 for spec in scenario.metrics if spec.counts_operations]
     if not counts:
         return None
-    return Work("operation", "completed", int(sum(counts)), None if sim.invariant_checker.pending_liveness() else 0)
+    return Work("operation", "completed", int(sum(counts)), None if sim.invariant_checker.unmet_liveness() else 0)

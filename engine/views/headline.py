@@ -16,7 +16,7 @@ from engine.declarations.labels import label_of
 from engine.declarations.work import work_of
 from engine.runtime.event_loop import IDLE
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.runtime.liveness.stalls import pending_invariants, stall_of, stuck_invariant, unsettled_invariant
+from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants, unsettled_invariant
 from engine.views.events import engine_event_line, scenario_event_line
 from engine.views.key_events import author_name, engine_key_event
 from engine.views.memoize import memoize, state_cache_key
@@ -71,7 +71,7 @@ def end_reason(sim: Simulation) -> str:
 
 def overdue_headline(sim: Simulation, invariant: str) -> Headline | None:
     """Return a headline for the pending liveness `invariant`, or None. Only the caller can tell that it is overdue."""
-    missing, brief = sim.invariant_checker.pending_liveness().get(invariant), f"{invariant} is still pending"
+    missing, brief = sim.invariant_checker.unmet_liveness().get(invariant), f"{invariant} is still pending"
     return Headline((f"{brief}: {missing}", brief), "bad", BROKEN) if missing else None
 
 
@@ -137,7 +137,7 @@ def _stall_headline(sim: Simulation, own: Sequence[Headline]) -> Iterator[Headli
         brief = f"Stalled: no {work.noun} {work.verb} for {duration}"
         full = f"{brief}, {work.waiting:,} unfinished" if work.waiting else brief
         shortest = f"Stalled for {duration}"
-        invariant = stuck.invariant if stuck else next(iter(pending_invariants(sim)), "")
+        invariant = stuck.invariant if stuck else next(iter(unmet_invariants(sim)), "")
         if invariant and not causes:
             causes = [f"{invariant} is pending"]
     elif stuck is not None:

@@ -26,7 +26,7 @@ def test_silent_clients_complete_only_the_commanded_work(name, params, command):
     assert sim.evidence()["operations"] in (0, None) and not work_of(sim).waiting
     sim.finish(until=15)
     assert sim.evidence()["operations"] == 1
-    assert not (sim.failures or sim.warnings or sim.sample_error or sim.invariant_checker.pending_liveness())
+    assert not (sim.failures or sim.warnings or sim.sample_error or sim.invariant_checker.unmet_liveness())
     assert sim.declared.stage(sim) and Framer(sim).status()
 
 

@@ -140,7 +140,7 @@ def complete_work(sim: Simulation, params: Mapping[str, Any], space: Space) -> b
     progress = space.progress or cases()[sim.scenario.name].progress
     goal = progress(sim) + STEPS
     start = sim.events
-    pending = None  # the liveness invariants that have not held at any check since the work progressed
+    unmet = None  # the liveness invariants that have not held at any check since the work progressed
     while True:
         is_idle = not sim.run_to(NEVER, EVENTS_PER_CHECK, to_the_end=True)
         if sim.failures:
@@ -148,15 +148,15 @@ def complete_work(sim: Simulation, params: Mapping[str, Any], space: Space) -> b
         for invariant, violation in sim.invariant_checker.broken.items():
             raise PropertyViolationError(sim, params, f"{invariant} is violated: {violation.detail}")
         if progress(sim) >= goal if sim.scenario.is_endless else is_idle:
-            pending = {
+            unmet = {
                 name: detail
-                for name, detail in sim.invariant_checker.pending_liveness().items()
-                if name not in exempt and (pending is None or name in pending)
+                for name, detail in sim.invariant_checker.unmet_liveness().items()
+                if name not in exempt and (unmet is None or name in unmet)
             }
-            if not pending:
+            if not unmet:
                 return True
         if may_stall and (is_idle or sim.events - start > MAX_EVENTS // 10):
             return False
         if is_idle or sim.events - start > MAX_EVENTS:
-            pending = pending or sim.invariant_checker.pending_liveness()
-            raise PropertyViolationError(sim, params, f"the work does not complete: {pending}; {sim.over}")
+            unmet = unmet or sim.invariant_checker.unmet_liveness()
+            raise PropertyViolationError(sim, params, f"the work does not complete: {unmet}; {sim.over}")

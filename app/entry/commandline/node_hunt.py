@@ -131,7 +131,7 @@ class NodeHuntCommand(ClusterHuntCommand):
         difference = program.repeat(sim)
         if difference is not None:
             print_warnings([str(difference)])
-        elif violation.invariant not in {*sim.invariant_checker.broken, *sim.invariant_checker.pending_liveness()}:
+        elif violation.invariant not in {*sim.invariant_checker.broken, *sim.invariant_checker.unmet_liveness()}:
             print_warnings([NOT_REPEATED])
         return {**data, "nondeterminism": difference and difference.as_record()}
 

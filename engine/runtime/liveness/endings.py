@@ -43,28 +43,28 @@ def ending_problem(sim: Simulation) -> str:
     """Return why a run without a violation that has reached its end or its horizon is no pass, and what to change."""
     if sim.declared.is_endless or not (sim.over or sim.now >= horizon_of(sim)):
         return ""
-    pending = sim.invariant_checker.pending_liveness()
+    unmet = sim.invariant_checker.unmet_liveness()
     if not (is_watched(sim) and can_look_ahead(sim)):
-        return _pending_problem(sim, pending, None) if pending and sim.has_missed_goal else ""
+        return _unmet_problem(sim, unmet, None) if unmet and sim.has_missed_goal else ""
     if not sim.calendar:
-        return _pending_problem(sim, pending, None) if pending else ""
+        return _unmet_problem(sim, unmet, None) if unmet else ""
     outlook = look_ahead(sim, CHEAP_EVENTS, LONG_WATCH_EVENTS)
-    if not pending:
+    if not unmet:
         return _later_problem(sim, outlook)
     if sim.over:  # the scenario's own `finished` has ended it
-        return _pending_problem(sim, pending, outlook) if outlook.outcome is Conclusion.STUCK else ""
+        return _unmet_problem(sim, unmet, outlook) if outlook.outcome is Conclusion.STUCK else ""
     is_under_load = outlook.outcome is Conclusion.LOADED and not sim.has_missed_goal
-    return "" if is_under_load else _pending_problem(sim, pending, outlook)
+    return "" if is_under_load else _unmet_problem(sim, unmet, outlook)
 
 
-def _pending_problem(sim: Simulation, pending: dict[str, str], outlook: Outlook | None) -> str:
-    """Describe a run that ends with `pending` liveness invariants."""
-    name, detail = next(iter(pending.items()))
+def _unmet_problem(sim: Simulation, unmet: dict[str, str], outlook: Outlook | None) -> str:
+    """Describe a run that ends with `unmet` liveness invariants."""
+    name, detail = next(iter(unmet.items()))
     ended = "the run ended before it reached its goal," if sim.has_missed_goal else "the run ended"
-    return f"{ended} with {name} pending ({abbreviate_detail(detail)}); {_pending_cause(sim, outlook)}"
+    return f"{ended} with {name} pending ({abbreviate_detail(detail)}); {_unmet_cause(sim, outlook)}"
 
 
-def _pending_cause(sim: Simulation, outlook: Outlook | None) -> str:
+def _unmet_cause(sim: Simulation, outlook: Outlook | None) -> str:
     horizon = _describe_horizon(sim)
     fault = ", and a fault is still active" if sim.fault_log.active_faults() else ""
     if not sim.calendar:
@@ -87,14 +87,14 @@ def _later_problem(sim: Simulation, outlook: Outlook) -> str:
     ended = "the run stopped at its goal" if sim.over else f"the run reached {_describe_horizon(sim)}"
     if outlook.outcome is Conclusion.FAILED:
         return f"{ended} with work in flight, and {_describe_failure(outlook)}" if sim.over else ""
-    pending = outlook.pending
-    if pending is None or outlook.outcome in (Conclusion.SETTLED, Conclusion.LOADED):
+    unmet = outlook.unmet
+    if unmet is None or outlook.outcome in (Conclusion.SETTLED, Conclusion.LOADED):
         return ""
     if outlook.outcome is Conclusion.RELAPSING:
-        return f"{ended}, but {pending.invariant} keeps failing again after that; {ENDLESS_LOAD_ADVICE}"
+        return f"{ended}, but {unmet.invariant} keeps failing again after that; {ENDLESS_LOAD_ADVICE}"
     return (
-        f"{ended}, but {pending.invariant} is pending again at {brief_duration(pending.time)} ({pending.detail}); "
-        f"add {until_option(max(pending.time, horizon_of(sim)))} to continue it"
+        f"{ended}, but {unmet.invariant} is pending again at {brief_duration(unmet.time)} ({unmet.detail}); "
+        f"add {until_option(max(unmet.time, horizon_of(sim)))} to continue it"
     )
 
 

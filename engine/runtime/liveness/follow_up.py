@@ -56,7 +56,7 @@ class Conclusion(Enum):
     UNKNOWN = auto()  # the limit came too early to tell
 
 
-class Pending(NamedTuple):
+class UnmetInvariant(NamedTuple):
     """A pending liveness `invariant` with its `detail`, after `event` events and at the `time` (µs)."""
 
     invariant: str
@@ -78,7 +78,7 @@ class Baseline(NamedTuple):
 class Checks(NamedTuple):
     """The checks of a follow-up: the details of the pending liveness invariants by name, and whether the run failed."""
 
-    pending: Callable[[], dict[str, str]]
+    unmet: Callable[[], dict[str, str]]
     has_failed: Callable[[], object]
 
 
@@ -99,7 +99,7 @@ def is_watched(sim: Simulation) -> bool:
     return not (has_own_end(sim) and declares_work(sim))
 
 
-def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> Pending | None:
+def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> UnmetInvariant | None:
     """Continue a run whose liveness invariants hold, and return the first one that fails again, if any.
 
     Stop at a failure, when the run has stopped changing, after `events` events, or after one horizon. Once a scenario
@@ -110,8 +110,8 @@ def watch(sim: Simulation, checks: Checks, events: int = WATCHED_EVENTS) -> Pend
     seen: set[Hashable] = set()
     round_end = sim.now + longest_delay(sim)
     while not checks.has_failed():
-        if (pending := checks.pending()) and not (ends_itself and sim.over):
-            return _first(sim, pending)
+        if (unmet := checks.unmet()) and not (ends_itself and sim.over):
+            return _first(sim, unmet)
         if sim.events >= last_event or not sim.calendar:
             break
         with suppress(CommandError):  # such as the restart of an agent that is already up
@@ -136,7 +136,7 @@ class FollowUp:
         sim: Simulation,
         checks: Checks,
         repair_at: int,
-        suspicion: Pending | None = None,
+        suspicion: UnmetInvariant | None = None,
         *,
         baseline: Baseline | None = None,
         max_events: int | None = None,
@@ -157,10 +157,10 @@ class FollowUp:
         """How often an invariant has failed again."""
         self.settled_at = sim.now, sim.events
         """The time (µs) and the event count at which the invariants last came to hold."""
-        self.pending = suspicion
+        self.unmet = suspicion
         """For a run that did not settle, the moment that shows this best. A stuck run no longer changes after it."""
-        if pending := checks.pending():
-            self._begin_wait(suspicion if suspicion and suspicion.invariant in pending else None, repair_at)
+        if unmet := checks.unmet():
+            self._begin_wait(suspicion if suspicion and suspicion.invariant in unmet else None, repair_at)
 
     def finish(self) -> Conclusion:
         """Advance to the outcome, and return it."""
@@ -180,9 +180,9 @@ class FollowUp:
         elif outcome is Conclusion.UNKNOWN and self.relapses >= MIN_RELAPSES:
             self.outcome = self._judge_relapses()
         elif outcome is not None:
-            self.outcome, self.pending = outcome, wait.last_change
+            self.outcome, self.unmet = outcome, wait.last_change
 
-    def _begin_wait(self, suspicion: Pending | None, repair_at: int) -> None:
+    def _begin_wait(self, suspicion: UnmetInvariant | None, repair_at: int) -> None:
         self._wait = _Wait(self._sim, self._checks, suspicion, repair_at, self._baseline, self._last_event)
         if self.relapses:
             self._wait.postpone_sampling()
@@ -197,7 +197,7 @@ class FollowUp:
             return
         self.relapses += 1
         if self.relapses <= REPORTED_RELAPSE:
-            self.pending = relapse
+            self.unmet = relapse
         self.outcome = self._judge_relapses()
         if self.outcome is None:
             self._begin_wait(relapse, sim.now)
@@ -238,7 +238,7 @@ class _Wait:
         self,
         sim: Simulation,
         checks: Checks,
-        suspicion: Pending | None,
+        suspicion: UnmetInvariant | None,
         repair_at: int,
         baseline: Baseline | None,
         last_event: int,
@@ -246,8 +246,8 @@ class _Wait:
         self._sim = sim
         self._checks = checks
         self._baseline = baseline
-        self._pending = checks.pending()  # the invariants that were pending at every check
-        suspicion = suspicion or _first(sim, self._pending)
+        self._unmet = checks.unmet()  # the invariants that were pending at every check
+        suspicion = suspicion or _first(sim, self._unmet)
         self._start = max(suspicion.time, repair_at)
         self._first_event, self._last_event = sim.events, last_event
         self._horizon = self._start if sim.over else repair_at + horizon_of(sim)
@@ -258,7 +258,7 @@ class _Wait:
         )
         self._compares_state = not (sim.declared.is_endless or sim.declared.hunt_window)  # a load always changes it
         self._suspicion = suspicion
-        self._first_seen: dict[Hashable, Pending] = dict.fromkeys(self._pending.items(), suspicion)
+        self._first_seen: dict[Hashable, UnmetInvariant] = dict.fromkeys(self._unmet.items(), suspicion)
         self._delays = [(self._longest_timer, suspicion)]  # the longest delay (µs) that was running at each check
         self._state: list[Hashable] = []  # the marks of the agents at the latest sample
         self._previous_state: list[Hashable] = []
@@ -269,13 +269,13 @@ class _Wait:
         self._busy_time = 0  # an estimate, from the checks
 
     @property
-    def last_change(self) -> Pending:
+    def last_change(self) -> UnmetInvariant:
         """The moment at which the run took its present state, leaving out the values that never stopped changing."""
         sim = self._sim
         if not sim.calendar:  # the last event may be the deciding one although it changed nothing
             is_unchanged = sim.events == self._suspicion.event
-            return self._suspicion if is_unchanged else _first(sim, self._pending)
-        moments = [self._first_seen[mark] for mark in (*self._pending.items(), *self._state)]
+            return self._suspicion if is_unchanged else _first(sim, self._unmet)
+        moments = [self._first_seen[mark] for mark in (*self._unmet.items(), *self._state)]
         if sim.now < self._quiet_at:
             # A counter under a backoff last changed about halfway. Work takes about as long as in the baseline.
             span = min((sim.now - self._start) // 4, 2 * self._baseline.time if self._baseline else NEVER)
@@ -283,7 +283,7 @@ class _Wait:
             moments = [moment for moment in moments if moment.time <= limit]
         return max([*moments, self._after_long_delays()], key=lambda moment: moment.time)
 
-    def _after_long_delays(self) -> Pending:
+    def _after_long_delays(self) -> UnmetInvariant:
         """Return the moment after the last timer, job or message that took much longer than those that keep repeating.
 
         Its effect may be the deciding one although it changes no state, such as a reply that is ignored.
@@ -300,7 +300,7 @@ class _Wait:
 
     @cached_property
     def _names(self) -> frozenset[str]:
-        return names_used_by(self._sim, self._pending)
+        return names_used_by(self._sim, self._unmet)
 
     def advance(self) -> Conclusion | None:
         """Run to the next check, and return the outcome if it gives one."""
@@ -314,8 +314,8 @@ class _Wait:
             return None
         if self._checks.has_failed():
             return Conclusion.FAILED
-        self._pending = {name: detail for name, detail in self._checks.pending().items() if name in self._pending}
-        if not self._pending:
+        self._unmet = {name: detail for name, detail in self._checks.unmet().items() if name in self._unmet}
+        if not self._unmet:
             return Conclusion.SETTLED
         self._busy_time += sim.now - before[0] if self._is_busy else 0
         self._look_for_changes()
@@ -328,12 +328,12 @@ class _Wait:
         return outcome
 
     def _look_for_changes(self) -> None:
-        sim, now = self._sim, _first(self._sim, self._pending)
+        sim, now = self._sim, _first(self._sim, self._unmet)
         timer = longest_delay(sim)
         self._longest_timer = max(self._longest_timer, timer)
         if sim.now <= self._horizon:
             self._required_timer = self._longest_timer
-        is_active = has_progressed = self._remember(self._pending.items(), now)
+        is_active = has_progressed = self._remember(self._unmet.items(), now)
         if self._compares_state and (sim.now >= self._next_sample or not sim.calendar):
             moment = now if self._state else self._suspicion  # the first sample only serves for comparison
             self._next_sample = sim.now + max(timer, (sim.now - self._start) // SAMPLES)
@@ -356,7 +356,7 @@ class _Wait:
         if jobs:
             self._quiet_at = max(self._quiet_at, self._last_activity + TIMER_PERIODS * max(jobs.values()))
 
-    def _remember(self, marks: Iterable[Hashable], moment: Pending) -> bool:
+    def _remember(self, marks: Iterable[Hashable], moment: UnmetInvariant) -> bool:
         """Return whether some of `marks` are new, and remember that they first occurred at `moment`."""
         new = [mark for mark in marks if mark not in self._first_seen]
         self._first_seen.update(dict.fromkeys(new, moment))
@@ -448,6 +448,6 @@ def horizon_of(sim: Simulation) -> int:
     return round(min(sim.declared.horizon * SECOND, NEVER))
 
 
-def _first(sim: Simulation, pending: dict[str, str]) -> Pending:
-    name, detail = next(iter(pending.items()))
-    return Pending(name, sim.events, sim.now, abbreviate_detail(detail))
+def _first(sim: Simulation, unmet: dict[str, str]) -> UnmetInvariant:
+    name, detail = next(iter(unmet.items()))
+    return UnmetInvariant(name, sim.events, sim.now, abbreviate_detail(detail))

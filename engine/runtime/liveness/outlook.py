@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from engine.base.errors import SwarmscopeError
 from engine.base.muted_output import muted_output
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.runtime.liveness.follow_up import Checks, Conclusion, FollowUp, Pending
+from engine.runtime.liveness.follow_up import Checks, Conclusion, FollowUp, UnmetInvariant
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -18,8 +18,8 @@ class Outlook(NamedTuple):
 
     outcome: Conclusion
     time: int
-    pending: Pending | None = None
-    """See `FollowUp.pending`."""
+    unmet: UnmetInvariant | None = None
+    """See `FollowUp.unmet`."""
     failure: str = ""
     """The failure, as in "agreement is violated"."""
 
@@ -38,7 +38,7 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
     with muted_output():  # what a handler prints has not happened yet
         try:
             copy = copy_of(sim)
-            checks = Checks(copy.invariant_checker.pending_liveness, lambda: watched_events and _failure(copy))
+            checks = Checks(copy.invariant_checker.unmet_liveness, lambda: watched_events and _failure(copy))
             follow_up = FollowUp(copy, checks, copy.now, max_events=max_events, watched_events=watched_events)
             outcome = follow_up.finish()
         except (SwarmscopeError, *SCENARIO_ERRORS):  # such as state that cannot be saved
@@ -46,7 +46,7 @@ def look_ahead(sim: Simulation, max_events: int, watched_events: int = 0) -> Out
     if outcome is Conclusion.FAILED and (failure := _failure(copy)):
         return Outlook(outcome, failure[0], failure=failure[1])
     time = follow_up.settled_at[0] if outcome is Conclusion.SETTLED else copy.now
-    return Outlook(outcome, time, follow_up.pending)
+    return Outlook(outcome, time, follow_up.unmet)
 
 
 def copy_of(sim: Simulation) -> Simulation:

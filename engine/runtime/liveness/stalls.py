@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import abbreviate_detail
 from engine.declarations.work import Work, declares_work, work_of
-from engine.runtime.liveness.follow_up import LONG_WATCH_EVENTS, Conclusion, Pending, has_own_end, is_watched
+from engine.runtime.liveness.follow_up import LONG_WATCH_EVENTS, Conclusion, UnmetInvariant, has_own_end, is_watched
 from engine.runtime.liveness.outlook import can_look_ahead, look_ahead
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ class WorkReading(NamedTuple):
     """The longest such wait that ended in a completion before the first fault. It shows what is normal in this run."""
     stalls: tuple[StallSpan, ...] = ()
     """The stalls that are over, oldest first."""
-    pending_since: int = NEVER
+    unmet_since: int = NEVER
     """Every reading since this time has found a pending liveness invariant. NEVER if the scenario declares its work."""
 
 
@@ -67,7 +67,7 @@ class _Forecast(NamedTuple):
     commands: list[str]
     start: int
     end: int
-    problem: Pending | None
+    problem: UnmetInvariant | None
     """The moment from which the run makes no progress, or one at which an invariant fails again."""
 
 
@@ -83,10 +83,10 @@ def take_reading(sim: Simulation) -> WorkReading:
     last, now = sim.series.work, sim.now
     if sim.events == last.events:
         return last._replace(time=now)
-    pending_since = min(last.pending_since, now) if pending_invariants(sim) else NEVER
+    unmet_since = min(last.unmet_since, now) if unmet_invariants(sim) else NEVER
     work = work_of(sim)
     if work is None:
-        return last._replace(time=now, events=sim.events, pending_since=pending_since)
+        return last._replace(time=now, events=sim.events, unmet_since=unmet_since)
     _, _, done, done_at, waiting_since, longest_wait, stalls, _ = last
     has_completed, has_work = work.done > done, _has_work(sim, work)
     if (has_completed or not has_work or sim.holds.held) and now - waiting_since > max(
@@ -98,7 +98,7 @@ def take_reading(sim: Simulation) -> WorkReading:
             longest_wait = max(longest_wait, now - waiting_since)
         done_at, waiting_since = now, NEVER
     waiting_since = min(waiting_since, now) if has_work and not sim.holds.held else NEVER
-    return WorkReading(now, sim.events, work.done, done_at, waiting_since, longest_wait, stalls, pending_since)
+    return WorkReading(now, sim.events, work.done, done_at, waiting_since, longest_wait, stalls, unmet_since)
 
 
 def stall_of(sim: Simulation) -> Stall | None:
@@ -118,37 +118,37 @@ def stall_of(sim: Simulation) -> Stall | None:
     return Stall(work, sim.now - reading.done_at)
 
 
-def pending_invariants(sim: Simulation) -> dict[str, str]:
+def unmet_invariants(sim: Simulation) -> dict[str, str]:
     """Return the detail of each pending liveness invariant that counts as waiting work, by name."""
-    return {} if sim.holds.held or declares_work(sim) else sim.invariant_checker.pending_liveness()
+    return {} if sim.holds.held or declares_work(sim) else sim.invariant_checker.unmet_liveness()
 
 
-def stuck_invariant(sim: Simulation) -> Pending | None:
+def stuck_invariant(sim: Simulation) -> UnmetInvariant | None:
     """Return the liveness invariant that `sim` is stalled on, with the event after which nothing progresses, or None.
 
     It must have been pending for long, and stay so when a copy of the run is continued. That is certain at once if no
     event is left. The time of the result is that since which it is pending.
     """
-    since = min(sim.series.work.pending_since, sim.now)
+    since = min(sim.series.work.unmet_since, sim.now)
     is_idle = not sim.calendar and not sim.pending
-    if not (is_idle or sim.now - since > _normal_wait(sim)) or not (pending := pending_invariants(sim)):
+    if not (is_idle or sim.now - since > _normal_wait(sim)) or not (unmet := unmet_invariants(sim)):
         return None
     if not can_look_ahead(sim):  # real programs can act at any time
         return None
-    name, event = next(iter(pending)), sim.events
+    name, event = next(iter(unmet)), sim.events
     if not is_idle:
         stuck = _forecast(sim).problem
-        if stuck is None or sim.now < stuck.time or stuck.invariant not in pending:
+        if stuck is None or sim.now < stuck.time or stuck.invariant not in unmet:
             return None
         name, event = stuck.invariant, stuck.event
-    return Pending(name, event, since, abbreviate_detail(pending[name]))
+    return UnmetInvariant(name, event, since, abbreviate_detail(unmet[name]))
 
 
 def unsettled_invariant(sim: Simulation) -> str:
     """Return a liveness invariant that holds at the goal of `sim`, but fails again and does not settle, or ""."""
     if not sim.calendar or has_own_end(sim) or not (is_watched(sim) and can_look_ahead(sim)):
         return ""
-    if sim.invariant_checker.pending_liveness():  # a livelock has ended the run
+    if sim.invariant_checker.unmet_liveness():  # a livelock has ended the run
         return ""
     relapse = _forecast(sim, LONG_WATCH_EVENTS).problem
     return relapse.invariant if relapse else ""
@@ -159,13 +159,13 @@ def _forecast(sim: Simulation, watched_events: int = 0) -> _Forecast:
     key = _Forecast, watched_events
     forecast: _Forecast | None = sim.view_cache.get(key, (None, None))[1]
     if forecast is None or forecast.commands != sim.commands or not forecast.start <= sim.now <= forecast.end:
-        outcome, end, pending, _ = look_ahead(sim, LOOK_AHEAD_EVENTS, watched_events)
+        outcome, end, unmet, _ = look_ahead(sim, LOOK_AHEAD_EVENTS, watched_events)
         if outcome is not Conclusion.SETTLED:
             end *= 2  # looking ahead takes a falling share of a long run
         elif watched_events:
             end = NEVER
         has_problem = outcome in (Conclusion.STUCK, Conclusion.CHANGING, Conclusion.RELAPSING)
-        forecast = _Forecast(list(sim.commands), sim.now, end, pending if has_problem else None)
+        forecast = _Forecast(list(sim.commands), sim.now, end, unmet if has_problem else None)
         sim.view_cache[key] = None, forecast
     return forecast
 

@@ -56,7 +56,7 @@ def judge_liveness(
     Yield the number of events after each short step. A new exception in the scenario's code ends the follow-up.
     """
     if not can_look_ahead(sim):
-        if invariant not in sim.invariant_checker.pending_liveness():
+        if invariant not in sim.invariant_checker.unmet_liveness():
             return LivenessVerdict(Conclusion.SETTLED)
         return LivenessVerdict(Conclusion.STUCK if sim.over else Conclusion.UNKNOWN)
     steps = _follow_up(sim, invariant, commands)
@@ -85,11 +85,11 @@ def _follow_up(
             break
         yield copy.events - events
 
-    def pending() -> dict[str, str]:
-        return {name: detail for name, detail in copy.invariant_checker.pending_liveness().items() if name == invariant}
+    def unmet() -> dict[str, str]:
+        return {name: detail for name, detail in copy.invariant_checker.unmet_liveness().items() if name == invariant}
 
     first_event, failures = copy.events, copy.failure_count
-    checks = Checks(pending, lambda: copy.failure_count > failures)
+    checks = Checks(unmet, lambda: copy.failure_count > failures)
     follow_up = FollowUp(copy, checks, copy.now, max_events=CHEAP_EVENTS, watched_events=LONG_WATCH_EVENTS)
     while follow_up.outcome is None:
         events = copy.events
@@ -109,12 +109,12 @@ def _settling_time(sim: Simulation, invariant: str, checked_event: int) -> Gener
     """
     time = sim.now
     while (left := checked_event - sim.events) > 0:
-        was_pending = invariant in sim.invariant_checker.pending_liveness()
+        was_unmet = invariant in sim.invariant_checker.unmet_liveness()
         events = sim.events
         _run(sim, NEVER, min(EVENTS_PER_STEP, max(1, left - EVENTS_PER_STEP)))
         if sim.events == events and not sim.pending:
             break
-        time = sim.now if was_pending else time
+        time = sim.now if was_unmet else time
         yield sim.events - events
     return time
 

@@ -289,28 +289,28 @@ def evidence_of_run(sim: Simulation, reports: Sequence[Mapping[str, Any]]) -> Ev
     reports that as a violation. A run that ends with something held while work waits is inconclusive too.
     """
     evidence = evidence_of(sim, undecided_invariants(reports))
-    pending = [one for one in reports if one["kind"] == "liveness" and one["holds"] is False]
-    if sim.holds.held and not evidence.obstacle and (missing := _missing_progress(sim, pending)):
+    unmet = [one for one in reports if one["kind"] == "liveness" and one["holds"] is False]
+    if sim.holds.held and not evidence.obstacle and (missing := _missing_progress(sim, unmet)):
         advice = "end the script with 'unhold' to see whether it recovers"
         return replace(evidence, obstacle=f"the run ended with {sim.holds.describe()} held, and {missing}; {advice}")
     if evidence.has_violation or evidence.obstacle or sim.failures or not (problem := ending_problem(sim)):
         return evidence
-    if pending and not sim.calendar:  # the advice for an invariant that was not exercised is to run for longer
+    if unmet and not sim.calendar:  # the advice for an invariant that was not exercised is to run for longer
         return replace(evidence, obstacle=problem)
     # The problem explains a pending invariant, and has better advice for it.
-    explained = {one["name"]: evidence.invariants[one["name"]]._replace(use=Use.EXERCISED) for one in pending}
+    explained = {one["name"]: evidence.invariants[one["name"]]._replace(use=Use.EXERCISED) for one in unmet}
     if replace(evidence, invariants={**evidence.invariants, **explained}).inconclusive:
         return replace(evidence, remark=problem[0].upper() + problem[1:])
     return replace(evidence, obstacle=problem)
 
 
-def _missing_progress(sim: Simulation, pending: Sequence[Mapping[str, Any]]) -> str:
-    """Describe the first of the `pending` liveness invariants, or else the work that waits. Return "" without either.
+def _missing_progress(sim: Simulation, unmet: Sequence[Mapping[str, Any]]) -> str:
+    """Describe the first of the `unmet` liveness invariants, or else the work that waits. Return "" without either.
 
     An invariant may count work as pending only once it is overdue, and a run that holds its timers ends before that.
     """
-    if pending:
-        return f"{pending[0]['name']} pending ({abbreviate_detail(pending[0]['detail'])})"
+    if unmet:
+        return f"{unmet[0]['name']} pending ({abbreviate_detail(unmet[0]['detail'])})"
     work = work_of(sim)
     return f"{plural(work.waiting, work.noun)} not {work.verb}" if work is not None and work.waiting else ""
 

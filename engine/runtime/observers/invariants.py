@@ -225,7 +225,7 @@ class Invariants:
         """Return a dict for each invariant, with `name`, `kind`, `holds` (None if undecided) and `detail`."""
         return [self._report_invariant(spec) for spec in self._sim.scenario.invariants]
 
-    def pending_liveness(self) -> dict[str, str]:
+    def unmet_liveness(self) -> dict[str, str]:
         """Return what is still missing for each pending liveness invariant, by name."""
         reports = [self._report_invariant(spec) for spec in self._sim.scenario.invariants if spec.kind == "liveness"]
         return {one["name"]: one["detail"] for one in reports if one["holds"] is False}

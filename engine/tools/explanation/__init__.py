@@ -3,7 +3,7 @@
 | Step | Modules |
 |---|---|
 | Record the replay | `run_log`, with `faults`, `states`, `timers`, `reads`, `progress` and `clock_values` |
-| Find the evidence | client `requests` and `operations`, a `conflict` and its `causes`, or the `pending` entries |
+| Find the evidence | client `requests` and `operations`, a `conflict` and its `causes`, or the `awaited` entries |
 | Follow one item | `subjects` and `subject_events` |
 | Select the events | `builder`, `stall` and `fault_summary`, which fill a `draft` |
 | Describe them | `sentences`, `effects`, `actions` and `values` |

@@ -11,11 +11,11 @@ from engine.declarations.envelope import Envelope
 from engine.runtime.events import MESSAGE, NOBODY, SOURCE, TARGET
 from engine.runtime.messaging import Retry
 from engine.tools.explanation.actions import describe_actions, is_ack
+from engine.tools.explanation.awaited import checked_attributes
 from engine.tools.explanation.causes import agents_of
 from engine.tools.explanation.draft import ReportDraft
 from engine.tools.explanation.effects import describe_changes, describe_handling, describe_notes
 from engine.tools.explanation.folding import MIN_REPEATS, regular_series
-from engine.tools.explanation.pending import checked_attributes
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import abbreviate, describe_event, time_of
 from engine.tools.explanation.symptom import anomaly_of

@@ -13,16 +13,16 @@ from typing import Any
 
 from engine.runtime.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, Kind
 from engine.tools.explanation.actions import describe_timers
+from engine.tools.explanation.awaited import (
+    AwaitedEntry,
+    AwaitedEvidence,
+    awaited_entries,
+    checked_attributes,
+    narrowed,
+)
 from engine.tools.explanation.causes import state_sources
 from engine.tools.explanation.draft import ReportDraft
 from engine.tools.explanation.effects import describe_state
-from engine.tools.explanation.pending import (
-    PendingEntry,
-    PendingEvidence,
-    checked_attributes,
-    narrowed,
-    pending_entries,
-)
 from engine.tools.explanation.reads import Reads
 from engine.tools.explanation.requests import repeats_of
 from engine.tools.explanation.run_log import RunLog
@@ -54,8 +54,8 @@ def add_stall(draft: ReportDraft) -> None:
         _add_cycle(draft, failures)
         return
     checked = checked_attributes(log)
-    entries = pending_entries(log, checked)
-    is_certain = bool(entries) and entries[0].evidence != PendingEvidence.LEFT_BEHIND
+    entries = awaited_entries(log, checked)
+    is_certain = bool(entries) and entries[0].evidence != AwaitedEvidence.LEFT_BEHIND
     limits = (MAX_SUBJECT_EVENTS, MAX_SECOND_SUBJECT_EVENTS) if is_certain else (MAX_LIKELY_SUBJECT_EVENTS,)
     entries = entries[: len(limits)]
     for entry, limit in zip(entries, limits, strict=False):
@@ -101,7 +101,7 @@ def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
     )
 
 
-def _add_subject_events(draft: ReportDraft, entry: PendingEntry, limit: int) -> None:
+def _add_subject_events(draft: ReportDraft, entry: AwaitedEntry, limit: int) -> None:
     """Add the last change of `entry`, and then in turn what changed its subject, what was lost and what was ignored."""
     log = draft.log
     subject = narrowed(log, entry)
@@ -298,7 +298,7 @@ def _add_repetition(draft: ReportDraft, last: int, *, is_known: bool) -> None:
         draft.add_step(index)
 
 
-def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entries: Sequence[PendingEntry]) -> str:
+def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entries: Sequence[AwaitedEntry]) -> str:
     """Return a sentence with the final state and the timers of `agent`, starting with its pending `entries`.
 
     Return an empty string if nothing relevant is known.

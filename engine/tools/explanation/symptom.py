@@ -36,7 +36,7 @@ def symptom_of(sim: Simulation, invariant: str) -> Symptom | None:
     if anomaly := anomaly_of(sim, invariant):
         detail = anomaly.describe(sim.name_of)
         return Symptom(f"invariant {invariant} is violated", detail, sim.events, sim.now, invariant)
-    if detail := sim.invariant_checker.pending_liveness().get(invariant, ""):
+    if detail := sim.invariant_checker.unmet_liveness().get(invariant, ""):
         title = f"invariant {invariant} is still pending"
         return Symptom(title, detail, sim.events, sim.now, invariant, is_overdue=True)
     return None

@@ -176,21 +176,21 @@ def suspicion_of(sim: Simulation, options: TrialOptions, violation: Violation | 
     if violation is not None:
         is_liveness = any(one.name == violation.invariant and one.kind == "liveness" for one in sim.scenario.invariants)
         return violation if is_liveness and not sim.declared.hunt_window else None
-    if sim.events > options.max_events and (pending := pending_liveness(sim, options)):
-        name, detail = next(iter(pending.items()))
+    if sim.events > options.max_events and (unmet := unmet_liveness(sim, options)):
+        name, detail = next(iter(unmet.items()))
         return Violation(name, sim.events, sim.now, abbreviate_detail(detail))
     return None
 
 
-def pending_liveness(sim: Simulation, options: TrialOptions) -> dict[str, str]:
+def unmet_liveness(sim: Simulation, options: TrialOptions) -> dict[str, str]:
     """Return the detail of each pending liveness invariant that `options` checks, by name."""
-    pending = sim.invariant_checker.pending_liveness()
-    return {name: detail for name, detail in pending.items() if options.checks_invariant(name)}
+    unmet = sim.invariant_checker.unmet_liveness()
+    return {name: detail for name, detail in unmet.items() if options.checks_invariant(name)}
 
 
 def checks_of(sim: Simulation, options: TrialOptions) -> Checks:
     """Return the checks of a follow-up of `sim`, for the invariants that `options` checks."""
-    return Checks(partial(pending_liveness, sim, options), partial(safety_violation, sim, options))
+    return Checks(partial(unmet_liveness, sim, options), partial(safety_violation, sim, options))
 
 
 def trial_evidence(
@@ -201,15 +201,15 @@ def trial_evidence(
     `is_stopped` says that `repair_and_recover` was left out. Then, or after a `violation`, liveness has no verdict.
     """
     checker = sim.invariant_checker
-    pending: dict[str, str] = {}
+    unmet: dict[str, str] = {}
     if is_stopped or violation:
-        pending = {
+        unmet = {
             spec.name: "the runs were stopped early" for spec in sim.scenario.invariants if spec.kind == "liveness"
         }
     elif sim.events > options.max_events:
-        pending = dict.fromkeys(checker.pending_liveness(), "the runs reached the event limit")
+        unmet = dict.fromkeys(checker.unmet_liveness(), "the runs reached the event limit")
     given_up = {name: reason for name, one in sim.operations.checkers.items() if (reason := one.inconclusive)}
-    evidence = evidence_of(sim, {**checker.unpromised, **given_up, **pending})
+    evidence = evidence_of(sim, {**checker.unpromised, **given_up, **unmet})
     invariants = {name: use for name, use in evidence.invariants.items() if options.checks_invariant(name)}
     if NO_CODE_RAISES in options.invariants:
         invariants[NO_CODE_RAISES] = InvariantUse("safety", Use.EXERCISED)
@@ -339,7 +339,7 @@ def _run_recovery(sim: Simulation, repair_at: int, options: TrialOptions) -> Vio
         start = end = max([repair_at, *(event[TIME] for event in sim.calendar if event[KIND] in IN_FLIGHT)])
     if end > repair_at and (violation := run_until(sim, end, options, to_the_end=True)):
         return violation
-    pending: dict[str, str] = {}
+    unmet: dict[str, str] = {}
     last_change = 0
     settled_events = sim.events + options.settling_events
     for check in range(1, MAX_TIMEOUT_FACTOR * LIVENESS_CHECKS):
@@ -348,18 +348,18 @@ def _run_recovery(sim: Simulation, repair_at: int, options: TrialOptions) -> Vio
             return violation
         if check < SKIPPED_CHECKS and sim.events < settled_events and sim.now >= until:
             continue
-        still_pending = {
-            name: detail for name, detail in pending_liveness(sim, options).items() if name in pending or not pending
+        still_unmet = {
+            name: detail for name, detail in unmet_liveness(sim, options).items() if name in unmet or not unmet
         }
-        if still_pending != pending:
+        if still_unmet != unmet:
             last_change = check
-        pending = still_pending
+        unmet = still_unmet
         is_over_limit = sim.events > options.max_events
-        if not pending or (is_over_limit and check <= LIVENESS_CHECKS):
+        if not unmet or (is_over_limit and check <= LIVENESS_CHECKS):
             return None
         if sim.now < until or is_over_limit or check >= max(LIVENESS_CHECKS, last_change + LIVENESS_CHECKS // 4):
             break
-    name, detail = next(iter(pending.items()))
+    name, detail = next(iter(unmet.items()))
     when = "at the end of the run"
     if sim.now > repair_at:
         when = f"{format_duration(sim.now - repair_at)} after all faults were repaired"

@@ -22,7 +22,7 @@ from engine.runtime.liveness.follow_up import (
     Baseline,
     Conclusion,
     FollowUp,
-    Pending,
+    UnmetInvariant,
     has_own_end,
     horizon_of,
     is_watched,
@@ -37,13 +37,13 @@ from engine.tools.hunt.trial import (
     Violation,
     checks_of,
     history_violation,
-    pending_liveness,
     repair_commands,
     run_events,
     run_until,
     safety_violation,
     schedule_fault,
     trial_evidence,
+    unmet_liveness,
 )
 
 MAX_UNDECIDED_FOLLOW_UPS = 3  # the search is inconclusive by then, so further runs are only counted
@@ -126,8 +126,8 @@ class Verdicts:
             repair_at = suspicion.time + 1
             for text in repair_commands(sim):
                 schedule_fault(sim, Fault(repair_at, text))
-        pending = Pending(suspicion.invariant, suspicion.event, suspicion.time, suspicion.detail)
-        follow_up = FollowUp(sim, checks_of(sim, self._options()), repair_at, pending, baseline=baseline)
+        unmet = UnmetInvariant(suspicion.invariant, suspicion.event, suspicion.time, suspicion.detail)
+        follow_up = FollowUp(sim, checks_of(sim, self._options()), repair_at, unmet, baseline=baseline)
         outcome = self._finish(sim, follow_up)
         # Under an endless load, an invariant whose detail keeps changing may always be pending for newer work.
         if outcome is Conclusion.WORKING and sim.declared.is_endless and result.violation is not None:
@@ -169,8 +169,8 @@ class Verdicts:
         """Follow up the run without faults from its goal or its horizon, and return `result` with the verdict."""
         options = self._options()
         checks, suspicion = checks_of(sim, options), None
-        for name, detail in pending_liveness(sim, options).items():
-            suspicion = suspicion or Pending(
+        for name, detail in unmet_liveness(sim, options).items():
+            suspicion = suspicion or UnmetInvariant(
                 name, sim.events, sim.now, f"{abbreviate_detail(detail)}, at the end of the run"
             )
         if suspicion and sim.declared.hunt_window:
@@ -212,8 +212,8 @@ class Verdicts:
         outcome = self._finish(sim, follow_up)
         if outcome in (Conclusion.SETTLED, Conclusion.FAILED):
             return Baseline(*follow_up.settled_at, follow_up.relapses)
-        if outcome is Conclusion.STUCK and follow_up.pending is not None:
-            return Baseline(follow_up.pending.time, follow_up.pending.event)
+        if outcome is Conclusion.STUCK and follow_up.unmet is not None:
+            return Baseline(follow_up.unmet.time, follow_up.unmet.event)
         return Baseline(0, 0, has_load=True) if follow_up.relapses else Baseline(NEVER, 0)
 
     def _options(self, max_events: int = NEVER) -> TrialOptions:
@@ -242,13 +242,13 @@ class Verdicts:
         self, sim: Simulation, result: TrialResult, outcome: Conclusion, follow_up: FollowUp
     ) -> TrialResult:
         """Return `result` with the verdict for `outcome`. Without a verdict, it has a suspicion."""
-        options, pending = self._options(), follow_up.pending
-        if outcome in (Conclusion.SETTLED, Conclusion.LOADED, Conclusion.FAILED) or pending is None:
+        options, unmet = self._options(), follow_up.unmet
+        if outcome in (Conclusion.SETTLED, Conclusion.LOADED, Conclusion.FAILED) or unmet is None:
             violation = safety_violation(sim, options) or history_violation(sim, options)
         elif outcome in (Conclusion.STUCK, Conclusion.RELAPSING):
-            violation = Violation(*pending._replace(detail=f"{pending.detail}; {_proof(sim, follow_up)}"))
+            violation = Violation(*unmet._replace(detail=f"{unmet.detail}; {_proof(sim, follow_up)}"))
         else:
-            suspicion = result.suspicion or Violation(*pending)
+            suspicion = result.suspicion or Violation(*unmet)
             return replace(result, violation=None, suspicion=suspicion, script=tuple(sim.commands))
         return replace(
             result,

@@ -19,4 +19,4 @@ def notes_of(sim, kind):
 
 
 def pending(sim):
-    return sim.invariant_checker.pending_liveness()
+    return sim.invariant_checker.unmet_liveness()

@@ -285,4 +285,4 @@ def test_a_late_worker_gets_tasks_again_after_another_has_finished_its_only_one(
     """
     sim = launch("scaling", {"horizon": 10, "policy": "budget", "teams": 2}, 67, script)
     sim.finish()
-    assert not sim.invariant_checker.pending_liveness()
+    assert not sim.invariant_checker.unmet_liveness()

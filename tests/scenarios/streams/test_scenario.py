@@ -49,10 +49,10 @@ def test_an_in_sync_replica_that_loses_its_log_violates_an_invariant():
 @pytest.mark.parametrize("records", [0, 10])
 def test_commands_stay_pending_without_consumers(records):
     sim = run("crash consumer", until=4, records=records)
-    assert "is not committed" in sim.invariant_checker.pending_liveness()["all-commands-consumed"]
+    assert "is not committed" in sim.invariant_checker.unmet_liveness()["all-commands-consumed"]
     sim.apply("restart *")
     sim.run(until=7)
-    assert not sim.invariant_checker.pending_liveness()
+    assert not sim.invariant_checker.unmet_liveness()
 
 
 @pytest.mark.parametrize(

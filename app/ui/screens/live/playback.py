@@ -72,8 +72,8 @@ class PlaybackController:
         invariant = self._run.session.found
         if self._run.sim.events != self._hunt_event or invariant not in status.waiting:
             return status
-        pending = tuple(name for name in status.waiting if name != invariant)
-        return replace(status, broken=(*status.broken, invariant), waiting=pending)
+        unmet = tuple(name for name in status.waiting if name != invariant)
+        return replace(status, broken=(*status.broken, invariant), waiting=unmet)
 
     # Speed
 

@@ -238,7 +238,7 @@ class SelectionController:
 
     def _no_violation_reason(self) -> str:
         hunted = self._run.session.found
-        if hunted in self._run.sim.invariant_checker.pending_liveness():
+        if hunted in self._run.sim.invariant_checker.unmet_liveness():
             return f"{hunted} is still pending. No single event violated it."
         elsewhere = [name for sim in self._run.sims for name in sim.invariant_checker.broken]
         return f"{elsewhere[0]} is violated on another side." if elsewhere else "No invariant is violated."

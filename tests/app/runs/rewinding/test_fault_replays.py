@@ -84,7 +84,7 @@ def test_a_fault_has_no_mark_if_the_run_without_it_is_still_working_at_the_limit
 def test_a_fault_that_makes_the_invariant_keep_failing_is_needed_although_the_load_lasts_longer():
     script = "at 1s skew controller +1s\nat 3s crash device\nat 4s restart device"
     history = played(Reconcile, {"size": 30, "bug": "restart"}, 0, script, 60)
-    while not history.sim.invariant_checker.pending_liveness():
+    while not history.sim.invariant_checker.unmet_liveness():
         history.advance(NEVER, 1)
     faults, _ = explained(history, "converges")
     assert marks(faults)[:2] == ["not needed", "needed"]
@@ -92,6 +92,6 @@ def test_a_fault_that_makes_the_invariant_keep_failing_is_needed_although_the_lo
 
 def test_an_invariant_that_is_only_late_blames_no_fault():
     history = played(find("gossip"), {"agents": 3}, 0, "at 0s skew a-01 +1ms", 0.01)
-    (invariant,) = history.sim.invariant_checker.pending_liveness()
+    (invariant,) = history.sim.invariant_checker.unmet_liveness()
     faults, remark = explained(history, invariant)
     assert faults == ["Fault: skew a-01 +1ms"] and "Which faults were needed is unknown" in remark

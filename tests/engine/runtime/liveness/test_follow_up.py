@@ -25,7 +25,7 @@ RESTART = "at 3s crash origin\nat 4s restart origin"
 def followed(kind, script="", *, until=60, baseline=None, **params):
     sim = launch(kind, params, 0, script)
     sim.run(until=until)
-    checks = Checks(sim.invariant_checker.pending_liveness, lambda: sim.invariant_checker.broken)
+    checks = Checks(sim.invariant_checker.unmet_liveness, lambda: sim.invariant_checker.broken)
     result = FollowUp(sim, checks, sim.now, baseline=baseline, max_events=1_500)
     result.finish()
     return result
@@ -44,7 +44,7 @@ def test_a_long_run_and_a_long_job_are_continued_to_their_end(kind, size, unit):
 def test_a_run_that_counts_its_attempts_is_stuck_after_its_last_page(kind, backoff):
     result = followed(kind, size=60, bug="last-page", backoff=backoff)
     assert result.outcome is Conclusion.STUCK
-    assert 120 < result.pending.time / SECOND < 140
+    assert 120 < result.unmet.time / SECOND < 140
 
 
 @pytest.mark.parametrize("size", [2, 3, 4])
@@ -54,7 +54,7 @@ def test_a_run_whose_events_run_out_is_stuck_at_its_last_event(size):
     whole_run.run_to(NEVER)
     result = followed(Collect, **params)
     assert result.outcome is Conclusion.STUCK
-    assert (result.pending.event, result.pending.time) == (whole_run.events, whole_run.now)
+    assert (result.unmet.event, result.unmet.time) == (whole_run.events, whole_run.now)
     assert whole_run.now > size * 50 * SECOND
 
 
@@ -64,7 +64,7 @@ def test_a_run_that_polls_is_not_stuck_before_its_last_long_job_has_ended(size, 
     baseline = Baseline(SECOND, 10)
     result = followed(TickingCollect, baseline=baseline, size=size, unit=100, bug="last-page", counts=counts)
     assert result.outcome is Conclusion.STUCK
-    assert size * 100 + 0.1 < result.pending.time / SECOND < size * 150
+    assert size * 100 + 0.1 < result.unmet.time / SECOND < size * 150
 
 
 @pytest.mark.parametrize("kind", [Copy, FlaggedCopy])

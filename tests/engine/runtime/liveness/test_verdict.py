@@ -38,7 +38,7 @@ def test_a_slow_run_has_the_exact_time_at_which_it_finishes(size, goal):
     sim = run_of(type("Mine", (Copy,), {"goal": goal}), size=size)
     result = judged(sim)
     assert sim.now == SECOND
-    while sim.invariant_checker.pending_liveness():
+    while sim.invariant_checker.unmet_liveness():
         sim.run(events=1)
     assert (result.status, result.time) == ("holds", sim.now)
 
@@ -82,7 +82,7 @@ def test_later_commands_run_before_the_verdict():
 
 def test_a_new_exception_leaves_the_verdict_unknown():
     sim = puppet_run()
-    (invariant,) = sim.invariant_checker.pending_liveness()
+    (invariant,) = sim.invariant_checker.unmet_liveness()
     sim.agents[0].ctx.send(1, "stumble")
     assert judged(sim, invariant).status == "unknown"
     sim.run(until=1)

@@ -72,9 +72,9 @@ def test_only_a_wait_before_the_first_fault_shows_what_is_normal(read, has_fault
 
 def test_an_invariant_is_pending_since_the_first_reading_that_found_it_so(read):
     sim = puppet_run()
-    assert [read(sim, second, 0, 0).pending_since for second in (1, 2)] == [SECOND, SECOND]
+    assert [read(sim, second, 0, 0).unmet_since for second in (1, 2)] == [SECOND, SECOND]
     sim.agents[0].fame = 1
-    assert read(sim, 3, 0, 0).pending_since == NEVER
+    assert read(sim, 3, 0, 0).unmet_since == NEVER
 
 
 def test_a_reading_is_due_only_at_the_end_of_a_step_with_an_event(read):

@@ -90,7 +90,7 @@ def test_among_many_faults_without_verdicts_the_summary_keeps_those_of_involved_
 
 def test_an_overdue_invariant_is_explained_with_the_faults():
     history = played(find("gossip"), {"agents": 3}, 0, "at 0s partition a-01 | *", 20)
-    (invariant,) = history.sim.invariant_checker.pending_liveness()
+    (invariant,) = history.sim.invariant_checker.unmet_liveness()
     summary = explainer.Explainer(history, symptom_of(history.sim, invariant)).finish().summary
     assert_tells([step.text for step in summary], "Fault: partition a-01", ".* dropped by the partition")
 

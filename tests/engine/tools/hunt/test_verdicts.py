@@ -246,7 +246,7 @@ def test_an_endless_load_is_no_liveness_violation(name, params):
     sim = space.start_simulation(Schedule(0, space.base.params))
     sim.apply("at 10s loss 100%")
     sim.run(until=300)
-    assert sim.invariant_checker.pending_liveness()
+    assert sim.invariant_checker.unmet_liveness()
 
 
 @pytest.mark.parametrize("kind", [Copy, FlaggedCopy])

@@ -43,7 +43,7 @@ _FINISHED = re.compile(r"^(done|complete|finish|succe|commit|ack|ok$|resolved|cl
 _WORD = re.compile(r"[^\s,;()\[\]'\"]+")
 
 
-class PendingEvidence(IntEnum):
+class AwaitedEvidence(IntEnum):
     """The reasons to think that an invariant waits for an entry, the strongest first."""
 
     LACKS_LESS = 0  # its description is shorter with another state of the entry
@@ -53,13 +53,13 @@ class PendingEvidence(IntEnum):
     LEFT_BEHIND = 4  # its status does not sound finished, or other entries have been removed
 
 
-class PendingEntry(NamedTuple):
+class AwaitedEntry(NamedTuple):
     """The entry for `subject` that the collection `attribute` of `agent` has, or lacks."""
 
     agent: int
     attribute: str
     subject: TracedSubject
-    evidence: PendingEvidence
+    evidence: AwaitedEvidence
 
 
 def checked_attributes(log: RunLog) -> Reads:
@@ -70,7 +70,7 @@ def checked_attributes(log: RunLog) -> Reads:
     return dict(islice(reads.items(), MAX_AGENTS)) or {agent: log.states.variables(agent) for agent in agents}
 
 
-def pending_entries(log: RunLog, checked: Reads) -> list[PendingEntry]:
+def awaited_entries(log: RunLog, checked: Reads) -> list[AwaitedEntry]:
     """Return the entries with the strongest evidence, one for each subject."""
     variables = {agent: log.states.variables(agent) for agent in log.sim.present()[:MAX_AGENTS]}
     found = [entry for one in _collections(log, checked) for entry in one.awaited()]
@@ -79,13 +79,13 @@ def pending_entries(log: RunLog, checked: Reads) -> list[PendingEntry]:
             entry for one in _collections(log, checked | variables) for entry in (*one.named(), *one.left_behind())
         ]
     best = min((entry.evidence for entry in found), default=None)
-    entries: dict[Parts, PendingEntry] = {}
+    entries: dict[Parts, AwaitedEntry] = {}
     for entry in _furthest_first(log, [entry for entry in found if entry.evidence == best]):
         entries.setdefault(entry.subject.parts, entry)
     return list(entries.values())
 
 
-def narrowed(log: RunLog, entry: PendingEntry) -> TracedSubject:
+def narrowed(log: RunLog, entry: AwaitedEntry) -> TracedSubject:
     """Return the part of the subject of `entry` that is left behind, such as one task of a run, or else the subject."""
     own = entry.subject
     parts = [
@@ -100,7 +100,7 @@ def narrowed(log: RunLog, entry: PendingEntry) -> TracedSubject:
     return TracedSubject(part.parts, (*own.names, *part.names[len(own.names) :]))
 
 
-def _furthest_first(log: RunLog, entries: Sequence[PendingEntry]) -> list[PendingEntry]:
+def _furthest_first(log: RunLog, entries: Sequence[AwaitedEntry]) -> list[AwaitedEntry]:
     """Sort `entries` by how often their keys changed, and then by age. Leave out those that never changed, if possible.
 
     Entries with few changes often only wait for their turn.
@@ -111,7 +111,7 @@ def _furthest_first(log: RunLog, entries: Sequence[PendingEntry]) -> list[Pendin
             for key in {key for change in changes for key in changed_keys(change)}:
                 events.setdefault((agent, key), []).append(index)
 
-    def rank(entry: PendingEntry) -> tuple[int, int]:
+    def rank(entry: AwaitedEntry) -> tuple[int, int]:
         own = events.get((entry.agent, entry.subject.parts), [])
         return -len(own), max(own, default=0)
 
@@ -143,7 +143,7 @@ class _Collection:
         self._names = [key_names(log, agent, attribute, position) for position in range(length)]
         self._has_removals = bool(self._earlier.keys() - self._keys.keys())
 
-    def awaited(self) -> Iterator[PendingEntry]:
+    def awaited(self) -> Iterator[AwaitedEntry]:
         """Yield the entries that the invariant seems to wait for."""
         detail = self._log.symptom.detail
         named = self._named_keys(detail)
@@ -152,39 +152,39 @@ class _Collection:
         for key in keys[:MAX_KEYS]:
             results = [(value, self._check_entry(key, value)) for value in self._other_values(key)]
             if any(self._lacks_less(result) for _, result in results):
-                evidence = PendingEvidence.LACKS_LESS
+                evidence = AwaitedEvidence.LACKS_LESS
             elif key in named and not any(len(result) > len(detail) for _, result in results):
-                evidence = PendingEvidence.NAMED
+                evidence = AwaitedEvidence.NAMED
             elif any(len(one) == len(detail) and one != detail and self._is_advance(key, to) for to, one in results):
-                evidence = PendingEvidence.DIFFERS
+                evidence = AwaitedEvidence.DIFFERS
             elif key in self._keys and self._lacks_less(if_empty) and self._check_only(key) != if_empty:
-                evidence = PendingEvidence.IN_COLLECTION
+                evidence = AwaitedEvidence.IN_COLLECTION
             else:
                 continue
             yield self._entry(key, evidence, named.get(key, ""))
 
-    def named(self) -> Iterator[PendingEntry]:
+    def named(self) -> Iterator[AwaitedEntry]:
         """Yield the present and former entries whose keys the invariant's description has."""
         for key, word in self._named_keys(self._log.symptom.detail).items():
             if key in self._keys or key in self._earlier:
-                yield self._entry(key, PendingEvidence.NAMED, word)
+                yield self._entry(key, AwaitedEvidence.NAMED, word)
 
-    def left_behind(self) -> Iterator[PendingEntry]:
+    def left_behind(self) -> Iterator[AwaitedEntry]:
         """Yield the entries that seem unfinished. Numeric keys that no message has, such as agent ids, are left out."""
         for key in list(self._keys)[-MAX_KEYS:]:
             status = _status(self._value[self._keys[key]]) if self._is_dict else ""
             is_unfinished = not _FINISHED.search(status) if status else self._has_removals
             if is_unfinished and (self._names[0] or isinstance(key[0], str)):
-                yield self._entry(key, PendingEvidence.LEFT_BEHIND)
+                yield self._entry(key, AwaitedEvidence.LEFT_BEHIND)
 
     @property
     def _is_dict(self) -> bool:
         return isinstance(self._value, Mapping)
 
-    def _entry(self, key: Parts, evidence: PendingEvidence, word: str = "") -> PendingEntry:
+    def _entry(self, key: Parts, evidence: AwaitedEvidence, word: str = "") -> AwaitedEntry:
         names = [*self._names, *[frozenset[str]()] * len(key)][: len(key)]
         names[0] = (names[0] | {word} if word else names[0]) or frozenset([self._attribute])
-        return PendingEntry(self._agent, self._attribute, TracedSubject(key, tuple(names)), evidence)
+        return AwaitedEntry(self._agent, self._attribute, TracedSubject(key, tuple(names)), evidence)
 
     def _named_keys(self, detail: str) -> dict[Parts, str]:
         """Return the keys in `detail`, such as 2 in `run 2`, each with the word before it if it is a number."""
