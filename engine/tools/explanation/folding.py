@@ -15,8 +15,8 @@ def regular_series(texts: Mapping[int, str], fixed: set[int]) -> list[list[int]]
     """Return the series of events whose `texts` differ only in numbers that advance regularly, each oldest first.
 
     A counter must advance by the same step, and a time must not go back. No series contains or passes one of the
-    `fixed` events or an irregular one, so those keep their place among all others. The first event after them is left
-    out of its series, because it shows how the series began.
+    `fixed` events or one that does not repeat, so those keep their place among all others. Each series leaves out its
+    first event, which shows how it began.
     """
     alike: dict[str, list[int]] = {}
     for index in sorted(texts.keys() - fixed):

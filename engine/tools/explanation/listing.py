@@ -83,9 +83,9 @@ def _describe_scope(log: RunLog, agents: set[int], start: int) -> str:
     names = [log.sim.names[agent] for agent in sorted(agents)]
     listed = " and ".join(names) if len(names) == 2 else abbreviate_list(names, 5)
     since = f" after {time_of(log, max(start, log.skipped + 1))}" if start else ""
-    ignored = f"the messages {'it' if len(names) == 1 else 'they'} ignored"
-    rest = f"{ignored}, and the faults" if log.faults.commands else f"and {ignored}"
-    return f"Includes all changes to {listed}{since}, {rest}."
+    ignored = f"messages {'it' if len(names) == 1 else 'they'} ignored"
+    rest = f"{ignored}, and faults" if log.faults.commands else f"and {ignored}"
+    return f"Includes all events that changed {listed}{since}, {rest}."
 
 
 # Changes

@@ -21,7 +21,7 @@ def texts(steps):
 
 def test_the_list_has_the_irregular_change_between_the_folded_ones():
     report = checked_report(metered(LOST_READING, readings=16), "all-counted")
-    assert report.summary_scope == "Includes all changes to meter, the messages it ignored, and the faults."
+    assert report.summary_scope == "Includes all events that changed meter, messages it ignored, and faults."
     assert_tells(
         texts(report.summary),
         "meter receives Reading number=1 ",
@@ -44,20 +44,20 @@ def test_ignored_messages_are_listed_and_routine_requests_are_not():
 
 def test_a_safety_invariant_lists_the_other_agents_that_it_reads():
     report = checked_report(metered("at 2.005s drop reading", readings=4), "same-total")
-    assert report.summary_scope.startswith("Includes all changes to meter and sensor,")
+    assert report.summary_scope.startswith("Includes all events that changed meter and sensor,")
     assert_tells(texts(report.summary), "meter receives Reading number=3 .* last 1 → 3")
 
 
 def test_if_those_agents_change_too_often_the_list_has_the_violating_agent():
     report = checked_report(metered(LOST_READING, readings=20, is_noisy=True), "same-total")
-    assert report.summary_scope.startswith("Includes all changes to sensor,")
+    assert report.summary_scope.startswith("Includes all events that changed sensor,")
     assert sum("timer “read” of sensor expires. State:" in text for text in texts(report.summary)) == 20
 
 
 def test_a_long_list_is_among_the_details():
     report = checked_report(metered(LOST_READING, readings=50, is_noisy=True), "all-counted")
     assert texts(report.summary) == selected_texts(report) and not report.summary_scope
-    assert report.details_scope.startswith("Includes all changes to meter,")
+    assert report.details_scope.startswith("Includes all events that changed meter,")
     assert sum("meter receives Reading" in text for text in texts(report.details)) == 49
 
 
@@ -68,7 +68,7 @@ def test_a_list_that_lacks_the_start_of_the_run_says_so(monkeypatch, module, lim
     monkeypatch.setattr(module, limit, value)
     report = checked_report(metered(LOST_READING), "all-counted")
     assert report.details_scope.startswith(
-        ("Includes all changes to meter after 8.", "Includes all changes to meter after 9.")
+        ("Includes all events that changed meter after 8.", "Includes all changes to meter after 9.")
     )
     assert_tells(texts(report.details), "meter receives Reading number=9 ")
 

@@ -168,7 +168,7 @@ async def test_a_list_opens_at_its_first_bold_event_with_the_legend_and_is_copie
     async with open_live_screen(scenario="pbft", size=NARROW) as (_, pilot):
         await pilot.app.push_screen(ViolationScreen(Explainer(history, symptom_of(history.sim, "all-counted"))))
         text = await explained(pilot)
-        assert "Includes all changes to meter, the messages it ignored, and the faults." in text
+        assert "Includes all events that changed meter, messages it ignored, and faults." in text
         assert re.search(r"Bold: a heuristic picked \d of \d\d events", text), text
         assert "Reading number=24 " in text and "Reading number=1 " not in text, text
         await press(pilot, "y")
