@@ -7,7 +7,7 @@ it then lacks less, it waits for that entry. Its description is compared, and se
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from copy import copy
 from enum import Enum, IntEnum
@@ -48,9 +48,7 @@ class AwaitedEvidence(IntEnum):
 
     LACKS_LESS = 0  # its description is shorter with another state of the entry
     NAMED = 1  # its description has the key
-    DIFFERS = 2  # its description changes if the entry advances as others did
-    IN_COLLECTION = 3  # its description is shorter if the collection is empty, but not if this entry remains
-    LEFT_BEHIND = 4  # its status does not sound finished, or other entries have been removed
+    LEFT_BEHIND = 2  # its status does not sound finished, or other entries have been removed
 
 
 class AwaitedEntry(NamedTuple):
@@ -70,8 +68,8 @@ def checked_attributes(log: RunLog) -> Reads:
     return dict(islice(reads.items(), MAX_AGENTS)) or {agent: log.states.variables(agent) for agent in agents}
 
 
-def awaited_entries(log: RunLog, checked: Reads) -> list[AwaitedEntry]:
-    """Return the entries with the strongest evidence, one for each subject."""
+def awaited_entry(log: RunLog, checked: Reads) -> AwaitedEntry | None:
+    """Return the entry with the strongest evidence, or None."""
     variables = {agent: log.states.variables(agent) for agent in log.sim.present()[:MAX_AGENTS]}
     found = [entry for one in _collections(log, checked) for entry in one.awaited()]
     if not found:
@@ -79,29 +77,11 @@ def awaited_entries(log: RunLog, checked: Reads) -> list[AwaitedEntry]:
             entry for one in _collections(log, checked | variables) for entry in (*one.named(), *one.left_behind())
         ]
     best = min((entry.evidence for entry in found), default=None)
-    entries: dict[Parts, AwaitedEntry] = {}
-    for entry in _furthest_first(log, [entry for entry in found if entry.evidence == best]):
-        entries.setdefault(entry.subject.parts, entry)
-    return list(entries.values())
+    return _furthest(log, [entry for entry in found if entry.evidence == best])
 
 
-def narrowed(log: RunLog, entry: AwaitedEntry) -> TracedSubject:
-    """Return the part of the subject of `entry` that is left behind, such as one task of a run, or else the subject."""
-    own = entry.subject
-    parts = [
-        other
-        for one in _collections(log, {entry.agent: log.states.variables(entry.agent)})
-        for other in one.left_behind()
-        if len(other.subject.parts) > len(own.parts) and own.is_key(other.subject.parts)
-    ]
-    if not parts:
-        return own
-    part = _furthest_first(log, parts)[0].subject
-    return TracedSubject(part.parts, (*own.names, *part.names[len(own.names) :]))
-
-
-def _furthest_first(log: RunLog, entries: Sequence[AwaitedEntry]) -> list[AwaitedEntry]:
-    """Sort `entries` by how often their keys changed, and then by age. Leave out those that never changed, if possible.
+def _furthest(log: RunLog, entries: Sequence[AwaitedEntry]) -> AwaitedEntry | None:
+    """Return the entry whose key changed most often, and of several the oldest.
 
     Entries with few changes often only wait for their turn.
     """
@@ -115,7 +95,7 @@ def _furthest_first(log: RunLog, entries: Sequence[AwaitedEntry]) -> list[Awaite
         own = events.get((entry.agent, entry.subject.parts), [])
         return -len(own), max(own, default=0)
 
-    return sorted([entry for entry in entries if rank(entry)[0]] or entries, key=rank)
+    return min(entries, key=rank, default=None)
 
 
 def _collections(log: RunLog, attributes: Reads) -> Iterator[_Collection]:
@@ -131,34 +111,23 @@ class _Collection:
         self._log, self._agent, self._attribute = log, agent, attribute
         self._value = vars(log.sim.agents[agent])[attribute]
         self._keys = {parts: key for key in ordered_items(self._value) if (parts := parts_of(key))}
-        self._earlier: dict[Parts, list[Any]] = {}  # the values that each entry has had
-        for _, changes in log.states.history(agent):
-            for change in changes:
-                if change.attribute == attribute:
-                    before = change.before if isinstance(change.before, Mapping) else {}
-                    values = {parts_of(key): value for key, value in before.items()}
-                    for key in changed_keys(change):
-                        self._earlier.setdefault(key, []).append(values.get(key, _REMOVED))
+        changes = [one for _, changes in log.states.history(agent) for one in changes if one.attribute == attribute]
+        self._earlier = {key for change in changes for key in changed_keys(change)}
         length = max(map(len, [*self._keys, *self._earlier]), default=1)
         self._names = [key_names(log, agent, attribute, position) for position in range(length)]
-        self._has_removals = bool(self._earlier.keys() - self._keys.keys())
+        self._has_removals = bool(self._earlier - self._keys.keys())
 
     def awaited(self) -> Iterator[AwaitedEntry]:
         """Yield the entries that the invariant seems to wait for."""
         detail = self._log.symptom.detail
         named = self._named_keys(detail)
-        if_empty = self._check_only(None)
-        keys = list(dict.fromkeys([*named, *reversed(self._keys), *self._missing_keys()]))
+        keys = list(dict.fromkeys([*named, *reversed(self._keys)]))
         for key in keys[:MAX_KEYS]:
-            results = [(value, self._check_entry(key, value)) for value in self._other_values(key)]
-            if any(self._lacks_less(result) for _, result in results):
+            results = [self._check_entry(key, value) for value in self._other_values(key)]
+            if any(self._lacks_less(result) for result in results):
                 evidence = AwaitedEvidence.LACKS_LESS
-            elif key in named and not any(len(result) > len(detail) for _, result in results):
+            elif key in named and not any(len(result) > len(detail) for result in results):
                 evidence = AwaitedEvidence.NAMED
-            elif any(len(one) == len(detail) and one != detail and self._is_advance(key, to) for to, one in results):
-                evidence = AwaitedEvidence.DIFFERS
-            elif key in self._keys and self._lacks_less(if_empty) and self._check_only(key) != if_empty:
-                evidence = AwaitedEvidence.IN_COLLECTION
             else:
                 continue
             yield self._entry(key, evidence, named.get(key, ""))
@@ -199,11 +168,6 @@ class _Collection:
         texts = {value for _, value in fields} | {key[0] for key in self._keys}
         return keys | {(word,): "" for word in _WORD.findall(detail) if word in texts and word not in log.sim.ids}
 
-    def _missing_keys(self) -> list[Parts]:
-        """Return the keys that messages have mentioned, and that the collection never had."""
-        values = [value for name, value in self._recent_fields() if name in self._names[0] and len(self._names) == 1]
-        return [key for key in dict.fromkeys(map(parts_of, values)) if key and key not in self._earlier]
-
     def _recent_fields(self) -> Iterator[tuple[str, Any]]:
         log = self._log
         for link, messages in log.links.items():
@@ -222,13 +186,6 @@ class _Collection:
                 values.append(value)
         return values
 
-    def _is_advance(self, key: Parts, value: Any) -> bool:
-        """Return whether the entry `key` has yet to reach `value`."""
-        if value is _REMOVED:
-            return self._has_removals
-        was_removed = key in self._earlier and key not in self._keys
-        return not was_removed and not any(is_equal(value, earlier) for earlier in self._earlier.get(key, ()))
-
     def _check_entry(self, parts: Parts, value: Any) -> str:
         key = self._keys.get(parts, parts if len(parts) > 1 else parts[0])
         with suppress(*SCENARIO_ERRORS):  # the collection may be immutable
@@ -243,13 +200,6 @@ class _Collection:
                 (changed.add if isinstance(changed, set) else changed.append)(key)
             return self._check_with(changed)
         return self._log.symptom.detail
-
-    def _check_only(self, parts: Parts | None) -> str:
-        """Return the invariant's description if the collection has no entry other than `parts`."""
-        kept = [] if parts is None else [self._keys[parts]]
-        if self._is_dict:
-            return self._check_with({key: self._value[key] for key in kept})
-        return self._check_with(set(kept) if isinstance(self._value, Set) else kept)
 
     def _check_with(self, value: Any) -> str:
         """Return the invariant's description if the collection is `value`, or the real one if the check fails."""

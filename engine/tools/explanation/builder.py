@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
-from itertools import islice
 from typing import NamedTuple
 
 from engine.base.plural import plural
@@ -17,15 +16,13 @@ from engine.tools.explanation.listing import list_events
 from engine.tools.explanation.operations import checked_operations
 from engine.tools.explanation.requests import EvidenceRequest, RequestEvidence, messages_of, repeats_of
 from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.sentences import abbreviate, describe_message, describe_note, narrate_note, time_of
+from engine.tools.explanation.sentences import abbreviate, describe_message, narrate_note, time_of
 from engine.tools.explanation.stall import add_stall
 from engine.tools.explanation.subject_events import rank_events_about
 from engine.tools.explanation.subjects import COLLECTIONS, violated_subject
 
 # The limits of a summary, which should fit on a small screen
 MAX_REQUESTS = 6
-MAX_OVERTAKEN = 2
-MAX_SIDES = 3
 MAX_CAUSES = 8  # including the sides
 MAX_SUBJECT_EVENTS = 5  # that changed the subject of the violation
 MAX_NARRATED = 2  # of those, for their sentence in the Events pane
@@ -94,8 +91,6 @@ class _Builder:
         self._needed = needed
         self._disturbances = log.faults.disturbances
         self._draft = ReportDraft(log)
-        if not log.symptom.is_overdue:
-            self._draft.values = causes.subject_of(log, log.symptom.index)
 
     def build(self) -> ReportDraft:
         log, draft = self._log, self._draft
@@ -217,7 +212,7 @@ class _Builder:
     def _add_conflict(self) -> None:
         """Add the violating event, the events that it conflicts with, and the most relevant of their causes."""
         log, draft, index = self._log, self._draft, self._symptom.index
-        sides = list(dict.fromkeys([index, *filter(log.__contains__, log.conflict.events)]))[:MAX_SIDES]
+        sides = list(dict.fromkeys([index, *filter(log.__contains__, log.conflict.events)]))
         draft.subjects += filter(None, [violated_subject(log)])
         values = causes.values_of(
             (name, part)
@@ -225,10 +220,10 @@ class _Builder:
             for part, names in zip(one.parts, one.names, strict=True)
             for name in names
         )
-        checked = filter(None, [causes.differing_checked_note(log, values or draft.values)])
+        checked = filter(None, [causes.differing_checked_note(log, values or causes.subject_of(log, index))])
         # Without a second side, the order of the messages since the start of the causal chain may show the mistake.
         chain = causes.chain_of(log, index) if len(sides) == 1 else []
-        overtaken = dict(islice(causes.reorderings(log, chain), MAX_OVERTAKEN))
+        overtaken = dict(causes.reorderings(log, chain))
         events = list(dict.fromkeys([*sides, *checked, *overtaken, *causes.ranked_causes(log, sides)]))
         about_subject = self._subject_events(set(events[: MAX_CAUSES_WITH_SUBJECT - MAX_SUBJECT_EVENTS]))
         draft.add_details([*events, *about_subject, *[cause for side in sides for cause in causes.chain_of(log, side)]])
@@ -237,16 +232,11 @@ class _Builder:
             if event in overtaken:
                 content = abbreviate(describe_message(log, overtaken[event]))
                 draft.add(event, f"{content}, sent earlier, has not arrived")
-        since = min(sides) if len(sides) > 1 else log.skipped
-        for note in causes.notes_about(log, draft.values, since, index):
-            draft.details[note.index] = describe_note(log.sim, note)
-            if note.index not in draft.summary and len(draft.summary) < MAX_CAUSES:
-                draft.add(note.index, draft.details[note.index])
 
     def _subject_events(self, known: set[int]) -> list[int]:
         """Return other events than the `known` ones that changed entries about the subject of the violation.
 
-        They are at the agents of the `known` events. A duplicate, a lost message and notable events come first.
+        They are at the agents of the `known` events. A lost message and notable events come first.
         """
         if not self._draft.subjects:
             return []
@@ -257,8 +247,6 @@ class _Builder:
             changes = log.states.changes(log[index][TARGET], index) or ()
             return any(isinstance(one.after, COLLECTIONS) and subject.is_changed_by(one) for one in changes)
 
-        disturbed = filter(self._disturbances.__contains__, reversed(about_subject.everything))
-        duplicates = [one for one in disturbed if self._disturbances[one].verb == "duplicated" and not log.is_idle(one)]
         violator = log[self._symptom.index][TARGET]
         agents = {log[index][TARGET] for index in known}
         changes = [index for index in about_subject.changes if log[index][TARGET] in agents and changes_entry(index)]
@@ -267,5 +255,5 @@ class _Builder:
             one for one in about_subject.changes if any(narrate_note(log.sim, note) for note in log.notes_of(one))
         ]
         narrated = [index for index in narrated if index not in known]
-        events = dict.fromkeys([*duplicates[:1], *about_subject.lost[:1], *narrated[:MAX_NARRATED], *changes])
+        events = dict.fromkeys([*about_subject.lost[:1], *narrated[:MAX_NARRATED], *changes])
         return [index for index in events if index not in known][:MAX_SUBJECT_EVENTS]

@@ -11,11 +11,9 @@ from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, NOBODY, SOURCE, TARGET, Event, Kind
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.run_log import RunLog
-from engine.tools.explanation.sentences import narrate_note, spawner_of
+from engine.tools.explanation.sentences import spawner_of
 from engine.tools.explanation.states import is_equal
-from engine.tools.explanation.subjects import changed_keys
 from engine.views.causal_chains import causal_chain
-from engine.views.summaries import Summary
 
 MAX_CHAIN_EVENTS = 20
 MAX_NEAR_CAUSES = 4  # the end of a chain, in which the two sides may meet
@@ -24,7 +22,6 @@ MAX_CHANGES = 2  # of one agent
 MAX_SEARCHED_CHANGES = 50
 MAX_OUTSTANDING = 5  # earlier messages on a link, among which an overtaken one is searched
 MAX_REPLIES = 5
-MAX_CONTEXT_NOTES = 2
 MAX_SEARCHED_NOTES = 5_000
 
 Value = tuple[str, int | str]
@@ -70,22 +67,16 @@ def replies_up_to(log: RunLog, index: int, start: int = 0) -> list[int]:
 
 def ranked_causes(log: RunLog, sides: Sequence[int]) -> Iterator[int]:
     """Yield the events that led to `sides`, the most relevant first. The first side is the violating event."""
-    disturbed = log.faults.disturbances
     chains = [chain_of(log, side) for side in sides]
-    replies = [replies_up_to(log, side)[:-1] for side in sides]
     for side, chain in zip(sides, chains, strict=True):
         yield from [index for index in chain if log.is_message(index)][-1:] or [side]
-    for chain in chains:
-        yield from [spawner for index in chain if (spawner := spawner_of(log, index))][-1:]
-    for chain, earlier in zip(chains, replies, strict=True):
-        yield from [index for index in (*chain, *earlier) if index in disturbed][-1:]
     if len(sides) > 1:
         yield from _events_of_shared_agents(log, sides[0], sides[1])
     else:
         agents = agents_of(log, sides[0])
         if not any(map(log.is_message, chains[0])):  # a timer or an exit may follow from the last message
             last = chain_of(log, log.last_delivery_to(agents))
-            last_disturbed = [index for index in last if index in disturbed][-1:]
+            last_disturbed = [index for index in last if index in log.faults.disturbances][-1:]
             if last_disturbed or not chains[0]:
                 yield from (*last[-1:], *last_disturbed)
         messages = list(filter(log.is_message, chains[0]))[-MAX_NEAR_CAUSES:]
@@ -94,8 +85,6 @@ def ranked_causes(log: RunLog, sides: Sequence[int]) -> Iterator[int]:
             yield from state_sources(log, index)[:MAX_CHANGES]
         for agent in sorted(agents - {log[sides[0]][TARGET]} if state_sources(log, sides[0]) else agents):
             yield from _most_relevant_changes(log, agent, 0, sides[0])
-    for earlier in replies:
-        yield from earlier[::-1]
 
 
 def agents_of(log: RunLog, index: int) -> set[int]:
@@ -138,26 +127,10 @@ def _changing_events(log: RunLog, agent: int, after: int, before: int) -> list[i
 
 
 def state_sources(log: RunLog, index: int) -> list[int]:
-    """Return the last events that changed the variables which the event `index` read, in the order of `variables`.
-
-    If it changed entries of a dict, those entries count rather than the whole dict.
-    """
+    """Return the last events that changed the variables which the event `index` read, in the order of `variables`."""
     states, agent = log.states, log[index][TARGET]
     names = [name for name in states.variables(agent) if name in states.reads.get(index, ())]
-    own = {
-        one.attribute: set(changed_keys(one)) for one in states.changes(agent, index) or () if type(one.after) is dict
-    }
-
-    def source(name: str) -> int:
-        earlier = (
-            other
-            for other, changes in states.history(agent)
-            for change in changes
-            if other < index and change.attribute == name and own[name].intersection(changed_keys(change))
-        )
-        return (next(earlier, 0) if name in own else 0) or states.last_change(agent, name, index)
-
-    return list(dict.fromkeys(filter(None, map(source, names))))
+    return list(dict.fromkeys(filter(None, [states.last_change(agent, name, index) for name in names])))
 
 
 def reorderings(log: RunLog, chain: Sequence[int]) -> Iterator[tuple[int, Event]]:
@@ -214,12 +187,6 @@ def subject_of(log: RunLog, index: int) -> set[Value]:
     return shared or {value for note in (*notes, *log.notes_of(index)) for value in _note_values(note)}
 
 
-def message_values(log: RunLog, index: int) -> set[Value]:
-    """Return the numbers and texts in the fields of the message `index`."""
-    fields = Summary.of(log.sim, log[index][MESSAGE], log[index][TARGET]).field_values()
-    return values_of((one.field.label, one.value) for one in fields)
-
-
 def differing_checked_note(log: RunLog, subject: set[Value]) -> int:
     """Return the event of the latest note that the invariant read about `subject`, but with other values, or 0."""
     known = list(map(_note_values, log.conflict.notes))
@@ -227,18 +194,6 @@ def differing_checked_note(log: RunLog, subject: set[Value]) -> int:
     checked = [(note.index, _note_values(note)) for note in recent if note.kind in log.checked_kinds]
     differing = [(index, values) for index, values in checked if values & subject and values not in known]
     return max(differing, key=lambda one: len(one[1] & subject), default=(0,))[0]
-
-
-def notes_about(log: RunLog, subject: set[Value], after: int, before: int) -> list[Noted]:
-    """Return the latest notes of the Events pane that have a value of `subject` and lie between two events."""
-    found: dict[str, Noted] = {}
-    for note in reversed(log.notes[-MAX_SEARCHED_NOTES:]):
-        if note.index <= after or len(found) == MAX_CONTEXT_NOTES:
-            break
-        is_candidate = note.index < before and note.kind not in found
-        if is_candidate and subject & _note_values(note) and narrate_note(log.sim, note):
-            found[note.kind] = note
-    return list(found.values())
 
 
 def _note_values(note: Noted) -> set[Value]:

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from engine.tools.explanation.actions import describe_actions
-from engine.tools.explanation.causes import Value, agents_of
+from engine.tools.explanation.causes import agents_of
 from engine.tools.explanation.effects import describe_handling, describe_notes
 from engine.tools.explanation.requests import EvidenceRequest, repeats_of
 from engine.tools.explanation.run_log import RunLog
@@ -30,8 +30,6 @@ class ReportDraft:
         """The agents that the evidence involves."""
         self.subjects: list[TracedSubject] = []
         """The items that the symptom is about."""
-        self.values: set[Value] = set()
-        """The values in the notes of the violation."""
         self.handled: set[int] = set()
         """The events for which the summary says what their agent did."""
         self.repeated: dict[int, list[int]] = {}

@@ -7,7 +7,6 @@ from collections.abc import Container, Mapping, Sequence
 from engine.base.commands.vocabulary import Byzantine
 from engine.base.plural import plural
 from engine.tools.explanation.actions import describe_recovery
-from engine.tools.explanation.causes import message_values
 from engine.tools.explanation.draft import ReportDraft
 from engine.tools.explanation.effects import describe_changes
 from engine.tools.explanation.sentences import content_of, describe_event, describe_fault
@@ -15,8 +14,6 @@ from engine.tools.explanation.subjects import is_about
 
 MAX_FAULTS = 3
 MAX_MESSAGE_FAULTS = 6
-MIN_MESSAGE_FAULTS = 2  # that are added to a summary of `MAX_EVENTS` or more
-MAX_EVENTS = 11
 MAX_EXAMPLES = 2
 MAX_SEARCHED_EXAMPLES = 1_000
 MAX_CRASHED_AGENTS = 2  # of one command, whose losses are described
@@ -75,21 +72,17 @@ class FaultSummary:
     def _add_single_messages(self, faults: Sequence[int]) -> None:
         """Add the messages that `faults` named, except those that are known not to matter.
 
-        Of equal messages with the same fate, one stands for all. Those about the subjects come first, and of each type
-        the last.
+        Of equal messages with the same fate, one stands for all. Those about the subjects come first, and then the
+        latest.
         """
         log, draft = self._log, self._draft
         groups: dict[tuple[str, str], list[int]] = {}
         for index in [self._affected[fault][0] for fault in faults if self._needed.get(fault, True)]:
             groups.setdefault((content_of(log, index), self._faults.disturbances[index].verb), []).append(index)
         firsts = [group[0] for group in groups.values() if not any(index in draft.summary for index in group)]
-        labels = list(map(log.label_of, firsts))
-        ranks = {index: labels[position + 1 :].count(labels[position]) for position, index in enumerate(firsts)}
         is_other = {index: bool(draft.subjects) and not is_about(log, log[index], draft.subjects) for index in firsts}
-        ranked = sorted(firsts, key=lambda index: (is_other[index], ranks[index], -index))
-        room = min(
-            MAX_MESSAGE_FAULTS - len(groups) + len(firsts), max(MIN_MESSAGE_FAULTS, MAX_EVENTS - len(draft.summary))
-        )
+        ranked = sorted(firsts, key=lambda index: (is_other[index], -index))
+        room = MAX_MESSAGE_FAULTS - len(groups) + len(firsts)
         for index in ranked[: max(0, room)]:
             if log.is_delivered(index):
                 draft.add_step(index)
@@ -155,17 +148,10 @@ class FaultSummary:
         recent = [one for one in involved[:MAX_SEARCHED_EXAMPLES] if not (log.is_delivered(one) and log.is_idle(one))]
         if not recent:
             return
-        example = max(recent, key=self._relevance)
-        is_crash = self._faults.crashes_by(disturbances[example].fault)
-        if is_crash and draft.subjects and not any(self._relevance(example)):
-            return  # any crash drops some messages
+        example = max(recent, key=lambda index: is_about(log, log[index], draft.subjects))
         if log.is_delivered(example):
             draft.add_step(example)
         else:
             draft.add_disturbed(example)
         if others := sum(disturbances[index] == disturbances[example] for index in affected) - 1:
             draft.summary[example][0] += f", like {plural(others, 'other message')}"
-
-    def _relevance(self, index: int) -> tuple[int, ...]:
-        draft, log = self._draft, self._log
-        return is_about(log, log[index], draft.subjects), len(draft.values & message_values(log, index))

@@ -9,16 +9,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, zip_longest
-from typing import Any
 
-from engine.runtime.events import CAUSE, KIND, NOBODY, SOURCE, TARGET, Kind
+from engine.runtime.events import CAUSE, KIND, SOURCE, TARGET, Kind
 from engine.tools.explanation.actions import describe_timers
 from engine.tools.explanation.awaited import (
     AwaitedEntry,
     AwaitedEvidence,
-    awaited_entries,
+    awaited_entry,
     checked_attributes,
-    narrowed,
 )
 from engine.tools.explanation.causes import state_sources
 from engine.tools.explanation.draft import ReportDraft
@@ -28,22 +26,17 @@ from engine.tools.explanation.requests import repeats_of
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import describe_retries, time_of
 from engine.tools.explanation.subject_events import rank_events_about, repetitions_up_to
-from engine.tools.explanation.subjects import COLLECTIONS, TracedSubject, is_about, subjects_at
+from engine.tools.explanation.subjects import COLLECTIONS, is_about, subjects_at
 from engine.tools.explanation.values import relevant_items
 
-MAX_EVENTS = 10  # after which only the first repeated message and timer and the faults are added
-MAX_EVENTS_WITH_FINAL_CHANGES = 13
+MAX_EVENTS = 10  # of a cycle, and after which only the first agent's idle timer is added
 MAX_SUBJECT_EVENTS = 8
-MAX_LIKELY_SUBJECT_EVENTS = 6  # if the invariant does not identify the entry
-MIN_SUBJECT_EVENTS = 2  # fewer are probably about the wrong entry
-MAX_SECOND_SUBJECT_EVENTS = 2  # a deadlock has two sides
 MAX_AGENTS = 3
 MAX_SEARCHED_AGENTS = 32
 MIN_EVENTS = 5  # of a summary without a subject
 MAX_STEPS = 4  # of one agent
 MAX_REPETITIONS = 2  # types of message, for one agent
 MAX_FINAL_ATTRIBUTES = 5
-MAX_FINAL_LENGTH = 240  # characters, after which no other agent's final state is added
 MAX_OTHER_ENTRIES = 3  # of a collection that is shown although none of them is pending
 
 
@@ -54,22 +47,20 @@ def add_stall(draft: ReportDraft) -> None:
         _add_cycle(draft, failures)
         return
     checked = checked_attributes(log)
-    entries = awaited_entries(log, checked)
-    is_certain = bool(entries) and entries[0].evidence != AwaitedEvidence.LEFT_BEHIND
-    limits = (MAX_SUBJECT_EVENTS, MAX_SECOND_SUBJECT_EVENTS) if is_certain else (MAX_LIKELY_SUBJECT_EVENTS,)
-    entries = entries[: len(limits)]
-    for entry, limit in zip(entries, limits, strict=False):
-        _add_subject_events(draft, entry, limit)
-    agents = [entry.agent for entry in entries]
-    if not is_certain or len(draft.summary) < MIN_SUBJECT_EVENTS:
+    entry = awaited_entry(log, checked)
+    agents = []
+    if entry:
+        _add_subject_events(draft, entry)
+        agents.append(entry.agent)
+    if not entry or entry.evidence == AwaitedEvidence.LEFT_BEHIND:
         stalled = _stalled_agents(log, checked)
         for agent in stalled:
-            _add_last_steps(draft, agent, checked[agent], max(1, MAX_STEPS + 1 - len(stalled) - 2 * len(entries)))
+            _add_last_steps(draft, agent, checked[agent], max(1, MAX_STEPS + 1 - len(stalled) - 2 * bool(entry)))
         agents = [*stalled, *agents]
     agents = list(dict.fromkeys(agents))
     repeated = [last for agent in agents for last in _repeated_messages(draft, agent)]
     for last in repeated:
-        if last not in draft.summary and (len(draft.summary) < MAX_EVENTS or last == repeated[0]):
+        if last not in draft.summary:
             _add_repetition(draft, last, is_known=log[last][TARGET] in agents)
     for agent in agents:
         if (timer := _idle_timer(log, agent)) and (len(draft.summary) <= MAX_EVENTS or agent == agents[0]):
@@ -80,8 +71,7 @@ def add_stall(draft: ReportDraft) -> None:
     for agent in list(dict.fromkeys([*agents, *others]))[: max(min(len(agents), MAX_AGENTS), 2)]:
         draft.agents.add(agent)
         _add_final_change(draft, agent)
-        if sum(map(len, draft.remarks)) < MAX_FINAL_LENGTH:
-            draft.remarks += filter(None, [_describe_end(draft, agent, checked.get(agent, []), entries)])
+        draft.remarks += filter(None, [_describe_end(draft, agent, checked.get(agent, []), entry)])
 
 
 def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
@@ -101,10 +91,9 @@ def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
     )
 
 
-def _add_subject_events(draft: ReportDraft, entry: AwaitedEntry, limit: int) -> None:
+def _add_subject_events(draft: ReportDraft, entry: AwaitedEntry) -> None:
     """Add the last change of `entry`, and then in turn what changed its subject, what was lost and what was ignored."""
-    log = draft.log
-    subject = narrowed(log, entry)
+    log, subject = draft.log, entry.subject
     draft.subjects.append(subject)
     about_subject = rank_events_about(log, subject)
     own = [
@@ -119,7 +108,7 @@ def _add_subject_events(draft: ReportDraft, entry: AwaitedEntry, limit: int) -> 
     ]
     ranked = list(dict.fromkeys(ranked))
     draft.add_details(ranked)
-    for index in ranked[:limit]:
+    for index in ranked[:MAX_SUBJECT_EVENTS]:
         _add_event(draft, index)
 
 
@@ -164,17 +153,13 @@ def _has_successor(draft: ReportDraft, index: int) -> bool:
 
 
 def _stalled_agents(log: RunLog, checked: Reads) -> list[int]:
-    """Return the agents whose `checked` attributes have been unchanged the longest, if possible not empty ones."""
+    """Return the agents whose `checked` attributes have been unchanged the longest."""
     states, end = log.states, log.symptom.index
     waiting: dict[int, int] = {}  # the event that last changed a checked attribute
-    finished = set()
     for agent, names in checked.items():
-        if names and (state := states.after(agent, end)) is not None:
+        if names and states.after(agent, end) is not None:
             waiting[agent] = max(states.last_change(agent, name, end + 1) for name in names)
-            if waiting[agent] and all(_is_empty(state.get(name)) for name in names):
-                finished.add(agent)
-    agents = [agent for agent in waiting if agent not in finished] or list(waiting)
-    return sorted(agents, key=waiting.__getitem__)[:MAX_AGENTS]
+    return sorted(waiting, key=waiting.__getitem__)[:MAX_AGENTS]
 
 
 def _is_empty(value: object) -> bool:
@@ -182,7 +167,7 @@ def _is_empty(value: object) -> bool:
 
 
 def _add_last_steps(draft: ReportDraft, agent: int, checked: list[str], limit: int) -> None:
-    """Add the last events that changed the attributes of `agent`, and a message that followed from one and was lost."""
+    """Add the last events that changed the attributes of `agent`."""
     log = draft.log
     first, *rest = _ranked_attributes(log, agent, checked)
     changes = [log.states.last_change(agent, name, log.symptom.index + 1) for name in (first, *checked, *rest)]
@@ -191,8 +176,6 @@ def _add_last_steps(draft: ReportDraft, agent: int, checked: list[str], limit: i
     draft.add_details(steps)
     for step in steps[:limit]:
         draft.add_step(step)
-    if lost := next(filter(None, (_lost_consequence(log, step) for step in steps)), 0):
-        _add_event(draft, lost)
 
 
 def _last_change(log: RunLog, agent: int) -> int:
@@ -203,8 +186,7 @@ def _last_change(log: RunLog, agent: int) -> int:
 def _add_final_change(draft: ReportDraft, agent: int) -> None:
     """Add the event that left `agent` in its final state, unless it is about another item than the subject."""
     log, last = draft.log, _last_change(draft.log, agent)
-    has_room = len(draft.summary) < MAX_EVENTS_WITH_FINAL_CHANGES
-    if has_room and _is_handled(log, last) and subjects_at(log, last, draft.subjects) == draft.subjects:
+    if _is_handled(log, last) and subjects_at(log, last, draft.subjects) == draft.subjects:
         draft.add_step(last)
 
 
@@ -225,16 +207,6 @@ def _ranked_attributes(log: RunLog, agent: int, checked: list[str]) -> list[str]
     final = states.after(agent, end) or {}
     names = [name for name in states.variables(agent) if name not in checked]
     return sorted(names, key=lambda name: (_is_empty(final.get(name)), name not in related)) or checked
-
-
-def _lost_consequence(log: RunLog, step: int) -> int:
-    """Return the first message that followed from the event `step`, was dropped and never arrived later, or 0."""
-    dropped = (
-        index
-        for index in log.caused_messages(step, NOBODY, 0)
-        if not log.is_delivered(index) and log[index][KIND] != Kind.HELD
-    )
-    return next((index for index in dropped if not any(map(log.is_delivered, repeats_of(log, index)))), 0)
 
 
 # Messages that no longer change anything
@@ -278,7 +250,7 @@ def _idle_timer(log: RunLog, agent: int) -> int:
 
 
 def _add_repetition(draft: ReportDraft, last: int, *, is_known: bool) -> None:
-    """Add the `last` of equal messages without effect, where it led, and the cause of its receiver's state.
+    """Add the `last` of equal messages without effect, and the cause of its receiver's state.
 
     For a receiver whose steps are known, that is only the last change of a counter or flag which blocks the subject.
     """
@@ -292,31 +264,26 @@ def _add_repetition(draft: ReportDraft, last: int, *, is_known: bool) -> None:
         names = [name for name in names if not isinstance(state.get(name), COLLECTIONS)]
         changes = [log.states.last_change(receiver, name, last) for name in names[-1:]]
         sources = [index for index in changes if _is_handled(log, index)]
-    earlier = repetitions_up_to(log, last)[-2:][0]  # the messages of the last one may be in flight
-    forwarded = [one for one in log.caused_messages(earlier, NOBODY, 0) if not log.answered_message(one)]
-    for index in (*sources, *forwarded[-1:]):
+    for index in sources:
         draft.add_step(index)
 
 
-def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entries: Sequence[AwaitedEntry]) -> str:
-    """Return a sentence with the final state and the timers of `agent`, starting with its pending `entries`.
+def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entry: AwaitedEntry | None) -> str:
+    """Return a sentence with the final state and the timers of `agent`, starting with `entry` if that is its own.
 
     Return an empty string if nothing relevant is known.
     """
     log, sim = draft.log, draft.log.sim
     state = log.states.after(agent, log.symptom.index) or {}
-    own = [entry for entry in entries if entry.agent == agent]
-    subjects: list[TracedSubject] = [entry.subject for entry in entries]
-    missing = [entry for entry in own if _lacks(state.get(entry.attribute), entry.subject)]
+    own = [entry.attribute] if entry and entry.agent == agent else []
+    subjects = draft.subjects
     names = [*checked, *_ranked_attributes(log, agent, checked)]
     if subjects:  # a long collection says nothing about them unless it has one of their entries
         items = {name: relevant_items(state.get(name), subjects) for name in names}
         names = [name for name in names if items[name] or items[name] is None or len(state[name]) <= MAX_OTHER_ENTRIES]
         names.sort(key=lambda name: name not in checked and not items[name])
-    names = list(dict.fromkeys([*[entry.attribute for entry in own], *names]))[:MAX_FINAL_ATTRIBUTES]
+    names = list(dict.fromkeys([*own, *names]))[:MAX_FINAL_ATTRIBUTES]
     text = describe_state(log, agent, log.symptom.index, names, subjects)
-    if state and missing and f"{missing[0].attribute} has no entry" not in text:
-        text = f"{missing[0].attribute} has no entry for {missing[0].subject}; {text}"
     status = describe_timers(log, list(sim.agents[agent].ctx.timers.values()))
     if agent in sim.lifecycle.left:
         status = "retired"
@@ -325,9 +292,3 @@ def _describe_end(draft: ReportDraft, agent: int, checked: list[str], entries: S
     elif sim.lifecycle.is_frozen(agent):
         status = "frozen"
     return f"Final state of {sim.names[agent]} ({status}): {text}." if text else ""
-
-
-def _lacks(collection: Any, subject: TracedSubject) -> bool:
-    """Return whether `collection` has no entry for `subject`. A list of records may have it in any field."""
-    has_records = isinstance(collection, Sequence) and not all(isinstance(item, int | str) for item in collection)
-    return not has_records and not relevant_items(collection, [subject])

@@ -25,8 +25,6 @@ class SubjectEvents(NamedTuple):
     """Dropped messages whose content never arrived later. If possible, nor did any other message of their type."""
     ignored: list[int]
     """Messages and timers that left their agent unchanged."""
-    everything: list[int]
-    """All events, oldest first."""
 
 
 def rank_events_about(log: RunLog, subject: TracedSubject) -> SubjectEvents:
@@ -40,7 +38,7 @@ def rank_events_about(log: RunLog, subject: TracedSubject) -> SubjectEvents:
     arrivals = {(log.label_of(index), log[index][TARGET]): index for index in handled if log.is_message(index)}
     lost = [index for index in lost if arrivals.get((log.label_of(index), log[index][TARGET]), 0) < index] or lost[:1]
     changes = [index for index in handled if not log.is_idle(index)]
-    return SubjectEvents(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1), events)
+    return SubjectEvents(_varied(log, changes, MAX_ALIKE), lost, _varied(log, ignored, 1))
 
 
 def _varied(log: RunLog, events: Sequence[int], limit: int) -> list[int]:

@@ -81,11 +81,8 @@ class TracedSubject(NamedTuple):
         return self.is_key(key) or (not isinstance(value, (int, *COLLECTIONS)) and self.is_value("", value))
 
     def is_in(self, fields: list[tuple[str, Any]]) -> bool:
-        """Return whether one of `fields` refers to the subject, and none to another part of the same whole."""
-        if not any(self.is_value(name, value) for name, value in fields if isinstance(value, (int, str, tuple, list))):
-            return False
-        inner = [(names, part) for names, part in zip(self.names[1:], self.parts[1:], strict=True)]
-        return all(value == part for names, part in inner for name, value in fields if name in names)
+        """Return whether one of `fields` refers to the subject."""
+        return any(self.is_value(name, value) for name, value in fields if isinstance(value, (int, str, tuple, list)))
 
     def is_timer(self, name: Any) -> bool:
         """Return whether the timer `name` is about the subject, as `("lock", 2, 1)` and `"lock-2"` are."""

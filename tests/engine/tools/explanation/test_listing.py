@@ -67,9 +67,7 @@ def test_a_long_list_is_among_the_details():
 def test_a_list_that_lacks_the_start_of_the_run_says_so(monkeypatch, module, limit, value):
     monkeypatch.setattr(module, limit, value)
     report = checked_report(metered(LOST_READING), "all-counted")
-    assert report.details_scope.startswith(
-        ("Includes all events that changed meter after 8.", "Includes all changes to meter after 9.")
-    )
+    assert_tells([report.details_scope], r"Includes all events that changed meter after [89]\.")
     assert_tells(texts(report.details), "meter receives Reading number=9 ")
 
 

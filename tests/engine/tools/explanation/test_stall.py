@@ -34,7 +34,7 @@ def test_a_crash_lists_the_timer_that_would_have_added_the_missing_entry():
 
 def test_a_crash_shows_the_state_that_it_erased():
     assert_tells(
-        explained("at 2.5s crash queue; at 2.6s restart queue"),
+        explained("at 2.2s crash queue; at 2.3s restart queue"),
         r"timer “store 2” of queue expires. State: .*waiting none → \[2\]",
         r"Fault: crash queue.* State of queue: waiting \[2\] → none",
         "queue receives Poll .* times since .* None of them changes .* At the last: waiting none. queue sends nothing",
