@@ -92,8 +92,9 @@ def _describe_scope(log: RunLog, agents: set[int], start: int) -> str:
 
 
 def _changes(log: RunLog, agents: set[int], start: int) -> list[int]:
-    """Return the events after `start` that changed one of `agents`, or have a note of theirs that was checked."""
+    """Return the events after `start` that changed the attributes or the timers of `agents`, or have a checked note."""
     events = {index for agent in agents for index, _ in log.states.history(agent)}
+    events |= {index for agent in agents for index in log.timers.changes.get(agent, ())} - log.states.starts
     events |= {note.index for note in log.notes if note.agent in agents and note.kind in log.checked_kinds}
     return sorted(index for index in events if start < index <= log.symptom.index)
 
@@ -104,7 +105,9 @@ def _describe_change(draft: ReportDraft, index: int, agents: set[int]) -> str:
     effects = [*describe_notes(log, index), *_describe_states(draft, index, agents)]
     if log[index][TARGET] == NOBODY:
         return ". ".join([draft.details.get(index) or describe_event(log, index), *effects]) if effects else ""
-    actions = describe_actions(log, index, (), draft.subjects, is_brief=True)
+    if log.is_idle(index):
+        effects += describe_handling(log, index, (), draft.subjects)
+    actions = describe_actions(log, index, (), draft.subjects, is_brief=not log.is_idle(index))
     return ". ".join([describe_event(log, index), *effects, *actions])
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 from engine.declarations.agent import Agent
 from engine.runtime.events import CAUSE, MESSAGE, TARGET, Event
+from engine.runtime.messaging import Retry
 
 
 class TimerLog:
@@ -16,6 +17,8 @@ class TimerLog:
         """The timers that each event set, and that were running at its end."""
         self.ended: dict[int, list[Event]] = {}
         """The timers that were running before each event and not after it, because they expired or were cancelled."""
+        self.changes: dict[int, list[int]] = {}
+        """By agent, the events after which it had other timers. A reset, and the engine's retries, do not count."""
         self._running: dict[int, dict[object, Event]] = {}  # by agent and name
 
     def record(self, index: int, agents: Iterable[Agent]) -> None:
@@ -26,6 +29,8 @@ class TimerLog:
                 self.started.setdefault(index, []).extend(started)
             if ended := [timer for name, timer in before.items() if name not in after]:
                 self.ended.setdefault(index, []).extend(ended)
+            if not all(isinstance(name, Retry) for name in before.keys() ^ after.keys()):
+                self.changes.setdefault(agent.id, []).append(index)
             self._running[agent.id] = dict(after)
 
     def lost(self, agent: int, crash: int, restart: int) -> list[Event]:

@@ -8,6 +8,7 @@ from engine.tools.explanation.plain_text import event_lines
 from engine.tools.explanation.symptom import symptom_at
 from swarmscope import SECOND, Agent, Message, Role, Scenario
 from tests.engine.tools.explanation.meters import metered
+from tests.engine.tools.explanation.queues import Jobs
 from tests.support.explanations import assert_tells, checked_report, played, selected_texts
 
 pytestmark = pytest.mark.integration
@@ -40,6 +41,12 @@ def test_ignored_messages_are_listed_and_routine_requests_are_not():
     assert_tells(texts(report.summary), "meter receives Reading number=3 .* State unchanged: last 4")
     assert_tells(texts(report.summary), r"meter receives Ping from sensor, 1\d times since 1\.010s\. None of them")
     assert not any("Status" in text for event, text in report.summary if event.index not in report.selected)
+
+
+def test_a_message_that_only_starts_a_timer_is_listed():
+    report = checked_report(played(Jobs, {}, 0, "at 4s drop finish", 20), "all-done")
+    listed = [text for event, text in report.summary if event.index not in report.selected]
+    assert_tells(listed, "queue receives Add job=1 .* queue sets timer “store 1”", "timer “store 1” of queue expires")
 
 
 def test_a_safety_invariant_lists_the_other_agents_that_it_reads():
