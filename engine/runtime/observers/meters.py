@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import accumulate
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -22,17 +22,26 @@ FIRST_INTERVAL_US = 10_000  # µs between samples at the start of a run
 _SUB_BUCKETS = 64  # histogram buckets per power of two, for an error below 0.8%
 _SUB_BUCKET_BITS = _SUB_BUCKETS.bit_length()
 
+_Ranks = tuple[Sequence[int], Sequence[int]]
+"""The buckets of a distribution in ascending order, and the number of values up to the end of each."""
+_NO_RANKS: _Ranks = (), ()
+
 
 class Distribution:
     """A histogram of non-negative values with buckets under 1.6% wide. It gives percentiles in bounded memory."""
 
-    __slots__ = ("buckets", "count", "highest", "lowest", "total")
+    __slots__ = ("_ranks", "buckets", "count", "highest", "lowest", "total")
 
     def __init__(self) -> None:
         self.buckets: dict[int, int] = {}
         self.count = 0
         self.total = 0.0
         self.lowest = self.highest = 0.0
+        self._ranks = _NO_RANKS
+
+    def __getstate__(self) -> tuple[None, dict[str, Any]]:
+        """Return the state without the cache, so that a checkpoint does not depend on what has been read."""
+        return None, {name: getattr(self, name) for name in self.__slots__} | {"_ranks": _NO_RANKS}
 
     def add(self, value: float) -> None:
         """Count `value`, which is finite and not negative."""
@@ -49,7 +58,11 @@ class Distribution:
 
     def merge(self, other: Distribution) -> None:
         """Count the values of `other`, which is not empty."""
-        self.lowest = min(self.lowest, other.lowest) if self.count else other.lowest
+        if not self.count:
+            self.buckets, self.count, self.total = dict(other.buckets), other.count, other.total
+            self.lowest, self.highest = other.lowest, other.highest
+            return
+        self.lowest = min(self.lowest, other.lowest)
         self.highest = max(self.highest, other.highest)
         self.count += other.count
         self.total += other.total
@@ -61,8 +74,13 @@ class Distribution:
         """Return the percentile `share` (0 to 1) by nearest rank, or None if there are no values."""
         if not self.count:
             return None
-        buckets = sorted(self.buckets)
-        index = bisect_left(list(accumulate(map(self.buckets.__getitem__, buckets))), share * self.count)
+        buckets, ranks = self._ranks
+        if not ranks or ranks[-1] != self.count:  # values have been added
+            if len(buckets) != len(self.buckets):
+                buckets = sorted(self.buckets)
+            ranks = list(accumulate(map(self.buckets.__getitem__, buckets)))
+            self._ranks = buckets, ranks
+        index = bisect_left(ranks, share * self.count)
         if index == len(buckets):
             return self.highest
         return min(max(_bucket_midpoint(buckets[index]), self.lowest), self.highest)
@@ -128,6 +146,7 @@ class Meters:
         self._recent: dict[str, dict[int, int]] = {}  # name → bucket number → count
         self._recent_distributions: dict[str, dict[int, Distribution]] = {}  # name → step → its values
         self._step_totals: dict[int, Mapping[str, tuple[float, float]]] = {}  # step → metric → totals at its start
+        self._merged_steps: dict[str, tuple[range, Distribution]] = {}  # a cache, which checkpoints leave out
 
     def count(self, name: str, amount: int = 1) -> int:
         """Add `amount` to the counter `name` and return its new value."""
@@ -188,12 +207,23 @@ class Meters:
 
     def recent_distribution(self, names: Iterable[str], now: int) -> Distribution:
         """Return the values that the distributions `names` have received within the window."""
-        first, merged = self._first_step(now), Distribution()
+        current, merged = now // self._bucket_length, Distribution()
         for name in names:
-            for step, values in self._recent_distributions.get(name, {}).items():
-                if step >= first:
+            for values in (self._earlier_steps(name, now), self._recent_distributions.get(name, {}).get(current)):
+                if values is not None and values.count:
                     merged.merge(values)
         return merged
+
+    def _earlier_steps(self, name: str, now: int) -> Distribution:
+        """Return the values of `name` in the window's steps before the current one. They are merged once per step."""
+        steps = range(self._first_step(now), now // self._bucket_length)
+        if name not in self._merged_steps or self._merged_steps[name][0] != steps:
+            merged = Distribution()
+            for step, values in self._recent_distributions.get(name, {}).items():
+                if step in steps:
+                    merged.merge(values)
+            self._merged_steps[name] = steps, merged
+        return self._merged_steps[name][1]
 
     def next_step_end(self, now: int, quiet_until: int) -> int:
         """Return the last µs of the next step that `end_step` must record, if nothing reads it before `quiet_until`."""
@@ -216,11 +246,11 @@ class Meters:
 
     def state(self) -> dict[str, Any]:
         """Return all meters for a checkpoint."""
-        return {name: value for name, value in vars(self).items() if name != "_clock"}
+        return {name: value for name, value in vars(self).items() if name not in ("_clock", "_merged_steps")}
 
     def load(self, state: dict[str, Any]) -> None:
         """Restore all meters from a checkpoint."""
-        vars(self).update(state)
+        vars(self).update(state, _merged_steps={})
 
 
 def _drop_old_steps(steps: dict[int, Any], limit: int = RATE_BUCKETS) -> None:

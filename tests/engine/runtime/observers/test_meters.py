@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import pickle
 from itertools import pairwise
 
 import pytest
@@ -155,3 +156,23 @@ def test_a_metric_that_starts_late_is_unmeasured_before_and_keeps_its_last_value
     first, *later = series.measured_samples("a")
     assert math.isnan(first) and later == [3.0, 3.0]
     assert list(map(math.isnan, series.recent["a"])) == [True, False, True]
+
+
+def test_percentiles_follow_new_values_in_old_and_new_buckets() -> None:
+    distribution, medians = Distribution(), []
+    for values in ([1.0, 1.0, 8.0], [8.0, 8.0], [0.5] * 6):
+        for value in values:
+            distribution.add(value)
+        medians.append(distribution.percentile(0.5))
+    assert medians == pytest.approx([1.0, 8.0, 0.5], rel=0.016)
+
+
+def test_reading_a_percentile_does_not_change_a_checkpoint() -> None:
+    meters = Meters()
+    meters.observe("wait", 1.5)
+    before = pickle.dumps(meters.state())
+    assert meters.percentile("wait", 0.5) == 1.5
+    meters.recent_distribution(["wait"], SECOND)
+    assert pickle.dumps(meters.state()) == before
+    meters.load(pickle.loads(before))
+    assert meters.percentile("wait", 0.5) == 1.5

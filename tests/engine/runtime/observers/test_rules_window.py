@@ -37,3 +37,10 @@ def test_the_totals_before_the_window_are_those_at_the_end_of_the_previous_step(
     assert meters.window_start(12 * SECOND) == 3 * SECOND
     assert meters.totals_before_window("success", 12 * SECOND - 1) == (2, 4)
     assert meters.totals_before_window("success", 12 * SECOND) == (3, 6)
+
+
+def test_a_recent_distribution_follows_a_restore_within_the_same_step():
+    meters = meters_with_values(wait={0: 1.0, 1: 2.0, 2: 3.0})
+    assert meters.recent_distribution(["wait"], 2 * SECOND).total == 6.0
+    meters.load(meters_with_values(wait={1: 5.0}).state())
+    assert meters.recent_distribution(["wait"], 2 * SECOND).total == 5.0
