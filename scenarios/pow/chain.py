@@ -164,6 +164,7 @@ def decode_target(compact_target: int) -> int:
     return mantissa << shift if shift >= 0 else mantissa >> -shift
 
 
+@lru_cache(maxsize=256)
 def target_for_bits(bits: float) -> int:
     """Return the compact target that a hash meets with probability 2^−bits. `bits` may be fractional."""
     whole = int(bits)

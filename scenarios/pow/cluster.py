@@ -39,6 +39,11 @@ class CanonicalChain(Struct, frozen=True):
         """Return whether the chain has `block_id` at `height`."""
         return height <= self.tip.height and self.miner.tree.is_active_id(block_id, height)
 
+    def block_ids(self) -> set[bytes]:
+        """Return the ids of the chain's blocks that have not been pruned."""
+        tree = self.miner.tree
+        return set(tree.active[: self.tip.height - tree.root.height + 1])
+
 
 class BlockCounts(Struct, frozen=True):
     """Counts of canonical blocks by miner, of stale blocks, and of heights with more than one block."""
@@ -75,9 +80,21 @@ def miner(sim: Simulation, agent: int) -> Miner:
     return one_of(Miner, sim, agent)
 
 
+def _membership_key(sim: Simulation) -> object:
+    """Return a key that changes when an agent joins, leaves, goes down or restarts."""
+    return sim.restores, len(sim.agents), tuple(sim.lifecycle.health)
+
+
+@memoize(_membership_key)
 def miners(sim: Simulation) -> list[Miner]:
     """Return all miners, including those that have crashed or left."""
     return [agent for agent in sim.agents if isinstance(agent, Miner)]
+
+
+@memoize(_membership_key)
+def live_miners(sim: Simulation) -> list[Miner]:
+    """Return the miners that are not down and have not left."""
+    return sim.alive(Miner)
 
 
 @memoize()
@@ -86,17 +103,27 @@ def canonical_chain(sim: Simulation) -> CanonicalChain:
 
     Private miners and eclipsed nodes count only if there are no others.
     """
-    live = sim.alive(Miner) or miners(sim)
-    public = [node for node in live if node.public_tip is None]
-    candidates = [node for node in public if not node.eclipsed_by] or public or live
-    followers = Counter([node.tree.tip.id for node in candidates])
-    best = max(
-        candidates, key=lambda node: (node.fork_choice_key(node.visible_tip()), followers[node.tree.tip.id], -node.id)
+    live = live_miners(sim) or miners(sim)
+    candidates = (
+        [node for node in live if node.public_tip is None and not node.eclipsed_by]
+        or [node for node in live if node.public_tip is None]
+        or live
     )
+    best = _best_node(candidates)
     records = best.tree.records
     if best.public_tip and best.hidden:
         return CanonicalChain(best, records[records[best.hidden[0]].parent])
     return CanonicalChain(best, best.tree.tip)
+
+
+def _best_node(nodes: list[Miner]) -> Miner:
+    """Return the first of `nodes` whose visible tip ranks highest. Ties go to the tip that most of them follow."""
+    keys = [node.fork_choice_key(node.visible_tip()) for node in nodes]
+    tips = [node.tree.tip.id for node in nodes]
+    if tips.count(tips[0]) == len(tips):  # the usual case
+        return nodes[keys.index(max(keys))]
+    ranks = list(zip(keys, map(Counter(tips).__getitem__, tips), strict=True))
+    return nodes[ranks.index(max(ranks))]
 
 
 @memoize()
@@ -110,6 +137,7 @@ def collect_blocks(sim: Simulation) -> list[FoundBlock]:
     blocks = [
         FoundBlock(time, block_id, height, node.id, block_id in node.hidden)
         for node in miners(sim)
+        if node.mined_blocks
         for block_id, (time, height) in node.mined_blocks.items()
     ]
     return sorted(blocks, key=attrgetter("time", "miner"))
@@ -121,7 +149,8 @@ def block_counts(sim: Simulation) -> BlockCounts:
     chain = canonical_chain(sim)
     height = chain.tip.height
     settled = _settled(found_blocks(sim), height)
-    canonical = [block for block in settled if chain.holds(block.id, block.height)]
+    canonical_ids = chain.block_ids()
+    canonical = [block for block in settled if block.id in canonical_ids]
     pruned = pruned_totals(sim)
     return BlockCounts(
         canonical=Counter([block.miner for block in canonical]) + pruned.canonical,
@@ -216,7 +245,8 @@ def burned_reward(record: BlockRecord) -> int:
 def attackers(sim: Simulation) -> list[int]:
     """Return the ids of the miners that use an attack strategy or started with one."""
     first = initial_attacker(sim)
-    return [node.id for node in miners(sim) if node.mode in ATTACKER_MODES or node.id == first]
+    suspects = [sim.agents[agent] for agent in sorted({*sim.lifecycle.misbehaved, first} - {-1})]
+    return [one.id for one in suspects if isinstance(one, Miner) and (one.mode in ATTACKER_MODES or one.id == first)]
 
 
 def initial_attacker(sim: Simulation) -> int:
@@ -235,9 +265,9 @@ def double_spenders(sim: Simulation) -> list[int]:
     return [node.id for node in miners(sim) if isinstance(node.strategy, DoubleSpender) and node.strategy.payment]
 
 
-@memoize()
+@memoize(lambda sim: (_membership_key(sim), [node.power for node in live_miners(sim)]))
 def hash_power_shares(sim: Simulation) -> dict[int, float]:
     """Return each live miner's share of the hash power by id, or {} if the total is zero."""
-    powers = {node.id: node.power for node in sim.alive(Miner)}
+    powers = {node.id: node.power for node in live_miners(sim)}
     total = sum(powers.values())
     return {agent: power / total for agent, power in powers.items()} if total else {}

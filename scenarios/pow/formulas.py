@@ -9,7 +9,13 @@ from functools import lru_cache
 
 def effective_miners(shares: Sequence[float]) -> float:
     """Return 1/Σ share², the number of equal miners that would compete as much as miners with these shares."""
-    return 1.0 / math.fsum(share * share for share in shares)
+    return 1.0 / _share_sums(tuple(shares))[0]
+
+
+@lru_cache(maxsize=16)
+def _share_sums(shares: tuple[float, ...]) -> tuple[float, float]:
+    """Return Σ share² and Σ share·(1 − share). Every sample of a run needs them, and its shares rarely change."""
+    return math.fsum(share * share for share in shares), math.fsum(share * (1.0 - share) for share in shares)
 
 
 def stale_rate(shares: Sequence[float], x: float) -> float:
@@ -18,7 +24,7 @@ def stale_rate(shares: Sequence[float], x: float) -> float:
     A block goes stale roughly when its parent was already extended elsewhere, which gives (1 − Σ share²)·x/(1+x). This
     is exact for two equal miners and for very many, and otherwise within 2% (relative) up to x=1.
     """
-    return math.fsum(share * (1.0 - share) for share in shares) * x / (1.0 + x)
+    return _share_sums(tuple(shares))[1] * x / (1.0 + x)
 
 
 def block_interval(shares: Sequence[float], between_finds: float, delay: float) -> float:

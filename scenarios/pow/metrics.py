@@ -13,6 +13,7 @@ from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, hears, metric, percentile
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
+from engine.protocols.ledger import Transfer
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
@@ -150,7 +151,7 @@ class PowMetrics(Scenario):
     @metric(unit="blocks")
     def height(self, sim: Simulation) -> int:
         """height of the canonical chain"""
-        return cluster.block_counts(sim).height
+        return cluster.canonical_chain(sim).tip.height
 
     @metric(
         theory="about (1 − Σ s²)·x/(1+x), s = a miner's share of the hash power, "
@@ -212,13 +213,13 @@ class PowMetrics(Scenario):
         """transactions sent but not yet confirmed"""
         chain = cluster.canonical_chain(sim)
         ledger = chain.miner.tree.ledger
-        waiting = {
-            transfer.id
-            for node in sim.alive(Miner)
-            for transfer in (*node.mempool.waiting.values(), *node.wallet.outbox.values())
-            if transfer.nonce >= ledger.nonce(transfer.sender)
-        }
-        return len(waiting) + chain.tip.transfers - self.tx_confirmed(sim)
+        known: dict[str, Transfer] = {}  # by id; most nodes have the same ones
+        for node in cluster.live_miners(sim):
+            known |= node.mempool.waiting
+            if node.wallet.outbox:
+                known |= {transfer.id: transfer for transfer in node.wallet.outbox.values()}
+        waiting = sum([transfer.nonce >= ledger.nonce(transfer.sender) for transfer in known.values()])
+        return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
     @metric(unit="hashes", cumulative=True)
     def hashes(self, sim: Simulation) -> int:
