@@ -6,13 +6,11 @@ Most read the records of `tally.py`, which `observers.py` maintains.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from operator import attrgetter
 from typing import cast
 
 from engine.base.duration import SECOND
 from engine.runtime.events import KIND, MESSAGE, Kind
 from engine.simulation import Simulation
-from engine.views.memoize import memoize
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Entry
 from scenarios.gossip.params import GossipParams
@@ -94,15 +92,3 @@ def is_in_flight(sim: Simulation, key: str = "") -> bool:
     """Return whether a message in flight carries an update; with `key`, that update."""
     payloads = [getattr(event[MESSAGE], "entries", ()) for event in sim.calendar if event[KIND] == Kind.DELIVER]
     return any(not key or entry.key == key for entries in payloads for entry in entries)
-
-
-@memoize()
-def count_received(sim: Simulation) -> int:
-    """Return the total number of updates received, including redundant ones."""
-    return sum(map(attrgetter("received"), sim.agents))
-
-
-@memoize()
-def count_redundant(sim: Simulation) -> int:
-    """Return the total number of received updates that the receiver already had."""
-    return sum(map(attrgetter("redundant"), sim.agents))

@@ -7,6 +7,7 @@ does both. `membership.py` selects the peer, and `anti_entropy.py` or `rumour.py
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cache
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
@@ -14,6 +15,7 @@ from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.wellformed import is_well_formed
 from scenarios.common.periodic import PERIOD_TIMER, on_period_timer, start_period_timer
 from scenarios.gossip import anti_entropy, notes, rumour
+from scenarios.gossip.epidemic import Epidemic
 from scenarios.gossip.membership import MAX_REPUTATION, Member
 from scenarios.gossip.messages import (
     Answer,
@@ -30,6 +32,12 @@ CONFLICT_PENALTY = -2  # reputation change for a conflicting text; the sender ma
 EXPIRY_TIMER = "expire certificates"
 
 
+@cache
+def _epidemic(protocol: str, feedback: bool) -> Epidemic:
+    """Return the protocol's rules. All agents share them, so that a checkpoint stores them once."""
+    return rumour.RumourMongering(feedback) if protocol == "rumour" else anti_entropy.AntiEntropy()
+
+
 class Gossiper(Member):
     """An agent that gossips on its own schedule, at periodic or Poisson times."""
 
@@ -44,9 +52,7 @@ class Gossiper(Member):
         self.received = 0  # updates received
         self.redundant = 0  # received updates that the agent already had
         self.set_mode(params.mode)
-        self._epidemic = (
-            rumour.RumourMongering(params.feedback) if params.protocol == "rumour" else anti_entropy.AntiEntropy()
-        )
+        self._epidemic = _epidemic(params.protocol, params.feedback)
         self._interval = round(params.interval * SECOND)
         self._has_started_timer = False  # the first exchange happens at a random offset
         super().__init__(params)

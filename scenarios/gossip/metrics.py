@@ -15,6 +15,7 @@ from engine.simulation import Simulation
 from engine.views.main_metrics import with_secondary
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.observers import GossipObservers
+from scenarios.gossip.traffic import traffic_of
 
 
 def _recent_time_to_all(sim: Simulation) -> float | None:
@@ -85,11 +86,11 @@ class GossipMetrics(GossipObservers):
         """updates sent per agent, including redundant ones (the traffic of Demers et al.)"""
         return sim.meters.value("updates") / len(sim.agents)
 
-    @metric(is_share=True, recent=Ratio(lambda sim: (cluster.count_redundant(sim), cluster.count_received(sim))))
+    @metric(is_share=True, recent=Ratio(traffic_of))
     def redundant_share(self, sim: Simulation) -> float | None:
         """share of received updates that the receiver already had"""
-        received = cluster.count_received(sim)
-        return cluster.count_redundant(sim) / received if received else None
+        redundant, received = traffic_of(sim)
+        return redundant / received if received else None
 
     @metric(unit="cycles")
     def last_informed_cycle(self, sim: Simulation) -> int | None:
@@ -136,6 +137,6 @@ class GossipMetrics(GossipObservers):
             "residue": self.residue(sim),
             "messages_per_agent": self.messages_per_agent(sim),
             "updates_per_agent": self.updates_per_agent(sim),
-            "received_per_agent": cluster.count_received(sim) / count,
+            "received_per_agent": traffic_of(sim).received / count,
             "redundant_share": self.redundant_share(sim) or 0.0,
         }

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left, bisect_right
+from collections.abc import Sequence
+from functools import lru_cache
 
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND
@@ -17,6 +19,7 @@ from engine.simulation import Simulation
 from scenarios.gossip import cluster, propagation, theory
 from scenarios.gossip.params import GossipParams
 from scenarios.gossip.tally import tally_of
+from scenarios.gossip.traffic import traffic_of
 
 FUTURE_ROUNDS = 12  # future rounds on the curve
 MAX_ROUNDS = 400  # rounds on the curve in total
@@ -41,7 +44,7 @@ def theories(sim: Simulation) -> dict[str, Theory]:
     if not by_metric["time_to_all"].withheld:
         by_metric["time_to_all"] = Theory(theory.mean_time_to_all(n, mode, 1 / params.interval, loss, partner))
     if not by_metric["residue"].withheld:
-        by_metric["residue"] = Theory(theory.rumour_residue(cluster.count_received(sim) / n))
+        by_metric["residue"] = Theory(theory.rumour_residue(traffic_of(sim).received / n))
     return by_metric
 
 
@@ -135,7 +138,13 @@ def expected_curve(sim: Simulation) -> Curve | None:
     split = _first_partition(sim, start - lead, 1.0)
     spans, ys = _expected_spread(sim, params.loss, split)
     at = max(0, bisect_right(spans, split.start) - 1) if split and lead else 0
-    return _extend_to_now(sim, [start - lead + span for span in spans[at:]], list(ys[at:]))
+    return _extend_to_now(sim, _shifted(spans[at:], start - lead), ys[at:])
+
+
+@lru_cache(maxsize=4)
+def _shifted(spans: tuple[float, ...], start: float) -> tuple[float, ...]:
+    """Return the times that lie `spans` after `start`. Every sample of a run needs the same ones."""
+    return tuple([start + span for span in spans])
 
 
 def _lead_at_partition(sim: Simulation, start: float) -> float:
@@ -215,7 +224,7 @@ def _expected_spread(sim: Simulation, loss: float, split: theory.PartitionPeriod
     )
 
 
-def _extend_to_now(sim: Simulation, xs: list[float], ys: list[float]) -> Curve:
+def _extend_to_now(sim: Simulation, xs: Sequence[float], ys: Sequence[float]) -> Curve:
     """Return a curve through the points, extended at its last value to the current time."""
     if xs[-1] < sim.seconds:
         xs, ys = [*xs, sim.seconds], [*ys, ys[-1]]

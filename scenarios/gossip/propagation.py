@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from engine.base.tone import Health
 from engine.runtime.events import NOBODY, SENT, SOURCE
-from engine.runtime.lifecycle import DOWN
 from engine.runtime.network import Outage
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
@@ -58,7 +57,7 @@ def count_up_to_date(sim: Simulation) -> int:
 
 
 def _count_live(sim: Simulation, table: Receipts) -> int:
-    return len(table) if DOWN.isdisjoint(sim.lifecycle.health) else sum(map(sim.lifecycle.is_alive, table))
+    return len(table) - sum([agent in table for agent in tally_of(sim).absent])
 
 
 def has_just_reached_all(sim: Simulation, live: int) -> bool:

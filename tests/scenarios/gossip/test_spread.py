@@ -12,9 +12,10 @@ import pytest
 
 from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
-from scenarios.gossip.cluster import count_received, count_redundant, receipt_cycle
+from scenarios.gossip.cluster import receipt_cycle
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.theory import mean_rounds_to_all
+from scenarios.gossip.traffic import traffic_of
 from swarmscope import simulate
 
 MODES = ("push", "pull", "push-pull")
@@ -202,7 +203,7 @@ def test_an_exchange_with_itself_counts_as_redundant_traffic() -> None:
     sim = play(agents=2, mode="push", partner="any", timing="rounds", until=99.9, loss=1.0)
     updates = sim.metrics()["updates_per_agent"] * 2
     assert updates == 100, "a call in each round"
-    assert count_received(sim) == count_redundant(sim) == updates - sim.messages["sent"]
+    assert traffic_of(sim).received == traffic_of(sim).redundant == updates - sim.messages["sent"]
 
 
 @pytest.mark.integration
