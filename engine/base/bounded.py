@@ -38,10 +38,4 @@ class Recent(dict[K, V]):
         return True
 
     def __reduce__(self) -> tuple[object, ...]:
-        return _restore_recent, (self.most, dict(self))
-
-
-def _restore_recent(most: int, values: dict[K, V]) -> Recent[K, V]:
-    recent: Recent[K, V] = Recent(most)
-    recent.update(values)
-    return recent
+        return (Recent, (self.most,), None, None, iter(self.items())) if self else (Recent, (self.most,))

@@ -6,10 +6,14 @@ acknowledges has the result None.
 
 from __future__ import annotations
 
+import copyreg
 from collections.abc import Hashable, Sequence
 from typing import Any
 
-from msgspec import UNSET, Struct
+from msgspec import UNSET, Struct, UnsetType
+
+# By default, pickle searches every imported module for the name `UNSET`, which adds 2 ms to a checkpoint.
+copyreg.pickle(UnsetType, lambda _: (UnsetType, ()))
 
 UNKNOWN = UNSET
 """The result of an operation that has not returned."""

@@ -256,7 +256,7 @@ class EventLoop:
         ctx = agent.ctx
         del ctx.timers[name]
         if ctx.works and ctx.works.pop(name, None) is not None and sim.record:
-            sim.trace.work.add(sim.calendar.index, sim.now, event, is_done=True)
+            sim.trace.work.add(sim.calendar.index, sim.calendar.now, event, is_done=True)
         if isinstance(name, Retry):
             sim.messaging.retry(ctx, name.correlation)
         elif sim.lifecycle.misbehaved:

@@ -19,9 +19,10 @@ from typing import ClassVar, NamedTuple
 from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.authentication import Authenticated
 from engine.protocols.quorums import Claims
-from engine.protocols.replicated import GENESIS, Bank, Executed, Request, Snapshot
+from engine.protocols.replicated import GENESIS, Bank, Request, Snapshot
 from scenarios.pbft import messages as m
 from scenarios.pbft import notes
+from scenarios.pbft.chain import ExecutedChain
 from scenarios.pbft.log import Slot
 from scenarios.pbft.params import PbftParams
 from scenarios.pbft.participant import M, Participant
@@ -108,7 +109,7 @@ class ReplicaState(Participant):
         self.last_executed = 0
         self.head = GENESIS  # id of the last executed block
         self.bank = Bank()  # the service state, and the last reply to each client
-        self.chain: list[Executed] = []
+        self.chain = ExecutedChain()
         self.snapshots: dict[int, Snapshot] = {}  # its own checkpoints
         self.checkpoints: Claims[bytes] = Claims()  # state digests from checkpoint messages
         self.view_changes: dict[int, m.ViewChange] = {}  # the latest from each replica

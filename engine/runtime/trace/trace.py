@@ -17,7 +17,7 @@ from engine.declarations.envelope import Envelope
 from engine.declarations.labels import note_display_of
 from engine.declarations.notes import Note, agent_id_fields
 from engine.runtime.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
-from engine.runtime.trace.ring import CAPACITY, Page, RingBuffer
+from engine.runtime.trace.ring import CAPACITY, MASK, Page, RingBuffer
 
 REMEMBERED_MATCHES = 32
 
@@ -89,7 +89,7 @@ class WorkLog(RingBuffer[EndedWork]):
     def add(self, index: int, time: int, timer: Event, *, is_done: bool) -> None:
         """Record the end of the work that has this `timer`."""
         self.total += 1
-        self.put(self.total, EndedWork(index, time, timer, is_done))
+        self.slots[self.total & MASK] = tuple.__new__(EndedWork, (index, time, timer, is_done))  # skips a Python call
 
     def _deserialize_items(self, page: Page) -> Iterable[EndedWork]:
         return starmap(EndedWork, super()._deserialize_items(page))
