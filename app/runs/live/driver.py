@@ -36,8 +36,9 @@ SKIPPED_SLICES_AFTER_KEY = 8  # slices skipped after a key, each at least 1 ms, 
 TYPING_PAUSE_S = 0.5  # for this long after a key, another is likely, so frames and checkpoints are rarer
 MAX_SLEEPS_FOR_OTHERS = 18  # sleeps between two slices, so that a loop that is always busy cannot stall the run
 CHUNKS_PER_SLICE = 4  # after each chunk of events, the driver checks the clock and whether a key has arrived
+CHUNKS_PER_LONG_SLICE = 2  # each chunk has a fixed cost, and no key is expected
 RUN_TIME_PER_DRAW_TIME = 30  # at max speed, a frame is followed by this multiple of the time it took to build
-MAX_FRAME_GAP_S = 0.5  # but by no more than this
+MAX_FRAME_GAP_S = 0.8  # but by no more than this
 SWITCH_INTERVAL = 0.0005  # so that the thread that writes to the terminal is not kept waiting
 SUSPENSION_GAP_S = 1.0  # a longer gap between slices means that the process or the machine was suspended
 MIN_SPEED, MAX_SPEED = 1 / 1024, 4096.0
@@ -303,7 +304,8 @@ class Driver:
         if self.speed is not None:
             real, virtual = self._anchor
             target = virtual + int((began - real) * self.speed * SECOND)
-        end, chunk_s = began + budget, budget / CHUNKS_PER_SLICE
+        chunks = CHUNKS_PER_LONG_SLICE if self.speed is None and not self._is_typing else CHUNKS_PER_SLICE
+        end, chunk_s = began + budget, budget / chunks
         while True:
             before = clock()
             with self.sim.stops.enforced() as stopped:
@@ -321,7 +323,7 @@ class Driver:
             self._chunk = min(
                 MAX_CHUNK, max(MIN_CHUNK, int(self._chunk * min(4.0, chunk_s / max(after - before, 1e-6))))
             )
-            if after >= end or is_interrupted():
+            if after + chunk_s / 2 >= end or is_interrupted():
                 self._set_clock_anchor()  # the machine cannot keep up, so drop the backlog
                 break
         self._last_slice = clock()

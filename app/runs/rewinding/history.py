@@ -148,7 +148,7 @@ class History:
             if sim.stops.has_stopped:
                 break
         else:
-            run_safely(sim, until, first + events - sim.events, to_the_end=to_the_end)
+            run_safely(sim, until, first + events - sim.events, to_the_end=to_the_end and _can_finish(sim))
         self.record_progress()
         return sim.events - first
 
@@ -542,6 +542,14 @@ class History:
         self.spent, self._ran = self.clock() - began, 0.0  # without evictions, whose cost would lengthen the next gap
         self.tree.add_checkpoint(SavedCheckpoint(checkpoint, self.branch.number, self._given))
         return checkpoint
+
+
+def _can_finish(sim: Simulation) -> bool:
+    """Return whether to test for the end after each event, which takes about 4% of the time.
+
+    Only a command, such as `leave`, can end a run with continuous load.
+    """
+    return not sim.declared.is_endless or bool(sim.commands or sim.pending)
 
 
 def _update_moving_average(mean: float, value: float) -> float:

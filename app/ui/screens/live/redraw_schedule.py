@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import count
-
 from app.runs.live.driver import FRAME
 
 MANY_AGENTS = 500
@@ -35,8 +33,3 @@ def due_parts(frame_number: int, frame_interval_s: float, agents: int) -> set[st
     if frame_number % period == period // 2:
         due |= _RUN_STATE
     return due
-
-
-def next_frame_at_max_speed(frame_number: int, frame_interval_s: float, agents: int) -> int:
-    """Return the number of the next frame that does more than move messages, which are too fast to follow."""
-    return next(number for number in count(frame_number + 1) if due_parts(number, frame_interval_s, agents) - _MOVING)

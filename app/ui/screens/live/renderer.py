@@ -23,7 +23,7 @@ from app.ui.screens.live.metric_detail import MetricDetailController
 from app.ui.screens.live.odds import OddsController
 from app.ui.screens.live.panes import LivePanes
 from app.ui.screens.live.playback import PlaybackController
-from app.ui.screens.live.redraw_schedule import STATUS, due_parts, next_frame_at_max_speed
+from app.ui.screens.live.redraw_schedule import STATUS, due_parts
 from app.ui.screens.live.replay_notice import replay_notice
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
@@ -34,7 +34,7 @@ from widgets.kit.drawing import Drawing
 from widgets.messages.traffic.trails import Pace
 
 PERIOD_BEHIND_DIALOG = 10  # frames; a dialog in front makes each frame expensive
-"""The frame part of each Messages view whose name differs from that of its part."""
+FRAMES_PER_DRAW_AT_MAX_SPEED = 4  # it draws all parts at once, which otherwise take this many frames
 
 
 class FrameRenderer:
@@ -94,13 +94,11 @@ class FrameRenderer:
         """For each part of a frame, its widget and the function that shows it there."""
 
     def draw(self, *, everything: bool, is_behind_dialog: bool) -> None:
-        """Draw the visible parts that are due, or all of them if `everything` is set or the run is paused."""
+        """Draw the visible parts that are due, or all of them with `everything`, at max speed or while paused."""
         driver = self._run.driver
-        if driver.speed is None:
-            self._frame_number = next_frame_at_max_speed(self._frame_number, driver.frame, len(self._run.sim.agents))
-        else:
-            self._frame_number += 1
-        if is_behind_dialog and self._frame_number % PERIOD_BEHIND_DIALOG and not driver.paused:
+        frames = FRAMES_PER_DRAW_AT_MAX_SPEED if driver.speed is None else 1
+        self._frame_number += frames
+        if is_behind_dialog and self._frame_number % PERIOD_BEHIND_DIALOG >= frames and not driver.paused:
             return
         parts = self._choose_parts(everything=everything, is_behind_dialog=is_behind_dialog)
         shows_status = STATUS in parts
@@ -135,7 +133,7 @@ class FrameRenderer:
         appeared = self._visible_parts - previously_visible
         if driver.is_searching and not everything:  # only the header and the timeline show the progress of a search
             return appeared | {STATUS}
-        if everything or appeared or driver.paused or is_behind_dialog:
+        if everything or appeared or driver.paused or driver.speed is None or is_behind_dialog:
             return set(self._visible_parts)
         return self._visible_parts & due_parts(self._frame_number, driver.frame, len(self._run.sim.agents))
 

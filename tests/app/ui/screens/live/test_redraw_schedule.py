@@ -5,7 +5,7 @@ import re
 import pytest
 
 from app.runs.live.driver import FRAME
-from app.ui.screens.live.redraw_schedule import MANY_AGENTS, STATUS, due_parts, next_frame_at_max_speed
+from app.ui.screens.live.redraw_schedule import MANY_AGENTS, STATUS, due_parts
 from tests.support.app import open_live_screen, play_to, screen_text, within
 
 COMPARED = {STATUS, "main_view", "agents", "metrics", "events", "headline"}
@@ -16,15 +16,6 @@ COMPARED = {STATUS, "main_view", "agents", "metrics", "events", "headline"}
 def test_the_parts_that_show_state_are_due_together(agents, frame_interval_s):
     due = [due_parts(number, frame_interval_s, agents) & COMPARED for number in range(10)]
     assert COMPARED in due and all(parts in (COMPARED, set()) for parts in due)
-
-
-@pytest.mark.parametrize("agents", [5, MANY_AGENTS])
-def test_at_max_speed_the_state_and_the_lists_of_messages_alternate(agents):
-    number, due = 0, []
-    for _ in range(4):
-        number = next_frame_at_max_speed(number, FRAME, agents)
-        due.append(due_parts(number, FRAME, agents) & {STATUS, "log"})
-    assert due == [{STATUS}, {"log"}] * 2
 
 
 @pytest.mark.integration
