@@ -46,9 +46,7 @@ def _measure_slowest_frame() -> Figure:
 
 def measure_lowest_max_speed() -> Figure:
     """Return the max speed, relative to a headless run, of the demo in which that ratio is lowest."""
-    ratios = [figure for figure in max_speed.measure() if figure.name.endswith("relative to headless")]
-    lowest = min(ratios, key=lambda figure: figure.value)
-    return replace(lowest, name="max speed relative to headless, lowest of three demos")
+    return select(max_speed.measure(), max_speed.LOWEST)
 
 
 def _measure_seek() -> Figure:

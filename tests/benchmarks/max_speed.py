@@ -25,6 +25,7 @@ DEMOS: Mapping[str, Mapping[str, int]] = {"pbft": {}, "pow": {"miners": 100}, "g
 """The scenarios, each with the parameters that differ from its `demo` preset."""
 SEED = 1
 TARGET = 0.7
+LOWEST = "max speed relative to headless, lowest of three demos"
 VIRTUAL_TIME = r"\bt(?:ime)? ([\d,]+\.\d+)s"  # `--against` may run a release whose header has `t`
 
 
@@ -62,18 +63,19 @@ def run_headless(sim: Simulation, until: float) -> Clocks:
 
 def measure(seconds: float = 6.0, repetitions: int = 3, demos: Mapping[str, Mapping[str, int]] = DEMOS) -> list[Figure]:
     """Return the median rates of `repetitions` pairs of runs, each with `seconds` at max speed on the screen."""
-    figures = []
+    figures, ratios = [], []
     for name, params in demos.items():
         pairs = [measure_pair(name, params, seconds) for _ in range(repetitions)]
         speed = statistics.median(screen.speed for screen, _ in pairs)
         ratio = statistics.median(headless.real / screen.real for screen, headless in pairs)
         cpu_ratio = statistics.median(headless.cpu / screen.cpu for screen, headless in pairs)
+        ratios.append(ratio)
         figures += [
             Figure(f"{name}: max speed, relative to real time", speed, "×"),
             Figure(f"{name}: max speed, relative to headless", ratio, "×", at_least=TARGET),
             Figure(f"{name}: the same in CPU time", cpu_ratio, "×"),
         ]
-    return figures
+    return [*figures, Figure(LOWEST, min(ratios), "×", at_least=TARGET)]
 
 
 def measure_pair(name: str, params: Mapping[str, int], seconds: float) -> tuple[Clocks, Clocks]:
