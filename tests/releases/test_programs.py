@@ -13,6 +13,7 @@ import pytest
 
 import swarmscope
 from app.entry.commandline.cli import main
+from app.program import EXIT_FAILED
 from app.runs.recordings.loader import open_recording
 from app.runs.recordings.trust import Trust
 from engine.base.duration import SECOND, parse_duration
@@ -20,6 +21,7 @@ from engine.base.duration import SECOND, parse_duration
 HERE = Path(__file__).parent
 LOCK_SERVICE = HERE / "lock_service.py"
 WITH_DEFAULT_RUNS = ("fd11aa0", "71bdb66", "b20f924f")  # Later releases set parameters and a time limit.
+VIOLATING = {"own-parcels"}  # These scripts violate an invariant on purpose.
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning")
 
@@ -28,10 +30,10 @@ def files(pattern):
     return pytest.mark.parametrize("path", sorted(HERE.glob(pattern)), ids=lambda path: str(path.relative_to(HERE)))
 
 
-def run(capsys, *args):
-    status = main(["run", *map(str, args), "--json"])
+def run(capsys, scenario, script, *options):
+    status = main(["run", *map(str, (scenario, "--script", script, *options)), "--json"])
     output = capsys.readouterr()
-    assert status == 0, output.err
+    assert status == (EXIT_FAILED if script.stem in VIOLATING else 0), output.err
     return json.loads(output.out)
 
 
@@ -45,10 +47,10 @@ def test_a_users_scenario_gives_the_released_result(path, tmp_path, capsys):
     if not script.exists():
         script = tmp_path / "script.txt"
         script.write_text("".join(re.findall(r"^at .*\n", (release / name).read_text("utf-8"), re.MULTILINE)))
-    options = ["--seed", recording.seed, "--script", script]
+    options = ["--seed", recording.seed]
     if release.name not in WITH_DEFAULT_RUNS:
         options += ["--until", f"{end.now}us", *(f"-p{key}={value}" for key, value in recording.params.items())]
-    result = run(capsys, path, *options)
+    result = run(capsys, path, script, *options)
     expected = {"events": end.events, "digest": end.digest}
     expected |= json.loads((release / "expected.json").read_text("utf-8")).get(name, {})
     assert {key: result[key] for key in expected} == expected
@@ -67,9 +69,9 @@ def test_a_users_script_runs_to_its_last_command(path, capsys):
     name, _, rest = path.stem.partition("-")
     scenario = path.parents[1] / "scenarios" / f"{rest}.py" if name == "own" else name
     lines = path.read_text("utf-8").splitlines()
-    last_time = lines[-1].split()[1]
-    limit = [] if last_time == "event" else ["--until", f"{parse_duration(last_time) + SECOND}us"]
-    result = run(capsys, scenario, "--script", path, *limit)
+    last_time = re.match(r"at (\d\S*)", lines[-1])
+    limit = ["--until", f"{parse_duration(last_time[1]) + SECOND}us"] if last_time else []
+    result = run(capsys, scenario, path, *limit)
     sides = [result] if "commands" in result else result.values()
     assert max(len(side["commands"]) for side in sides) == len(lines)  # A side skips the commands that it lacks.
 

@@ -49,7 +49,7 @@ def own_scenario(name):
     if not path.stem.startswith("own-"):
         return None
     stem = {"own-exhaustive": "tickets"}.get(path.stem, path.stem[4:])  # named after the search that made it
-    return str(path.parent / "scenarios" / f"{stem}.py")
+    return str(RELEASES / name.partition("/")[0] / "scenarios" / f"{stem}.py")
 
 
 def arguments(name):

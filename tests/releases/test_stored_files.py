@@ -39,8 +39,6 @@ from tests.support.app import (
 
 HERE = Path(__file__).parent
 RELEASE = HERE / "71bdb66"
-VERSIONED = pytest.mark.parametrize("release", [HERE / "b20f924f", HERE / "45cc2bf6"], ids=lambda path: path.name)
-"""The releases whose state files and sweeps have a version."""
 SETTINGS = {
     "fd11aa0/settings/plain.toml": ({"crash": "X", "flat-out": "F,ctrl+f"}, "textual-light"),
     "fd11aa0/settings/key-now-taken.toml": ({"crash": "K", "flat-out": "F,ctrl+f"}, "textual-light"),
@@ -59,7 +57,17 @@ SETTINGS = {
     "45cc2bf6/settings/free-keys.toml": ({"crash": "u,B,C,G,I", "restart": "N,Q,U,Y,Z"}, "swarmscope-colour-blind"),
     "774cd732/settings/links.toml": ({"crash": "u,B,C,G,I", "restart": "Q,U,Z", "link": "f8", "next-fault": "f9"}, ""),
     "d9b2781f/settings/keys.toml": ({"crash": "f8", "compare": "d,f9", "cause": "ctrl+e"}, "swarmscope-light"),
+    "5f510ffd/settings/keys.toml": (
+        {"crash": "f8", "manual": "f7", "slow-motion": "f6", "reload": "f5", "pending.drop": "d"},
+        "",
+    ),
 }
+
+
+def with_versioned(folder):
+    """Run a test for each release that has `folder`, except the one whose files have no version."""
+    releases = [path.parent for path in sorted(HERE.glob(f"*/{folder}")) if path.parent != RELEASE]
+    return pytest.mark.parametrize("release", releases, ids=lambda path: path.name)
 
 
 # Settings and themes
@@ -184,7 +192,7 @@ def test_state_files_keep_their_values_when_they_are_migrated(old_state):
     assert_holds(old_state)
 
 
-@VERSIONED
+@with_versioned("state")
 def test_versioned_state_files_keep_their_values_through_an_update(release, monkeypatch):
     files = install_state(release, monkeypatch)
     remember_run(Session("pow", {}, 1), "Proof of work")
@@ -200,6 +208,27 @@ def test_versioned_state_files_keep_their_values_through_an_update(release, monk
     assert place.file == str(autosave_folder().resolve() / "quorum-7.swarm#1")
     layout = msgspec.json.decode(msgspec.json.encode(SavedLayouts().get("market", "medium")))
     assert files["layouts.json"]["data"]["market medium"].items() <= layout.items()
+
+
+@pytest.mark.parametrize("path", sorted(HERE.glob("*/browser.json")), ids=lambda path: path.parent.name)
+def test_the_state_files_of_a_browser_are_read(path, monkeypatch):
+    folder, files = "/home/visitor/.stored/state/swarmscope/", {}
+    for name, text in json.loads(path.read_bytes())["files"].items():
+        if name.startswith(folder):
+            file = state_directory() / name.removeprefix(folder)
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(text.replace(folder, f"{state_directory().as_posix()}/").encode())
+            if file.suffix == ".json":
+                files[file.name] = json.loads(text)["data"]
+    monkeypatch.setattr(state, "listeners", [lambda text, title: pytest.fail(text)])
+    assert [(run.title, run.seed) for run in recent_runs()] == [
+        (run["title"], run["seed"]) for run in files[RECENT.name]
+    ]
+    assert set(completed_tutorials()) == set(files[PROGRESS.name])
+    for key, place in files[BOOKMARKS.name].items():
+        assert load_bookmark(*key.split()).step == place["step"]
+    layout = msgspec.json.decode(msgspec.json.encode(SavedLayouts().get("pow", "medium")))
+    assert files[LAYOUTS.name]["pow medium"].items() <= layout.items()
 
 
 # Sweeps. The release fd11aa0 had none.
@@ -254,7 +283,7 @@ def test_the_sweep_resumes(folder):
     assert "\nversion = 1\n" in (folder / "sweep.toml").read_text(encoding="utf-8")
 
 
-@VERSIONED
+@with_versioned("sweep")
 def test_a_versioned_sweep_is_shown_and_resumes(release, tmp_path, capsys):
     folder = Path(shutil.copytree(release / "sweep", tmp_path / "sweep"))
     released = rows_in(folder)
