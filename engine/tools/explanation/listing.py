@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
@@ -24,6 +25,8 @@ from engine.views.summaries import Summary
 
 MAX_LINES = 40  # of a list that is the summary: about 30 changes, with the faults and the other selected events
 MAX_DESCRIBED = 300  # changes, and as many groups of ignored messages
+
+_TIME = re.compile(r"(?<==)\d[\d,.]*s\b")  # the value of a field
 
 
 class Listing(NamedTuple):
@@ -133,7 +136,8 @@ def _describe_states(draft: ReportDraft, index: int, agents: set[int]) -> list[s
 def _ignored_messages(draft: ReportDraft, agents: set[int], start: int, changes: Sequence[int]) -> list[list[int]]:
     """Return the messages after `start` that `agents` ignored, in groups of equal ones, sorted by their last message.
 
-    A message that was only answered counts too if most of its type changed the receiver.
+    Equal messages may differ in their times. A message that was only answered counts too if most of its type changed
+    the receiver.
     """
     log = draft.log
     known = {*changes, *draft.summary, *[index for series in draft.repeated.values() for index in series]}
@@ -147,7 +151,7 @@ def _ignored_messages(draft: ReportDraft, agents: set[int], start: int, changes:
             if index not in known and log.is_idle(index):
                 has_effect = _has_effect(log, index)
                 if not has_effect or balance[log.label_of(index)] > 0:
-                    groups.setdefault((agent, _content(log, index), has_effect), []).append(index)
+                    groups.setdefault((agent, _TIME.sub("…", _content(log, index)), has_effect), []).append(index)
     folded = [group for group in groups.values() if len(group) >= MIN_REPEATS]
     singles = [[index] for group in groups.values() if len(group) < MIN_REPEATS for index in group]
     return sorted([*folded, *singles], key=lambda group: group[-1])
@@ -183,7 +187,10 @@ def _describe_ignored(draft: ReportDraft, group: Sequence[int]) -> str:
         sentences = [describe_event(log, last), *describe_notes(log, last), *(handling or ["State unchanged"])]
         return ". ".join([*sentences, *describe_actions(log, last, (), draft.subjects)])
     senders = abbreviate_list([log.sim.names[agent] for agent in sorted({log[index][SOURCE] for index in group})], 4)
-    received = f"{log.sim.names[log[last][TARGET]]} receives {abbreviate(_content(log, last))} from {senders}"
+    content = _content(log, last)
+    if any(_content(log, index) != content for index in group):
+        content = _TIME.sub("…", content)
+    received = f"{log.sim.names[log[last][TARGET]]} receives {abbreviate(content)} from {senders}"
     if any(log[index][TARGET] == log[last][TARGET] for index in draft.repeated):
         handling = ["None of them changes the state"]  # the selected line has that state
     return ". ".join([f"{received}, {len(group):,} times since {time_of(log, group[0])}", *handling])

@@ -17,7 +17,7 @@ class Reading(Message):
 
 
 class Ping(Message):
-    pass
+    time: int
 
 
 class Status(Message):
@@ -45,7 +45,7 @@ class Sensor(Agent):
         self.number += 1
         value = self.rng.below(900) if self.is_noisy else 5
         self.total += value
-        for message in (Reading(self.number, value), Ping(), Status()):
+        for message in (Reading(self.number, value), Ping(self.ctx.now), Status()):
             self.ctx.send(self.ctx.peers("meter")[0], message)
         self.ctx.set_timer(*(("read", SECOND) if self.number < self.readings else ("bill", 500 * MILLISECOND)))
 

@@ -39,7 +39,7 @@ def test_ignored_messages_are_listed_and_routine_requests_are_not():
     history = metered("at 3.005s deliver reading in 1.5s")
     report = checked_report(history, "all-counted")
     assert_tells(texts(report.summary), "meter receives Reading number=3 .* State unchanged: last 4")
-    assert_tells(texts(report.summary), r"meter receives Ping from sensor, 1\d times since 1\.010s\. None of them")
+    assert_tells(texts(report.summary), r"meter receives Ping time=… from sensor, 1\d times since 1\.010s\.")
     assert not any("Status" in text for event, text in report.summary if event.index not in report.selected)
 
 
