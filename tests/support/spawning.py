@@ -37,6 +37,6 @@ class Delegation(Scenario):
 
 
 class StaffedDelegation(Delegation):
-    """One helper exists from the start."""
+    """The helper role has an agent from the start."""
 
     roles = (Role("lead", Lead, 1), Role("helper{}", Helper, 1))
