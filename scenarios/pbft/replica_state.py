@@ -19,7 +19,7 @@ from typing import ClassVar, NamedTuple
 from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.authentication import Authenticated
 from engine.protocols.quorums import Claims
-from engine.protocols.replicated import GENESIS, Bank, Request, Snapshot
+from engine.protocols.replicated import GENESIS, Bank, Executed, Request, Snapshot
 from scenarios.pbft import messages as m
 from scenarios.pbft import notes
 from scenarios.pbft.chain import ExecutedChain
@@ -109,7 +109,7 @@ class ReplicaState(Participant):
         self.last_executed = 0
         self.head = GENESIS  # id of the last executed block
         self.bank = Bank()  # the service state, and the last reply to each client
-        self.chain = ExecutedChain()
+        self.chain: list[Executed] = ExecutedChain()
         self.snapshots: dict[int, Snapshot] = {}  # its own checkpoints
         self.checkpoints: Claims[bytes] = Claims()  # state digests from checkpoint messages
         self.view_changes: dict[int, m.ViewChange] = {}  # the latest from each replica

@@ -45,3 +45,12 @@ async def test_the_header_shows_a_new_speed_at_once():
         for speed in (2, 4, 8):
             screen.playback.set_speed(speed)
             assert f"{speed}×" in screen_text(pilot.app).splitlines()[0]
+
+
+@pytest.mark.integration
+async def test_every_frame_at_max_speed_shows_the_present():
+    async with open_live_screen({"agents": 16}) as (screen, pilot):
+        screen.driver.set_speed(None)
+        for number in range(1, 4):
+            await play_to(screen, pilot, number / 4, everything=False)
+            assert f"{number / 4:.2f}" in screen_text(screen.app).splitlines()[0]
