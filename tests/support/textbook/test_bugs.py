@@ -1,19 +1,20 @@
-"""Tests the textbook protocols, and the modelled ones, which have the same format."""
+"""Tests the textbook protocols, and the modelled ones and the field reports, which have the same format."""
 
 from typing import get_args, get_type_hints
 
 import pytest
 
-from swarmscope import simulate
-from tests.support import modelled, textbook
+from swarmscope import hunt, simulate
+from tests.support import field_reports, modelled, textbook
+from tests.support.field_reports.bugs import BUGS as FIELD_BUGS
 from tests.support.modelled.bugs import BUGS as MODELLED_BUGS
 from tests.support.textbook import SCALES
 from tests.support.textbook.bugs import BUGS as TEXTBOOK_BUGS
 
 pytestmark = pytest.mark.integration
 
-PROTOCOLS = textbook.PROTOCOLS | modelled.PROTOCOLS
-BUGS = TEXTBOOK_BUGS + MODELLED_BUGS
+PROTOCOLS = textbook.PROTOCOLS | modelled.PROTOCOLS | field_reports.PROTOCOLS
+BUGS = TEXTBOOK_BUGS + MODELLED_BUGS + FIELD_BUGS
 
 
 def failed_invariants(sim, kinds=("safety", "liveness")):
@@ -55,3 +56,9 @@ def test_every_bug_has_a_proof(protocol):
     choices = get_args(get_type_hints(protocol.Params)["bug"])
 
     assert {bug.name for bug in BUGS if bug.protocol == protocol.name} == set(choices) - {"none"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("protocol", field_reports.PROTOCOLS.values(), ids=field_reports.PROTOCOLS)
+def test_the_search_finds_no_violation_in_a_correct_protocol(protocol):
+    assert [(find["invariant"], find["script"]) for find in hunt(protocol, budget=200, jobs=1)] == []
