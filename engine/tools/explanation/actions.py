@@ -67,7 +67,8 @@ def describe_recovery(log: RunLog, agent: int, crash: int, restart: int) -> list
     """Describe the timers that `agent` lost in the event `crash`, and what it sent in the event `restart`, if any."""
     name, sentences = log.sim.name_of(agent), []
     if lost := [timer for timer in log.timers.lost(agent, crash, restart) if timer != log[crash]]:
-        renewal = f", and the restart does not set {'it' if len(lost) == 1 else 'them'} again" if restart else ""
+        is_final = restart and not any(log.timers.is_set_after(timer, crash) for timer in lost)
+        renewal = f", and the restart does not set {'it' if len(lost) == 1 else 'them'} again" if is_final else ""
         sentences.append(f"{name} loses {describe_timers(log, lost)}{renewal}")
     sent = [message for message in log.sent_during(restart) if message[SOURCE] == agent] if restart else []
     is_alone = sum(note.kind == "restart" for note in log.notes_of(restart)) == 1

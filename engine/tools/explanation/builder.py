@@ -231,7 +231,8 @@ class _Builder:
             draft.add_step(event)
             if event in overtaken:
                 content = abbreviate(describe_message(log, overtaken[event]))
-                draft.add(event, f"{content}, sent earlier, has not arrived")
+                is_dropped = overtaken[event][KIND] not in (Kind.DELIVER, Kind.ENVELOPE, Kind.HELD)
+                draft.add(event, f"{content}, sent earlier, {'is dropped' if is_dropped else 'has not arrived'}")
 
     def _subject_events(self, known: set[int]) -> list[int]:
         """Return other events than the `known` ones that changed entries about the subject of the violation.

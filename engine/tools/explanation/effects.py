@@ -12,7 +12,7 @@ from engine.runtime.trace.value_text import SCALARS, mapping_formats, record_fie
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import abbreviate, describe_note, narrate_note
 from engine.tools.explanation.states import AttributeChange, change_of, is_equal
-from engine.tools.explanation.subjects import TracedSubject, parts_of
+from engine.tools.explanation.subjects import TracedSubject, key_names, parts_of
 from engine.tools.explanation.values import formatter_for, relevant_items
 from engine.views.summaries import Summary
 
@@ -176,7 +176,7 @@ def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], su
         relevant = relevant_items(value, subjects)
         whole = _value_text(log, agent, name, value)
         is_whole_shown = not whole.endswith(("…", " more]"))
-        if subjects and relevant == {} and not is_whole_shown and _has_keys_like(value, subjects[0]):
+        if subjects and relevant == {} and not is_whole_shown and _could_have(log, agent, name, value, subjects[0]):
             texts.append(f"{name} has no entry for {subjects[0]}")
         elif not relevant or len(relevant) == len(value) or (is_whole_shown and not isinstance(value, Mapping)):
             texts.append(f"{name} {whole}")
@@ -185,8 +185,10 @@ def describe_state(log: RunLog, agent: int, index: int, names: Sequence[str], su
     return "; ".join(texts)
 
 
-def _has_keys_like(entries: Mapping[object, object], subject: TracedSubject) -> bool:
-    return all([*map(type, parts_of(key))] == [*map(type, subject.parts)] for key in entries)
+def _could_have(log: RunLog, agent: int, name: str, entries: Mapping[object, object], subject: TracedSubject) -> bool:
+    """Return whether the keys of the attribute `name` identify the same kind of thing as `subject`."""
+    has_same_types = all([*map(type, parts_of(key))] == [*map(type, subject.parts)] for key in entries)
+    return has_same_types and any(map(subject.is_named, {name, *key_names(log, agent, name)}))
 
 
 def _key_text(log: RunLog, agent: int, name: str, key: object) -> str:

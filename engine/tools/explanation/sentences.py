@@ -83,7 +83,7 @@ def describe_fault(log: RunLog, fault: int) -> str:
     end = faults.end_of(fault)
     if end is None:
         return text
-    if isinstance(faults.commands[fault], c.Crash) and log[end][TIME] == log[fault][TIME]:
+    if isinstance(faults.commands[fault], c.Crash) and time_of(log, end) == time_of(log, fault):
         return f"{text}, with an immediate restart"
     return f"{text}, until {time_of(log, end)}"
 

@@ -67,10 +67,10 @@ class TracedSubject(NamedTuple):
         if isinstance(value, Mapping):
             return any(self.is_entry(key, one) for key, one in value.items())
         if type(value) is int:
-            return value == self.parts[0] and self._is_name_of(0, name)
+            return value == self.parts[0] and self.is_named(name)
         if isinstance(value, COLLECTIONS):
             return any(map(self.is_key, value))
-        if type(value) is tuple and len(self.parts) == 1 and self._is_name_of(0, name):
+        if type(value) is tuple and len(self.parts) == 1 and self.is_named(name):
             return self.parts[0] in value
         if not isinstance(value, SCALARS) and (fields := record_fields(value)):
             return self.is_in(fields)
@@ -96,8 +96,9 @@ class TracedSubject(NamedTuple):
         before, after = (self.is_value(change.attribute, value) for value in (change.before, change.after))
         return before != after if isinstance(change.after, Set | list | deque) else before or after
 
-    def _is_name_of(self, position: int, name: str) -> bool:
-        return any(are_alike(name, known) for known in self.names[position])
+    def is_named(self, name: str) -> bool:
+        """Return whether a field or an attribute called `name` carries the first part of the identifier."""
+        return any(are_alike(name, known) for known in self.names[0])
 
 
 def message_fields(log: RunLog, message: Any, receiver: int) -> list[tuple[str, Any]]:

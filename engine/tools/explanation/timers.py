@@ -39,3 +39,8 @@ class TimerLog:
         return [
             timer for timer in self.ended.get(crash, ()) if timer[TARGET] == agent and timer[MESSAGE] not in renewed
         ]
+
+    def is_set_after(self, timer: Event, index: int) -> bool:
+        """Return whether the agent of `timer` set one of the same name after the event `index`."""
+        later = (other for event, timers in self.started.items() if event > index for other in timers)
+        return any((other[TARGET], other[MESSAGE]) == (timer[TARGET], timer[MESSAGE]) for other in later)
