@@ -58,8 +58,8 @@ class ReloadReport(NamedTuple):
         """A sentence for each verdict that has changed."""
         liveness = {one.invariant for one in self.liveness}
         safety = [
-            f"{row.name}{f' in {results.place}' if results.place else ''} at {brief_duration(results.recorded.now)}: "
-            f"{row.recorded} → {row.replayed}"
+            f"{row.name}{f' in {results.place}' if results.place else ''} "
+            f"up to {brief_duration(results.recorded.now)}: {row.recorded} → {row.replayed}"
             for results in (*self.at_moment, *self.at_ends)
             for row in results.changed_verdicts()
             if row.name not in liveness

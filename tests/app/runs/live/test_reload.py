@@ -82,12 +82,12 @@ def test_an_unchanged_file_is_not_loaded_again(path):
 def test_the_run_is_that_of_the_edited_file_with_the_same_faults(path):
     run = Run(path, OUTAGE)
     edit(path, *FIX)
-    assert run.reload().describe() == ["1 verdict changed:", "  unique at 6s: violated → OK"]
+    assert run.reload().describe() == ["1 verdict changed:", "  unique up to 6s: violated → OK"]
     expected = launch(path, {}, 3, OUTAGE)
     expected.run(until=6)
     assert (run.driver.sim.now, run.driver.sim.digest) == (6 * SECOND, expected.digest)
     edit(path, *FIX[::-1])
-    assert run.reload().changed_verdicts == ["unique at 6s: OK → violated"]
+    assert run.reload().changed_verdicts == ["unique up to 6s: OK → violated"]
 
 
 def test_a_comment_changes_nothing_and_later_commands_still_run(path):
@@ -113,8 +113,8 @@ def test_all_branches_and_the_future_of_a_rewound_run_are_kept(path, moment):
     run.go_to(moment)
     edit(path, *FIX)
     report = run.reload()
-    at_moment = ["unique at 5s: violated → OK"] if moment == 5 else []
-    at_ends = [f"unique in branch {number} at {end}s: violated → OK" for number, end in ((1, 6), (2, 8))]
+    at_moment = ["unique up to 5s: violated → OK"] if moment == 5 else []
+    at_ends = [f"unique in branch {number} up to {end}s: violated → OK" for number, end in ((1, 6), (2, 8))]
     assert report.changed_verdicts == [*at_moment, *at_ends]
     history = run.driver.history
     assert (history.branch.number, history.sim.now, history.is_behind) == (2, moment * SECOND, True)
@@ -273,7 +273,7 @@ def test_a_module_that_only_a_handler_imports_is_loaded_again(path, monkeypatch)
     run = Run(path)
     edit(helper, "0", "1")
     os.utime(helper, (time.time() + 1,) * 2)  # the clock of a file system is coarse
-    assert run.reload().changed_verdicts == ["unique at 6s: violated → OK"]
+    assert run.reload().changed_verdicts == ["unique up to 6s: violated → OK"]
 
 
 def test_an_edited_module_is_loaded_again_and_an_error_in_it_leaves_the_old_classes(path):
@@ -290,6 +290,6 @@ def test_an_edited_module_is_loaded_again_and_an_error_in_it_leaves_the_old_clas
     run.driver.sim.restore(run.driver.sim.checkpoint())  # pickle requires the classes that the run was started with
     edit(helper, "1 / 0", "pass")
     edit(helper, *FIX)
-    assert run.reload().changed_verdicts == ["unique at 6s: violated → OK"]
+    assert run.reload().changed_verdicts == ["unique up to 6s: violated → OK"]
     run.driver.sim.restore(run.driver.sim.checkpoint())
     assert load_if_edited(run.session.scenario, type(run.driver.sim.scenario)) is None

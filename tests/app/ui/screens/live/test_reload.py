@@ -27,7 +27,7 @@ async def test_key_reload_reports_the_changed_verdict_and_a_reset_then_starts_wi
         edit(path, *FIX)
         await press(pilot, "U")
         await until(pilot, lambda: isinstance(app.screen, ReloadReportDialog))
-        assert "unique at 6s: violated → OK" in screen_text(app)
+        assert "unique up to 6s: violated → OK" in screen_text(app)
         await press(pilot, "enter")
         sim = live(app).sim
         assert (sim.now, len(sim.commands), bool(sim.invariant_checker.broken)) == (6 * SECOND, 2, False)
