@@ -1,1 +1,1 @@
-"""What several kinds of part use: the rules that each declares, navigation, and common pieces of pictures."""
+"""Code that several kinds of part share: their rules, navigation, and common pieces of pictures."""
