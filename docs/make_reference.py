@@ -157,10 +157,7 @@ def network_reference() -> str:
     return table(DECLARATION_COLUMNS["Parameters"], map(parameter_row, specs(NetworkParams)))
 
 
-FAULT_ORDER = (
-    "{next-fault} runs these faults in turn, and repairs each before the next. If you inject them yourself, "
-    "[repair](../interface.md#faults) each one before the next."
-)
+FAULT_ORDER = "{next-fault} injects and [repairs](../interface.md#faults) these faults, one at a time."
 
 
 def scenario_guide(name: str) -> dict[str, str]:
