@@ -29,7 +29,7 @@ GUIDE = Guide(
         "✕": "the agent is down; dots continue its row",
         "┊": "across the rows: the start and the end of a partition. A letter after each name is the agent's side",
         "☠": "after a name: the agent is Byzantine",
-        "╸ ─": "below the rows: the timer that the market waits for. `━` is the time left",
+        "━ ╸ ─": "below the rows: the timer that the market waits for. `━` is the time left",
         "▸ ·": "on the board: a task that is open for bids, and any other open task",
         "!": "the lease expired before the result arrived. On the board: a lease is about to expire",
         "▓ ░": "on the board: finished and remaining work",

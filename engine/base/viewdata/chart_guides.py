@@ -37,6 +37,7 @@ BLOCK_TREE = ChartGuide(
     "with the latest justified checkpoint. Each side of a partition has its own band of rows.",
     {
         "#": "a block's height",
+        "=": "in the legend: what a block's label means",
         "━ ┳ ┃ ┣ ┗ ┻ ┛ ┏ ┓ ┫ ╋ ╺ ╸ ╻ ╹": "links from blocks to their parents",
         "═": "a link between final blocks",
         "■": "a block of the main chain, when the tree is zoomed out",

@@ -72,6 +72,6 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["decided"],
     bounded_state=(600, "partition p-1,a-1,l-1 | *"),
-    conditional="unsafe backlog retain",
+    conditional="unsafe backlog retain backoff",
     picture=("", 3.45),
 )
