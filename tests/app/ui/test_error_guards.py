@@ -13,7 +13,6 @@ from textual.app import ComposeResult
 from textual.events import Callback
 from textual.widgets import Input, OptionList, Static
 
-from app.base.recovery import watchdog
 from app.base.recovery.internal_errors import describe_error
 from app.base.recovery.safe_frames import build_frame
 from app.ui.application import SwarmscopeApp
@@ -22,6 +21,7 @@ from app.ui.screens.live.screen import LiveScreen
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from tests.support.app import Clock, forward, live, open_live_screen, press, screen_text, send, settle, toasts, write
+from tests.support.endless_loop import ENDLESS_LOOP
 from widgets.kit.drawing import Drawing
 
 SOURCE = '''
@@ -104,17 +104,15 @@ async def test_a_view_that_raises_shows_an_error_only_in_its_pane(
 
 
 @pytest.mark.integration
-async def test_an_agent_in_an_endless_loop_fails_and_the_screen_responds(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(watchdog, "TIMEOUT_S", 0.2)
+async def test_an_agent_in_an_endless_loop_fails_and_the_screen_responds(tmp_path: Path) -> None:
     file = tmp_path / "circle.py"
     file.write_text(
         "from scenarios.gossip.gossiper import Gossiper\n"
         "from scenarios.gossip.scenario import Gossip\n"
         "class Circling(Gossiper):\n"
         "    def on_timer(self, name):\n"
-        "        while self.id == 2: pass\n"
+        "        if self.id == 2:\n"
+        f"            {ENDLESS_LOOP}\n"
         "class Circle(Gossip):\n"
         "    name = 'circle'\n"
         "    def create(self, name, role): return Circling(self.params)\n",

@@ -11,6 +11,7 @@ from app.entry.commandline import check
 from app.entry.commandline.check import CHECKS, Check, Subject
 from app.entry.commandline.cli import main
 from scenarios.registry import find
+from tests.support.endless_loop import ENDLESS_LOOP
 from tests.support.spawning import Delegation
 
 SOUND = '''\
@@ -121,11 +122,8 @@ def test_a_reported_script_reproduces_the_problem(write: Write, capsys: pytest.C
 
 
 @pytest.mark.integration
-def test_an_infinite_loop_is_reported_and_ends_the_checks(
-    write: Write, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(check, "EVENT_TIMEOUT_S", 0.2)
-    file = write("circle.py", SOUND.replace("        self.heard += 1\n", "        while True:\n            pass\n"))
+def test_an_infinite_loop_is_reported_and_ends_the_checks(write: Write, capsys: pytest.CaptureFixture[str]) -> None:
+    file = write("circle.py", SOUND.replace("        self.heard += 1\n", f"        {ENDLESS_LOOP}\n"))
     assert main(["check", file, "--json"]) == 1
     *_, last = json.loads(capsys.readouterr().out)["checks"]
     assert last["name"] == "undisturbed"

@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 
 import swarmscope
-from app.base.recovery import watchdog
 from app.entry.commandline.cli import main
 from app.runs.hunts.budget import Budget
 from app.runs.hunts.runner import Hunt, HuntSpec
@@ -22,6 +21,7 @@ from app.runs.rewinding.explainer import Explainer
 from engine.base.errors import ParameterError
 from engine.tools.explanation.symptom import violated
 from tests.support.cli import command_error, command_output
+from tests.support.endless_loop import ENDLESS_LOOP
 from tests.support.recordings import assert_reproduces
 
 
@@ -252,9 +252,8 @@ def test_the_former_python_names_still_work() -> None:
 
 
 @pytest.mark.slow
-def test_a_stuck_handler_is_a_violation(faulty: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(watchdog, "TIMEOUT_S", 0.3)
-    rewrite(faulty, "self.yes_voters: dict[int, set[int]] = {}", "while True: pass")
+def test_a_stuck_handler_is_a_violation(faulty: str) -> None:
+    rewrite(faulty, "self.yes_voters: dict[int, set[int]] = {}", ENDLESS_LOOP)
     [row] = swarmscope.hunt(faulty, budget=1, jobs=1)
     assert row["invariant"] == "no-code-raises" and "did not return" in row.sim.failures[0].error
 

@@ -14,6 +14,7 @@ from app.base.storage.files import shell_quote
 from app.base.system.worker_pool import WorkerPool
 from app.entry.commandline.cli import main
 from engine.tools.sweep.plan import Job
+from tests.support.endless_loop import ENDLESS_LOOP
 
 
 def output_of(capsys: pytest.CaptureFixture[str], *args: str, status: int = 0) -> str:
@@ -57,12 +58,9 @@ def test_rows_do_not_depend_on_the_number_of_processes(
 
 
 @pytest.mark.integration
-def test_a_handler_that_never_ends_fails_and_the_sweep_continues(faulty: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("app.base.recovery.watchdog.TIMEOUT_S", 0.2)
+def test_a_handler_that_never_ends_fails_and_the_sweep_continues(faulty: str) -> None:
     file = Path(faulty)
-    file.write_text(
-        file.read_text("utf-8").replace("self.yes_voters: dict[int, set[int]] = {}", "while True: pass"), "utf-8"
-    )
+    file.write_text(file.read_text("utf-8").replace("self.yes_voters: dict[int, set[int]] = {}", ENDLESS_LOOP), "utf-8")
     main(["sweep", faulty, "--seeds", "1", "--jobs", "1", "--out", "out"])
     assert json.loads(Path("out/results.jsonl").read_text("utf-8"))["failures"]
 

@@ -16,6 +16,7 @@ from app.entry.site.importer import PackImporter
 from app.entry.site.packs import build_packs
 from app.entry.site.sources import PYODIDE_LICENCE_WHEEL, collect_sources
 from tests.support.cli import command_error
+from tests.support.endless_loop import ENDLESS_LOOP
 from tests.support.paths import ROOT
 
 SITE = Path("public")
@@ -98,9 +99,8 @@ def test_a_scenario_needs_a_name_of_its_own(capsys, write, file, name, message):
 
 
 @pytest.mark.integration
-def test_a_scenario_that_would_freeze_the_menu_is_refused(capsys, write, monkeypatch):
-    monkeypatch.setattr("app.base.recovery.watchdog.TIMEOUT_S", 0.2)
-    write("spin.py", re.sub(r"(def on_timer.*\n)", r"\1        while True: pass\n", ELECTION.read_text("utf-8")))
+def test_a_scenario_that_would_freeze_the_menu_is_refused(capsys, write):
+    write("spin.py", re.sub(r"(def on_timer.*\n)", rf"\1        {ENDLESS_LOOP}\n", ELECTION.read_text("utf-8")))
     assert "spin.py would freeze the site" in command_error(capsys, "site", "public", "--scenario", "spin.py")
     assert not SITE.exists()
 

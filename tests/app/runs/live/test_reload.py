@@ -7,7 +7,6 @@ import time
 import pytest
 from msgspec.structs import replace
 
-from app.base.recovery import watchdog
 from app.runs.live.edited_file import load_if_edited
 from app.runs.live.launch import start_session
 from app.runs.live.reload import Reload
@@ -25,6 +24,7 @@ from scenarios.launch import launch, read_script
 from scenarios.registry import find
 from tests.support.app import Clock
 from tests.support.edited_scenario import COUNTDOWN, FIX, OUTAGE, edit, write_scenario
+from tests.support.endless_loop import ENDLESS_LOOP
 
 pytestmark = pytest.mark.integration
 
@@ -240,24 +240,23 @@ def test_an_added_invariant_is_reported(path, short_follow_ups):
         ("DURABLE = ()", "DURABLE = (", "line 5: SyntaxError"),
         ("DURABLE = ()", "import no_such_module", "ModuleNotFoundError"),
         ("DURABLE = ()", "raise SystemExit", "SystemExit"),
-        ("DURABLE = ()", "while True: pass", "did not return"),
+        ("DURABLE = ()", ENDLESS_LOOP, "did not return"),
         ("class Client(", "class Other(", "NameError"),
         ("class Tickets(Scenario)", "class Tickets", "defines no scenario"),
         ("clients", "users", "clients"),
         ("self.round = 0", "1 / 0", "ZeroDivisionError"),
-        ("self.round = 0", "while True: pass", "did not return"),
+        ("self.round = 0", ENDLESS_LOOP, "did not return"),
         ('self.ctx.set_timer("take", SECOND)', "1 / 0", r"c1 failed at 0s: ZeroDivisionError.*tickets.py, line 36"),
-        ('self.ctx.set_timer("take", SECOND)', "while True: pass", "c1 failed at 0s: StuckError"),
+        ('self.ctx.set_timer("take", SECOND)', ENDLESS_LOOP, "c1 failed at 0s: StuckError"),
         ("self.ticket += 1", "self.tickets += 1", "server failed at 1.*AttributeError"),
         ("first = memory", "first = memo", "NameError"),
     ],
 )
-def test_a_file_with_an_error_leaves_the_run_as_it_was(path, monkeypatch, old, new, reason):
+def test_a_file_with_an_error_leaves_the_run_as_it_was(path, old, new, reason):
     run = Run(path, OUTAGE, clients=2)
     digest = run.driver.sim.digest
     edit(path, old, new)
-    with monkeypatch.context() as patch, pytest.raises(SwarmscopeError, match=reason):
-        patch.setattr(watchdog, "TIMEOUT_S", 0.3 if "while" in new else watchdog.TIMEOUT_S)
+    with pytest.raises(SwarmscopeError, match=reason):
         run.reload()
     assert run.driver.sim.digest == digest
     run.go_to(1)
