@@ -2,13 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from engine.base.tone import Tone
-
-if TYPE_CHECKING:
-    pass
-
 
 GLYPHS: dict[str, tuple[str, Tone]] = {
     "crash": ("✕", "bad"),
