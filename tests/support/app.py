@@ -10,6 +10,7 @@ from typing import Any
 from textual.app import App
 from textual.events import Key, MouseEvent
 from textual.keys import key_to_character
+from textual.notifications import Notification
 from textual.pilot import Pilot
 from textual.widget import Widget
 
@@ -28,6 +29,7 @@ from engine.simulation import Simulation
 
 Preview.START_DELAY_S = 0.001
 keystrokes.KEY_TIMEOUT_S = comparison.SEARCH_BUDGET_S = 60.0  # results must not depend on the machine's speed
+Notification.time_left = property(lambda _: 3600.0)  # Textual would drop a notification after a few real seconds
 
 WIDE, NARROW = (120, 40), (80, 24)
 SMALL = {"agents": 6, "topology": "ring"}

@@ -249,7 +249,7 @@ class Broken(Scenario):
 def test_a_view_that_raises_shows_its_error_and_the_run_continues(
     terminal: Open, write: Callable[[str, str], str]
 ) -> None:
-    here = terminal("play", write("broken.py", BROKEN_VIEW))
+    here = terminal("play", write("broken.py", BROKEN_VIEW), "--seed", "7")
     here.wait_for("stage cannot be shown; RuntimeError: the curtain fell (broken.py, line 20", "done")
     here.press("q")
     assert here.status() == 70
@@ -280,7 +280,7 @@ def test_invalid_arguments_are_reported_before_the_screen_opens(
 
 
 def test_an_agent_that_raises_does_not_end_the_run(terminal: Open, relay: str) -> None:
-    here = terminal("play", relay, "-p", "stumble=yes")
+    here = terminal("play", relay, "-p", "stumble=yes", "--seed", "7")
     here.wait_for("stumbled")
     here.press("q")
     assert here.status() == 0

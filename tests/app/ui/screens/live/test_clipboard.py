@@ -102,6 +102,7 @@ def test_inside_tmux_the_text_is_also_copied_to_its_buffer(monkeypatch: pytest.M
     program = tmp_path / "tmux"
     program.write_text(f'#!/bin/sh\necho "$@" > {tmp_path}/asked\ncat > {tmp_path}/given\n')
     program.chmod(0o755)
+    monkeypatch.setattr(clipboard, "TMUX_TIMEOUT_S", 60.0)  # the result must not depend on the machine's speed
     monkeypatch.setenv("TMUX", "/tmp/tmux-1/default,1,0")
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     assert clipboard.copy_to_tmux("one")

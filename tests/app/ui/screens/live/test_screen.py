@@ -48,6 +48,7 @@ from tests.support.app import (
     send,
     settle,
     toasts,
+    until,
     write,
 )
 from tests.support.paths import ROOT
@@ -1222,10 +1223,7 @@ async def test_virtual_time_follows_the_clock() -> None:
     async with open_live_screen(clock=clock, speed=2.0) as (screen, pilot):
         await press(pilot, "space")
         clock.pass_by(0.25)
-        for _ in range(100):
-            await pilot.pause(0.01)
-            if screen.sim.now == 500_000:
-                break
+        await until(pilot, lambda: screen.sim.now >= 500_000)
         assert screen.sim.now == 500_000
         await press(pilot, "space")
         clock.pass_by(1.0)
@@ -1242,10 +1240,7 @@ async def test_a_failed_script_command_is_reported_and_the_run_continues() -> No
     async with open_live_screen(clock=clock, speed=1.0, script=script) as (screen, pilot):
         await press(pilot, "space")
         clock.pass_by(1.0)
-        for _ in range(100):
-            await pilot.pause(0.01)
-            if screen.sim.now == 1_000_000:
-                break
+        await until(pilot, lambda: screen.sim.now >= 1_000_000)
         assert health(screen, "a-03") == Health.CRASHED
         await press(pilot, "space")
         assert "Command refused" in " ".join(line.text for line in screen.run.framer.event_lines())
@@ -1427,11 +1422,9 @@ async def test_the_palette_lists_every_action() -> None:
 async def test_the_palette_runs_the_selected_action() -> None:
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "ctrl+p", *"crash")
-        await pilot.pause(0.2)
+        await until(pilot, lambda: all(worker.is_finished for worker in pilot.app.workers if worker.node is not screen))
         await press(pilot, "enter")
-        await pilot.pause(0.2)
-        await press(pilot, "enter")
-        await pilot.pause(0.2)
+        await until(pilot, lambda: commands(screen))
         assert commands(screen) == ["crash a-01"]
 
 
