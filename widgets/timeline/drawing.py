@@ -60,7 +60,7 @@ class TimelineRenderer:
             return TimelinePicture([fit_line([], width)], [], TimeScale(1, 0), 0)
         has_branches = len(view.branches) > 1
         digits = max([len(str(row.number)) for row in shown])
-        margin = digits + 2 if has_branches else 1
+        margin = digits + 3 if has_branches else 1
         text_width = _text_width(width)
         span = max([view.now, *[row.end for row in shown]])
         scale = TimeScale(max(2, width - margin - 2 - text_width), span)
@@ -68,8 +68,9 @@ class TimelineRenderer:
         drawn = _draw_bars(view, bars, scale, focused)
         lines: list[Line] = []
         for y, (bar, cells_of_bar) in enumerate(zip(bars, drawn, strict=True)):
-            left = _branch_number(bar.row, digits, view.current) if has_branches else [(" ", "plain")]
-            line = fit_line([*left, *_merge_cells(cells_of_bar)], min(width, margin + 2 + scale.width))
+            number = _branch_number(bar.row, digits, view.current) if has_branches else []
+            pieces = [(" ", "plain"), *number, *_merge_cells(cells_of_bar)]
+            line = fit_line(pieces, min(width, margin + 2 + scale.width))
             room = width - line_cells(line)
             hidden_count = len(view.branches) - len(bars) if y == len(bars) - 1 else 0
             line += (

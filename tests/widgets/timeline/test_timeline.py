@@ -88,28 +88,29 @@ def test_the_future_is_a_light_line_and_the_end_time_is_shown() -> None:
 
 
 def test_branches_connect_to_their_parent_at_the_fork() -> None:
-    assert drawn(TREE, 60) == [
-        " 1 ├━━┯━!━━┯━─!───!─────!────┤ 140.0s of 160.0s      3 of 4",
-        " 2    │    ╰!┯━──┿───┤         from 60.0s: crash m-4, heal",
-        "▸3    │      ╰┿ loss 2▌%──┤    from 80.0s: loss 20%",
-        " 4    ╰──┤                     from 20.0s",
+    assert drawn(TREE, 61) == [
+        "  1 ├━━┯━!━━┯━─!───!─────!────┤ 140.0s of 160.0s      3 of 4",
+        "  2    │    ╰!┯━──┿───┤         from 60.0s: crash m-4, heal",
+        " ▸3    │      ╰┿ loss 2▌%──┤    from 80.0s: loss 20%",
+        "  4    ╰──┤                     from 20.0s",
     ]
-    assert drawn(TREE, 120) == [
-        " 1 ├━━━━━━┯━━━!━━━━━━━━┯━─────!─────────!────────────!───────────┤ 140.0s of 160.0s"
+    assert drawn(TREE, 121) == [
+        "  1 ├━━━━━━┯━━━!━━━━━━━━┯━─────!─────────!────────────!───────────┤ 140.0s of 160.0s"
         "   marks: key events   branch 3 of 4",
-        " 2        │            ╰!━━━━┯━──────┿ heal─┤                      from 60.0s: crash m-4, heal",
-        "▸3        │                  ╰┿ loss 20%━━━━━━━━━━▌──────┤         from 80.0s: loss 20%",
-        " 4        ╰────┤                                                   from 20.0s",
+        "  2        │            ╰!━━━━┯━──────┿ heal─┤                      from 60.0s: crash m-4, heal",
+        " ▸3        │                  ╰┿ loss 20%━━━━━━━━━━▌──────┤         from 80.0s: loss 20%",
+        "  4        ╰────┤                                                   from 20.0s",
     ]
 
 
 def test_commands_are_written_where_there_is_room_between_the_glyphs() -> None:
     pair = replace(TREE, current=2, now=at(70), branches=TREE.branches[:2])
-    assert [line.split("┤")[0] for line in drawn(pair, 200)] == [
-        " 1 ├━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━┯━──────────! crash m-3──────!──────────────────────!───────────────────",
-        "▸2                                   ╰! cras▌ m-4───────────┿ heal───────",
+    assert [line.split("┤")[0] for line in drawn(pair, 201)] == [
+        "  1 ├━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━┯━──────────! crash m-3──────!──────────────────────!"
+        "───────────────────",
+        " ▸2                                   ╰! cras▌ m-4───────────┿ heal───────",
     ]
-    assert drawn(pair, 60)[1] == "▸2         ╰!▌───┿───┤         from 60.0s: crash m-4, heal"
+    assert drawn(pair, 61)[1] == " ▸2         ╰!▌───┿───┤         from 60.0s: crash m-4, heal"
 
 
 def test_a_command_that_left_no_key_event_has_a_glyph_of_its_own() -> None:
@@ -127,7 +128,7 @@ def test_the_current_branch_its_ancestors_and_the_newest_get_rows_first() -> Non
 
 
 def test_a_branch_with_a_hidden_parent_shows_their_shared_history() -> None:
-    assert drawn(TREE, 60, 1)[0].startswith("▸3 ├━━━━━!━━━!━━┿ loss 20▌───┤ 140.0s of 160.0s")
+    assert drawn(TREE, 61, 1)[0].startswith(" ▸3 ├━━━━━!━━━!━━┿ loss 20▌───┤ 140.0s of 160.0s")
     picture = TimelineRenderer().compose(TREE, 60, 1)
     assert [mark.index for _, mark in sorted(picture.bars[0].marks.items())] == [10, 150, 160]
 
@@ -135,7 +136,7 @@ def test_a_branch_with_a_hidden_parent_shows_their_shared_history() -> None:
 def test_before_the_fork_the_position_is_on_the_parent() -> None:
     lines = drawn(replace(TREE, now=at(40)), 60)
     assert [POSITION in line for line in lines] == [True, False, False, False]
-    assert [line[0] for line in lines] == [" ", " ", "▸", " "]
+    assert [line[1] for line in lines] == [" ", " ", "▸", " "]
 
 
 def test_the_most_important_key_event_of_a_column_is_drawn() -> None:
@@ -398,7 +399,7 @@ async def test_arrows_seek_and_switch_branches() -> None:
         app.timeline.focus()
         await pilot.pause()
         assert "←→ time" in lines(app)[0]
-        step = TimeScale(61, at(184.2)).step
+        step = TimeScale(60, at(184.2)).step
         await pilot.press("left", "right", "shift+left")
         assert [time for *_, time, _ in app.requests] == [at(100) - step, at(100) + step, at(100) - 10 * step]
         await pilot.press("shift+right", "up", "down", "escape")

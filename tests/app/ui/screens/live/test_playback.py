@@ -475,6 +475,8 @@ async def test_the_screen_names_the_branch_that_a_command_would_start() -> None:
         await press(pilot, "escape", "c")
         assert screen.driver.history.branch.number == 2
         assert "→ branch" not in screen_text(screen.app)
+        await press(pilot, "x", "comma")
+        assert "c → branch 3 ▸1 ├" in screen_text(screen.app)
 
 
 @pytest.mark.integration
