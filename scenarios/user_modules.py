@@ -6,6 +6,7 @@ import sys
 import sysconfig
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import cache
 from pathlib import Path
 from types import ModuleType
 
@@ -80,5 +81,11 @@ def _editable_path(name: str) -> Path | None:
     if location is None:
         return None
     path = Path(location).absolute()
-    is_library = not _LIBRARY_FOLDERS.isdisjoint(path.parts) or path.is_relative_to(sysconfig.get_path("stdlib"))
+    is_library = not _LIBRARY_FOLDERS.isdisjoint(path.parts) or path.is_relative_to(_standard_library())
     return None if is_library else path
+
+
+@cache
+def _standard_library() -> str:
+    """Return the folder of the standard library. Looking it up for each loaded module would delay every reload."""
+    return sysconfig.get_path("stdlib")
