@@ -83,7 +83,7 @@ def terminal_updates(name: str, seconds: float) -> float:
 
 
 def virtual_seconds(screen: str) -> float:
-    return parse_duration(re.search(r" t (\S+)", screen)[1]) / SECOND
+    return parse_duration(re.search(r" time (\S+)", screen)[1]) / SECOND
 
 
 def relative_speed(name: str, seen: dict) -> float:
@@ -93,7 +93,7 @@ def relative_speed(name: str, seen: dict) -> float:
 
 
 def measure_demo(tab: SiteTab, name: str, seconds: float) -> Iterator[Figure]:
-    tab.follow(f"#{name}?seed=7", until=rf"\A.* {name} .* t [\d.,]+s")
+    tab.follow(f"#{name}?seed=7", until=rf"\A.* {name} .* time [\d.,]+s")
     assert tab.size == SIZE, tab.size
     tab.page.wait_for_timeout(1000 * WARM_UP_S)
     seen = tab.page.evaluate(WATCH_PAGE, seconds)

@@ -15,6 +15,7 @@ from tests.benchmarks import (
     __main__ as command,
 )
 from tests.benchmarks import (
+    call_list,
     checkpoints,
     demos,
     engine,
@@ -32,6 +33,7 @@ from tests.benchmarks import (
     node_hunting,
     protocols,
     raft_load,
+    real_nodes,
     screen_memory,
     seek,
     setup_time,
@@ -244,6 +246,16 @@ def test_judging() -> None:
 @pytest.mark.slow
 def test_long_log() -> None:
     assert_sound(long_log.measure(entries=400, moments=3))
+
+
+@pytest.mark.slow
+def test_call_list() -> None:
+    assert_sound(call_list.measure())
+
+
+@pytest.mark.slow
+def test_real_nodes() -> None:
+    assert_sound(real_nodes.measure())
 
 
 @pytest.mark.integration

@@ -15,6 +15,7 @@ from app.ui.screens.live.dialogs.export import FORMAT_LABELS
 from engine.base.duration import NEVER
 from scenarios.launch import read_script
 from scenarios.registry import names
+from tests.benchmarks import static_site
 from tests.support.browser import SITE_PATH, SiteTab, new_window
 from tests.support.paths import ROOT
 from tests.support.primitives import CHECKS
@@ -126,7 +127,7 @@ def test_a_tutorial_and_a_dropped_recording_survive_a_reload(window, site, tmp_p
     tab.press("m", until="Saved runs")
     tab.click("Saved runs", until="Raft, seed 41")
     tab.press("/", *"raft")
-    tab.wait_until(lambda: "Gossip" not in tab.text)
+    tab.wait_until(lambda: "Search raft" in tab.text and not re.search("(?<!Return to )Gossip", tab.text))
     tab.press("Enter", until="raft .* seed 41")
 
 
@@ -145,10 +146,10 @@ def test_the_application_runs_without_storage(window, site):
 @pytest.mark.slow
 def test_rewinding_branches_help_and_resizing(window, site):
     tab = SiteTab(window, f"{site}#election?seed=7")
-    tab.wait_for(r"election .* t (?!0\.00s)[\d.]+s")
+    tab.wait_for(r"election .* time (?!0\.00s)[\d.]+s")
     tab.press("Space", "Home", until=r"time 0\.00s")
-    tab.press("c", until="2 of 2")
-    tab.press("x", until="1 of 2")
+    tab.press("c", until="▸2 ╰")
+    tab.press("x", until="▸1 ├")
     tab.press("?", until="│ Leader election")
     tab.press("Escape", until="q Quit")
     tab.page.set_viewport_size({"width": 600, "height": 360})
@@ -234,3 +235,11 @@ def test_every_tutorial_and_experiment_starts_as_in_a_terminal(window, site):
     del variables["digests"]["workflow incident"]
     assert in_browser == variables["digests"]
     assert all(digest.isalnum() for digest in in_browser.values())
+
+
+@pytest.mark.slow
+def test_the_benchmark_of_a_demo_reads_the_clock_on_the_screen(window, site):
+    tab = SiteTab(window, site)
+    tab.wait_for("Proof of work")
+    speed, *_, speed_during_crash = static_site.measure_demo(tab, "pbft", seconds=2)
+    assert speed.value > 0 and speed_during_crash.value > 0
