@@ -6,7 +6,7 @@ import gzip
 import io
 import json
 import zlib
-from base64 import b64encode
+from base64 import urlsafe_b64encode
 from http import HTTPStatus
 from typing import Any
 
@@ -114,10 +114,10 @@ def _parse_json(data: bytes) -> ExportTraceServiceRequest:
 
 
 def _convert_ids(fields: dict[str, Any]) -> dict[str, Any]:
-    """Convert the ids among `fields` from hexadecimal, which OTLP uses, to base64, which protobuf expects."""
+    """Convert the ids among `fields` from hexadecimal, which OTLP uses, to URL-safe base64, which protobuf expects."""
     for name in _ID_FIELDS.intersection(fields):
         try:
-            fields[name] = b64encode(bytes.fromhex(fields[name] or "")).decode()
+            fields[name] = urlsafe_b64encode(bytes.fromhex(fields[name] or "")).decode()
         except (ValueError, TypeError):
             raise RequestError(HTTPStatus.BAD_REQUEST, f"a {name} is not hexadecimal, as OTLP requires") from None
     return fields
