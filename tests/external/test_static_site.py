@@ -153,7 +153,7 @@ def test_rewinding_branches_help_and_resizing(window, site):
     tab.press("?", until="│ Leader election")
     tab.press("Escape", until="q Quit")
     tab.page.set_viewport_size({"width": 600, "height": 360})
-    tab.wait_until(lambda: tab.size[1] < 30 and "election" in tab.text.splitlines()[0] and "q Quit" in tab.text)
+    tab.wait_until(lambda: tab.size[1] < 30 and "election" in tab.text.splitlines()[0] and "? Help" in tab.text)
     tab.press("m", until="THIS SITE")
     tab.press("q")
     tab.page.wait_for_selector("#ended")
