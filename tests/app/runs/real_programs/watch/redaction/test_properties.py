@@ -18,6 +18,7 @@ from app.runs.real_programs.watch.redis_streams.workers import RedactedLogs
 from tests.support.watching import tool_call
 
 MARK = "7777"  # in every leaf of a secret value, and nowhere else
+RANDOM_HASH = re.compile(r'"(?:fingerprint|work)":"[0-9a-f]{16}"')  # its key is random, so it can contain MARK
 PUBLIC = "Oslo"
 NAMES = ("credentials", "password", "apiKey", "X-Api-Key", "client_secret", "Authorization", "db.auth", "API Key")
 AWKWARD = ('"', "'", "\\", "}", "]", "{", "[", ", ", ": ", "\n", " ", "é", '", "', "%22", "x")
@@ -163,7 +164,7 @@ def through_redis(documents):
 def test_no_source_records_a_part_of_a_secret(source, seed):
     for case in range(8):
         recorded = msgspec.json.encode(source(Documents(f"{seed}/{case}"))).decode()
-        assert MARK not in re.sub(r'"fingerprint":"\w+"', "", recorded), case
+        assert MARK not in RANDOM_HASH.sub("", recorded), case
 
 
 @pytest.mark.parametrize("seed", SEEDS)
