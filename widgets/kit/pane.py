@@ -1,4 +1,4 @@
-"""The frame of a pane: a title bar with its number, title, view names and a hint at the right end."""
+"""A pane: a box whose title bar has its number, title, view names and a hint at the right end."""
 
 from __future__ import annotations
 
@@ -9,25 +9,25 @@ from textual.message import Message
 from textual.reactive import reactive
 from textual.widget import Widget
 
+from widgets.kit import frame
 from widgets.kit.clickable import hint_line
 from widgets.kit.drawing import Drawing
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip, line_cells
 
 NEXT_VIEW_HINT = "`v` Next view"
-RULE = "│"
-CORNER_HEIGHT = 2  # rows of each corner of the highlight frame
+CORNER_HEIGHT = 2  # rows of each corner of the highlight frame of a pane without a box
 
 
 class Pane(Drawing):
-    """A title bar above a body. The bar is heavy while the pane has the focus, and `number` is the key that focuses it.
+    """A body in a box, which has the accent colour while the pane has the focus. `number` is the key that focuses it.
 
+    In a small terminal the stylesheet leaves no room for the box, and the pane has only a title bar.
     `zoomed` only sets the class `-zoomed`. The stylesheet and the screen do the rest.
     """
 
     DEFAULT_CSS = """
-    Pane { padding: 1 1 0 1; layout: vertical; overflow: hidden hidden; }
-    Pane.-ruled { padding: 1 1 0 2; }
+    Pane { padding: 1; layout: vertical; overflow: hidden hidden; }
     Pane > * { height: 1fr; width: 1fr; }
     """
 
@@ -44,7 +44,7 @@ class Pane(Drawing):
     """The columns reserved for the corner text. If fewer are left, the title bar does not list the views."""
     zoomed: reactive[bool] = reactive(False, toggle_class="-zoomed", repaint=False)
     has_left_rule: reactive[bool] = reactive(False, toggle_class="-ruled")
-    """Whether a vertical line in its first column separates the pane from the one to its left."""
+    """Whether another pane is to its left. A pane without a box then has a vertical line in its first column."""
 
     def __init__(
         self,
@@ -65,7 +65,7 @@ class Pane(Drawing):
         self._notice = self._filter_summary = ""
         self._highlighted = False
         self._title_bar: LeanStrip | None = None
-        self._blank: LeanStrip | None = None
+        self._lines: dict[int, LeanStrip] = {}  # of the frame below the title bar
         self._view_spans: list[tuple[int, int, str]] = []  # start column, end column, view name
 
     @property
@@ -103,7 +103,7 @@ class Pane(Drawing):
 
     @property
     def highlighted(self) -> bool:
-        """Whether the pane is framed by four corners, as when a tutorial refers to it."""
+        """Whether the pane has a heavy frame, as when a tutorial refers to it."""
         return self._highlighted
 
     @highlighted.setter
@@ -163,33 +163,52 @@ class Pane(Drawing):
         self.clear_cache()
 
     def clear_cache(self) -> None:
-        self._title_bar = self._blank = None
+        self._title_bar = None
+        self._lines = {}
+
+    @property
+    def is_boxed(self) -> bool:
+        """Whether the stylesheet leaves a row for the bottom of a box."""
+        return self.styles.padding.bottom > 0
+
+    @property
+    def _is_active(self) -> bool:
+        return self.has_focus_within or self._highlighted
+
+    @property
+    def _frame(self) -> frame.Frame:
+        if self.is_boxed:
+            is_heavy = self._highlighted or (self.app.no_color and self.has_focus_within)
+            return frame.HEAVY_BOX if is_heavy else frame.BOX
+        if self._highlighted:
+            return frame.HIGHLIGHTED_RULE
+        if self.has_left_rule:
+            return frame.HEAVY_RULE_WITH_DIVIDER if self.has_focus_within else frame.RULE_WITH_DIVIDER
+        return frame.HEAVY_RULE if self.has_focus_within else frame.RULE
 
     def draw_line(self, y: int) -> LeanStrip:
-        """Return the title bar for line 0, and otherwise the background around the body."""
-        width = self.outer_size.width
-        if self._highlighted and y:
-            return self._draw_corners(y, width, self.outer_size.height)
-        if y:
-            if self._blank is None:
-                self._blank = self.strip([(RULE, "faint")] if self.has_left_rule else [], width)
-            return self._blank
-        if self._title_bar is None:
-            self._title_bar = self.strip(self._draw_title_bar(width), width)
-        return self._title_bar
+        """Return the title bar for line 0, and otherwise the frame around the body."""
+        if not y:
+            if self._title_bar is None:
+                width = self.outer_size.width
+                self._title_bar = self.strip(self._draw_title_bar(width), width)
+            return self._title_bar
+        if y not in self._lines:
+            width, height = self.outer_size
+            self._lines[y] = self.strip(self._draw_edges(y, width, height), width)
+        return self._lines[y]
 
-    def _draw_corners(self, y: int, width: int, height: int) -> LeanStrip:
-        """Draw line `y` of the highlight frame, which uses the blank columns beside the body."""
-        last = height - 1
-        if y == last:
-            left, right = "┗", "┛"
-        elif y <= CORNER_HEIGHT or y >= last - CORNER_HEIGHT:
-            left = right = "┃"
-        else:
-            left, right = RULE if self.has_left_rule else " ", " "
-        return self.strip(
-            [(left, "faint" if left == RULE else "accent"), (" " * (width - 2), "plain"), (right, "accent")], width
-        )
+    def _draw_edges(self, y: int, width: int, height: int) -> Line:
+        """Draw line `y` of the frame, which is below the title bar."""
+        edges, last = self._frame, height - 1
+        if self.is_boxed:
+            ink = "accent" if self._is_active else "faint"
+            return edges.bottom(width, ink) if y == last else edges.sides(width, ink)
+        if self._highlighted and y == last:
+            return edges._replace(dash=" ").bottom(width, "accent")
+        if self._highlighted and not CORNER_HEIGHT < y < last - CORNER_HEIGHT:
+            return edges.sides(width, "accent")
+        return (frame.RULE_WITH_DIVIDER if self.has_left_rule else frame.RULE).sides(width, "faint")
 
     def _redraw_title_bar(self) -> None:
         self._title_bar = None
@@ -197,23 +216,22 @@ class Pane(Drawing):
             self.refresh_lines([0])
 
     def _draw_title_bar(self, width: int) -> Line:
-        is_heavy = self.has_focus_within or self._highlighted
-        dash, ink = ("━", "accent") if is_heavy else ("─", "faint")
-        corner = ("┍" if is_heavy else "┌") if self.has_left_rule else dash
-        line: Line = [("┏" if self._highlighted else corner, ink)]
+        edges, is_active = self._frame, self._is_active
+        dash, ink = edges.dash, "accent" if is_active else "faint"
+        line: Line = [(edges.top_left, ink)]
         if self.number is not None:
-            line.append((f" {self.number}", "accent" if is_heavy else "dim"))
+            line.append((f" {self.number}", "accent" if is_active else "dim"))
         # The filter summary has priority over the title and the view names.
         reserved = cells(self._filter_summary) + 4 if self._filter_summary else 0
-        title = clip(clean(self.heading), max(0, width - 7 - reserved))
-        line.append((f" {title} ", "title!" if is_heavy else "title"))
+        title = clip(clean(self.heading), max(0, width - 6 - len(edges.top_left) - reserved))
+        line.append((f" {title} ", "title!" if is_active else "title"))
         self._view_spans = []
         if self.views:
             self._append_view_names(line, width - reserved, (dash, ink))
         room = width - 1 - line_cells(line)
         text = self._fitting_corner(room - 4)
         tail: Line = [(" ", "dim"), *text, (" ", "dim"), (dash, ink)] if text else []
-        return [*line, (dash * max(0, room - line_cells(tail)), ink), *tail, ("┓" if self._highlighted else " ", ink)]
+        return [*line, (dash * max(0, room - line_cells(tail)), ink), *tail, (edges.top_right, ink)]
 
     def _append_view_names(self, line: Line, width: int, dash: tuple[str, str]) -> None:
         """Append the names of the views to `line`, and record their columns for mouse clicks.
@@ -261,11 +279,11 @@ class Pane(Drawing):
                     self.post_message(self.ViewSelected(view))
 
     def on_descendant_focus(self) -> None:
-        """Redraw the title bar with a heavy line."""
+        """Redraw the frame with the focus."""
         self.clear_cache()
         self.refresh()
 
     def on_descendant_blur(self) -> None:
-        """Redraw the title bar with a light line."""
+        """Redraw the frame without the focus."""
         self.clear_cache()
         self.refresh()

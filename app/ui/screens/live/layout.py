@@ -18,11 +18,13 @@ from app.ui.screens.live.layout_presets import (
     MESSAGES,
     METRICS,
     OVERVIEW,
+    PRESET_ALIASES,
     PRESETS,
     Division,
     RowNeeds,
     SizeClass,
     division_for,
+    frame_rows,
     is_tabbed,
     pane_numbers,
     size_class,
@@ -56,7 +58,6 @@ class LayoutController:
         self._saved_key: tuple[str, SizeClass] = ("", "small")  # the name is empty until the first `arrange`
         self._preset = OVERVIEW
         self._substitute = AGENTS  # the last visited pane that the preset does not include
-        self._needs_full_width = True
         self._row_needs: RowNeeds | None = None  # None until the first main view is shown
         self._notice_timer: TimerHandle | None = None
         self.current = AGENTS
@@ -65,7 +66,7 @@ class LayoutController:
         self.shows_all_parts = False
         """Whether side-by-side main views have room for all their parts."""
         self.main_view_size = (0, 0)
-        """The columns and rows of each main view, without its title bar."""
+        """The columns and rows of each main view, without the rows of its frame."""
 
     def copy_from(self, other: LayoutController) -> None:
         """Start with the layout of another screen."""
@@ -99,24 +100,22 @@ class LayoutController:
         panes.tabs.update(_tab_row(self.current))
 
     def _set_main_view_size(self, width: int, height: int) -> None:
-        """Record the size of a main view with its title bar. Its parts depend on that, so a paused run is redrawn."""
-        size = width, max(0, height - 1)
+        """Record the size of a main view with its frame. Its parts depend on that, so a paused run is redrawn."""
+        size = width, max(0, height - frame_rows(self._saved_key[1]))
         if size != self.main_view_size and self._row_needs is not None:
             self._panes.container.call_later(self._host.draw, everything=True)
         self.main_view_size = size
 
     def fit_main_view(self, view: StageView, agents: int, columns: Sequence[Column], name_width: int = 0) -> None:
-        """Place the panes again if `view` needs other room. Only the first view of a run sets the heights.
+        """Place the panes for the first `view` of a run. Later views change nothing, so that the panes stay still.
 
         `columns` are those of the Agents pane, which is narrower if it leaves the secondary ones out. It is wider if
         the longest name, of `name_width` cells, needs that.
         """
-        if self._row_needs is None or view.wide != self._needs_full_width:
-            if self._row_needs is None:
-                heights = () if self._has_several_sides else view.useful_heights()
-                is_narrow = self._host.tutorial is None and any(column.is_secondary for column in columns)
-                self._row_needs = RowNeeds(heights, agents, len(self._panes.main_views), is_narrow, name_width)
-            self._needs_full_width = view.wide
+        if self._row_needs is None:
+            heights = () if self._has_several_sides else view.useful_heights()
+            is_narrow = self._host.tutorial is None and any(column.is_secondary for column in columns)
+            self._row_needs = RowNeeds(heights, agents, len(self._panes.main_views), is_narrow, name_width)
             self.arrange()
 
     def _place_panes(self, size: Size) -> Size:
@@ -128,7 +127,6 @@ class LayoutController:
         if (self._saved_name, terminal) != self._saved_key:
             self._saved_key = self._saved_name, terminal
             self._restore_preset()
-        self._host.set_class(PRESETS[self._preset].has_banner, "-banner")
         self._host.set_class(is_tabbed(self._preset, terminal, area), "-tabbed")
         division = self._division(area)
         if self.current not in pane_numbers(division):
@@ -138,8 +136,8 @@ class LayoutController:
         if self.is_zoomed:
             division = ((1, self.current),)
             sizes = {}
-        self._panes.container.set_division(division, sizes)
-        regions = lay_out(division, area.region, sizes).regions
+        self._panes.container.set_division(division, sizes, frame_rows(terminal))
+        regions = lay_out(division, area.region, sizes, frame_rows(terminal)).regions
         for number, region in regions.items():
             self._panes.by_number[number].has_left_rule = region.x > 0
         main_view = regions.get(MAIN_VIEW)
@@ -147,13 +145,11 @@ class LayoutController:
 
     def _division(self, area: Size) -> Division:
         """Return how the current preset divides `area`. The pending view needs a wide Messages pane."""
-        wide = self._needs_full_width or self._has_several_sides
         terminal = self._saved_key[1]
         division = division_for(
             self._preset,
             terminal,
             area,
-            wide=wide,
             current=self.current,
             substitute=self._substitute,
             needs=self._row_needs or RowNeeds(),
@@ -235,7 +231,7 @@ class LayoutController:
 
     def _restore_preset(self) -> None:
         """Use the preset that was last chosen for this scenario and terminal size, if there is one."""
-        preset = self._saved_layout.preset
+        preset = PRESET_ALIASES.get(self._saved_layout.preset, self._saved_layout.preset)
         if preset != self._preset and preset in PRESETS:
             self._use_preset(preset)
 
@@ -246,7 +242,7 @@ class LayoutController:
     def choose_preset(self, name: str = "") -> None:
         """Switch to the preset `name`, or to the next one if `name` is empty."""
         names = list(PRESETS)
-        self._use_preset(name or names[(names.index(self._preset) + 1) % len(names)])
+        self._use_preset(PRESET_ALIASES.get(name, name) or names[(names.index(self._preset) + 1) % len(names)])
         self.is_zoomed = False
         self._saved.save(*self._saved_key, replace(self._saved_layout, preset=self._preset))
         self.arrange()

@@ -19,10 +19,13 @@ EVENTS_ROWS = 32
 MAIN_VIEW_SHARE, MAIN_VIEW_SHARE_WITH_EVENTS = Fraction(13, 20), Fraction(5, 9)
 """The share of the overview's height that the main view gets by default, and at most."""
 EVENTS_SHARE = Fraction(3, 8)  # of the rows below a main view of the default height
-MIN_SMALL_PANE_ROWS, MAX_SMALL_PANE_ROWS = 10, 18
-"""The rows that Agents, Messages and Metrics get before the main view grows, and the most that they take from it."""
+MIN_SMALL_PANE_ROWS, MAX_SMALL_PANE_ROWS = 9, 17
+"""The rows inside Agents, Messages and Metrics before the main view grows, and the most that they take from it."""
+AMPLE_SMALL_PANE_ROWS = 13
+"""Boxes with more rows inside return some to Events, unless the agents need them."""
+ROWS_LENT_BY_EVENTS = 2  # to the frames of the boxes
 MIN_COLUMNS_FOR_NARROW_AGENTS = 120  # the pane still holds a name, a side and a state
-AGENTS_FRAME_ROWS = 2  # the title bar and the column titles
+AGENTS_HEADER_ROWS = 1  # the column titles
 COLUMNS_BESIDE_NAME = 14  # in the Agents pane: the margins, the glyphs and a state of nine cells
 MAX_AGENTS_SHARE = 33
 COMPARED_METRICS_SHARE = 44
@@ -54,18 +57,18 @@ class Preset(NamedTuple):
     description: str
     first: int = MAIN_VIEW
     replaceable: int = MESSAGES
-    has_banner: bool = False
 
 
 PRESETS = {
     "overview": Preset("overview", "the main view, Agents, Messages and Metrics", AGENTS),
-    "hero": Preset("main view", "a large main view above Events", replaceable=MAIN_VIEW),
+    "hero": Preset("main view", "a large main view above Events, for a lecture or a projector", replaceable=MAIN_VIEW),
     "messages": Preset("messages", "a large Messages pane", MESSAGES, AGENTS),
     "figures": Preset("metrics", "charts of all metrics above the main view", METRICS, MAIN_VIEW),
-    "lecture": Preset("lecture", "a large status line and few panes, for a projector", has_banner=True),
 }
 """The keys are stored in layouts.json and must not change."""
 OVERVIEW = next(iter(PRESETS))
+PRESET_ALIASES = {"lecture": "hero"}
+"""The keys that earlier releases stored, and the layouts that they now open."""
 
 _AGENTS_AND_EVENTS: Division = ((50, AGENTS), (50, EVENTS))
 _DIVISIONS: dict[tuple[str, SizeClass], Division] = {
@@ -73,11 +76,8 @@ _DIVISIONS: dict[tuple[str, SizeClass], Division] = {
     ("messages", "medium"): ((1, ((68, MESSAGES), (32, _AGENTS_AND_EVENTS))),),
     ("messages", "large"): ((1, ((58, MESSAGES), (42, ((50, MAIN_VIEW), (50, ((42, AGENTS), (58, EVENTS))))))),),
     ("figures", "medium"): ((60, METRICS), (40, ((62, MAIN_VIEW), (38, EVENTS)))),
-    ("lecture", "medium"): ((73, MAIN_VIEW), (27, ((46, MESSAGES), (54, EVENTS)))),
 }
 """The layouts other than the overview. A size class without an entry uses the entry for "medium"."""
-_NARROW_LECTURE: Division = ((82, ((44, MESSAGES), (56, MAIN_VIEW))), (18, EVENTS))
-"""The lecture layout for a main view that does not need the full width."""
 
 
 def size_class(width: int, height: int, *, small: bool) -> SizeClass:
@@ -89,6 +89,11 @@ def size_class(width: int, height: int, *, small: bool) -> SizeClass:
     return "broad" if height < LARGE_ROWS else "large"
 
 
+def frame_rows(size: SizeClass) -> int:
+    """Return the rows that the frame of a pane takes: its title bar, and the bottom of its box if it has one."""
+    return 1 if size == "small" else 2
+
+
 def is_tabbed(preset: str, size: SizeClass, area: Size) -> bool:
     """Return whether the panes are shown one at a time, under a row of tabs."""
     if preset == OVERVIEW:
@@ -97,23 +102,20 @@ def is_tabbed(preset: str, size: SizeClass, area: Size) -> bool:
 
 
 def division_for(
-    preset: str, size: SizeClass, area: Size, *, wide: bool, current: int, substitute: int, needs: RowNeeds
+    preset: str, size: SizeClass, area: Size, *, current: int, substitute: int, needs: RowNeeds
 ) -> Division:
     """Return which panes are shown in an area, and where.
 
-    `wide` is whether the main view needs the full width, `current` is the pane with the focus, and `substitute` is the
-    pane that the user visited last among those that the layout does not include.
+    `current` is the pane with the focus, and `substitute` is the pane that the user visited last among those that the
+    layout does not include.
     """
     if is_tabbed(preset, size, area):
         if preset == "hero" and current != EVENTS:
             return ((99, current), (1, EVENTS))
         return ((1, current),)
     if preset == OVERVIEW:
-        return _overview_division(area, current, needs)
-    if preset == "lecture" and not wide:
-        division = _NARROW_LECTURE
-    else:
-        division = _DIVISIONS.get((preset, size)) or _DIVISIONS[preset, "medium"]
+        return _overview_division(area, frame_rows(size), current, needs)
+    division = _DIVISIONS.get((preset, size)) or _DIVISIONS[preset, "medium"]
     return (
         division
         if substitute in pane_numbers(division)
@@ -121,36 +123,46 @@ def division_for(
     )
 
 
-def _overview_division(area: Size, current: int, needs: RowNeeds) -> Division:
+def _overview_division(area: Size, frame: int, current: int, needs: RowNeeds) -> Division:
     """Return the main view above Agents, Messages and Metrics, with Events below them if there is room.
 
-    Without that room, Events replaces the three small panes while it has the focus.
+    Without that room, Events replaces the three small panes while it has the focus. `frame` is from `frame_rows`.
     """
-    for_names = ceil(100 * (needs.name_width + COLUMNS_BESIDE_NAME) / area.width)  # a share
+    is_boxed = frame > 1
+    sides_of_box = 2 if is_boxed else 0
+    for_names = ceil(100 * (needs.name_width + COLUMNS_BESIDE_NAME + sides_of_box) / area.width)  # a share
     extra = max(0, min(for_names, MAX_AGENTS_SHARE) - 30)
     small_panes: Division = ((30 + extra, AGENTS), (39 - extra, MESSAGES), (31, METRICS))
     if needs.has_narrow_agents and area.width >= MIN_COLUMNS_FOR_NARROW_AGENTS:
-        small_panes = ((26, AGENTS), (37, MESSAGES), (37, METRICS))
-    if area.height >= EVENTS_ROWS:
-        default = int(area.height * MAIN_VIEW_SHARE_WITH_EVENTS)
-        events = ceil((area.height - default) * EVENTS_SHARE)
-        main_view = _main_view_rows(area.height - events, default, needs)
-        return _division_under_main_view(main_view, (area.height - events - main_view, small_panes), (events, EVENTS))
-    main_view = _main_view_rows(area.height, int(area.height * MAIN_VIEW_SHARE), needs)
-    return _division_under_main_view(main_view, (area.height - main_view, EVENTS if current == EVENTS else small_panes))
+        small_panes = ((27, AGENTS), (36, MESSAGES), (37, METRICS))
+    if area.height < EVENTS_ROWS:
+        main_view = _main_view_rows(area.height, int(area.height * MAIN_VIEW_SHARE), frame, needs)
+        below = EVENTS if current == EVENTS else small_panes
+        return _division_under_main_view(main_view, (area.height - main_view, below))
+    default = int(area.height * MAIN_VIEW_SHARE_WITH_EVENTS)
+    lent = ROWS_LENT_BY_EVENTS if is_boxed else 0
+    events = ceil((area.height - default) * EVENTS_SHARE) - 1 + frame - lent
+    main_view = _main_view_rows(area.height - events, default, frame, needs)
+    spare = area.height - events - main_view - frame - max(AMPLE_SMALL_PANE_ROWS, _rows_for_agents(needs))
+    events += max(0, min(lent, spare))
+    return _division_under_main_view(main_view, (area.height - events - main_view, small_panes), (events, EVENTS))
 
 
-def _main_view_rows(rows: int, default: int, needs: RowNeeds) -> int:
-    """Return how many of the `rows` that it shares with the small panes the main view gets, with its title bar.
+def _rows_for_agents(needs: RowNeeds) -> int:
+    """Return the rows that the small panes should have inside their frames."""
+    return min(MAX_SMALL_PANE_ROWS, max(MIN_SMALL_PANE_ROWS, needs.agents + AGENTS_HEADER_ROWS))
+
+
+def _main_view_rows(rows: int, default: int, frame: int, needs: RowNeeds) -> int:
+    """Return how many of the `rows` that it shares with the small panes the main view gets, with its `frame`.
 
     It gets its greatest height that leaves room for all agents, or else its least, but never more than its `default`.
     """
     if not needs.main_view:
         return default - default % needs.sides
-    wanted_below = min(MAX_SMALL_PANE_ROWS, max(MIN_SMALL_PANE_ROWS, needs.agents + AGENTS_FRAME_ROWS))
-    limit = min(default, rows - wanted_below)
-    height = max([height for height in needs.main_view if height + 1 <= limit], default=needs.main_view[0])
-    return min(default, max(height + 1, rows - MAX_SMALL_PANE_ROWS))
+    limit = min(default, rows - _rows_for_agents(needs) - frame)
+    height = max([height for height in needs.main_view if height + frame <= limit], default=needs.main_view[0])
+    return min(default, max(height + frame, rows - MAX_SMALL_PANE_ROWS - frame))
 
 
 def _division_under_main_view(share: int, *rows: Part) -> Division:

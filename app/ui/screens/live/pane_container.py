@@ -35,16 +35,18 @@ class PaneContainer(Container):
         self.sizes: dict[str, tuple[int, ...]] = {}
         self.panes = panes
         self._division: Division = ()
+        self._frame_rows = 1
         self._drag: _Drag | None = None
         self._division_layout = _DivisionLayout()
 
-    def set_division(self, division: Division, sizes: Sizes) -> None:
+    def set_division(self, division: Division, sizes: Sizes, frame_rows: int) -> None:
         """Place the panes according to `division`, with the user's `sizes` in place of its shares."""
         new_sizes = {path: tuple(lengths) for path, lengths in sizes.items()}
-        if (division, new_sizes) == (self._division, self.sizes):
+        if (division, new_sizes, frame_rows) == (self._division, self.sizes, self._frame_rows):
             return
         self._division = division
         self.sizes = new_sizes
+        self._frame_rows = frame_rows
         self._drag = None
         shown = pane_numbers(division)
         for number, pane in self.panes.items():
@@ -61,7 +63,7 @@ class PaneContainer(Container):
 
     def regions(self, size: Size) -> dict[Widget, Region]:
         """Return the region of each displayed pane in a container of `size`."""
-        regions = lay_out(self._division, size.region, self.sizes).regions
+        regions = lay_out(self._division, size.region, self.sizes, self._frame_rows).regions
         return {self.panes[number]: region for number, region in regions.items()}
 
     def _invalidate_layout(self) -> None:
@@ -72,7 +74,7 @@ class PaneContainer(Container):
     # Borders
 
     def _borders(self) -> list[Border]:
-        return lay_out(self._division, self.size.region, self.sizes).borders
+        return lay_out(self._division, self.size.region, self.sizes, self._frame_rows).borders
 
     def move_border(self, number: int, columns: int, rows: int) -> bool:
         """Move the border after a pane, or before the last pane of a row or column. Return True if it moved."""

@@ -10,8 +10,8 @@ from textual.geometry import Region, Size
 
 from app.ui.screens.live.layout_presets import MAIN_VIEW, Division
 
-MIN_PANE_SIZE = Size(20, 4)  # a title and three rows
-MIN_MAIN_VIEW_SIZE = Size(40, 7)
+MIN_PANE_SIZE = Size(20, 3)  # without the rows of the frame
+MIN_MAIN_VIEW_SIZE = Size(40, 6)
 
 Sizes = Mapping[str, Sequence[int]]
 """The lengths that the user gave to the parts of each division, by the path of that division."""
@@ -35,11 +35,16 @@ class PaneLayout(NamedTuple):
     borders: list[Border]
 
 
-def lay_out(division: Division, region: Region, sizes: Sizes, path: str = "", *, is_row: bool = False) -> PaneLayout:
-    """Divide `region` among the panes of `division`. `is_row` is whether its parts lie side by side."""
+def lay_out(
+    division: Division, region: Region, sizes: Sizes, frame: int, path: str = "", *, is_row: bool = False
+) -> PaneLayout:
+    """Divide `region` among the panes of `division`, whose frames take `frame` rows each.
+
+    `is_row` is whether its parts lie side by side.
+    """
     chosen = sizes.get(path, ())
     shares = chosen if len(chosen) == len(division) else [share for share, _ in division]
-    min_sizes = [_min_size(part, is_row=not is_row) for _, part in division]
+    min_sizes = [_min_size(part, frame, is_row=not is_row) for _, part in division]
     min_lengths = tuple([size.width if is_row else size.height for size in min_sizes])
     lengths = divide(region.width if is_row else region.height, shares, min_lengths)
     regions: dict[int, Region] = {}
@@ -51,12 +56,12 @@ def lay_out(division: Division, region: Region, sizes: Sizes, path: str = "", *,
         if isinstance(part, int):
             regions[part] = part_region
         else:
-            inner = lay_out(part, part_region, sizes, f"{path}{index}", is_row=not is_row)
+            inner = lay_out(part, part_region, sizes, frame, f"{path}{index}", is_row=not is_row)
             regions |= inner.regions
             inner_borders += inner.borders
         if index:
-            # In a row, the handle is the blank column of each pane. In a column, it is the title of the lower pane.
-            handle = Region(x - 1, y, 2, height) if is_row else Region(x, y, width, 1)
+            # The handle consists of the edges that the two panes turn to each other.
+            handle = Region(x - 1, y, 2, height) if is_row else Region(x, y + 1 - frame, width, frame)
             borders.append(Border(path, index - 1, handle, is_row, tuple(lengths), min_lengths))
         if is_row:
             x += length
@@ -65,11 +70,11 @@ def lay_out(division: Division, region: Region, sizes: Sizes, path: str = "", *,
     return PaneLayout(regions, inner_borders + borders)
 
 
-def _min_size(part: int | Division, *, is_row: bool) -> Size:
+def _min_size(part: int | Division, frame: int, *, is_row: bool) -> Size:
     """Return the smallest size of a pane or of a division."""
     if isinstance(part, int):
-        return MIN_MAIN_VIEW_SIZE if part == MAIN_VIEW else MIN_PANE_SIZE
-    widths, heights = zip(*[_min_size(inner, is_row=not is_row) for _, inner in part], strict=True)
+        return (MIN_MAIN_VIEW_SIZE if part == MAIN_VIEW else MIN_PANE_SIZE) + Size(0, frame)
+    widths, heights = zip(*[_min_size(inner, frame, is_row=not is_row) for _, inner in part], strict=True)
     return Size(sum(widths), max(heights)) if is_row else Size(max(widths), sum(heights))
 
 
