@@ -1,4 +1,4 @@
-"""The status line: the active faults, then the most important headline. It is a banner in the lecture layout."""
+"""The status line: the active faults, then the most important headline."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from widgets.kit.drawing import Drawing
 from widgets.kit.glyphs import NO
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip_words, line_cells
-from widgets.status.banner import BAR, compose_banner
 from widgets.status.faults import fault_badges
 from widgets.status.replay import ReplayNotice, compose_replay
 
+BAR = "▌"
 MIN_HEADLINE_WIDTH = 12  # with fewer cells left, only the faults are shown
 
 
@@ -30,27 +30,27 @@ class StatusLine(Drawing):
         self._shown: tuple[Headline, str, str] | None = None
         self._faults: tuple[ActiveFault, ...] = ()
         self._replay: ReplayNotice | None = None
-        self._lines: list[LeanStrip] = []
+        self._line: LeanStrip | None = None
 
     def show(self, headline: Headline, key: str = "", label: str = "") -> None:
         """Draw `headline`, with a hint for the `key` that responds to it and that key's `label`."""
         if (headline, key, label) != self._shown:
             self._shown = headline, key, label
-            self._lines = []
+            self._line = None
             self.refresh()
 
     def show_faults(self, faults: tuple[ActiveFault, ...]) -> None:
         """Draw these faults before the headline."""
         if faults != self._faults:
             self._faults = faults
-            self._lines = []
+            self._line = None
             self.refresh()
 
     def show_replay(self, notice: ReplayNotice | None) -> None:
         """Draw `notice` after the headline."""
         if notice != self._replay:
             self._replay = notice
-            self._lines = []
+            self._line = None
             self.refresh()
 
     def show_error(self, sentence: str) -> None:
@@ -59,44 +59,37 @@ class StatusLine(Drawing):
             self.show(Headline((f"{NO} {sentence}",), "bad", rank=0))
 
     def clear_cache(self) -> None:
-        self._lines = []
+        self._line = None
 
     def draw_line(self, y: int) -> LeanStrip:
-        width, height = self.size
+        width = self.size.width
         if self._shown is None:
             return self.strip([], width)
-        if not self._lines:
-            self._lines = [self.strip(line, width) for line in self._lay_out_lines(*self._shown, width, height)]
-        return self._lines[y] if y < len(self._lines) else self.strip([], width)
+        if self._line is None:
+            self._line = self.strip(self._lay_out(*self._shown, width), width)
+        return self._line
 
-    def _lay_out_lines(self, headline: Headline, key: str, label: str, width: int, height: int) -> list[Line]:
+    def _lay_out(self, headline: Headline, key: str, label: str, width: int) -> Line:
         if self._replay is None:
-            return compose_status(self._faults, headline, key, label, width, is_banner=height > 1)
+            return compose_status(self._faults, headline, key, label, width)
         notice = compose_replay(self._replay, width * 2 // 5)
         room = width - line_cells(notice)
-        first, *rest = compose_status(self._faults, headline, "", "", room, is_banner=height > 1)
-        return [[*first, (" " * (room - line_cells(first)), "plain"), *notice], *rest]
+        status = compose_status(self._faults, headline, "", "", room)
+        return [*status, (" " * (room - line_cells(status)), "plain"), *notice]
 
 
-def compose_status(
-    faults: tuple[ActiveFault, ...], headline: Headline, key: str, label: str, width: int, *, is_banner: bool = False
-) -> list[Line]:
-    """Return the status line, or the lines of the banner. A headline is never green during a partition."""
+def compose_status(faults: tuple[ActiveFault, ...], headline: Headline, key: str, label: str, width: int) -> Line:
+    """Return the status line. A headline is never green during a partition."""
     if headline.tone == "good" and any(fault.kind == PARTITION for fault in faults):
         headline = replace(headline, tone="accent")
     badges = fault_badges(faults, width)
     room = width - line_cells(badges)
-    if is_banner:
-        first, *rest = compose_banner(headline, key, label, width)
-        if badges:
-            first = [*badges, *compose_banner(headline, key, label, max(room, MIN_HEADLINE_WIDTH))[0]]
-        return [first, *rest]
     if room < MIN_HEADLINE_WIDTH:
-        return [badges]
+        return badges
     if badges and headline.rank:
         badges.append((" ", "plain"))
         room -= 1
-    return [[*badges, *compose_headline(headline, key, label, room)]]
+    return [*badges, *compose_headline(headline, key, label, room)]
 
 
 def compose_headline(headline: Headline, key: str, label: str, width: int) -> Line:

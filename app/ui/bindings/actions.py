@@ -254,7 +254,7 @@ LIVE: tuple[Action, ...] = (
         "f2",
         "layout",
         "Layout",
-        "Switch layout: overview, main view, messages, metrics, lecture",
+        "Switch layout: overview, main view, messages, metrics",
         NAVIGATION,
         14,
         "F2",

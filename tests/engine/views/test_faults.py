@@ -79,12 +79,11 @@ def test_badges_are_shortened_and_then_counted():
     assert all(line_cells(fault_badges(faults, width)) <= width for width in range(80))
 
 
-@pytest.mark.parametrize("is_banner", [False, True])
-def test_the_status_line_is_never_green_during_a_partition(is_banner):
+def test_the_status_line_is_never_green_during_a_partition():
     def is_green(*commands):
         faults = active_faults(run_with(*commands))
-        lines = compose_status(faults, Headline(("all 6 agents know f1",), "good"), "", "", 80, is_banner=is_banner)
-        return any("good" in ink for line in lines for _, ink in line)
+        line = compose_status(faults, Headline(("all 6 agents know f1",), "good"), "", "", 80)
+        return any("good" in ink for _, ink in line)
 
     assert is_green("crash a-01")
     assert not is_green("partition a-01 | *")

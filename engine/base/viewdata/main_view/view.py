@@ -32,7 +32,7 @@ class StageView(Struct, frozen=True):
 
     title: str
     parts: tuple[MainViewPart, ...]
-    wide: bool = True  # if false, the lecture layout shows Messages beside it
+    wide: bool = True  # has no effect; scenarios of earlier releases set it
     causes: tuple[Cause, ...] = ()  # the causal trace of the selection; set by the engine, not by the scenario
     height: MainViewHeight = "usual"  # read once, when the screen opens, so that the layout does not change in a run
     zoomed_parts: tuple[MainViewPart, ...] = ()  # if there are any, they replace `parts` while the pane is zoomed

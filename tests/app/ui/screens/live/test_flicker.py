@@ -14,7 +14,7 @@ from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
 from tests.support.app import open_live_screen, play_to, screen_text, within
 from tests.support.cases import cases
-from widgets.status.banner import BAR
+from widgets.status.line import BAR
 
 FRAMES_PER_SECOND = 8  # frames per second, as in the main view
 FRAMES = 20 * FRAMES_PER_SECOND
