@@ -116,20 +116,15 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Return the vote matrix above the sequence diagram. Zooming adds the committed chain and the request latencies.
-
-    A chain that has forked is always shown.
-    """
+    """Return the vote matrix and the committed chain above the sequence diagram. Zooming adds the latencies."""
     grid, chain, diagram = vote_matrix(sim), chain_view(sim, cluster.replica_group(sim)), sequence_diagram(sim)
-    has_forked = len({block.height for block in chain.blocks}) < len(chain.blocks)
     replicas, clients = len(cluster.replicas(sim)), len(cluster.clients(sim))
     return StageView(
         "Votes",
-        (grid, chain, diagram) if has_forked else (grid, diagram),
+        (grid, chain, diagram),
         # The votes alone; spaced; above the sequence diagram and its partition.
-        height=(replicas + 5, 2 * replicas + 4, 2 * replicas + clients + 9),
+        height=(replicas + 5, 2 * replicas + 4, 2 * replicas + clients + 8),
         zoomed_parts=(grid, chain, diagram, latency_bars(sim)),
-        zoomed_title="Votes and committed chain",
         draws_messages=True,
     )
 

@@ -1,4 +1,4 @@
-"""The vote matrix: the votes that each replica holds, and the timers that a stalled group waits for."""
+"""The vote matrix: the votes that each replica holds, and its view-change timer while the group is stalled."""
 
 from __future__ import annotations
 
@@ -42,15 +42,13 @@ def vote_matrix(sim: Simulation, versions: Versions) -> PhaseGrid:
         )
         for replica in replicas
     ]
-    banner = _view_change_banner(sim, view)
     return PhaseGrid(
         title=f"View {view}, primary {sim.names[primary]}, quorum {sim.params.quorum} of {len(replicas)}",
         phases=PHASES,
         requests=tuple([f"seq {seq}" for seq in shown]),
         rows=tuple(rows),
-        banner=banner,
+        banner=_view_change_banner(sim, view),
         focus=focus - shown.start,
-        wait=waiting.next_timeout(sim) if shows_timers and not banner else None,
     )
 
 

@@ -13,10 +13,11 @@ from widgets.main_view.shared.renderer import MIN_PART_HEIGHT, Parts
 if TYPE_CHECKING:
     from widgets.main_view.layout import MainViewLayout
 
-_HEADER_ROWS = 4  # title, legend, requests and phases
-_GRID_WIDTH = 76
+_HEADER_ROWS = 3  # the title with the legend, requests and phases
+_GRID_WIDTH = 78  # two requests, or one with a note and a timer
 _MIN_WIDTH_BESIDE_GRID = 30
-_MAX_SPARE_ROWS = 4  # extra rows for the top row if the sequence diagram does not need them
+_MIN_WIDTH_FOR_FLAT_SIDEBAR = 96  # in a narrower brief view, the votes keep the whole row
+_MAX_SPARE_ROWS = 5  # extra rows for the top row if the sequence diagram does not need them
 _MIN_WIDTHS_FOR_TOP_PARTS = (0, 52, 170)  # for one, two and three parts in the top row
 
 
@@ -34,9 +35,11 @@ def arrange(layout: MainViewLayout, grid: PhaseGrid, others: Parts, height: int)
     top_height = min(height, _HEADER_ROWS + len(grid.rows))
     room_below = height - top_height - 1
     diagram = next((part for part in others if part.shows_traffic), None)
+    charts = [part for part in others[1:] if not part.shows_traffic and not part.is_text]
+    if diagram is not None and not charts and layout.width < _MIN_WIDTH_FOR_FLAT_SIDEBAR:
+        sidebars = [part for part in sidebars if not layout.rules(part).height.is_flat(part)]
     if diagram is not None and room_below < layout.rules(diagram).height.minimum(diagram):
         diagram = None
-    charts = [part for part in others[1:] if not part.shows_traffic and not part.is_text]
     text = others[-1] if others[-1].is_text else None
     top: list[MainViewPart] = [grid, *sidebars, *charts]
     bottom = diagram
