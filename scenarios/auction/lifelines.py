@@ -83,9 +83,10 @@ def task_timeline(sim: Simulation) -> Lifelines:
     return with_faults(sim, part)
 
 
-def timeline_heights(sim: Simulation) -> tuple[int, int]:
-    """Return the rows that the timeline fills without and with blank rows between its lines."""
-    return _most_lines(sim) + FRAME_ROWS + 1, 2 * _most_lines(sim) - 1 + FRAME_ROWS
+def timeline_heights(sim: Simulation) -> tuple[int, int, int]:
+    """Return the rows that the timeline fills with no blank rows between its lines, with all but one, and with all."""
+    spaced = 2 * _most_lines(sim) - 1 + FRAME_ROWS
+    return _most_lines(sim) + FRAME_ROWS + 1, spaced - 1, spaced
 
 
 def _note_width(sim: Simulation) -> int:

@@ -34,7 +34,7 @@ from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.messages import Answer, DeathCertificate, Entry, Push
 from scenarios.gossip.tally import NO_SENDER, Receipts, Version, tally_of
 
-MAIN_VIEW_HEIGHT = at_least(16)  # a ring with room for the names and the lines
+MAIN_VIEW_HEIGHT = at_least(15)  # a ring with room for the names and the lines
 MAX_MATRIX_COLUMNS = 8
 RING_MESSAGES = 64  # the most that have ended, and the most in flight
 LEGEND = (

@@ -113,7 +113,7 @@ class Timeline(CachedDrawing, can_focus=True):
         return picture.lines
 
     def watch_has_focus(self, _has_focus: bool) -> None:
-        """Show the key hints with the focus, and the legend without it."""
+        """Show the key hints and the legend only with the focus."""
         self.redraw_changed()
 
     def _current_picture(self) -> TimelinePicture:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections.abc import Sequence
 from math import ceil
 
 from engine.base.duration import SECOND
@@ -90,10 +91,15 @@ def draw(part: Lifelines, width: int, height: int, viewport: Viewport) -> Pictur
     return Picture(sheet.lines(), items)
 
 
-def _line_rows(part: Lifelines, count: int, top: int, room: int) -> range:
-    """Return the rows of `count` lines in `room` rows from `top` on. Spaced lines leave the last row to the waits."""
-    step = 2 if part.spaced_lines and 2 * max(part.spaced_lines, count) <= room else 1
-    return range(top, top + step * count, step)
+def _line_rows(part: Lifelines, count: int, top: int, room: int) -> Sequence[int]:
+    """Return the rows of `count` lines in `room` rows from `top` on. Spaced lines leave the last row to the waits.
+
+    If one row is missing for that, the first two lines have no blank row between them.
+    """
+    missing = max(0, 2 * max(part.spaced_lines, count) - room)
+    if not part.spaced_lines or missing > 1:
+        return range(top, top + count)
+    return [top + max(0, 2 * index - missing) for index in range(count)]
 
 
 def _draw_note(sheet: Sheet, line: Lifeline, x: int, y: int) -> None:
@@ -229,7 +235,7 @@ def _sample_curve(curve: Curve, axis: LinearAxis) -> list[float]:
 
 
 def _draw_lines(
-    sheet: Sheet, part: Lifelines, shown: list[Lifeline], rows: range, axis: LinearAxis, viewport: Viewport
+    sheet: Sheet, part: Lifelines, shown: list[Lifeline], rows: Sequence[int], axis: LinearAxis, viewport: Viewport
 ) -> list[Hotspot]:
     """Draw the `shown` lines in `rows`, and return their selectable items."""
     hidden_extras = [line for line in part.lines if not line.name and line not in shown]
