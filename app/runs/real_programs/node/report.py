@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from msgspec.structs import replace
 
 from app.base.reports import output
-from app.runs.real_programs.node.exit_reason import last_error
+from app.runs.real_programs.exit_reason import last_error
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.runtime.observers.evidence import Evidence

@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 from msgspec.structs import replace
 
 from app.runs.hunts.runner import HuntSpec
-from app.runs.real_programs.node.exit_reason import MAX_REASON_CHARS, last_error
+from app.runs.real_programs.exit_reason import MAX_REASON_CHARS, last_error
 from app.runs.real_programs.node.options import NodeTest
 from app.runs.real_programs.node.virtual_time import ProgramUnderTest, TimedStandardError, run_to_end
 from engine.base.duration import NEVER

@@ -9,10 +9,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from app.runs.real_programs.exit_reason import ExitReason
 from app.runs.real_programs.node.console_log import ConsoleLog
-from app.runs.real_programs.node.exit_reason import ExitReason
 from app.runs.real_programs.node.options import NEMESIS_SOURCE
-from app.runs.real_programs.node.output_queue import OutputQueue
+from app.runs.real_programs.output_queue import OutputQueue
 from app.runs.real_programs.realtime.fake_clock import FakeClock
 from app.runs.real_programs.realtime.processes import ProgramError, Supervisor
 from app.runs.real_programs.realtime.run import RealTimeRun, Source

@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from app.base.recovery.watchdog import report_progress
-from app.runs.real_programs.node.exit_reason import ExitReason
+from app.runs.real_programs.exit_reason import ExitReason
 from app.runs.real_programs.realtime.processes import ProgramError, start_guardian
 from app.runs.real_programs.virtual.advice import refusal
 from app.runs.real_programs.virtual.program import VirtualTimeProgram

@@ -17,7 +17,7 @@ from pathlib import Path
 from subprocess import Popen
 from typing import NamedTuple
 
-from app.runs.real_programs.node.exit_reason import ExitReason
+from app.runs.real_programs.exit_reason import ExitReason
 from app.runs.real_programs.realtime.processes import READ_BYTES, ProgramError, start_guardian
 from app.runs.real_programs.virtual.advice import refusal
 from app.runs.real_programs.virtual.invocation import Invocation

@@ -12,8 +12,8 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from app.base.recovery.watchdog import report_progress
-from app.runs.real_programs.node.exit_reason import ExitReason
-from app.runs.real_programs.node.output_queue import decode_output
+from app.runs.real_programs.exit_reason import ExitReason
+from app.runs.real_programs.output_queue import decode_output
 from app.runs.real_programs.realtime.processes import (
     MAX_LINE_BYTES,
     READ_BYTES,

@@ -6,7 +6,7 @@ redis_streams/  `watch redis`
 otlp/           `watch otlp`
 observing.py    the base of those two, which carry no traffic
 bodies/         keeps the whole bodies of messages and spans
-limits.py       the limits on message size and on history
+framing.py      splits byte streams into lines or server-sent events
 listener.py     an HTTP server that checks Origin and Host
 redaction/      removes credentials before anything is shown or recorded
 """

@@ -12,11 +12,11 @@ from typing import TypeVar
 import msgspec
 
 from app.base.config.watch_limits import MAX_BODIES_CHARS
+from app.runs.real_programs.realtime.processes import READ_BYTES
 from app.runs.real_programs.realtime.run import RealTimeRun, Source, renumbered
 from app.runs.real_programs.watch.attach.protocol import Answer, AttachRequest, Hello, Update, encode
 from app.runs.real_programs.watch.attach.sockets import AttachError, connect
-from app.runs.real_programs.watch.proxy.framing import LINE_END, Splitter
-from app.runs.real_programs.watch.proxy.pipes import READ_BYTES
+from app.runs.real_programs.watch.framing import LINE_END, Splitter
 from app.version import __version__
 from engine.base.commands.grammar import parse_script
 from engine.base.commands.vocabulary import ScheduledCommand, Stop

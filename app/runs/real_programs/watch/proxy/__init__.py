@@ -4,7 +4,6 @@ observer.py     decodes and redacts a message; pairing.py finds the request to w
 callers.py      names the client that sent it; fingerprints.py recognizes the requests for the same work
 outcomes.py     reads what a reply says about that work; blind_spots.py says what the proxy cannot see
 gateway.py      submits it to the run, and reports when the simulation delivers it
-framing.py      splits byte streams into lines or server-sent events
 relay.py        `watch mcp`; server.py runs its server, and pipes.py or threaded_pipes.py reads and writes its streams
 reverse.py      `watch http`; exchange.py serves one request, and upstream.py maps addresses
 event_stream.py passes on server-sent events; streams.py finds the call that a request resumes

@@ -9,7 +9,7 @@ from typing import NamedTuple
 import aiohttp
 from aiohttp import web
 
-from app.runs.real_programs.watch.proxy.framing import EVENT_END, Event, Splitter, StreamFrame, parse_event
+from app.runs.real_programs.watch.framing import EVENT_END, Event, Splitter, StreamFrame, parse_event
 from app.runs.real_programs.watch.proxy.gateway import Gateway, Transit
 from app.runs.real_programs.watch.proxy.observer import Observed, parse_json
 from app.runs.real_programs.watch.proxy.streams import StreamTable

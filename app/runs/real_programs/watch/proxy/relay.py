@@ -15,7 +15,7 @@ from app.program import EXIT_SIGNAL_BASE
 from app.runs.real_programs.realtime.processes import describe_exit
 from app.runs.real_programs.realtime.run import RealTimeRun
 from app.runs.real_programs.watch.attach.publisher import Publisher
-from app.runs.real_programs.watch.proxy.framing import LINE_END, Splitter, StreamFrame
+from app.runs.real_programs.watch.framing import LINE_END, Splitter, StreamFrame
 from app.runs.real_programs.watch.proxy.gateway import Gateway
 from app.runs.real_programs.watch.proxy.observer import Observed
 from app.runs.real_programs.watch.proxy.pipes import PipeReader, PipeWriter

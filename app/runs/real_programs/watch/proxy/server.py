@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from app.runs.real_programs.realtime.processes import ProgramError, start_guardian
-from app.runs.real_programs.watch.proxy.framing import LINE_END, Splitter
+from app.runs.real_programs.watch.framing import LINE_END, Splitter
 from app.runs.real_programs.watch.proxy.pipes import PipeReader
 
 if sys.platform == "win32":

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.runs.real_programs.node.output_queue import OutputQueue
+from app.runs.real_programs.output_queue import OutputQueue
 from app.runs.real_programs.realtime.processes import ProgramError
 
 

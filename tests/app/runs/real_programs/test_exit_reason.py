@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.runs.real_programs.node.exit_reason import ExitReason
+from app.runs.real_programs.exit_reason import ExitReason
 
 GO_FRAMES = ["goroutine 7 [running]:", "panic({0x4f, 0x5a})", "\t/go/panic.go:7", "main.newError()", "\t/m.go:9"] * 900
 JAVA_FRAMES = ["\tat Node.handleError(Node.java:7)"] * 40

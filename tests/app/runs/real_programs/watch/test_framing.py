@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.runs.real_programs.watch.proxy.framing import EVENT_END, LINE_END, Splitter, parse_event
+from app.runs.real_programs.watch.framing import EVENT_END, LINE_END, Splitter, parse_event
 
 
 def split(splitter, data, size):
