@@ -14,6 +14,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.panes import NarrationLine
 from widgets.kit.glyphs import ELLIPSIS, TONE
 from widgets.kit.line_list import LineList
+from widgets.kit.palette import text_ink
 from widgets.kit.pane import Pane
 from widgets.kit.text import Line, clean, clip_lines, fit, format_seconds, wrap
 
@@ -162,14 +163,13 @@ class EventList(LineList):
         return self._displayed_row(index)
 
     def draw_row(self, index: int, width: int) -> Line:
-        """Return the time, the tone mark and the text of a row."""
+        """Return the time, the tone mark and the text of a row. Only a failure or a fault's cost has coloured text."""
         row = self._displayed_row(index)
-        tone = row.tone if row.tone != "plain" or row.newest else "dim"
-        style = "!/reverse" if row.is_summary else "!" if row.newest else ""
+        ink = "plain" if row.tone == "warn" and not row.is_summary else text_ink(row.tone)
         return [
-            (row.time + " ", "accent" if row.newest else "dim"),
-            (fit(row.mark, 1) + " ", row.tone),
-            (row.text, tone + style),
+            (row.time + " ", "dim"),
+            (fit(row.mark, 1) + " ", row.tone if row.tone in _MARKS else "dim"),
+            (row.text, f"{ink}!" if row.newest or row.is_summary else ink),
         ]
 
 

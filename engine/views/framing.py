@@ -99,6 +99,7 @@ class Framer:
         self._attributes = AttributeTable(sim)
         self._draws_messages = False  # whether the latest main view did
         self._draws_network = False
+        self._colours_agents = self._colours_kinds = False
         self._network: NetworkView | None = None
         self.reuses_slow_parts = False
         """Whether the invariants, the faults and the agents' states in the network view are reused from the last
@@ -127,7 +128,7 @@ class Framer:
     def frame(self, parts: Collection[str] = PARTS, *, about: str = "", chosen: str = "") -> Frame:
         """Return a frame with the requested `parts`. `chosen` is the key of the main view's selected item."""
         sim = self.sim
-        main_view = self.main_view(chosen) if "main_view" in parts else None  # the network view depends on it
+        main_view = self.main_view(chosen) if "main_view" in parts else None  # the agents and the network need it
         return Frame(
             status=self.status(about),
             agents=self.agents() if "agents" in parts else None,
@@ -183,7 +184,7 @@ class Framer:
         sim = self.sim
         rows = tuple(sorted([self.row(agent) for agent in sim.present()], key=lambda row: not row.is_first))
         columns = [replace(one, is_secondary=False) if self.has_tutorial else one for one in sim.scenario.columns]
-        view = AgentsView(tuple(columns), rows, side_labels(sim), agent_marks(sim))
+        view = AgentsView(tuple(columns), rows, side_labels(sim), agent_marks(sim), self._colours_agents)
         return with_version_column(sim, view)
 
     def row(self, agent: int) -> AgentRow:
@@ -263,6 +264,8 @@ class Framer:
             changed_at=self._lane_builder.changed_at,
             is_in_main_view=self._draws_messages and not self.is_zoomed and not self.has_tutorial,
             is_picture_in_main_view=self._draws_network and not self.is_zoomed and all(self.main_view_size),
+            colours_agents=self._colours_agents,
+            colours_kinds=self._colours_kinds,
             lanes=lanes,
             expected_rows=self._lane_builder.expected_rows,
             hubs=reusable.hubs if reusable else self._lane_builder.hubs(moving),
@@ -308,6 +311,8 @@ class Framer:
         view = self._scenario_main_view() or self._default_main_view()
         self._draws_messages = view.draws_messages
         self._draws_network = any(part.draws_network for part in view.parts)
+        self._colours_agents = any(part.colours_agents for part in view.parts[:1])
+        self._colours_kinds = any(part.shows_traffic for part in view.for_pane(*self.main_view_size).parts)
         detail = self._details(view, chosen) if chosen else None
         broken = counterexample_view(self.sim)
         if broken is not None and not self.causes:

@@ -195,7 +195,7 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Member):
         state = "draining" if agent.is_draining else "serving"
         tone: Tone = "warn" if agent.is_draining else "plain"
-        live = f"{agent.view.size - len(agent.view.dead)} alive"
+        live = plural(agent.view.size - len(agent.view.dead), "member")  # which includes the suspects
         return row_of(sim, agent, state, ",".join(agent.advertised), agent.incarnation, live, tone=tone)
     assert isinstance(agent, Client)
     state = "routing" if agent.usable_instances() else "searching"

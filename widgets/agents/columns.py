@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from statistics import median_high
 from typing import NamedTuple
 
 from engine.base.viewdata.panes import AgentRow, AgentsView, Column
@@ -12,6 +11,7 @@ from widgets.kit.text import cells, clean, fit, line_cells
 
 LOAD_BAR_WIDTH = 6
 STATE_TITLE = "state"
+TITLE_GAP = 2  # cells between two titles, so that they do not read as one
 _WIDE = 45  # cells from which the table has the secondary columns
 _WHOLE_NAME = 14  # a name of up to this many cells is shortened only after the state
 _MAX_ROLE_WIDTH = 12
@@ -26,18 +26,22 @@ class DrawnColumn(NamedTuple):
     width: int
     align: str
 
+    @property
+    def gap(self) -> int:
+        """The blank cells before the column. A title at its right end may leave one of them itself."""
+        return 1 if self.align == "right" and cells(self.title) < self.width else TITLE_GAP
+
 
 class TableLayout(NamedTuple):
-    """The cells of each column. A name of up to `longest_name` cells takes what exceeds `name` from its row's state."""
+    """The cells of each column."""
 
     name: int = 0
-    longest_name: int = 0
     side: int = 0
     state: int = 0  # shared with the pinned columns
     pinned: tuple[DrawnColumn, ...] = ()
     others: tuple[DrawnColumn, ...] = ()
     is_value_first: bool = False  # whether the pinned values replace the states, because not both fit
-    gap: int = 1  # before each of `others`
+    gap: int = 1  # after the name and after the side
 
 
 class ColumnWidths:
@@ -48,7 +52,7 @@ class ColumnWidths:
         self.varying: set[int] = set()
         """The indices of the scenario's columns in which agents have differed."""
         self._cells = [0] * len(columns)  # 0 until a column has had a value
-        self._longest_name = self._typical_name = self._role = self._side = 0
+        self._name = self._role = self._side = 0
         self._has_load = False
         self._state = 0  # of the longest status with all its faults
         self._row = 0  # of the longest row's status, with one fault, and its pinned values
@@ -62,8 +66,7 @@ class ColumnWidths:
 
     def measure_names(self, rows: Sequence[AgentRow]) -> None:
         """Measure the names and roles of all `rows`."""
-        names = [cells(clean(row.name)) for row in rows] or [0]
-        self._longest_name, self._typical_name = max(names), median_high(names)
+        self._name = max([cells(clean(row.name)) for row in rows], default=0)
         roles = {row.role for row in rows}
         self._role = min(_MAX_ROLE_WIDTH, max(len("role"), *map(cells, roles))) if len(roles) > 1 else 0
 
@@ -97,11 +100,10 @@ class ColumnWidths:
         The name, the side, the state and the pinned columns are always shown. The others need the header.
         """
         pinned = self._pinned_fields()
-        titles = sum([cells(field.title) + 1 for field in pinned])
+        titles = sum([cells(field.title) + TITLE_GAP for field in pinned])
         least_state = max(self._row, len(STATE_TITLE) + titles if has_header and self._row else 0)
         room = width - 2 - (self._side and self._side + 1)
-        longest_name = min(self._longest_name, max(width // 2, min(_WHOLE_NAME, room - len(STATE_TITLE))))
-        name = min(longest_name, max(self._typical_name, room - least_state))
+        name = min(self._name, max(width // 2, min(_WHOLE_NAME, room - len(STATE_TITLE))))
         room = max(0, room - name)
         state = min(room, least_state)
         room -= state
@@ -114,8 +116,8 @@ class ColumnWidths:
         others += more
         others.sort(key=lambda field: field.key if isinstance(field.key, int) else len(self.columns))
         is_value_first = self._healthy_row > state and not self.needs_header
-        gap = 2 if room >= len(others) else 1
-        return TableLayout(name, longest_name, self._side, state, pinned, tuple(others), is_value_first, gap)
+        gap = 2 if room > bool(self._side) else 1
+        return TableLayout(name, self._side, state, pinned, tuple(others), is_value_first, gap)
 
     def _pinned_indices(self) -> list[int]:
         return [index for index, column in enumerate(self.columns) if column.is_pinned and self._cells[index]]
@@ -150,9 +152,9 @@ def _fitting_fields(fields: Sequence[DrawnColumn], room: int) -> tuple[list[Draw
     """Return the `fields` that fit in `room` cells, and the cells that remain. A narrow one may replace a wide one."""
     fitting = []
     for field in fields:
-        if field.width < room:
+        if field.gap + field.width <= room:
             fitting.append(field)
-            room -= field.width + 1
+            room -= field.gap + field.width
     return fitting, room
 
 

@@ -13,7 +13,7 @@ from widgets.agents.legend import OTHER, agent_glyph, draw_legend
 from widgets.agents.status import draw_status
 from widgets.agents.summary import side_badge, summarize
 from widgets.kit.cached_drawing import CachedDrawing
-from widgets.kit.glyphs import CURSOR
+from widgets.kit.glyphs import CURSOR, LOST
 from widgets.kit.line_list import LineList
 from widgets.kit.text import Line, clean, fit_line, line_cells
 
@@ -92,7 +92,7 @@ class AgentGrid(CachedDrawing, can_focus=True):
         lines += [[] for _ in range(self._visible_lines - len(lines))]
         if overflows:
             hidden = [row for line in self._grid[: self._top] + self._grid[end:] for row in line.rows]
-            lines.append(summarize(hidden, width))
+            lines.append(summarize(hidden, self._view.sides, width))
         return [*lines, *legend, self._draw_details(self._grid[y].rows[x], width)]
 
     def _fill_grid(self, width: int, height: int) -> None:
@@ -131,13 +131,14 @@ class AgentGrid(CachedDrawing, can_focus=True):
             own = agent_glyph(row)
             glyph, ink = own if own in explained else OTHER
             if row.id == self.selected_id:
-                line += [(CURSOR * (self._pitch - 1), "chosen!"), (glyph, "chosen!/reverse")]
+                is_filled = glyph != LOST or self._pitch == 1  # a fill would cut a glyph that is wider than its cell
+                line += [(CURSOR * (self._pitch - 1), "chosen!"), (glyph, "chosen!/reverse" if is_filled else ink)]
             else:
                 line.append((glyph.rjust(self._pitch), ink))
         return line
 
     def _draw_details(self, row: AgentRow, width: int) -> Line:
-        line: Line = [(CURSOR, "chosen!"), (f"{clean(row.name)} ", f"@{row.id}")]
+        line: Line = [(CURSOR, "chosen!"), (f"{clean(row.name)} ", "chosen!")]
         room = max(0, width - 1 - line_cells(line))
         line += draw_status(row, self._view.marks.get(row.id, ""), "", room, is_value_first=False)
         return [(text, f"{name}/cursor") for text, name in fit_line(line, width - 1)]

@@ -6,6 +6,7 @@ from engine.base.tone import Health
 from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import AgentRow
 from widgets.kit.glyphs import DIFFERS, HEALTH, HEALTH_TONE
+from widgets.kit.palette import text_ink
 from widgets.kit.text import Line, cells, clean, fit_line, line_cells
 
 FAULTS = {
@@ -23,14 +24,14 @@ MARKS = {GLYPHS["link"][0]: "bad link", GLYPHS["clock"][0]: "skewed"}
 def status_forms(row: AgentRow, marks: str = "") -> list[Line]:
     """Return the agent's status at several lengths, longest first. A fault is kept longer than the state."""
     faults = [(glyph, MARKS[glyph], "warn") for glyph in marks]
-    state = clean(row.state)
+    state, state_ink = clean(row.state), text_ink(row.tone)
     if row.health in FAULTS and not state.startswith(f"{DIFFERS} {row.health}"):  # a comparison names it already
         faults.insert(0, (HEALTH[row.health], FAULTS[row.health], HEALTH_TONE[row.health]))
     if not faults:
-        return [[(state, row.tone) if row.health is Health.UP else (state or row.health, HEALTH_TONE[row.health])]]
+        return [[(state, state_ink) if row.health is Health.UP else (state or row.health, HEALTH_TONE[row.health])]]
     whole: Line = [(f"{glyph} {word}", ink) for glyph, word, ink in faults]
     if state and state != row.health:
-        whole.append((state, row.tone))
+        whole.append((state, state_ink))
     first, *others = whole
     _, word, ink = faults[0]
     return [[first, *[(f", {text}", name) for text, name in others]], [first], [(word, ink)]]

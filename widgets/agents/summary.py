@@ -17,10 +17,10 @@ MAX_NAMED = 3  # faulty agents of one kind
 
 
 def side_badge(side: str, width: int) -> tuple[str, str]:
-    """Return a side's label, filled with that side's colour, in `width` cells. No side gives blanks."""
+    """Return a side's label in that side's colour, in `width` cells. No side gives blanks."""
     if not side:
         return " " * width, "plain"
-    return side.ljust(width), f"{SIDE_TONES[(ord(side[-1]) - ord('A')) % len(SIDE_TONES)]}!/reverse"
+    return side.ljust(width), f"{SIDE_TONES[(ord(side[-1]) - ord('A')) % len(SIDE_TONES)]}!"
 
 
 def side_legend(sides: Mapping[int, str]) -> tuple[str, ...]:
@@ -33,15 +33,19 @@ def side_legend(sides: Mapping[int, str]) -> tuple[str, ...]:
     return f"sides {labels[0]} to {labels[-1]}", f"side {labels[0]}-{labels[-1]}"
 
 
-def summarize(hidden: Sequence[AgentRow], width: int) -> Line:
+def summarize(hidden: Sequence[AgentRow], sides: Mapping[int, str], width: int) -> Line:
     """Return a line that counts the `hidden` agents, and lists their faults and then their notable states.
 
-    The line is shortened to fit `width` cells. The most severe fault is removed last.
+    It names their side of a partition if they share one. The line is shortened to fit `width` cells, and the most
+    severe fault is removed last.
     """
     not_up = [row for row in hidden if row.health is not Health.UP]
     faulty = {health: rows for health in FAULTS if (rows := [row for row in not_up if row.health == health])}
     more = f" +{format_count(len(hidden))}"
-    for with_names, start in product((True, False), (f"{more} more", more)):
+    starts = [f"{more} more", more]
+    if len(labels := {sides.get(row.id) for row in hidden}) == 1 and None not in labels:
+        starts.insert(0, f"{more} on side {labels.pop()}")
+    for with_names, start in product((True, False), starts):
         faults = [_describe_fault(health, rows, with_names=with_names) for health, rows in faulty.items()]
         if line_cells(line := [(start, "dim"), *faults]) <= width:
             return append_fitting(line, _count_states(hidden), width)

@@ -7,11 +7,20 @@ from typing import Any, ClassVar
 
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow, AgentsView
-from widgets.agents.columns import LOAD_BAR_WIDTH, STATE_TITLE, ColumnWidths, DrawnColumn, TableLayout, pinned_text
+from widgets.agents.columns import (
+    LOAD_BAR_WIDTH,
+    STATE_TITLE,
+    TITLE_GAP,
+    ColumnWidths,
+    DrawnColumn,
+    TableLayout,
+    pinned_text,
+)
 from widgets.agents.status import draw_status
 from widgets.agents.summary import side_badge, summarize
 from widgets.kit.line_list import LineList
-from widgets.kit.text import Line, cells, clean, clip, fit
+from widgets.kit.palette import name_ink
+from widgets.kit.text import Line, cells, clean, fit
 from widgets.kit.throttle import LayoutThrottle
 
 _HEADER_MIN_HEIGHT = 8  # rows from which the table always has a header
@@ -163,7 +172,7 @@ class AgentsTable(LineList):
 
     def row_key(self, index: int) -> Any:
         row = self._shown_rows[index]
-        return row, self._view.sides.get(row.id), self._view.marks.get(row.id)
+        return row, self._view.sides.get(row.id), self._view.marks.get(row.id), self._view.colours_agents
 
     def draw_footer(self, y: int, width: int) -> Line:
         """Return the summary of the agents above and below the rows in view."""
@@ -171,40 +180,42 @@ class AgentsTable(LineList):
         if source != self._summary[0]:
             rows = self._shown_rows
             hidden = [*rows[: self.top], *rows[self.top + self.visible_rows :]]
-            self._summary = source, summarize(hidden, width)
+            self._summary = source, summarize(hidden, self._view.sides, width)
         return self._summary[1]
 
     def draw_header(self, y: int, width: int) -> Line:
         """Return the column titles."""
         layout = self._table_layout
-        side = "side" if layout.side else ""
-        names = _left_and_right("agent", side, layout.name + (layout.side and layout.side + 1))
+        state_start = layout.name + layout.gap + (layout.side and layout.side + layout.gap)
+        if layout.side:
+            names = _left_and_right("agent", "side", state_start - TITLE_GAP) + " " * TITLE_GAP
+        else:
+            names = _left_and_right("agent", "", state_start)
         values = pinned_text([column.title for column in self._view.columns], layout.pinned)
         state = (
             fit(values, layout.state) if layout.is_value_first else _left_and_right(STATE_TITLE, values, layout.state)
         )
-        titles = [" " * layout.gap + fit(field.title, field.width, field.align) for field in layout.others]
-        return [(f" {names} {state}{''.join(titles)}", "dim")]
+        titles = [" " * field.gap + fit(field.title, field.width, field.align) for field in layout.others]
+        return [(f" {names}{state}{''.join(titles)}", "dim")]
 
     def draw_row(self, index: int, width: int) -> Line:
         """Return an agent's name, side and status, and the other columns that fit."""
         row, layout = self._shown_rows[index], self._table_layout
-        name = clip(clean(row.name), layout.longest_name)
-        excess = max(0, cells(name) - layout.name)
-        line: Line = [(" ", "plain"), (f"{fit(name, layout.name + excess)} ", f"@{row.id}")]
+        ink = name_ink(row.id, is_selected=index == self.cursor, is_key=self._view.colours_agents)
+        line: Line = [(" ", "plain"), (fit(clean(row.name), layout.name), ink), (" " * layout.gap, "plain")]
         if layout.side:
-            line += [side_badge(self._view.sides.get(row.id, ""), layout.side), (" ", "plain")]
+            line += [side_badge(self._view.sides.get(row.id, ""), layout.side), (" " * layout.gap, "plain")]
         value, marks = pinned_text(row.cells, layout.pinned), self._view.marks.get(row.id, "")
-        line += draw_status(row, marks, value, max(0, layout.state - excess), is_value_first=layout.is_value_first)
+        line += draw_status(row, marks, value, layout.state, is_value_first=layout.is_value_first)
         for field in layout.others:
-            line += [(" " * layout.gap, "plain"), *_draw_cell(row, field)]
+            line += [(" " * field.gap, "plain"), *_draw_cell(row, field)]
         return line
 
 
 def _left_and_right(left: str, right: str, width: int) -> str:
-    """Return two titles at the ends of `width` cells. The left one is omitted if they do not both fit."""
+    """Return two titles at the ends of `width` cells. The left one is omitted if they would be too close."""
     room = width - cells(right)
-    return fit(left, room) + right if cells(left) + bool(right) <= room else fit(right, width, "right")
+    return fit(left, room) + right if cells(left) + TITLE_GAP <= room else fit(right, width, "right")
 
 
 def _draw_cell(row: AgentRow, field: DrawnColumn) -> Line:
@@ -212,7 +223,7 @@ def _draw_cell(row: AgentRow, field: DrawnColumn) -> Line:
         return [(fit(clean(row.role), field.width), "dim")]
     if field.key == "load":
         filled, free = ("", " " * field.width) if row.load is None else load_bar(row.load, field.width)
-        return [(filled, "accent"), (free, "faint")]
+        return [(filled, "dim"), (free, "faint")]
     column = int(field.key)
     text = clean(row.cells[column]) if column < len(row.cells) else ""
     return [(fit(text, field.width, field.align), "plain" if row.health == Health.UP else "dim")]

@@ -88,13 +88,13 @@ def _field_lines(fields: Sequence[Item], width: int) -> Iterator[Line]:
     for field in fields:
         name: Line = [(f"{_INDENT}{fit(clean(field.name), name_width)}{_GAP}", "plain")]
         if cells(clean(field.text)) <= value_width:
-            value = (fit(clean(field.text), value_width) + _GAP, "accent")
+            value = (fit(clean(field.text), value_width) + _GAP, "title")
             yield from _wrapped([*name, value], field.meaning, "dim", width) or [[*name, value]]
         else:
-            yield from _wrapped(name, field.text, "accent", width)
+            yield from _wrapped(name, field.text, "title", width)
             yield from _wrapped([*margin, (f"{'':{value_width}}{_GAP}", "plain")], field.meaning, "dim", width)
         for part in field.parts:
-            yield from _wrapped([*margin, ("· ", "dim")], part.text, "accent", width)
+            yield from _wrapped([*margin, ("· ", "dim")], part.text, "title", width)
         if field.left_out:
             yield [*margin, (f"and {format_count(field.left_out)} more", "dim")]
 
@@ -111,7 +111,7 @@ def _change_lines(effects: Effects | None, is_delivered: bool, width: int) -> li
         if line_cells([*path, *value]) <= width:
             lines.append([*path, *value])
         else:
-            lines += [path, *_wrapped([(_INDENT * 2, "plain")], "".join([text for text, _ in value]), "accent", width)]
+            lines += [path, *_wrapped([(_INDENT * 2, "plain")], "".join([text for text, _ in value]), "title", width)]
     return lines
 
 

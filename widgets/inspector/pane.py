@@ -13,6 +13,7 @@ from engine.base.viewdata.panes import AgentRow, Inspection, Item
 from widgets.inspector.value_diff import format_differences, format_state_change, pair_items, preview_contents
 from widgets.kit.glyphs import CLOSED, DIFFERS, DURABLE, EVENT_TONE, HEALTH, HEALTH_TONE, OPEN, event_glyph
 from widgets.kit.line_list import LineList
+from widgets.kit.palette import text_ink
 from widgets.kit.text import (
     Line,
     cells,
@@ -149,7 +150,7 @@ class Inspector(LineList):
         cause = (
             f"{event.summary} from {event.peer or 'itself'}" if event.message_kind else f"{event.kind} {event.summary}"
         )
-        note = ((clean(cause), "accent"), (f" at {format_seconds(event.time, 3)} s", "dim"))
+        note = ((clean(cause), "plain"), (f" at {format_seconds(event.time, 3)} s", "dim"))
         yield self._section_row(LAST_CHANGE, sum([change.more or 1 for change in inspection.changes]), note)
         if self._is_expanded((LAST_CHANGE,)):
             for position, change in enumerate(inspection.changes):
@@ -163,7 +164,7 @@ class Inspector(LineList):
         """
         down = inspection.row.health in _DOWN
         legend = f" survived the crash, {LOST} lost" if down else " durable (survives a crash)"
-        note: Line = [(DURABLE, "accent"), (legend, "dim")] if inspection.durable or down else []
+        note: Line = [(DURABLE, "plain"), (legend, "dim")] if inspection.durable or down else []
         if beside is not None:
             note += [(f"   {DIFFERS}", "warn"), (" differs", "dim")]
         declared: list[_Compared] = []
@@ -207,7 +208,7 @@ class Inspector(LineList):
             prefix = f"{LOST} "
         else:
             prefix = f"{DURABLE} " if durable else "  "
-        name = ((prefix, "bad" if lost else "accent"), (clean(shown.name) or "·", "plain" if shown.name else "dim"))
+        name = ((prefix, "bad" if lost else "plain"), (clean(shown.name) or "·", "plain" if shown.name else "dim"))
         has_parts = bool(item and item.parts) or bool(other and other.parts)
         is_expanded = has_parts and self._is_expanded(path)
         if self._beside is not None:
@@ -241,8 +242,8 @@ class Inspector(LineList):
         own = {name: _time_remaining(due - inspection.now) for name, due in inspection.timers}
         others = {name: _time_remaining(due - beside.now) for name, due in beside.timers} if beside else {}
         for name in dict.fromkeys((*own, *others)):
-            left = ((own.get(name, "–"), "accent"),)
-            right = ((others.get(name, "–"), "accent"),) if beside else None
+            left = ((own.get(name, "–"), "title"),)
+            right = ((others.get(name, "–"), "title"),) if beside else None
             mark = DIFFERS if beside and (name in own) != (name in others) else ""
             yield _Row((TIMERS, name), 1, (("  ", "plain"), (clean(name), "plain")), left, right, mark)
 
@@ -254,7 +255,7 @@ class Inspector(LineList):
             sender = clean(inspection.senders.get(message.source, str(message.source)))
             value: Line = [
                 ("from ", "dim"),
-                (sender, f"@{message.source}"),
+                (sender, "plain"),
                 (f" {_time_remaining(message.due - inspection.now)}", "dim"),
             ]
             if message.lost:
@@ -277,7 +278,7 @@ class Inspector(LineList):
             elif not is_own:
                 peer = event.agent
             description = (
-                (action, tone),
+                (action, text_ink(tone)),
                 (f"{clean(peer)}  " if peer else "", "plain"),
                 (clean(event.summary), "plain"),
             )
@@ -404,12 +405,12 @@ def _agent_line(row: AgentRow, context: str | None = None) -> Line:
     """
     is_up = row.health == Health.UP
     return [
-        (f" {HEALTH[row.health]} ", f"@{row.id}" if is_up else HEALTH_TONE[row.health]),
-        (clean(row.name), f"@{row.id}!"),
+        (f" {HEALTH[row.health]} ", HEALTH_TONE[row.health]),
+        (clean(row.name), "chosen!"),
         (f"  {context}" if context else "", "dim"),
         (f"  {clean(row.role)}" if row.role and context is None else "", "dim"),
-        (f"  {row.health.value}" if context is None or not is_up else "", "good" if is_up else HEALTH_TONE[row.health]),
-        (f"  {clean(row.state)}" if row.state != row.health.value else "", row.tone),
+        (f"  {row.health.value}" if context is None or not is_up else "", HEALTH_TONE[row.health]),
+        (f"  {clean(row.state)}" if row.state != row.health.value else "", text_ink(row.tone)),
     ]
 
 
@@ -418,8 +419,7 @@ def _format_value(item: Item | None, is_expanded: bool, other: Item | None = Non
     if item is None:
         return (("–", "faint"),)
     if not item.parts or item.is_summarized:
-        ink = "dim" if item.tone == "dim" else "accent"
-        return ((clean(item.text), f"@{item.agent}" if item.agent >= 0 else ink),)
+        return ((clean(item.text), "dim" if item.tone == "dim" else "title"),)
     contents = format_differences(item, other) if other and other.parts and other != item else preview_contents(item)
     text = "" if item.text == item.name else f"{clean(item.text)}   "
     return ((text, "plain"), ("" if is_expanded else contents, "dim"))

@@ -60,10 +60,10 @@ def format_state_change(change: StateChange) -> Line:
     if change.more:
         return [(f"and {format_count(change.more)} more changes", "dim")]
     if not change.before:
-        return [("+ ", "accent!"), (clean(change.after), "accent!")]
+        return [("+ ", "title"), (clean(change.after), "title")]
     if not change.after:
-        return [("− ", "warn"), (clean(change.before), "dim")]
-    return [(f"{clean(change.before)} ", "dim"), ("→ ", "accent"), (clean(change.after), "accent!")]
+        return [("− ", "title"), (clean(change.before), "dim")]
+    return [(f"{clean(change.before)} ", "dim"), ("→ ", "dim"), (clean(change.after), "title")]
 
 
 def format_change(item: Item | None, before: Item | None) -> Line:

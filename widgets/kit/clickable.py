@@ -12,7 +12,7 @@ from widgets.kit.text import Line
 
 TARGET = "key_target"
 """The name of the target in the metadata of a style."""
-KEY_INK = "accent!"
+KEY_INK, LABEL_INK = "title!", "dim"
 _KEY = re.compile(r"`(\S+?)`")
 _BETWEEN_HINTS = re.compile(r"( +· +|  +)")
 
@@ -30,7 +30,7 @@ def hint_line(markup: str) -> Line:
     line: Line = []
     for hint in _BETWEEN_HINTS.split(markup):
         parts = _KEY.split(hint)  # The keys have the odd indexes.
-        pieces = [(part, KEY_INK if index % 2 else "plain") for index, part in enumerate(parts)]
+        pieces = [(part, KEY_INK if index % 2 else LABEL_INK) for index, part in enumerate(parts)]
         if len(parts) == 3:
             line += clickable(parts[1], pieces)
             continue

@@ -164,7 +164,7 @@ class Drawing(Widget):
             base = Color.from_rgb(*self.background_colors[1].rgb)
             style = style + Style(reverse=True) if theme.ansi else Style(color=base, bgcolor=style.color)
         elif background == "cursor" and self._has_few_colours:
-            style = self._foreground_style("chosen") + Style(reverse=True, bold=True)
+            style = self._foreground_style("accent") + Style(reverse=True, bold=True)
         elif background and theme.ansi:
             style = Style(reverse=True)
         elif background:

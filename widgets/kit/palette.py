@@ -1,4 +1,8 @@
-"""Agent colours, which are the same in every pane and readable on dark and light backgrounds."""
+"""The colours of agents and of text.
+
+Colour marks a fault, the selection, the focus, or a key to a picture on the same screen. Other text is plain or dim.
+An agent's colour is the same in every pane, and readable on dark and light backgrounds.
+"""
 
 from __future__ import annotations
 
@@ -7,6 +11,10 @@ from colorsys import rgb_to_hsv
 from functools import lru_cache
 
 from rich.color import Color, ColorType
+
+from engine.base.tone import Tone
+
+FAULT_TONES = ("warn", "bad")
 
 GOLDEN_ANGLE_DEGREES = 137.50776405003785
 """The step between the hues of consecutive agent ids. It keeps them far apart and never repeats."""
@@ -31,13 +39,23 @@ ANSI_AS_RGB = ("#55ffff", "#ff55ff", "#55ff55", "#5588ff", "#00cccc", "#cc00cc",
 
 HUES = ((12, "red"), (70, "yellow"), (165, "green"), (205, "cyan"), (255, "blue"), (345, "magenta"), (361, "red"))
 """The upper bound of each ANSI colour's hue, in degrees."""
-GREYS = ((0.16, "black"), (0.62, "bright_black"), (0.93, "white"), (1.1, "bright_white"))
+GREYS = ((0.16, "black"), (0.67, "bright_black"), (0.93, "white"), (1.1, "bright_white"))
 """The upper bound of each ANSI grey's lightness."""
 MIN_BACKGROUND_LIGHTNESS = 0.3
 """A darker background becomes black, because coloured text is unreadable on grey."""
 MIN_CHROMA = 0.14  # a paler colour becomes a grey
 MIN_LIGHTNESS = 0.5  # a darker colour becomes a grey
 BRIGHT_LIGHTNESS = 0.98  # a colour at least this light becomes a bright ANSI colour
+
+
+def text_ink(tone: Tone) -> str:
+    """Return the ink of words in `tone`. Only those about a fault have a colour."""
+    return tone if tone in FAULT_TONES or tone == "dim" else "plain"
+
+
+def name_ink(agent: int, *, is_selected: bool, is_key: bool) -> str:
+    """Return the ink of an agent's name. It has the agent's colour if that `is_key` to the main view."""
+    return "chosen!" if is_selected else f"@{agent}" if is_key else "plain"
 
 
 @lru_cache(maxsize=20_000)

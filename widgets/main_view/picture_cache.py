@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import MainViewPart
+from widgets.kit.glyphs import LOST
 from widgets.kit.text import Line, cells
 from widgets.kit.viewport import Picture, Viewport
 from widgets.main_view.registry import renderer_of
@@ -57,9 +58,13 @@ def _with_cursor(picture: Picture, key: str) -> list[Line]:
 
 
 def _highlight(line: Line, start: int, width: int) -> Line:
-    """Put the cursor background behind `width` cells from `start` on, except where they have a background."""
+    """Put the cursor background behind `width` cells from `start` on, except where they have a background.
+
+    Many fonts draw the mark of a crash wider than a cell, so a blank after it gets the background too.
+    """
     highlighted: Line = []
     x = 0
+    width += f"{LOST} " in "".join([text for text, _ in line])[start + width - 1 : start + width + 1]
     for index, (text, ink) in enumerate(line):
         if x >= start + width:
             return highlighted + line[index:]

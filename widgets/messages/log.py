@@ -12,6 +12,7 @@ from textual.message import Message
 from engine.base.viewdata.panes import LogLine, LogView
 from widgets.kit.glyphs import EVENT_TONE, UNKNOWN, event_glyph
 from widgets.kit.line_list import LineList
+from widgets.kit.palette import FAULT_TONES, text_ink
 from widgets.kit.text import (
     Line,
     cells,
@@ -223,7 +224,7 @@ class LogPane(LineList):
             pieces.append((f" {fit(format_count(line.index), self._index_width, 'right')} ", "dim"))
         pieces.append((f"{event_glyph(line.kind)} ", tone))
         if room > self._kind_width:
-            pieces.append((fit(clean(line.kind), self._kind_width) + " ", "dim" if tone == "plain" else tone))
+            pieces.append((fit(clean(line.kind), self._kind_width) + " ", tone if tone in FAULT_TONES else "dim"))
         agent, peer = clean(line.agent), clean(line.peer)
         if not dropped_digits:  # the narrowest layout has no room for padding
             agent, peer = fit(agent, self._agent_width), fit(peer, self._peer_width)
@@ -231,8 +232,8 @@ class LogPane(LineList):
         if peer:
             pieces += [("◂ " if line.peer else "  ", "dim"), (f"{peer} ", "plain")]
         if room <= self._kind_width and event_glyph(line.kind) == UNKNOWN and line.kind != "note":
-            pieces.append((f"{clean(line.kind)} ", tone))
-        ink, room = "plain" if tone == "dim" else tone, width - line_cells(pieces)
+            pieces.append((f"{clean(line.kind)} ", text_ink(tone)))
+        ink, room = "bad" if tone == "bad" else "plain", width - line_cells(pieces)
         if not line.message_kind:
             return [*pieces, (clip_words(clean(line.summary), room), ink)]
         label = clean(line.summary)

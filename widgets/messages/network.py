@@ -74,6 +74,13 @@ class NetworkPane(CachedDrawing, can_focus=True):
             super().__init__()
             self.number = number
 
+    class MessageOpened(Message):
+        """Posted when a listed message is clicked. `index` is that of the event that ended it."""
+
+        def __init__(self, index: int) -> None:
+            super().__init__()
+            self.index = index
+
     selected: reactive[int | None] = reactive(None, repaint=False)
     """The id of the highlighted agent."""
 
@@ -102,7 +109,7 @@ class NetworkPane(CachedDrawing, can_focus=True):
     def lay_out(self, width: int, height: int) -> list[Line]:
         """Draw the lanes and, with enough room, the list and the picture. Without animations, nothing moves."""
         view, is_still = self._view, self.app.animation_level == "none"
-        layout_key = width, height, is_still, division_key(view)
+        layout_key = width, height, is_still, view.colours_agents, division_key(view)
         if layout_key != self._layout_key:
             self._layout_key = layout_key
             self._composition = Composition(view, width, height, is_still=is_still)
@@ -147,7 +154,7 @@ class NetworkPane(CachedDrawing, can_focus=True):
             self.post_message(self.Inspect(self.selected))
 
     def on_click(self, event: events.Click) -> None:
-        """Report the agent, the message in flight or the link that was clicked, in that order of precedence."""
+        """Report the agent, the message or the link that was clicked, in that order of precedence."""
         if event.button != 1:
             return
         point = event.x, event.y
@@ -155,6 +162,9 @@ class NetworkPane(CachedDrawing, can_focus=True):
             event.stop()
             self._select(agent)
             self.post_message(self.Inspect(agent) if event.chain == 2 else self.AgentClicked(agent))
+        elif (listed := self._composition.listed_message_at(point)) is not None:
+            event.stop()
+            self.post_message(self.MessageOpened(listed.index))
         elif (hit := self._composition.message_at(point)) is not None:
             event.stop()
             message, is_on_message = hit

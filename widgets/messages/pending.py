@@ -139,7 +139,7 @@ class PendingPane(LineList):
         elif item.timer_name.casefold() not in label.casefold():
             fields = fitting_fields([f"({clean(item.timer_name)})"], room - cells(label))
         label = clip(label, room)
-        line += [(label, "plain" if item.is_timer else "accent"), (fit(fields, room - cells(label)), "dim")]
+        line += [(label, "plain" if item.is_timer else "title"), (fit(fields, room - cells(label)), "dim")]
         return [*line, (state, "warn" if is_marked else "dim")]
 
     def action_select_last(self) -> None:

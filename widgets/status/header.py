@@ -103,17 +103,17 @@ def compose_header(state: HeaderState, width: int) -> Line:
         if line_cells(run) + line_cells(progress) < width:
             return [*run, *progress]
     name = clip(f" {clean(state.view.scenario)}", max(0, width - line_cells(progress)))
-    return [(name, "accent!"), *progress]
+    return [(name, "title"), *progress]
 
 
 def _run_fields(view: StatusView, included: Sequence[str]) -> Line:
     """Return the fields that identify the run."""
-    line: Line = [(f" {NAME} ", "title")] if "program" in included else []
-    line.append((f" {clean(view.scenario)}", "accent!"))
+    line: Line = [(f" {NAME} ", "dim")] if "program" in included else []
+    line.append((f" {clean(view.scenario)}", "title"))
     about = [clean(part.strip()) for part in view.about.split("·") if part.strip()]
     if "topology" not in included:
         about = about[:1] if "agents" in included else []
-    line += [(f" · {part}", "plain") for part in about]
+    line += [(f" · {part}", "dim") for part in about]
     if "seed" in included:
         line.append((f" · seed {view.seed}", "dim"))
     return line
@@ -148,8 +148,8 @@ def _pace_field(state: HeaderState, included: Sequence[str]) -> Line:
     if pace.endswith("×") and "agents" in included:
         pace += " speed"
     if state.paused:
-        return [(f"{PAUSE} PAUSED", "warn!"), (f" {pace}".rstrip(), "dim")]
-    return [(f"{PLAY} {pace}", "accent")]
+        return [(f"{PAUSE} PAUSED", "title"), (f" {pace}".rstrip(), "dim")]
+    return [(f"{PLAY} {pace}", "plain")]
 
 
 def _end_state_label(state: HeaderState) -> tuple[str, str]:
@@ -158,7 +158,7 @@ def _end_state_label(state: HeaderState) -> tuple[str, str]:
         return f"{FINISHED} stopped", "bad!"
     if state.view.is_partitioned or state.view.stalled_on:
         return f"{FINISHED} idle", "warn!"
-    return f"{FINISHED} done", "good!"
+    return f"{FINISHED} done", "title"
 
 
 def _invariant_status(view: StatusView, included: Sequence[str]) -> Line:
@@ -172,4 +172,4 @@ def _invariant_status(view: StatusView, included: Sequence[str]) -> Line:
         return [(f"! STALLED{name}", "warn!")]
     if not total:
         return [("no invariants", "dim")]
-    return [(f"{YES} no violation", "good")]  # a liveness invariant is often pending in a healthy run
+    return [(YES, "good"), (" no violation", "dim")]  # a liveness invariant is often pending in a healthy run

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from msgspec.structs import replace
-
-from engine.base.viewdata.panes import PARTITION, ActiveFault, Headline
+from engine.base.viewdata.panes import ActiveFault, Headline
 from widgets.kit.clickable import clickable
 from widgets.kit.drawing import Drawing
 from widgets.kit.glyphs import NO
+from widgets.kit.palette import text_ink
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip_words, line_cells
 from widgets.status.faults import fault_badges
 from widgets.status.replay import ReplayNotice, compose_replay
 
-BAR = "▌"
 MIN_HEADLINE_WIDTH = 12  # with fewer cells left, only the faults are shown
 
 
@@ -79,35 +77,32 @@ class StatusLine(Drawing):
 
 
 def compose_status(faults: tuple[ActiveFault, ...], headline: Headline, key: str, label: str, width: int) -> Line:
-    """Return the status line. A headline is never green during a partition."""
-    if headline.tone == "good" and any(fault.kind == PARTITION for fault in faults):
-        headline = replace(headline, tone="accent")
+    """Return the status line."""
     badges = fault_badges(faults, width)
     room = width - line_cells(badges)
     if room < MIN_HEADLINE_WIDTH:
         return badges
-    if badges and headline.rank:
-        badges.append((" ", "plain"))
-        room -= 1
-    return [*badges, *compose_headline(headline, key, label, room)]
+    return [*badges, *compose_headline(headline, key, label, room, has_badges=bool(badges))]
 
 
-def compose_headline(headline: Headline, key: str, label: str, width: int) -> Line:
-    """Return the longest text of `headline` that fits in `width` cells, with the key hint if there is room."""
+def compose_headline(headline: Headline, key: str, label: str, width: int, *, has_badges: bool = False) -> Line:
+    """Return the longest text of `headline` that fits in `width` cells, with the key hint if there is room.
+
+    A failure is red, unless the line `has_badges`, which then mark it.
+    """
     texts = [clean(text) for text in headline.texts]
     if not headline.rank:
         text = next((text for text in texts if cells(text) + 3 <= width), _shorten(texts[-1], width - 3))
-        return [(f"  {text}", headline.tone)]
+        return [(f"  {text}", text_ink(headline.tone))]
     hint_width = _key_hint_width(key, label) if key else 0
     text = next((text for text in texts if cells(text) + hint_width + 3 <= width), "")
     if not text:  # drop the key hint before shortening the sentence
         hint_width = 0
         text = next((text for text in texts if cells(text) + 3 <= width), _shorten(texts[-1], width - 3))
-    background = f"{headline.tone}~3"
-    line: Line = [(BAR, f"{headline.tone}/{background}"), (f" {text}", f"title!/{background}")]
-    line.append((" " * (width - 2 - cells(text) - hint_width), f"plain/{background}"))
+    line: Line = [(f"  {text}", "bad!" if headline.tone == "bad" and not has_badges else "title")]
     if hint_width:
-        line += clickable(key, [(f" {key}", f"accent!/{background}"), (f" {label} ", f"plain/{background}")])
+        line.append((" " * (width - 2 - cells(text) - hint_width), "plain"))
+        line += clickable(key, [(f" {key}", "accent!"), (f" {label} ", "plain")])
     return line
 
 

@@ -159,10 +159,10 @@ def _draw_bar(bar: BranchBar, scale: TimeScale, until: int) -> list[Cell]:
     row = bar.row
     line: list[Cell] = [(" ", "plain")] * (scale.width + 2)
     first, last = scale.column(row.start), scale.column(row.end)
-    line[first] = ("├" if row.parent_row < 0 else "╰", "accent" if until >= 0 else "dim")
+    line[first] = ("├" if row.parent_row < 0 else "╰", "dim")
     reached = scale.column(until) if until >= 0 else -1
     for column in range(first, last + 1):
-        line[column + 1] = (PAST, "accent") if column <= reached else (FUTURE, "dim")
+        line[column + 1] = (PAST, "dim") if column <= reached else (FUTURE, "dim")
     line[last + 2 if last + 2 < len(line) else -1] = (END, "dim")
     return line
 
@@ -195,7 +195,7 @@ def _draw_marks(bar: BranchBar, line: list[Cell], scale: TimeScale, *, labels: b
     taken |= {cell for cell, (glyph, _) in enumerate(line) if glyph in FORKS or glyph == END}
     for cell, command in texts.items():
         if cell - 1 not in bar.marks:
-            line[cell] = (COMMAND, "accent")
+            line[cell] = (COMMAND, "title")
         label = " " + clip("".join(map(single_cell, clean(command))), MAX_LABEL_WIDTH)
         after = cell + 1 + len(label)
         if after < min((other for other in taken if other > cell), default=len(line)):
@@ -203,7 +203,7 @@ def _draw_marks(bar: BranchBar, line: list[Cell], scale: TimeScale, *, labels: b
 
 
 def _plain_mark(mark: KeyEvent) -> Cell:
-    return (ALERT, mark.tone) if mark.tone in ("bad", "warn") else (TICK, "accent")
+    return (ALERT, mark.tone) if mark.tone in ("bad", "warn") else (TICK, "plain")
 
 
 def _merge_cells(line: list[Cell]) -> Line:

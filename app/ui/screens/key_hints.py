@@ -13,7 +13,7 @@ from textual.style import Style
 from app.ui.bindings.actions import PALETTE_KEY, Action
 from app.ui.screens.interfaces import app_services
 from widgets.kit.cached_drawing import CachedDrawing
-from widgets.kit.clickable import KEY_INK, TARGET, clickable, hint_line
+from widgets.kit.clickable import KEY_INK, LABEL_INK, TARGET, clickable, hint_line
 from widgets.kit.text import Line, cells
 
 GAP_CELLS = 2  # between two hints
@@ -82,7 +82,7 @@ class KeyHints(CachedDrawing):
 
 def hint_pieces(key: str, label: str) -> Line:
     """Return a key and its label, as every key bar draws them."""
-    return [(key, KEY_INK), (f" {label}", "plain")]
+    return [(key, KEY_INK), (f" {label}", LABEL_INK)]
 
 
 def clickable_content(target: str, *parts: str | tuple[str, str]) -> Content:
@@ -95,7 +95,7 @@ def hint_content(markup: str) -> Content:
     parts = []
     for text, ink in hint_line(markup):
         target, _, look = ink.rpartition(" ")
-        styled = (text, "bold $text-accent" if look == KEY_INK else "")
+        styled = (text, "bold $foreground" if look == KEY_INK else "$quiet")
         parts.append(clickable_content(target, styled) if target else Content.assemble(styled))
     return Content.assemble(*parts)
 

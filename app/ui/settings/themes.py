@@ -156,7 +156,7 @@ def extra_colours(theme: Theme) -> dict[str, str]:
     text = Color.parse(theme.foreground or defaults["text"])
     return {
         "ink-chosen": defaults["chosen"],
-        "quiet": background.blend(text, 0.6).hex,
+        "quiet": background.blend(text, 0.68).hex,
         "rule": background.blend(text, 0.28).hex,
     }
 

@@ -59,6 +59,7 @@ class AgentsView(Struct, frozen=True):
     rows: tuple[AgentRow, ...]
     sides: Mapping[int, str] = {}  # by agent id: the label of its side of a partition
     marks: Mapping[int, str] = {}  # by agent id: glyphs for degraded links and clock skew
+    colours_agents: bool = False  # whether the main view uses the agents' colours
 
 
 class Item(Struct, frozen=True):
@@ -226,6 +227,8 @@ class NetworkView(Struct, frozen=True):
     changed_at: int = 0  # the time of the last fault or repair that affects deliveries
     is_in_main_view: bool = False  # whether the main view draws these messages, so that a small pane has no picture
     is_picture_in_main_view: bool = False  # whether it draws the agents with them, so that no pane has a picture
+    colours_agents: bool = False  # whether it uses the agents' colours
+    colours_kinds: bool = False  # whether it uses the colours of the kinds of message
     lanes: tuple[Lane, ...] = ()  # in the protocol's order
     expected_rows: int = 0  # an estimate of the rows for lanes and headings once the declared kinds have been sent
     hubs: tuple[int, ...] = ()  # the agents that take part in nearly all messages

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import BarSegment, StackedBar
 from widgets.agents.summary import side_badge
-from widgets.kit.glyphs import HEALTH
+from widgets.kit.glyphs import CURSOR, HEALTH
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, fit
 from widgets.kit.viewport import Hotspot, Picture, Viewport
@@ -102,8 +102,10 @@ def _draw_segment(sheet: Sheet, span: _Span, label: str, *, is_selected: bool) -
     size = span.right - span.left
     size -= size >= _MIN_WIDTH_FOR_GAP and span.right < sheet.width
     colour = f"@{span.segment.agent}" if span.segment.agent >= 0 else "blue"
-    ink = "plain/chosen~1" if is_selected else f"{colour}/reverse"
-    sheet.put_text(span.left, _BAR_ROW, fit(label, size, "center"), ink)
+    text = fit(label, size, "center")
+    if is_selected and text.startswith(" "):  # the segment keeps its colour, which is the key to the agent's shapes
+        text = CURSOR + text[1:]
+    sheet.put_text(span.left, _BAR_ROW, text, f"{colour}{'!' * is_selected}/reverse")
     return size
 
 

@@ -18,6 +18,7 @@ from widgets.kit.text import cells, clean
 
 _SPANS_S = (1, 2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100, 120, 160, 200, 250, 300, 400, 500)
 _SCROLL_STEPS = 8  # per window
+_LABEL_GAP = 2
 _TICK = re.compile(r"┴[\d.,e+]+s")
 
 
@@ -78,17 +79,23 @@ def shade_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int) ->
 def label_periods(sheet: Sheet, part: Lifelines, axis: LinearAxis, rows: int, axis_row: int) -> None:
     """Label each period at its start, in the highest of the chart's `rows` where the label covers nothing.
 
-    Without such a row, the label is drawn on the axis, in place of the ticks that it touches.
+    Without such a row, the label is drawn on the axis, in place of the ticks that it touches. Two labels in one row
+    are at least `_LABEL_GAP` cells apart.
     """
-    for period in part.periods:
+    ends: dict[int, int] = {}  # by row: the column after its last label
+    for period in sorted(part.periods, key=lambda period: period.start):
         label = clean(period.words)
         if axis.column(period.end) < 0 or cells(label) > axis.width:
             continue
         x = axis.left + min(max(0, axis.column(period.start)) + 1, axis.width - cells(label))
-        free = (y for y in range(1, rows + 1) if set(sheet.cells[y][x : x + cells(label)]) <= set(" ┊█"))
-        y = next(free, axis_row)
+        apart = [y for y in range(1, rows + 1) if y not in ends or ends[y] + _LABEL_GAP <= x]
+        y = next((y for y in apart if set(sheet.cells[y][x : x + cells(label)]) <= set(" ┊█")), axis_row)
         if y == axis_row:
+            x = max(x, ends[y] + _LABEL_GAP) if y in ends else x
+            if x + cells(label) > axis.left + axis.width:
+                continue
             _erase_ticks(sheet, y, x, x + cells(label))
+        ends[y] = x + cells(label)
         sheet.put(x, y, label, f"{period.tone}!")
 
 

@@ -10,11 +10,11 @@ from textual.geometry import Region
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Lane, Passage
 from widgets.kit.routing import Point
-from widgets.kit.text import Line, clean, fit_line, line_cells
+from widgets.kit.text import Line, cells, clean, fit_line, line_cells
 from widgets.messages.traffic.lanes import LaneTable
 from widgets.messages.traffic.message_list import ListedMessage, MessageList, cause_line, latest_entries
 from widgets.messages.traffic.picture import AgentPicture
-from widgets.messages.traffic.readings import WINDOW_S, ReadingWindow
+from widgets.messages.traffic.readings import IDLE_S, WINDOW_S, ReadingWindow, format_duration
 from widgets.messages.traffic.regions import Regions, divide
 from widgets.messages.traffic.summary import fault_summary, informed_summary
 from widgets.messages.traffic.trails import Pace
@@ -47,6 +47,8 @@ class Composition:
         """Draw `view`, with the agent `selected` highlighted."""
         pace = Pace.at(playback.speed, view.default_speed, is_paused=not playback.is_playing)
         lanes = _visible_lanes(view)
+        if not view.colours_kinds and not self.picture.height:  # the colours of the kinds would be a key to nothing
+            lanes = [replace(lane, tone="accent") for lane in lanes]
         width = self.regions.text.width
         if not self.picture.height:
             return self._text_lines(view, lanes, pace, selected, playback, self._summaries(view, width))
@@ -84,13 +86,15 @@ class Composition:
         agent = None if playback.is_zoomed else selected
         entries: list[ListedMessage] = []
         if list_rows > 0 and not view.causes and not pace.shows_rates:
-            entries = latest_entries(lanes, _listed_period(view, window, playback), agent, list_rows)
+            period = _listed_period(view, window, playback)
+            entries = latest_entries(lanes, period, agent, list_rows, old_before=period.stop - IDLE_S * window.second)
         if entries:
-            title = "latest messages" if agent is None else f"messages of {clean(view.names[agent])}"
+            title = _list_title(view, agent, entries, window, width - len("─ "))
             lines += [*footer, _rule([[(title, "dim")]], width)]  # below the list, they would seem to belong to it
             footer = []
         self._list_top = len(lines)
-        lines += self._list.lines(view, entries, selected, has_fields=playback.is_zoomed or not playback.is_playing)
+        marked = selected if agent is None else None  # a list of one agent's messages has it in every row
+        lines += self._list.lines(view, entries, marked, has_fields=playback.is_zoomed or not playback.is_playing)
         return [*lines, *[[] for _ in range(height - len(lines) - len(footer))], *footer]
 
     def _in_picture(self, point: Point) -> Point | None:
@@ -104,18 +108,29 @@ class Composition:
             return self.picture.agent_at(cell)
         return self._list.agent_at((point[0], point[1] - self._list_top))
 
+    def listed_message_at(self, point: Point) -> Passage | None:
+        """Return the message whose row of the list is in a cell."""
+        return self._list.message_at(point[1] - self._list_top) if self.regions.text.contains(*point) else None
+
     def message_at(self, point: Point) -> tuple[Passage, bool] | None:
-        """Return the message whose trail or list arrow is in a cell, and whether it is in flight."""
+        """Return the message whose trail is in a cell, and whether it is in flight."""
         x, y = point
         if cell := self._in_picture(point):
             trail = self.picture.trail_at(cell)
-            message = trail and trail.message
-        elif (lane := self._lanes.drawn.get(y)) is not None:
-            trail = lane.trail_at(x)
-            message = trail and trail.message
         else:
-            message = self._list.message_at((x, y - self._list_top))
-        return (message, message.fate == "moving") if message else None
+            trail = self._lanes.drawn[y].trail_at(x) if y in self._lanes.drawn else None
+        return (trail.message, trail.message.fate == "moving") if trail else None
+
+
+def _list_title(
+    view: NetworkView, agent: int | None, entries: list[ListedMessage], window: ReadingWindow, width: int
+) -> str:
+    """Return whose messages are listed. If all of them are old, add the age of the newest."""
+    title = "latest messages" if agent is None else f"messages of {clean(view.names[agent])}"
+    if not entries[-1].is_old:
+        return title
+    age = f"{format_duration(window.tick - entries[-1].message.due)[0]} ago"
+    return f"{title}, {age}" if cells(title + age) + 2 <= width else age
 
 
 def _listed_period(view: NetworkView, window: ReadingWindow, playback: Playback) -> range:

@@ -72,14 +72,22 @@ class LaneTable:
     def lines(
         self, view: NetworkView, lanes: Sequence[Lane], rows: int, pace: Pace, window: ReadingWindow
     ) -> list[Line]:
-        """Return at most `rows` rows for these `lanes` of the view."""
+        """Return at most `rows` rows for these `lanes` of the view.
+
+        The lanes that do not fit are named in the last row if that is free, and else counted beside the last heading.
+        """
         readings = [read_lane(lane, window) for lane in lanes]
         columns = plan_columns(lanes, self._width)
         top_rate = max([reading.rate for reading in readings], default=0.0)
         lines: list[Line] = []
         self.drawn = {}
-        for route, indexes in choose_lanes(lanes, readings, rows, window.second).items():
-            lines.append(_heading(route, self._width))
+        chosen = choose_lanes(lanes, readings, rows, window.second)
+        shown = {index for indexes in chosen.values() for index in indexes}
+        hidden = [lane for index, lane in enumerate(lanes) if index not in shown]
+        has_last_row = len(shown) + len(chosen) < rows
+        for number, (route, indexes) in enumerate(chosen.items(), 1):
+            counted = len(hidden) if number == len(chosen) and not has_last_row else 0
+            lines.append(_heading(route, counted, self._width))
             for index in indexes:
                 lane, reading = lanes[index], readings[index]
                 track, trails = LaneTrack(columns.track, lane_ink(lane)), []
@@ -89,7 +97,10 @@ class LaneTable:
                     trails = trails_of(latest_messages(lane, view.now - pace.glow), view.now, pace.glow)
                     track.draw_trails(trails, pace.glow)
                 self.drawn[len(lines)] = DrawnLane(columns.track_start, track, trails)
-                lines.append(_lane_line(lane, track, reading, columns, shows_rate=pace.shows_rates))
+                ink = label_ink(lane) if view.colours_kinds else "plain"
+                lines.append(_lane_line(lane, ink, track, reading, columns, shows_rate=pace.shows_rates))
+        if hidden and has_last_row:
+            lines.append(_hidden_lanes(hidden, self._width))
         return lines
 
 
@@ -109,17 +120,32 @@ def _label_text(lane: Lane, width: int) -> str:
     return next((text for text in options if cells(text) <= width), None) or clip(clean(lane.short_label), width)
 
 
-def _heading(route: Route, width: int) -> Line:
+def _heading(route: Route, hidden: int, width: int) -> Line:
+    """Return the roles of a route, and at the right the number of `hidden` lanes, if there are any."""
     senders, receivers = map(clean, route)
     room = width - len(ARROW)
+    count = f"  +{hidden} more" if hidden else ""
+    if hidden and cells(senders + receivers + count) > room:
+        count = f" +{hidden}"
+    room -= len(count)
     senders = clip(senders, max(room // 2, room - cells(receivers)))
-    return [(senders + ARROW + clip(receivers, room - cells(senders)), "dim")]
+    roles = senders + ARROW + clip(receivers, room - cells(senders))
+    return [(fit(roles, width - len(count)) + count, "dim")]
 
 
-def _lane_line(lane: Lane, track: LaneTrack, reading: Reading, columns: LaneColumns, *, shows_rate: bool) -> Line:
+def _hidden_lanes(lanes: Sequence[Lane], width: int) -> Line:
+    """Return a row that counts these lanes, and names them if all their labels fit."""
+    count = f"+{len(lanes)} more"
+    named = f"{count}: {', '.join(dict.fromkeys([clean(lane.label) for lane in lanes]))}"
+    return [(named if cells(named) <= width else clip(count, width), "dim")]
+
+
+def _lane_line(
+    lane: Lane, ink: str, track: LaneTrack, reading: Reading, columns: LaneColumns, *, shows_rate: bool
+) -> Line:
     label = " " * _INDENT + fit(_label_text(lane, columns.label), columns.label) + " "
     text = format_reading(reading, columns.reading, shows_rate=shows_rate)
-    return [(label, label_ink(lane)), *track.line(), (" " * (1 + columns.reading - line_cells(text)), "plain"), *text]
+    return [(label, ink), *track.line(), (" " * (1 + columns.reading - line_cells(text)), "plain"), *text]
 
 
 def latest_messages(lane: Lane, since: int) -> list[Passage]:
@@ -129,7 +155,7 @@ def latest_messages(lane: Lane, since: int) -> list[Passage]:
 
 
 def label_ink(lane: Lane) -> str:
-    """Return the ink of a lane's label. Grey would look idle, and red is reserved for losses."""
+    """Return the ink of a label that is the key to a diagram. Grey would look idle, and red is reserved for losses."""
     return "plain" if lane.is_background else {"dim": "plain", "bad": "rose"}.get(lane.tone, lane.tone)
 
 

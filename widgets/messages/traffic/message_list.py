@@ -25,10 +25,11 @@ _NOTE_WIDTH = len(" lost")
 
 
 class ListedMessage(NamedTuple):
-    """A listed message, and its lane."""
+    """A listed message, and its lane. One that `is_old` is dimmed."""
 
     message: Passage
     lane: Lane
+    is_old: bool = False
 
 
 class Row(NamedTuple):
@@ -40,10 +41,13 @@ class Row(NamedTuple):
     target_columns: range
 
 
-def latest_entries(lanes: Sequence[Lane], period: range, agent: int | None, rows: int) -> list[ListedMessage]:
+def latest_entries(
+    lanes: Sequence[Lane], period: range, agent: int | None, rows: int, *, old_before: int = 0
+) -> list[ListedMessage]:
     """Return the last `rows` messages that ended in `period` (µs), oldest first; only those of `agent`, if given.
 
-    Background traffic such as heartbeats gets only the rows that other messages leave.
+    Background traffic such as heartbeats gets only the rows that other messages leave. A message is old if it
+    ended before `old_before` (µs).
     """
     due = attrgetter("due")
     entries = []
@@ -51,7 +55,7 @@ def latest_entries(lanes: Sequence[Lane], period: range, agent: int | None, rows
         first, last = (bisect_right(lane.ended, time - 1, key=due) for time in (period.start, period.stop))
         newest = reversed(lane.ended[first:last])
         wanted = (one for one in newest if not one.is_past and agent in (None, one.source, one.target))
-        entries += [ListedMessage(message, lane) for message in islice(wanted, rows)]
+        entries += [ListedMessage(message, lane, message.due < old_before) for message in islice(wanted, rows)]
     entries.sort(key=lambda entry: (entry.lane.is_background, -entry.message.index))
     return sorted(entries[:rows], key=lambda entry: entry.message.index)
 
@@ -70,7 +74,7 @@ class MessageList:
         """Return a row for each entry, with the agent `selected` highlighted. Fields take time to read."""
         if not has_fields:
             entries = [entry._replace(message=replace(entry.message, summary=None)) for entry in entries]
-        rows_key = [entry.message for entry in entries], selected
+        rows_key = [(entry.message, entry.is_old) for entry in entries], selected, view.colours_kinds
         if rows_key != self._rows_key:
             self._rows_key = rows_key
             self._rows = _message_rows(view, entries, selected, self._width)
@@ -86,12 +90,9 @@ class MessageList:
             row.message.source if x in row.source_columns else row.message.target if x in row.target_columns else None
         )
 
-    def message_at(self, point: Point) -> Passage | None:
-        """Return the message whose arrow is in or next to a cell."""
-        x, y = point
-        if 0 <= y < len(self._rows) and self._rows[y].source_columns.stop <= x < self._rows[y].target_columns.start:
-            return self._rows[y].message
-        return None
+    def message_at(self, y: int) -> Passage | None:
+        """Return the message in row `y`."""
+        return self._rows[y].message if 0 <= y < len(self._rows) else None
 
 
 def _message_rows(view: NetworkView, entries: Sequence[ListedMessage], selected: int | None, width: int) -> list[Row]:
@@ -99,8 +100,8 @@ def _message_rows(view: NetworkView, entries: Sequence[ListedMessage], selected:
     if not entries:
         return []
     time = len(_time_text(entries[-1].message.due)) if width >= TIMES_MIN_WIDTH else 0
-    names = max([cells(clean(view.names[end])) for one, _ in entries for end in (one.source, one.target)])
-    labels = max([cells(clean(lane.label)) for _, lane in entries])
+    names = max([cells(clean(view.names[end])) for one, _, _ in entries for end in (one.source, one.target)])
+    labels = max([cells(clean(lane.label)) for _, lane, _ in entries])
     is_aligned = time + 2 * names + len(ARROW) + 1 + labels + _NOTE_WIDTH <= width
     return [_message_row(view, entry, selected, time, names if is_aligned else 0, width) for entry in entries]
 
@@ -109,7 +110,7 @@ def _message_row(
     view: NetworkView, entry: ListedMessage, selected: int | None, time: int, names: int, width: int
 ) -> Row:
     """Draw the time in `time` cells, the names in at least `names` cells each, the label, the fate and the fields."""
-    message, lane = entry
+    message, lane, is_old = entry
     note, note_ink = (" lost", "bad") if message.fate in DROPPED else (" held" * (message.fate == "held"), "warn")
     room = width - time - len(ARROW) - 1 - len(note)
     source, target = (clean(view.names[agent]) for agent in (message.source, message.target))
@@ -121,13 +122,15 @@ def _message_row(
         label = clip(label, room - cells(source + target))
     line: Line = [
         (fit(_time_text(message.due), time, "right") if time else "", "dim"),
-        (source, _name_ink(message.source, selected)),
-        (ARROW, "plain"),
-        (target, _name_ink(message.target, selected)),
-        (f" {label}", label_ink(lane)),
+        (source, "chosen!" if message.source == selected else "plain"),
+        (ARROW, "dim"),
+        (target, "chosen!" if message.target == selected else "plain"),
+        (f" {label}", label_ink(lane) if view.colours_kinds else "plain"),
         (note, note_ink),
         (_fields(message, room - cells(source + target + label)), "dim"),
     ]
+    if is_old:
+        line = [(text, "dim") for text, _ in line]
     target_start = time + cells(source) + len(ARROW)
     source_columns, target_columns = (
         range(time, time + cells(source)),
@@ -138,10 +141,6 @@ def _message_row(
 
 def _time_text(time: int) -> str:
     return f"{format_seconds(time, 2)}s "
-
-
-def _name_ink(agent: int, selected: int | None) -> str:
-    return "chosen!" if agent == selected else f"@{agent}"
 
 
 def _fields(message: Passage, width: int) -> str:

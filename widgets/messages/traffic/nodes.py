@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from engine.base.tone import Health
 from engine.base.viewdata.panes import NetworkNode, NetworkView
 from widgets.kit import glyphs
+from widgets.kit.palette import name_ink
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean
 from widgets.messages.traffic.placement import Placement
@@ -48,11 +49,12 @@ class NodeLayer:
         nodes.update({node.id: node for node in changed})
         for node in changed:
             if node.id in placement.names:
-                _draw_name(sheet, *placement.names[node.id], node, _name_ink(node, self._selected, len(view.nodes)))
+                _draw_name(sheet, *placement.names[node.id], node, _name_ink(node, self._selected, view))
             if placement.positions[node.id] not in placement.shared_cells:
                 is_informed = node.id not in uninformed if view.news else None
-                glyph, ink = _agent_mark(node, is_informed, is_small=placement.is_clustered)
-                sheet.put(*placement.positions[node.id], glyph, _SELECTED if node.id == self._selected else ink)
+                glyph, ink = _agent_mark(node, is_informed, is_small=placement.is_clustered, is_key=view.colours_agents)
+                is_filled = node.id == self._selected and glyph != glyphs.LOST  # a fill would cut that wide glyph
+                sheet.put(*placement.positions[node.id], glyph, _SELECTED if is_filled else ink)
         for point in {placement.positions[node.id] for node in changed} & placement.shared_cells.keys():
             agents = placement.shared_cells[point]
             glyph, ink = (
@@ -61,8 +63,8 @@ class NodeLayer:
             sheet.put(*point, glyph, ink)
 
 
-def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool) -> tuple[str, str]:
-    """Return the glyph of the agent's fault, or else a plain mark in the colour of its name.
+def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool, is_key: bool) -> tuple[str, str]:
+    """Return the glyph of the agent's fault, or else a plain mark, which has the agent's colour if that `is_key`.
 
     A small mark has no name, and takes the colour of the agent's state.
     `is_informed` is None unless the picture shows the spread of an update.
@@ -70,7 +72,7 @@ def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool) 
     if node.health != Health.UP:
         return glyphs.HEALTH[node.health], f"{glyphs.HEALTH_TONE[node.health]}!"
     if not is_small and is_informed is None:
-        ink = f"@{node.id}"
+        ink = name_ink(node.id, is_selected=False, is_key=is_key)
     else:
         ink = node.tone if node.tone in ("plain", "dim") else f"{node.tone}!"
     if is_small and not is_informed:
@@ -78,14 +80,14 @@ def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool) 
     return UNINFORMED if is_informed is False else RUNNING, ink
 
 
-def _name_ink(node: NetworkNode, selected: int | None, agents: int) -> str:
+def _name_ink(node: NetworkNode, selected: int | None, view: NetworkView) -> str:
     if node.id == selected:
         return "chosen!"
     if node.health in (Health.CRASHED, Health.FAILED):
         return "bad"
     if node.tone == "dim" and node.health == Health.UP:
         return "dim"
-    return f"@{node.id}" if agents <= _MAX_COLOURED_NAMES else "plain"
+    return name_ink(node.id, is_selected=False, is_key=view.colours_agents and len(view.nodes) <= _MAX_COLOURED_NAMES)
 
 
 def _draw_name(sheet: Sheet, x: int, y: int, text: str, node: NetworkNode, ink: str) -> None:
@@ -94,7 +96,7 @@ def _draw_name(sheet: Sheet, x: int, y: int, text: str, node: NetworkNode, ink: 
     sheet.put(x, y, text, ink)
     label = clean(node.label)[:2]
     if label and text.lstrip().startswith(f"{label} "):
-        sheet.put(x + text.index(label), y, label, "accent!")
+        sheet.put(x + text.index(label), y, label, "title")
 
 
 def _shared_cell_mark(agents: tuple[int, ...], nodes: Mapping[int, NetworkNode]) -> tuple[str, str]:

@@ -107,7 +107,7 @@ def _counted_messages(lane: Lane, window: ReadingWindow) -> list[Passage]:
 def format_reading(reading: Reading, width: int, *, shows_rate: bool) -> Line:
     """Return the fullest text of a reading that fits in `width` cells; nothing for a lane that delivers everything."""
     if reading.is_idle:
-        options, ink = [f"idle {text}" for text in _format_duration(reading.silence)], "dim"
+        options, ink = [f"idle {text}" for text in format_duration(reading.silence)], "dim"
     elif reading.missed:
         options = [f"{share} {reading.outcome}" for share in _format_share(reading.missed, reading.total)]
         ink = "bad" if reading.outcome == "lost" else "warn"
@@ -127,7 +127,7 @@ def _format_share(part: int, total: int) -> list[str]:
     return [f"{min(99, percent)}%" if percent else "<1%"]
 
 
-def _format_duration(micros: int) -> list[str]:
+def format_duration(micros: int) -> list[str]:
     """Round down to a whole number of the largest unit that keeps it informative."""
     if micros < SECOND:
         return [f"{micros // 1000}ms" if micros >= 1000 else f"{micros}µs", "<1s"]

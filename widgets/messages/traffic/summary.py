@@ -34,7 +34,7 @@ def fault_summary(view: NetworkView, width: int, *, has_wall: bool) -> Line:
     details = product(cuts, _agents_in_state(down, "down"), _agents_in_state(frozen, "frozen"), losses)
     options = ["; ".join(filter(None, parts)) for parts in details]
     text = next((option for option in options if cells(option) <= width), clip(options[-1], width))
-    return [(text, "bad!")] if text else []
+    return [(text, "bad")] if text else []
 
 
 def _lowest_member(side: Side) -> int:

@@ -12,7 +12,7 @@ from textual.widget import Widget
 from app.ui.bindings.actions import BY_ID, Action
 from app.ui.bindings.pane_keys import pane_bindings
 from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key, has_key
-from widgets.kit.clickable import clickable
+from widgets.kit.clickable import KEY_INK, LABEL_INK, clickable
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.text import Line, cells, clean, clip_words, line_cells
 
@@ -166,7 +166,7 @@ class LiveFooter(KeyHints):
 
     def _append_key(self, line: Line, hint: Hint, gap: int) -> None:
         key, action = hint
-        key_ink, label_ink = ("faint", "faint") if action.id in self._unavailable else ("accent!", "plain")
+        key_ink, label_ink = ("faint", "faint") if action.id in self._unavailable else (KEY_INK, LABEL_INK)
         if action.label == SPEED:  # each of its two keys can be clicked
             slower, action = displayed_key(self.app, action), BY_ID["faster"]._replace(label=SPEED)
             line += [*clickable(BY_ID["slower"].target, [(slower, key_ink)]), ("/", "dim")]

@@ -635,7 +635,8 @@ class LiveScreen(SizedScreen):
         self.causes.inspect_selection()
 
     @on(LogPane.EventOpened)
-    def _inspect_event(self, event: LogPane.EventOpened) -> None:
+    @on(NetworkPane.MessageOpened)
+    def _inspect_event(self, event: LogPane.EventOpened | NetworkPane.MessageOpened) -> None:
         self.causes.inspect_event(event.index)
 
     @on(EventsPane.Opened)

@@ -94,6 +94,7 @@ class Chain(MainViewPart, frozen=True):
     is_healed: bool = False  # the partition into `sides` has ended, but its fork is still of interest
 
     is_comparable: ClassVar[bool] = True
+    colours_agents: ClassVar[bool] = True
     guide: ClassVar[ChartGuide] = chart_guides.BLOCK_TREE
 
     def __post_init__(self) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import ClassVar, Literal
 
 from msgspec import Struct
 
@@ -48,3 +48,5 @@ class HashRing(MainViewPart, frozen=True):
     nodes: tuple[RingNode, ...]
     other_keys: int = 0  # the number of keys that are not included
     other_nodes: int = 0
+
+    colours_agents: ClassVar[bool] = True

@@ -34,6 +34,7 @@ class MainViewPart(Struct, frozen=True):
     is_text: ClassVar[bool] = False  # as the last part, it holds the details of the selection; see `text_lines`
     yields_to_details: ClassVar[bool] = False  # the details of the selection, or a violation, replace it
     shows_traffic: ClassVar[bool] = False  # it draws all messages, and gives way to a more specific part
+    colours_agents: ClassVar[bool] = False  # it fills shapes with agents' colours, so their names are a key to it
     is_comparable: ClassVar[bool] = False  # it stays when several runs share the screen
     is_traceable: ClassVar[bool] = True  # if false, the next part explains the selection
     guide: ClassVar[ChartGuide | None] = None  # for the help, if the part means the same in every scenario

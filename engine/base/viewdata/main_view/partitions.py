@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import ClassVar
+
 from msgspec import Struct
 
 from engine.base.tone import Health, Tone
@@ -48,3 +50,5 @@ class Partitions(MainViewPart, frozen=True):
     status_tone: Tone = "dim"
     others: int = 0  # the number of partitions that have no strip
     is_brief: bool = False  # it shows only the lag, and omits offsets and the followers that are in sync
+
+    colours_agents: ClassVar[bool] = True

@@ -92,6 +92,8 @@ class Logs(MainViewPart, frozen=True):
     others: int = 0  # the number of servers that have no row
     max_timeout: int = 0  # the duration in µs of a timer that fills its column; with 0, there is no such column
 
+    colours_agents: ClassVar[bool] = True
+
 
 class Ledgers(MainViewPart, frozen=True):
     """The status of the same transactions in each agent's ledger, with a column per transaction, oldest first."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import ClassVar, Literal
 
 from msgspec import Struct
 
@@ -70,3 +70,5 @@ class Allocations(MainViewPart, frozen=True):
     title: str
     rows: tuple[AllocationRow, ...]
     others: int = 0  # the number of resources that are not included
+
+    colours_agents: ClassVar[bool] = True

@@ -65,7 +65,7 @@ def draw_labels(
     """Draw the agent's name and its spans that have a name or an outcome. Return the selectable items."""
     name = clip(clean(line.name), axis.left - 1 - badge_width(line))
     _draw_badges(sheet, line, row, axis.left - 1)
-    sheet.put(0, row, name, "chosen!" if line.name and line.name == viewport.selected else f"@{line.id}!")
+    sheet.put(0, row, name, "chosen!" if line.name and line.name == viewport.selected else "plain")
     items = [Hotspot(row, 0, cells(name), line.name)] if name else []
     labelled = [span for span in line.stretches if span.name or span.outcome]
     marker_times = [span.start for span in line.stretches if part.legend[span.state].once]  # such as crashes

@@ -352,7 +352,7 @@ def _abbreviate(heading: str, width: int) -> str:
 
 def _replica_line(grid: PhaseGrid, plan: _Plan, index: int) -> Line:
     row = grid.rows[index]
-    line: Line = [(fit(clean(row.name), plan.name_width) + " ", f"@{row.id}" if row.id >= 0 else "plain")]
+    line: Line = [(fit(clean(row.name), plan.name_width) + " ", "plain")]
     if row.crowned:
         line.append((CROWN, "warn"))
     if row.health != Health.UP:

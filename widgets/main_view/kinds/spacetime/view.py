@@ -219,7 +219,7 @@ class _Painter:
             sheet.put(0, y, HEALTH[lane.health], f"{HEALTH_TONE[lane.health]}!")
         elif lane.leads:
             sheet.put(0, y, CROWN, "warn!")
-        ink = "dim" if lane.left >= 0 else "bad!" if lane.down >= 0 else f"@{lane.id}!"
+        ink = "dim" if lane.left >= 0 else "bad!" if lane.down >= 0 else "plain"
         sheet.put(2, y, name, "chosen!" if lane.name == self.viewport.selected else ink)
         sheet.put(self.right + 1, y, clip(clean(lane.note), _MAX_NOTE_WIDTH), lane.tone)
 

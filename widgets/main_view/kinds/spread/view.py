@@ -108,7 +108,6 @@ def _draw_curve(sheet: Sheet, part: Spread) -> CurveScale:
     _draw_axes(sheet, scale, rows)
     partitions = _partition_columns(part, scale)
     for left, right in partitions:
-        plot.set_background(left, 0, right - left, rows, "bad~3")
         sheet.put(_GUTTER + left, 1 + rows, "╱" * (right - left), "bad")
     area.fill(_measured_shares(part, scale), "accent", fade=_FILL_FADE_PERCENT)
     legend = [LegendEntry("█", f"accent~{_FILL_FADE_PERCENT}", "measured")]
