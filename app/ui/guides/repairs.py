@@ -35,6 +35,8 @@ def repair_of(given: Sequence[c.Command], runs: Sequence[Simulation]) -> Repair 
     Other faults stay, such as a traitor that a parameter asks for.
     """
     kinds = {type(command) for command in given}
+    if kinds & {c.CrashAt, c.ScenarioCommand}:  # such as `kill 2`
+        kinds.add(c.Crash)
     modes = {command.mode for command in given if isinstance(command, c.Byzantine)} - {HONEST}
     repairs = [*_network_repairs(kinds, runs), *_agent_repairs(kinds, modes, runs)]
     if len(repairs) > 1:

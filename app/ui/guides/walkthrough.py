@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import lru_cache, partial
 from typing import NamedTuple
 
 from app.runs.live.driver import Driver
@@ -19,10 +19,11 @@ from app.ui.guides.effects import (
 )
 from app.ui.guides.repairs import Repair, repair_of
 from app.ui.guides.trial import EffectTrial, Verdict
-from engine.base.commands.vocabulary import ScenarioCommand
+from engine.base.commands.vocabulary import Command, ScenarioCommand
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
+from engine.declarations.scenario import Scenario
 from scenarios.launch import read_script
 
 SKIP_AHEAD = "Skip ahead"
@@ -32,6 +33,7 @@ class _Turn(NamedTuple):
     """A step or a repair that was run. It has happened at each position that has the same `inputs` before it."""
 
     inputs: tuple[list[Input], ...]  # of each side, including those of this turn
+    injected: tuple[int, ...]  # the number of faults of each side, including those of a script
     now: int  # µs
     started: int  # the number of faults that have been started or skipped
     step: FaultToTry | None = None
@@ -45,6 +47,7 @@ class Walkthrough:
 
     It follows from the commands before the current position, so it is right after a rewind and on every branch.
     A command of the user's own ends the current fault, and the next offer is the repair of whatever is active.
+    That includes the faults of a script or an experiment.
     """
 
     def __init__(self, driver: Driver, faults: Sequence[FaultToTry]) -> None:
@@ -115,11 +118,15 @@ class Walkthrough:
         return self._next_step_of_fault() or self._repair() or next(iter(self.faults[started:]), None)
 
     def _repair(self) -> Repair | None:
-        """Return the repair of what the commands since the last repair have left active."""
-        repairs = [turn.inputs for turn in self._past_turns() if turn.is_repair]
-        done = map(len, repairs[-1]) if repairs else [0] * len(self._sims)
-        given = [one.timed.command for own, count in zip(self._inputs(), done, strict=True) for one in own[count:]]
-        return repair_of(given, self._sims) if given else None
+        """Return the repair of the faults that were injected since the last repair, and are still active."""
+        repairs = [turn.injected for turn in self._past_turns() if turn.is_repair]
+        done = repairs[-1] if repairs else [0] * len(self._sims)
+        texts = {text for own, count in zip(self._injected_faults(), done, strict=True) for text in own[count:]}
+        return repair_of([_parse_command(text, self._kind) for text in texts], self._sims) if texts else None
+
+    def _injected_faults(self) -> list[list[str]]:
+        """Return the commands of each side that have injected a fault, whether a key or a script gave them."""
+        return [[text for period in sim.fault_log.periods for text in period.faults] for sim in self._sims]
 
     # Input
 
@@ -196,4 +203,12 @@ class Walkthrough:
         is_repair: bool = False,
         target: str = "",
     ) -> None:
-        self._turns.append(_Turn(self._inputs(), self._driver.sim.now, started, step, trial, is_repair, target))
+        injected = tuple(map(len, self._injected_faults()))
+        self._turns.append(
+            _Turn(self._inputs(), injected, self._driver.sim.now, started, step, trial, is_repair, target)
+        )
+
+
+@lru_cache(maxsize=1_024)  # the offer is computed for each frame
+def _parse_command(text: str, kind: type[Scenario]) -> Command:
+    return read_script(text, kind)[0].command

@@ -12,7 +12,9 @@ from app.runs.live.session import Session
 from app.ui.guides.walkthrough import Walkthrough
 from app.ui.settings.settings import read_settings
 from engine.base.duration import SECOND
+from engine.runtime.observers.active_faults import built_in_faults
 from scenarios.guides import guide_of
+from scenarios.launch import read_script
 from scenarios.registry import find
 from swarmscope import FaultToTry, Guide
 from tests.support.app import NARROW, WIDE, Clock, open_live_screen, press, screen_text, settle, toasts
@@ -40,6 +42,30 @@ def test_a_member_is_dead_in_every_view_when_that_is_seen(seed):
     sim = driver.sim
     assert walkthrough.effect[1] == "seen"
     assert {agent.view[sim.ids["m3"]].status for agent in sim.alive() if agent.role == "member"} == {"dead"}
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "repair"),
+    [
+        ("pbft", "at 2s crash primary", "Restart r0"),
+        ("gossip", "at 2s partition a-0[1-8] | *", "Heal"),
+        ("gossip", "at 1s loss 40%\nat 2s freeze a-01", "Repair the faults"),
+        ("scaling", "at 2.9s kill 2", "Restart 2 agents"),
+    ],
+)
+def test_the_offer_is_the_repair_of_the_faults_of_a_script(name, script, repair):
+    kind = find(name)
+    session = Session(name, kind.presets["demo"], 1, script=tuple(read_script(script, kind)), paused=True)
+    driver = start_session(session, Clock())
+    walkthrough = Walkthrough(driver, guide_of(kind).faults)
+    first = walkthrough.faults[0].title
+    assert walkthrough.offer == first
+    driver.go_to_time(3 * SECOND)
+    assert walkthrough.offer == repair
+    walkthrough.advance()
+    assert walkthrough.offer == first and not list(built_in_faults(driver.sim))
+    driver.go_to_time(3 * SECOND - 1)
+    assert walkthrough.offer == repair
 
 
 def offer(screen):
