@@ -17,7 +17,7 @@ from tests.support.app import open_live_screen, screen_text, settle, within
 from tests.support.demos import partition_command
 
 STOPS = 5
-_SPARKLINE = r"[ ▁-▆▐]*$"
+_SPARKLINE = r"[ ▁-▆▐│┃]*$"
 _ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-\d]\S*)")
 _ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)?│ *(?P<control>no data|n/a|same|[-…?\d]\S*)")
 
@@ -53,7 +53,7 @@ class Drawn(NamedTuple):
     @property
     def rows(self):
         """The rows of the Metrics pane that have a number or no data, by label."""
-        texts = [re.sub(_SPARKLINE, "", line).lstrip("│ ").removesuffix(" tx") for line in self.metrics[1:]]
+        texts = [re.sub(_SPARKLINE, "", line).lstrip("│┃ ").removesuffix(" tx") for line in self.metrics[1:]]
         found = filter(None, map((_ROW_WITH_CONTROL if self.has_control else _ROW).fullmatch, texts))
         return {
             row["label"]: Row(row["value"], row.groupdict().get("control", ""), bool(row["whole_run"])) for row in found

@@ -38,6 +38,11 @@ class ControlRuns:
         self._final: dict[_Key, list[Verdict]] = {}  # of the periods that have ended
 
     @property
+    def sim(self) -> Simulation:
+        """The run with the faults."""
+        return self._history.sim
+
+    @property
     def current(self) -> ControlRun | None:
         """The control whose values are worth showing now, wherever it stands; None if there is none.
 

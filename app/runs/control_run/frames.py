@@ -13,7 +13,7 @@ from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, UNKNO
 from engine.base.viewdata.panes import ControlHeading, MetricView
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.runtime.observers.fault_log import FaultPeriodLog
-from engine.views.metrics import with_whole_run
+from engine.views.metrics import with_delays_since_fault, with_whole_run
 
 Rows = tuple[MetricView, ...]
 
@@ -33,6 +33,7 @@ def with_current_control(rows: Rows, controls: ControlRuns, heading: ControlHead
     control = controls.current
     if control is None:
         return rows
+    rows = with_delays_since_fault(controls.sim, rows)
     if not controls.has_caught_up:
         return tuple([replace(row, control=NOT_READY, control_heading=heading) for row in rows])
     return with_control(rows, control, heading, quoted)
@@ -48,7 +49,8 @@ def with_control(rows: Rows, control: ControlRun, heading: ControlHeading, quote
     sim = control.history.sim
     try:
         with raise_if_stuck(lambda: True):
-            counterparts = {row.name: row for row in with_whole_run(sim, sim.declared.metric_views(sim), quoted)}
+            own_rows = with_whole_run(sim, sim.declared.metric_views(sim), quoted)
+            counterparts = {row.name: row for row in with_delays_since_fault(sim, own_rows)}
     except SCENARIO_ERRORS as error:
         return _with_problem(rows, heading, f"the run without the fault failed: {format_error(error)}")
     since = control.period.start.time

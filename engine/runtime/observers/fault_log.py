@@ -6,7 +6,7 @@ each checkpoint, so it is the same after a rewind and in a replay. Only a run wi
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -68,6 +68,8 @@ class FaultPeriod(NamedTuple):
     """The moment just before the first fault."""
     before: RunTotals
     """The totals at `start`, which the control shares."""
+    ratios: Mapping[str, tuple[float, float]] = {}
+    """The running totals of each recent ratio at `start`, for `Meters.mark_fault`."""
     assessments: tuple[Assessment, ...] = ()
     """Taken after the first window, at each partial repair, `repair`, each later harm or recovery, and `end`."""
     repair: Assessment | None = None
@@ -150,6 +152,7 @@ class FaultPeriodLog:
         moment = SharedMoment(sim.now, rank_at(sim, sim.now), len(self.commands))
         before, period = self.active_faults(), self.open_period
         totals = totals_of(sim, period.start.time if period else sim.now)
+        ratios = sim.sampler.ratio_totals()
         self._has_started_fault = False
         yield
         after = self.active_faults()
@@ -159,7 +162,8 @@ class FaultPeriodLog:
         if self._is_fault(command, has_added_fault=not after <= before):
             if period is None or period.repair is not None or before <= self._part_of_setup:
                 self._end_period(moment, sim.events - 1, totals)
-                self.periods.append(FaultPeriod((), sim.events - 1, moment, totals))
+                self.periods.append(FaultPeriod((), sim.events - 1, moment, totals, ratios))
+                sim.meters.mark_fault(sim.now, ratios)
                 self._part_of_setup, self._due = before, sim.now + sim.meters.window
             self._change_period(faults=(*self.periods[-1].faults, str(command)))
         elif isinstance(command, NEVER_FAULTS) or repaired <= self._part_of_setup:

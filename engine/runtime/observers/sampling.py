@@ -49,7 +49,7 @@ class MetricSampler:
         """Take the samples that are due at `next_time`."""
         sim = self._sim
         if self._step_end <= sim.now:
-            sim.meters.end_step(sim.now, self._totals())
+            sim.meters.end_step(sim.now, self.ratio_totals())
         is_reading_due, is_sample_due = self._reading_time <= sim.now, sim.series.next_time <= sim.now
         if is_reading_due:
             sim.series.work = take_reading(sim)
@@ -80,7 +80,8 @@ class MetricSampler:
             sim.sample_error = sim.sample_error or error
             return b"", {}
 
-    def _totals(self) -> dict[str, tuple[float, float]]:
+    def ratio_totals(self) -> dict[str, tuple[float, float]]:
+        """Return the running totals of each metric whose recent value is a `Ratio`."""
         sim = self._sim
         try:
             return {name: ratio.totals(sim) for name, ratio in self._ratios.items()}

@@ -11,6 +11,7 @@ from engine.base.duration import SECOND, format_duration
 from engine.base.errors import CommandError
 from engine.base.viewdata.formatting import format_metric
 from engine.runtime.liveness.stalls import stall_of
+from engine.views.metrics import with_delays_since_fault
 from scenarios.launch import launch
 from swarmscope import simulate
 from tests.support.app import NARROW, WIDE, until
@@ -81,17 +82,22 @@ def plain(label):
     return re.sub(r"^f\d+ ", "", label)
 
 
-def compare_with_independent_runs(run, frame, script):
-    """Check each drawn row against a run with `script`. Return how many rows differ from their control."""
+def compare_with_independent_runs(run, frame, script, start):
+    """Check each drawn row against a run with `script`. Return how many rows differ from their control.
+
+    The delays of that run count from the time `start` (µs) on.
+    """
     if script is None:
         assert not frame.has_control
         return 0
     kind, params, seconds = type(run.scenario), run.params, frame.now / SECOND
     params = {name: getattr(params, name) for name in params.__struct_fields__}
     sampled = launch(kind, params, run.seed, script, record=True)  # only such a run has recent values
+    sampled.run_to(start)
+    sampled.meters.mark_fault(start, sampled.sampler.ratio_totals())
     sampled.run(until=seconds)
     totals = simulate(kind, params, run.seed, until=seconds, script=script).metrics()
-    views = sampled.scenario.metric_views(sampled)
+    views = with_delays_since_fault(sampled, sampled.scenario.metric_views(sampled))
     assert frame.rows
     for label, row in frame.rows.items():
         pattern = ".*".join(re.escape(part.strip()) for part in plain(label).split("…"))
@@ -135,7 +141,7 @@ async def check(name, seed, size):
             assert (await settled(screen, pilot)).metrics == live.metrics
         screen.driver.history.fork()
         await play(next(model for frame, model, _ in seen if frame.now == sim.now).copy(), 2)
-    return sum(compare_with_independent_runs(sim, frame, script) for frame, _, script in seen)
+    return sum(compare_with_independent_runs(sim, frame, script, model.start) for frame, model, script in seen)
 
 
 @pytest.mark.integration
