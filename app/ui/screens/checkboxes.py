@@ -10,6 +10,8 @@ from textual.content import Content
 from textual.strip import Strip
 from textual.widgets import Checkbox, SelectionList
 
+from app.ui.screens.form import CURSOR
+
 TICKED = "✓"
 EMPTY = " "
 
@@ -17,12 +19,14 @@ EMPTY = " "
 class MarkedCheckbox(Checkbox):
     """A single checkbox."""
 
+    DEFAULT_CSS = "MarkedCheckbox { width: 1fr; }"
+
     def __init__(self, label: str, value: bool = False, **options: Any) -> None:
         super().__init__(Content(label), value, **options)
 
     def render(self) -> Content:
         self.BUTTON_INNER = TICKED if self.value else EMPTY
-        return super().render()
+        return Content.assemble(_mark(is_focused=self.has_focus), super().render())
 
 
 class MarkedSelectionList(SelectionList[str]):
@@ -40,4 +44,9 @@ class MarkedSelectionList(SelectionList[str]):
             return line
         left_edge, box, *rest = line
         mark = TICKED if self.get_option_at_index(index).value in self.selected else EMPTY
-        return Strip([left_edge, Segment(mark, box.style), *rest])
+        cursor = Segment(_mark(is_focused=self.has_focus and index == self.highlighted), self.rich_style)
+        return Strip([cursor, left_edge, Segment(mark, box.style), *rest]).crop(0, line.cell_length)
+
+
+def _mark(*, is_focused: bool) -> str:
+    return f"{CURSOR} " if is_focused else "  "

@@ -112,7 +112,6 @@ class QuitDialog(Dialog):
     ACCEPT = "Wait, then quit"
     DESCRIPTION = "Quitting now cancels the export and deletes its unfinished file."
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("ctrl+s", "accept", "Wait, then quit", id="dialog.apply", show=False),
         Binding("x", "discard", "Quit now", id="quit.discard"),
     ]
 

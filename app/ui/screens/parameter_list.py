@@ -49,7 +49,7 @@ class ParameterList(VerticalScroll, can_focus=False, inherit_bindings=False):
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("tab,down", "move(1)", "Next field", show=False, id="form.next", priority=True),
+        Binding("down,tab", "move(1)", "Move", key_display="↑↓/tab", id="form.next", priority=True),
         Binding("shift+tab,up", "move(-1)", "Previous field", show=False, id="form.previous", priority=True),
     ]
 

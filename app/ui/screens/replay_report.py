@@ -28,9 +28,7 @@ class ReplayReportDialog(Dialog):
     ACCEPT = "Continue"
     CANCEL = ""
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("enter", "accept", "Continue"),
         Binding("escape", "cancel", show=False, id="dialog.cancel"),
-        Binding("ctrl+s", "accept", show=False, id="dialog.apply"),
     ]
 
     def __init__(self, report: ReplayReport) -> None:

@@ -15,7 +15,7 @@ from app.runs.live.replays import open_replay_session
 from app.runs.live.session import Session
 from app.runs.sweeps.spec import SPEC_FILE
 from app.ui.screens.dialog import Dialog
-from app.ui.screens.form import Form, FormRow
+from app.ui.screens.form import Form, FormRow, MarkedOptionList
 from engine.base.errors import SwarmscopeError
 
 SUFFIX = ".swarm"
@@ -44,7 +44,7 @@ class OpenDialog(Dialog):
     def fields(self) -> ComposeResult:
         yield Form(FormRow("file", Input(self._files[0] if self._files else "", id="open-file", compact=True)))
         if self._files:
-            yield OptionList(*map(Option, self._files), markup=False, id="open-files")
+            yield MarkedOptionList(*map(Option, self._files), markup=False, id="open-files")
 
     @on(OptionList.OptionHighlighted, "#open-files")
     def _copy_file_name(self, event: OptionList.OptionHighlighted) -> None:

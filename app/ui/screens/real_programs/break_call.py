@@ -11,6 +11,7 @@ from textual.content import Content
 from textual.widgets import Input, Label, OptionList
 
 from app.ui.screens.dialog import CommandDialog
+from app.ui.screens.form import FormRow, MarkedOptionList
 from engine.base.printable import clean
 from engine.base.viewdata.main_view import CallRow
 from scenarios.real_programs.proxy.faults import exact_option
@@ -49,8 +50,8 @@ class BreakCallDialog(CommandDialog):
         self._faults = FAULTS | HTTP_FAULTS if is_http else FAULTS
 
     def fields(self) -> ComposeResult:
-        yield OptionList(*[f"{number}  {label}" for number, label in enumerate(self._faults, 1)], compact=True)
-        yield Input(self._command(0), id="break-command", compact=True, select_on_focus=False)
+        yield MarkedOptionList(*[f"{number}  {label}" for number, label in enumerate(self._faults, 1)], compact=True)
+        yield FormRow("command", Input(self._command(0), id="break-command", compact=True, select_on_focus=False))
 
     def on_mount(self) -> None:
         self.query_one("#dialog-title", Label).update(Content(f"Break the next call of {self._tool_name}"))

@@ -26,8 +26,6 @@ class StandardErrorDialog(Dialog):
     StandardErrorDialog Log { height: 60vh; background: $surface; }
     """
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("escape", "cancel", "Close", id="dialog.cancel"),
-        Binding("ctrl+s", "accept", show=False, id="dialog.apply"),
         Binding("n", "switch(1)", "Next program"),
         Binding("p", "switch(-1)", "Previous program"),
     ]

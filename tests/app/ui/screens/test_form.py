@@ -26,7 +26,7 @@ async def test_each_field_is_beside_its_label_and_looks_different(key):
         controls = dialog.query("Input, Select")
         assert controls and len({control.region.x for control in controls}) == 1
         for control in controls:
-            label = control.parent.children[0]
+            label = control.parent.query_one(".form-label")
             assert label.region.y == control.region.y and label.region.right <= control.region.x
             behind = [dialog.get_style_at(*one.region.offset).bgcolor for one in (label, control)]
             assert behind[0] != behind[1]
@@ -60,7 +60,7 @@ async def test_a_dialog_has_the_accent_and_the_key_bar_of_the_screen(theme):
         dialog = screen.app.screen
         assert styles(dialog.query_one(DialogKeys)) == footer
         assert dialog.query_one("#accept").styles.background == dialog.query_one("#dialog").styles.border_top[1]
-        assert "^s Save" in screen_text(screen.app)
+        assert "enter Save" in screen_text(screen.app)
 
 
 async def test_the_menu_lists_tutorials_by_title():

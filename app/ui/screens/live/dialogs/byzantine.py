@@ -12,7 +12,7 @@ from textual.widgets import Input, OptionList
 from textual.widgets.option_list import Option
 
 from app.ui.screens.dialog import CommandDialog
-from app.ui.screens.form import Form, FormRow
+from app.ui.screens.form import Form, FormRow, MarkedOptionList
 from engine.base.commands.values import quote
 from engine.declarations.misbehaviour import Dictated, Misbehaviour
 from engine.runtime.execution.executor import HONEST
@@ -35,7 +35,7 @@ class ByzantineDialog(CommandDialog):
     def fields(self) -> ComposeResult:
         """Yield the list of modes, and an input if one of them takes arguments."""
         width = max(len(mode.name) for mode in self._modes)
-        yield OptionList(*(Option(_mode_row(mode, width), id=mode.name) for mode in self._modes), id="modes")
+        yield MarkedOptionList(*(Option(_mode_row(mode, width), id=mode.name) for mode in self._modes), id="modes")
         if any(isinstance(mode, Dictated) for mode in self._modes):
             yield Form(FormRow("arguments", Input(id="mode-arguments", compact=True)))
 
@@ -65,12 +65,13 @@ class ByzantineDialog(CommandDialog):
                 row.query_one(Input).value = arguments if arguments and name == mode.name else mode.words
 
     @on(OptionList.OptionSelected)
-    def _accept_or_ask_for_arguments(self) -> None:
+    def action_submit(self) -> None:
+        """Apply the highlighted mode. If it takes arguments, ask for them first."""
         mode = self._highlighted_mode
-        if isinstance(mode, Dictated) and mode.name != self._prefilled_name:
+        if isinstance(self.focused, OptionList) and isinstance(mode, Dictated) and mode.name != self._prefilled_name:
             self.query_one(Input).focus()
         else:
-            self.action_accept()
+            super().action_submit()
 
     def commands(self) -> list[str]:
         mode = self._highlighted_mode

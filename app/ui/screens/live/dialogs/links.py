@@ -12,7 +12,7 @@ from textual.widgets import Button, Input, Select
 
 from app.ui.guides.repairs import link_command, link_resets
 from app.ui.screens.dialog import CommandDialog
-from app.ui.screens.form import Form, FormRow
+from app.ui.screens.form import Dropdown, Form, FormRow
 from engine.base.commands.grammar import parse
 from engine.base.commands.values import quote
 from engine.base.commands.vocabulary import Command
@@ -80,7 +80,7 @@ class LinkDialog(CommandDialog):
     def fields(self) -> ComposeResult:
         options = [(scope.label, scope.text) for scope in self.scopes]
         with Form():
-            yield FormRow("on", Select(options, allow_blank=False, id="link-scope", compact=True))
+            yield FormRow("on", Dropdown(options, id="link-scope"))
             for field in FIELDS:
                 value = self._initial_value if field.command == self._initial_field else ""
                 yield FormRow(field.label, Input(value, id=f"link-{field.command}", compact=True), field.examples)

@@ -6,7 +6,7 @@ from textual.app import ComposeResult
 from textual.widgets import Input, Select
 
 from app.ui.screens.dialog import CommandDialog
-from app.ui.screens.form import Form, FormRow
+from app.ui.screens.form import Dropdown, Form, FormRow
 
 ACTIONS = (
     ("drop", "drop"),
@@ -38,8 +38,8 @@ class MessageFaultDialog(CommandDialog):
 
     def fields(self) -> ComposeResult:
         with Form():
-            yield FormRow("action", Select(ACTIONS, allow_blank=False, id="fault-action", compact=True))
-            yield FormRow("direction", Select(DIRECTIONS, allow_blank=False, id="fault-direction", compact=True))
+            yield FormRow("action", Dropdown(ACTIONS, id="fault-action"))
+            yield FormRow("direction", Dropdown(DIRECTIONS, id="fault-direction"))
             for name, (value, placeholder) in OPTIONS.items():
                 yield FormRow(name, Input(value, placeholder=placeholder, id=f"fault-{name}", compact=True))
             yield FormRow("delay by", Input("1s", id="fault-delay", compact=True))

@@ -69,9 +69,6 @@ class ReloadDialog(Dialog):
             text = "\n".join(map(clean, report.describe()))
             app.notify(text, title=f"Reloaded {self._edited.name}", timeout=10, markup=False)
 
-    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
-        return action != "accept" and super().check_action(action, parameters)
-
     def action_cancel(self) -> None:
         if self._was_playing:
             self._driver.paused = False
