@@ -453,10 +453,12 @@ class Driver:
     def undo(self) -> list[str]:
         """Return to the moment before the user's latest action, on a branch without it, and return its commands.
 
-        A run that was playing continues from there. Raise CommandError if there is no action to take back.
+        A run that was playing continues from there. After a breakpoint, the run stays where it is.
+        Raise CommandError if there is no action to take back.
         """
         steps, branch, position = self.undo_log.take_back()
-        self._start_seek(branch, position.events, position.now, resumes=self._is_playing)
+        if position is not None:
+            self._start_seek(branch, position.events, position.now, resumes=self._is_playing)
         self._notify_observers()
         return steps
 
@@ -500,13 +502,11 @@ class Driver:
 
         After a rewind, this starts a new branch. Raise CommandError if it is refused.
         """
-        if isinstance(timed.command, Stop):  # a breakpoint changes nothing
-            self.runs.apply(timed)
-        elif self.runs.refusal:
+        changes_run = not isinstance(timed.command, Stop)
+        if changes_run and self.runs.refusal:
             raise CommandError(self.runs.refusal)
-        else:
-            with self.undo_log.recording(str(timed)):
-                self.runs.apply(timed)
+        with self.undo_log.recording(str(timed), changes_run=changes_run):
+            self.runs.apply(timed)
         self._check_breakpoints()
         self._report_change()
 

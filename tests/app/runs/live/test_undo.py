@@ -1,6 +1,7 @@
 """After an undo, the run equals one in which the action was never given."""
 
 import random
+from itertools import permutations
 
 import pytest
 
@@ -8,11 +9,14 @@ from app.runs.live.autosave import Autosave
 from app.runs.live.launch import start_session
 from app.runs.live.recent import recent_runs
 from app.runs.live.recording import LiveRecording
+from app.runs.live.runs import Runs
 from app.runs.live.session import Session
+from app.runs.live.undo import UndoLog
 from app.ui.screens.menu.launchers import UNCHANGED, SavedRunLauncher
 from engine.base.commands.grammar import parse
 from engine.base.duration import NEVER, SECOND
 from engine.base.errors import CommandError
+from scenarios.launch import launch
 from scenarios.registry import find
 from tests.support.app import SMALL, Clock
 
@@ -66,12 +70,125 @@ def test_an_earlier_undo_does_not_bring_back_a_later_action():
     assert driver.sim.now == SECOND and driver.future_commands() == []
 
 
-def test_refused_commands_and_breakpoints_are_no_actions():
+@pytest.mark.parametrize("text", ["restart a-01", "stop when nobody crashed"])
+def test_a_refused_command_is_no_action(text):
     driver = open_driver()
-    give(driver, "stop when time > 5s")
     with pytest.raises(CommandError):
-        give(driver, "restart a-01")
+        give(driver, text)
     assert not driver.undo_log
+
+
+def test_undo_takes_back_breakpoints_and_leaves_the_run_where_it_is():
+    driver = open_driver()
+    for text in ("crash a-02", "stop when time > 70s", "stop when a-03 crashed", "stop never"):
+        give(driver, text)
+    driver.go_to_time(SECOND)
+    before = state(driver)
+    undone = [(driver.undo(), driver.sim.stops.conditions) for _ in range(3)]
+    assert undone == [
+        (["stop never"], ["time > 70s", "a-03 crashed"]),
+        (["stop when a-03 crashed"], ["time > 70s"]),
+        (["stop when time > 70s"], []),
+    ]
+    assert (state(driver), len(driver.history.tree.branches)) == (before, 1)
+    assert driver.undo() == ["crash a-02"]
+
+
+def test_a_read_only_run_can_take_back_a_breakpoint():
+    driver = open_driver()
+    driver.runs.refusal = "read-only"
+    give(driver, "stop when time > 70s")
+    assert driver.undo() == ["stop when time > 70s"] and not driver.sim.stops
+
+
+class Logged:
+    """A run and its undo log, without a driver."""
+
+    def __init__(self):
+        self.runs = Runs(launch(find("gossip"), SMALL, 7), Clock())
+        self.log = UndoLog(self.runs)
+
+    def give(self, text, after_events=0):
+        """Run this number of events, give a command, and return the position just before the command."""
+        self.runs.history.advance(NEVER, after_events)
+        position = self.runs.history.position
+        with self.log.recording(text, changes_run=not text.startswith("stop")):
+            self.runs.apply(parse(text, typed=True))
+        return position
+
+    def seek(self, branch, index):
+        history = self.runs.history
+        history.seek_start(history.tree.branches[branch], index=index)
+        history.seek_step(index=index)
+
+
+def commands_of(branch):
+    return [str(one.timed.command) for one in branch.given]
+
+
+def test_the_log_returns_each_action_with_a_branch_that_lacks_it():
+    run = Logged()
+    first, second = run.give("crash a-02", 5), run.give("crash a-03", 5)
+    undone = [run.log.take_back(), run.log.take_back()]
+    assert [(one.steps, one.position) for one in undone] == [(["crash a-03"], second), (["crash a-02"], first)]
+    assert [commands_of(one.branch) for one in undone] == [["crash a-02"], []]
+    assert [one.branch.number for one in undone] == [2, 3]
+    assert not run.log
+
+
+def test_an_action_that_started_a_branch_leads_back_to_the_branch_that_it_left():
+    run = Logged()
+    history = run.runs.history
+    history.advance(NEVER, 10)
+    run.seek(1, 5)
+    run.give("crash a-02")
+    assert (history.branch.number, run.log.take_back().branch.number, len(history.tree.branches)) == (2, 1, 2)
+
+
+def test_an_earlier_action_leads_back_to_the_branch_without_the_later_one():
+    run = Logged()
+    run.give("crash a-01", 10)
+    run.seek(1, 5)
+    run.give("crash a-02")
+    run.seek(1, 15)
+    run.give("crash a-03")
+    without_later = run.log.take_back().branch
+    assert run.log.take_back().branch is without_later and commands_of(without_later) == ["crash a-01"]
+
+
+def test_only_consecutive_changes_of_one_group_are_one_action():
+    run, dialog = Logged(), object()
+    for group, text in [(dialog, "loss 10%"), (dialog, "crash a-01"), (None, "crash a-02"), (dialog, "crash a-03")]:
+        with run.log.one_action(group), run.log.one_action():
+            run.give(text)
+    steps = [run.log.take_back().steps for _ in range(3)]
+    assert steps == [["crash a-03"], ["crash a-02"], ["loss 10%", "crash a-01"]]
+
+
+@pytest.mark.parametrize("texts", list(permutations(["stop when time > 70s", "crash a-02"])))
+def test_an_action_with_a_fault_and_a_breakpoint_loses_both(texts):
+    run = Logged()
+    with run.log.one_action():
+        positions = {text: run.give(text, 5) for text in texts}
+    steps, branch, position = run.log.take_back()
+    assert (steps, commands_of(branch), position) == (list(texts), [], positions["crash a-02"])
+    assert not run.runs.history.sim.stops
+
+
+def test_the_log_forgets_the_actions_from_an_event_on():
+    run = Logged()
+    run.give("crash a-02", 5)
+    run.log.forget_after(run.give("crash a-03", 5).events)
+    assert run.log.take_back().steps == ["crash a-02"] and not run.log
+
+
+def test_a_refused_undo_keeps_the_action():
+    run = Logged()
+    run.give("crash a-02")
+    run.runs.refusal = "read-only"
+    with pytest.raises(CommandError, match="read-only"):
+        run.log.take_back()
+    assert run.log
 
 
 @pytest.mark.integration
