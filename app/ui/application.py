@@ -185,9 +185,20 @@ class SwarmscopeApp(BaseApp):
             self.push_screen(live)
         if shown is None or shown.differences is not session.differences:  # A reset does not repeat the notice.
             self._report_differences(live)
-        if notice:
-            self.notify(notice)
+        for text in filter(None, (notice, session.notice, self._describe_implied_branch(session))):
+            self.notify(text, timeout=10, markup=False)
         return True
+
+    def _describe_implied_branch(self, session: Session) -> str:
+        """Return which branch of its recording `session` opens, or "" if there is only one or the user has named it."""
+        from app.ui.bindings.actions import BY_ID
+        from app.ui.screens.key_hints import displayed_key
+
+        replay = session.replay
+        if replay is None or not replay.is_branch_implied:
+            return ""
+        key = displayed_key(self, BY_ID["switch"])
+        return f"This is branch {replay.branch} of {len(replay.recording.branches)}. Press {key} for the next branch."
 
     def _create_live_screen(self, session: Session) -> LiveScreen:
         """Return the screen for one run, or for several side by side. Raises SwarmscopeError."""

@@ -46,7 +46,7 @@ class _SiteTrust(Trust):
 def open_dropped_recording(file: str, scenario_files: Collection[str]) -> Session:
     """Return the session that plays `file`. `scenario_files` are the site's own. Raises SwarmscopeError."""
     recording, branch = open_recording(file, _SiteTrust(scenario_files))
-    return replace(replay_session(recording, branch), file=_copy_to_saved_runs(Path(file)))
+    return replace(replay_session(recording, branch, file), file=_copy_to_saved_runs(Path(file)))
 
 
 def _copy_to_saved_runs(file: Path) -> str:

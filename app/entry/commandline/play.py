@@ -25,11 +25,14 @@ from app.entry.commandline.screen import require_terminal
 from app.entry.commandline.types import Seed, Speed, VirtualTime
 from app.runs.exercises.names import is_exercise_file
 from engine.base.duration import format_duration
-from engine.base.errors import ScenarioError
+from engine.base.errors import ScenarioError, SwarmscopeError
 from scenarios.definition_files import is_definition_file
 
 if TYPE_CHECKING:
     from app.runs.live.session import Session
+    from engine.declarations.scenario import Scenario
+
+_DEFINITION_DEMO_SETTING = "failure_rate=0"
 
 _SESSION_OPTIONS = (
     settings_option,
@@ -72,6 +75,8 @@ def create_session(
     defaults_to_demo: bool = True,
 ) -> Session:
     """Return the session that the options describe. Raises UsageError or SwarmscopeError."""
+    from msgspec.structs import replace
+
     from app.runs.exercises.lookup import names_exercise
     from app.runs.live.session import Session, experiment_session
     from engine.runtime.topology.placement import scenario_params
@@ -86,16 +91,16 @@ def create_session(
                 "an exercise cannot be combined with --script, --experiment, --tutorial or --read-only"
             )
         scenario, tutorial = read_exercise(scenario).kind.name, scenario
+    would_be_demo = (
+        defaults_to_demo and not settings and all(option is None for option in (preset, script, experiment, tutorial))
+    )
     if script is not None and seed is None:
         seed = 0  # as in `run`, so that a script gives everyone the same run
-    if (
-        defaults_to_demo
-        and not settings
-        and all(option is None for option in (preset, seed, script, experiment, tutorial))
-    ):
+    is_definition = is_definition_file(scenario)
+    if would_be_demo and seed is None:
         preset = DEMO
-        if is_definition_file(scenario):  # its generated errors go where a Retry or a Catch handles them
-            settings = ("failure_rate=0",)
+        if is_definition:  # its generated errors go where a Retry or a Catch handles them
+            settings = (_DEFINITION_DEMO_SETTING,)
     scenario, settings = expand_definition(scenario, settings)
     scenario_class = find(scenario)
     if tutorial is not None:
@@ -116,7 +121,21 @@ def create_session(
         values, commands = resolve_run_options(scenario_class, settings, script, experiment, preset)
         session = Session(scenario, values, seed, tuple(commands or ()), speed, paused, experiment or "")
     scenario_params(scenario_class, session.params)
+    if would_be_demo and preset is None and (is_definition or _has_own_demo(scenario_class)):
+        options = f"--preset {DEMO}" + (f" -p {_DEFINITION_DEMO_SETTING}" if is_definition else "")
+        session = replace(session, notice=f"This run has the default parameters. For the demo, add {options}.")
     return session
+
+
+def _has_own_demo(kind: type[Scenario]) -> bool:
+    """Return whether the demo of `kind` differs from its default parameters."""
+    from engine.declarations.params import read_params
+    from scenarios.presets import DEMO, presets_of
+
+    try:
+        return bool(read_params(kind.Params, presets_of(kind)[DEMO]) != read_params(kind.Params, {}))
+    except SwarmscopeError:  # An invalid demo must not prevent a run that does not use it.
+        return False
 
 
 @click.command()

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from app.base.reports.plaintext import print_error, print_text
-from app.base.storage.files import is_stdout
+from app.base.storage.files import is_stdout, shell_quote
 from app.base.storage.link_address import LINK_LABEL, LinkError, is_link
 from app.entry.commandline import screen
 from app.entry.commandline.options import (
@@ -91,10 +91,11 @@ def replay(
 
     from app.base.reports.progress import ProgressLine
     from app.runs.live.replays import ensure_checked, replay_session
-    from app.runs.live.session import LiveProgram, Replay
+    from app.runs.live.session import LiveProgram
 
     recording, branch = read_recording(file, allow_changed, "replay", scenario_file)
-    session = replace(replay_session(recording, branch), speed=speed, paused=paused)
+    _report_implied_branch(file, recording)
+    session = replace(replay_session(recording, branch, file), speed=speed, paused=paused)
     if not program:
         with ProgressLine() as progress:
             session = ensure_checked(session, progress.update)
@@ -106,7 +107,8 @@ def replay(
         if headless or as_json or not screen.has_terminal():
             return finish_test(checked, branch, loaded, as_json=as_json)
         found, live = checked.recording.found, LiveProgram(loaded.scenario)
-        own_replay = Replay(checked.recording, branch, checked.report)
+        assert session.replay is not None
+        own_replay = replace(session.replay, recording=checked.recording, report=checked.report)
         session = replace(session, replay=own_replay, found=found, paused=paused or bool(found), program=live)
         return _show(file, session, viewing)
 
@@ -212,11 +214,26 @@ def read_recording(name: str, allow_changed: bool, command: str, scenario_file: 
 
 
 def read_and_check_recording(
-    name: str, allow_changed: bool, command: str, scenario_file: str | None
+    name: str, allow_changed: bool, command: str, scenario_file: str | None, *, uses_one_branch: bool = True
 ) -> tuple[Recording, int]:
-    """Open a recording as `read_recording` does, and report on standard error if its replay differs."""
+    """Open a recording as `read_recording` does, and report on standard error if its replay differs.
+
+    With `uses_one_branch`, also report if the recording has several branches and `name` selects none.
+    """
     recording, number = read_recording(name, allow_changed, command, scenario_file)
+    if uses_one_branch:
+        _report_implied_branch(name, recording)
     return _check_with_progress(name, recording), number
+
+
+def _report_implied_branch(name: str, recording: Recording) -> None:
+    from app.runs.recordings.format import with_branch_suffix
+    from app.runs.recordings.loader import is_branch_implied
+
+    if is_branch_implied(name, recording):
+        count = len(recording.branches)
+        latest = shell_quote(with_branch_suffix(name, count))
+        print_error(f"{name}: using branch 1 of {count}; to choose another, add its number, as in {latest}")
 
 
 def _check_with_progress(name: str, recording: Recording) -> Recording:
@@ -342,7 +359,9 @@ def export(
     from app.runs.recordings.replay import start_all_replays, start_replay
 
     check_outputs((out,), (split_branch_suffix(file)[0], scenario_file))
-    recording, number = read_and_check_recording(file, allow_changed, "export", scenario_file)
+    recording, number = read_and_check_recording(
+        file, allow_changed, "export", scenario_file, uses_one_branch=branches is None
+    )
     side_index = 0
     if side is None and format_name not in SINGLE_RUN_FORMATS:
         runs = combine_runs(recording.kind, recording.params, start_all_replays(recording, number), time.perf_counter)
@@ -401,6 +420,8 @@ def diff(left_file: str, right_file: str, scenario_file: str | None) -> int:
 
     left, first = read_recording(left_file, True, "diff", scenario_file)
     right, second = read_recording(right_file, True, "diff", scenario_file)
+    for name, recording in {left_file: left, right_file: right}.items():
+        _report_implied_branch(name, recording)
     lines = compare(_check_with_progress(left_file, left), _check_with_progress(right_file, right), (first, second))
     if not lines and left.last_digest(first).digest != right.last_digest(second).digest:
         lines = ["this version replays both as the same run, but their recorded digests differ"]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from pathlib import Path
 
 from app.base.storage.files import FileError, NameTakenError
 from app.runs.live.driver import Driver
@@ -114,10 +115,23 @@ class Autosave:
         name, summary = recording.with_current_branch(recording.file), _summarize_run(driver.history, self._label)
         remember_run(session, self.title, name, _describe_result(driver), summary)
 
-    def reopen(self) -> None:
-        """Continue to save a run that was closed, in the same file if it has one."""
+    def reopen(self) -> str:
+        """Continue to save a run that was closed, in the same file if it has one.
+
+        If that file has changed since, leave it, continue in the autosave folder, and return a notice that says so.
+        Raises FileError if that folder cannot be written.
+        """
         self._is_closed = False
-        self._recording.resume()
+        old_file = self._recording.file
+        if self._recording.resume():
+            return ""
+        self.file = ""  # The file is no longer this run's, so it must not be deleted.
+        self._start_recording()
+        self._list_open_run()
+        return (
+            f"{Path(old_file).name} was changed or removed after you left the run, so it is no longer updated. "
+            "The run is now autosaved under Saved runs."
+        )
 
     def _start_recording(self) -> None:
         """Start a new recording in the autosave folder, in place of any earlier one. Raises FileError."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from hashlib import file_digest
 from pathlib import Path
 from tempfile import gettempdir
 
@@ -30,6 +31,7 @@ class LiveRecording:
             session.scenario, driver.runs.scenario, session.params, driver.sim.seed, tutorial=clean(tutorial)
         )
         self._recorder: Recorder | None = None
+        self._closed_digest: bytes | None = None  # of `file` when its recording stopped
         self._has_had_internal_error = False
         self.file = ""
         """The file of the latest recording, or "" if none was started."""
@@ -59,10 +61,17 @@ class LiveRecording:
         self._recorder = recorder
         self.file = file
 
-    def resume(self) -> None:
-        """Continue a recording that has ended, in the same file. A write error is passed to `on_error`."""
-        if self.file and not self.is_active:
-            self._try_write(self._replace_file)
+    def resume(self) -> bool:
+        """Continue a recording that has ended, in the same file. A write error is passed to `on_error`.
+
+        Return False, and write nothing, if the file is no longer the one that this recording closed.
+        """
+        if not self.file or self.is_active:
+            return True
+        if self._closed_digest is None or self._closed_digest != _content_digest(self.file):
+            return False
+        self._try_write(self._replace_file)
+        return True
 
     def _replace_file(self) -> None:
         """Write the run again, and give the new file the name at once, so that it survives a killed process."""
@@ -95,8 +104,10 @@ class LiveRecording:
 
     def update(self) -> None:
         """Write what has happened since the last update."""
-        if self._recorder is not None and not self._try_write(self._recorder.write_updates):
+        recorder = self._recorder
+        if recorder is not None and not self._try_write(recorder.write_updates):
             self._recorder = None
+            self._remember_closed_file(recorder)
 
     def end(self) -> None:
         """Write the final results and close the file."""
@@ -104,6 +115,11 @@ class LiveRecording:
         self._recorder = None
         if recorder is not None:
             self._try_write(recorder.finish)
+            self._remember_closed_file(recorder)
+
+    def _remember_closed_file(self, recorder: Recorder) -> None:
+        """Note what `recorder` has left in its file, unless another process has replaced the file already."""
+        self._closed_digest = _content_digest(recorder.file.path) if recorder.file.is_in_place else None
 
     def _try_write(self, write: Callable[[], None]) -> bool:
         try:
@@ -112,3 +128,15 @@ class LiveRecording:
             self._on_error(str(error))
             return False
         return True
+
+
+def _content_digest(file: str) -> bytes | None:
+    """Return a hash of the content of `file`, or None if it is not a regular file that can be read."""
+    path = Path(file)
+    try:
+        if not path.is_file():  # opening a pipe would block
+            return None
+        with path.open("rb") as content:
+            return file_digest(content, "sha256").digest()
+    except OSError:
+        return None

@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from app.runs.live.session import Replay, Session
 from app.runs.recordings.check import CheckedRecording, Progress, ignore_progress, prepare
-from app.runs.recordings.loader import open_own
+from app.runs.recordings.loader import is_branch_implied, open_own
 from app.runs.recordings.recording import Recording
 from app.runs.recordings.replay import go_to, start_all_replays
 from app.runs.rewinding.history import History
@@ -15,12 +15,13 @@ from app.runs.rewinding.history import History
 def open_replay_session(file: str, scenario: str | None = None) -> Session:
     """Return a session for the recording `file`. `scenario` is the one that the user ran. Raises SwarmscopeError."""
     recording, branch = open_own(file, scenario)
-    return replace(replay_session(recording, branch), file=file)
+    return replace(replay_session(recording, branch, file), file=file)
 
 
-def replay_session(recording: Recording, branch: int) -> Session:
-    """Return a session that plays `branch` of `recording`."""
-    return Session(recording.scenario, recording.params, recording.seed, replay=Replay(recording, branch))
+def replay_session(recording: Recording, branch: int, name: str = "") -> Session:
+    """Return a session that plays `branch` of `recording`. `name` is the one under which the user opened it."""
+    replay = Replay(recording, branch, is_branch_implied=bool(name) and is_branch_implied(name, recording))
+    return Session(recording.scenario, recording.params, recording.seed, replay=replay)
 
 
 def ensure_checked(session: Session, progress: Progress = ignore_progress) -> Session:

@@ -37,6 +37,8 @@ class Replay(Struct, frozen=True):
     """Where the run opens if it repeats the commands of another with an edited scenario file. It is not saved yet."""
     is_of_new_run: bool = False
     """Whether those commands were given in a run that was not a replay. A reset then discards them."""
+    is_branch_implied: bool = False
+    """Whether the recording has several branches and the user named none. The screen then says which one it shows."""
 
 
 class ViewingOptions(Struct, frozen=True):
@@ -109,6 +111,8 @@ class Session(Struct, frozen=True):
     """The run to serve and show, if its agents are real programs."""
     program: LiveProgram | None = None
     """The program that the user has named, if the agents are real programs in virtual time."""
+    notice: str = ""
+    """A notification to show when the run opens."""
 
     @property
     def differences(self) -> ReplayReport | None:

@@ -23,6 +23,11 @@ def open_recording(name: str, trust: Trust) -> tuple[Recording, int]:
         return restore_inputs(recording, file), number
 
 
+def is_branch_implied(name: str, recording: Recording) -> bool:
+    """Return whether `name` selects the first of several branches only because it has no `#N`."""
+    return len(recording.branches) > 1 and split_branch_suffix(name)[0] == name
+
+
 def open_own(file: str, scenario: str | None = None) -> tuple[Recording, int]:
     """Open a recording from inside the application. `scenario` is the one that the user ran, if that is known."""
     return open_recording(file, Trust(scenario, folders=trusted_folders(), command="swarmscope replay"))

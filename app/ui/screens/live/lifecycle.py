@@ -8,7 +8,7 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from app.base.storage.files import shell_quote
+from app.base.storage.files import FileError, shell_quote
 from app.base.system.platforms import IS_BROWSER
 from app.runs.live.autosave import Autosave
 from app.runs.live.edited_file import EditedFile, load_if_edited
@@ -95,9 +95,13 @@ class LifecycleController:
         if session.bookmark or (session.replay is not None and session.replay.is_of_new_run):
             session = replace(session, bookmark=None, replay=None)
         if session.replay is not None:
-            session = replace(session, replay=replace(session.replay, opens_at_end=False, reloaded_at=None))
+            replay = replace(session.replay, opens_at_end=False, reloaded_at=None, is_branch_implied=False)
+            session = replace(session, replay=replay)
         if seed is None:
             session = replace(session, replay=None, file="")
+        if self._drops_commands(session):
+            start = "The run has a new seed, and starts" if seed is None else "The run starts again"
+            session = replace(session, notice=f"{start} without your faults and commands.")
         try:
             edited = None if session.replay else load_if_edited(session.scenario, type(self._run.scenario))
             if edited is not None:
@@ -109,6 +113,12 @@ class LifecycleController:
             app_services(self._host.app).play(session)
         elif self._switch_to(edited, session):
             self._host.inform(f"Loaded the edited {edited.name}, and reset the run to its start.")
+
+    def _drops_commands(self, session: Session) -> bool:
+        """Return whether the current branch has commands that a new run of `session` will not repeat."""
+        if session.replay is not None and not self.autosave.is_changed:
+            return False
+        return any(history.branch.user_inputs(0) for history in self._run.driver.runs.histories)
 
     @property
     def is_simulated(self) -> bool:
@@ -135,7 +145,7 @@ class LifecycleController:
 
     def _session_at_speed(self) -> Session:
         speed = self._run.driver.speed
-        return replace(self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True)
+        return replace(self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True, notice="")
 
     def reload(self) -> None:
         """Repeat the run up to this moment with the edited scenario file, and report the verdicts that changed."""
@@ -201,7 +211,13 @@ class LifecycleController:
     def resume(self) -> None:
         """Continue to save the run after `suspend`."""
         self._is_suspended = False
-        self.autosave.reopen()
+        try:
+            notice = self.autosave.reopen()
+        except FileError as error:
+            self._report_write_error(str(error))
+            return
+        if notice:
+            self._host.app.notify(notice, title="Recording moved", severity="warning", timeout=15, markup=False)
 
     def close(self) -> None:
         """Save the run and the tutorial's position, and finish the recording. It is safe to call this twice."""

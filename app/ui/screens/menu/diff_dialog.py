@@ -58,29 +58,29 @@ class DiffDialog(Dialog):
         except SwarmscopeError as error:
             self.show_error(str(error))
             return
-        if sum(one.last_digest(1).events for one in both) > MAX_EVENTS:
-            files = " ".join([Path(one.file).name for one in (self._run, self._others[at])])
+        if sum(recording.last_digest(branch).events for recording, branch in both) > MAX_EVENTS:
+            files = " ".join([Path(one.file_with_branch).name for one in (self._run, self._others[at])])
             self.show_error(f"These runs are too long to compare here. Use swarmscope diff {files}")
             return
         self._show_result("Comparing…")
         self.run_worker(self._show_differences(*both), exclusive=True, exit_on_error=False)
 
-    async def _show_differences(self, one: Recording, other: Recording) -> None:
+    async def _show_differences(self, one: tuple[Recording, int], other: tuple[Recording, int]) -> None:
         await self.wait_for_refresh()  # A browser has no threads, so it draws nothing until the comparison ends.
-        self._show_result(await asyncio.to_thread(_compare, one, other))
+        self._show_result(await asyncio.to_thread(_compare, *one, *other))
 
     def _show_result(self, words: str) -> None:
         if self.is_attached:
             self.query_one("#diff-result Static", Static).update("\n".join(map(clean, words.splitlines())))
 
 
-def _compare(one: Recording, other: Recording) -> str:
-    """Replay two runs, and describe their differences."""
+def _compare(one: Recording, first: int, other: Recording, second: int) -> str:
+    """Replay the branches `first` and `second` of two recordings, and describe their differences."""
     try:
         left, right = prepare(one), prepare(other)
         lines = [f"First run: {sentence}" for sentence in left.report.describe()]
         lines += [f"Second run: {sentence}" for sentence in right.report.describe()]
-        lines += compare(left.recording, right.recording) or ["The runs are identical."]
+        lines += compare(left.recording, right.recording, (first, second)) or ["The runs are identical."]
     except SwarmscopeError as error:
         return f"✗ {error}"
     return "\n".join(lines)
@@ -92,7 +92,7 @@ def _describe(run: RecentRun) -> str:
     return clean(" · ".join(filter(None, words)))
 
 
-def _read(run: RecentRun) -> Recording:
-    """Read the run's recording, even if its scenario has changed since. Raises SwarmscopeError."""
+def _read(run: RecentRun) -> tuple[Recording, int]:
+    """Return the run's recording and the user's branch, even if its scenario has changed. Raises SwarmscopeError."""
     trust = Trust(run.scenario, trusted_folders(), allow_changed=True, command="swarmscope diff")
-    return open_recording(run.file, trust)[0]
+    return open_recording(run.file_with_branch, trust)

@@ -12,19 +12,18 @@ from app.base.system.platforms import IS_BROWSER
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.form import Form, FormRow
 from engine.base.errors import SwarmscopeError
+from scenarios.inputs.access import is_visitor
 
 
 class SaveDialog(Dialog):
     """Asks for a file name and passes it to `save`. It never accepts an existing file."""
 
     HEADING = "Save the run as a recording"
-    DESCRIPTION = "A recording is a short text file. Replay it " + (
-        "by dropping it on this page." if IS_BROWSER else "with: swarmscope replay FILE"
-    )
     ACCEPT = "Save"
 
     def __init__(self, default_file: str, save: Callable[[str], None]) -> None:
         super().__init__()
+        self.DESCRIPTION = _describe_recording()
         self._default_file = default_file
         self._save = save
 
@@ -40,3 +39,14 @@ class SaveDialog(Dialog):
             self.show_error(str(error))
         else:
             self.dismiss()
+
+
+def _describe_recording() -> str:
+    """Say what the file will contain, and how to replay it. A visitor's download cannot be updated."""
+    content = (
+        "The file contains the run so far."
+        if is_visitor()
+        else "The file is updated as the run continues, including your later faults."
+    )
+    how = "by dropping it on this page." if IS_BROWSER else "with: swarmscope replay FILE"
+    return f"{content} Replay it {how}"

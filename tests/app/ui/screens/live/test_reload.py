@@ -39,7 +39,10 @@ async def test_key_reload_reports_the_changed_verdict_and_a_reset_then_starts_wi
 
         edit(path, *FIX[::-1])
         await press(pilot, "R")
-        assert toasts(app) == ["Loaded the edited tickets.py, and reset the run to its start."]
+        assert toasts(app) == [
+            "The run starts again without your faults and commands.",
+            "Loaded the edited tickets.py, and reset the run to its start.",
+        ]
         live(app).driver.go_to_time(6 * SECOND)
         assert (live(app).sim.commands, type(live(app).sim.agents[0]).durable) == ([], ())
         await press(pilot, "R")
