@@ -19,6 +19,7 @@ from app.ui.screens.live.layout_presets import (
     RowNeeds,
     SizeClass,
     division_for,
+    frame_rows,
     pane_numbers,
     path_to_pane,
     size_class,
@@ -39,8 +40,8 @@ CLASSES: tuple[SizeClass, ...] = ("small", "medium", "broad", "large")
 AREAS = {"small": Size(80, 20), "medium": Size(120, 36), "broad": Size(200, 36), "large": Size(200, 56)}
 
 
-def planned(preset, size, *, wide=True, current=MAIN_VIEW, substitute=MAIN_VIEW, area=None, needs=None):
-    options = {"wide": wide, "current": current, "substitute": substitute, "needs": needs or RowNeeds()}
+def planned(preset, size, *, current=MAIN_VIEW, substitute=MAIN_VIEW, area=None, needs=None):
+    options = {"current": current, "substitute": substitute, "needs": needs or RowNeeds()}
     return division_for(preset, size, area or AREAS[size], **options)
 
 
@@ -53,26 +54,25 @@ def test_terminal_sizes_map_to_size_classes() -> None:
     assert tuple([size_class(*size, small=size == (80, 24)) for size in sizes]) == CLASSES
 
 
-@pytest.mark.parametrize("wide", [True, False])
-def test_the_overview_has_four_panes_in_a_small_terminal_and_five_in_a_larger_one(wide: bool) -> None:
-    assert shown("overview", "small", wide=wide) == ALL - {EVENTS}
+def test_the_overview_has_four_panes_in_a_small_terminal_and_five_in_a_larger_one() -> None:
+    assert shown("overview", "small") == ALL - {EVENTS}
     for size in ("medium", "broad", "large"):
-        assert shown("overview", size, wide=wide) == ALL
+        assert shown("overview", size) == ALL
 
 
 def test_the_overview_at_80x24_and_120x40() -> None:
-    assert lay_out(planned("overview", "small"), AREAS["small"].region, {}).regions == {
+    assert lay_out(planned("overview", "small"), AREAS["small"].region, {}, 1).regions == {
         MAIN_VIEW: Region(0, 0, 80, 13),
         AGENTS: Region(0, 13, 24, 7),
         MESSAGES: Region(24, 13, 31, 7),
         METRICS: Region(55, 13, 25, 7),
     }
-    assert lay_out(planned("overview", "medium"), AREAS["medium"].region, {}).regions == {
+    assert lay_out(planned("overview", "medium"), AREAS["medium"].region, {}, 2).regions == {
         MAIN_VIEW: Region(0, 0, 120, 20),
-        AGENTS: Region(0, 20, 36, 10),
-        MESSAGES: Region(36, 20, 46, 10),
-        METRICS: Region(82, 20, 38, 10),
-        EVENTS: Region(0, 30, 120, 6),
+        AGENTS: Region(0, 20, 36, 11),
+        MESSAGES: Region(36, 20, 46, 11),
+        METRICS: Region(82, 20, 38, 11),
+        EVENTS: Region(0, 31, 120, 5),
     }
 
 
@@ -87,7 +87,6 @@ def test_events_replaces_the_small_panes_only_while_it_has_the_focus() -> None:
         ("hero", {MAIN_VIEW, EVENTS}, {MAIN_VIEW, EVENTS}),
         ("messages", {MESSAGES, AGENTS, EVENTS}, {MESSAGES, AGENTS, EVENTS, MAIN_VIEW}),
         ("figures", {METRICS, MAIN_VIEW, EVENTS}, {METRICS, MAIN_VIEW, EVENTS}),
-        ("lecture", {MAIN_VIEW, MESSAGES, EVENTS}, {MAIN_VIEW, MESSAGES, EVENTS}),
     ],
 )
 def test_the_other_presets_have_few_panes(preset: str, medium: set[int], large: set[int]) -> None:
@@ -98,10 +97,9 @@ def test_the_other_presets_have_few_panes(preset: str, medium: set[int], large: 
 
 @pytest.mark.parametrize("preset", PRESETS)
 @pytest.mark.parametrize("size", CLASSES)
-@pytest.mark.parametrize("wide", [True, False])
-def test_the_focused_pane_is_always_shown(preset: str, size: SizeClass, wide: bool) -> None:
+def test_the_focused_pane_is_always_shown(preset: str, size: SizeClass) -> None:
     for pane in ALL:
-        assert pane in shown(preset, size, wide=wide, current=pane, substitute=pane)
+        assert pane in shown(preset, size, current=pane, substitute=pane)
 
 
 def test_a_terminal_too_small_for_the_overview_shows_one_pane_at_a_time() -> None:
@@ -110,20 +108,19 @@ def test_a_terminal_too_small_for_the_overview_shows_one_pane_at_a_time() -> Non
 
 
 @pytest.mark.parametrize("preset", PRESETS)
-@pytest.mark.parametrize("wide", [True, False])
 @pytest.mark.parametrize(
     ("width", "height"), [(60, 18), (80, 24), (100, 30), (120, 40), (160, 44), (200, 60), (300, 100)]
 )
-def test_panes_fill_the_screen_without_overlap(preset: str, wide: bool, width: int, height: int) -> None:
+def test_panes_fill_the_screen_without_overlap(preset: str, width: int, height: int) -> None:
     size = size_class(width, height, small=width < 100 or height < 30)
-    whole = Region(0, 0, width, height - 5 - 3 * PRESETS[preset].has_banner)
-    division = planned(preset, size, wide=wide, area=whole.size, substitute=PRESETS[preset].first)
-    places = lay_out(division, whole, {}).regions
+    whole = Region(0, 0, width, height - 5)
+    division = planned(preset, size, area=whole.size, substitute=PRESETS[preset].first)
+    places = lay_out(division, whole, {}, frame_rows(size)).regions
     assert sum(place.area for place in places.values()) == whole.area
     assert not any(one.overlaps(other) for one, other in combinations(places.values(), 2))
     for number, place in places.items():
         least = MIN_MAIN_VIEW_SIZE if number == MAIN_VIEW else MIN_PANE_SIZE
-        assert place.width >= min(least[0], width * 2 // 5) and place.height >= least[1], number
+        assert place.width >= min(least[0], width * 2 // 5) and place.height >= least[1] + frame_rows(size), number
 
 
 @pytest.mark.integration
@@ -151,15 +148,15 @@ def test_a_border_moves_as_far_as_both_sides_allow() -> None:
 def test_stored_sizes_that_do_not_match_the_division_are_ignored() -> None:
     division = planned("overview", "medium")
     whole = Region(0, 0, 120, 36)
-    assert lay_out(division, whole, {"": (1, 2, 3), "7": (5,)}) == lay_out(division, whole, {})
-    assert lay_out(division, whole, {"": (18, 18)}).regions[MAIN_VIEW].height == 18
+    assert lay_out(division, whole, {"": (1, 2, 3), "7": (5,)}, 2) == lay_out(division, whole, {}, 2)
+    assert lay_out(division, whole, {"": (18, 18)}, 2).regions[MAIN_VIEW].height == 18
     assert path_to_pane(division, METRICS) == "1002"
 
 
 def test_stored_sizes_keep_the_main_view_height_but_not_the_widths_of_other_panes() -> None:
     """Release 71bdb66 stored the widths of Messages, Metrics and Events under the path "1"."""
     stored = {"": (16, 20), "1": (20, 20, 80)}
-    places = lay_out(planned("overview", "medium"), AREAS["medium"].region, stored).regions
+    places = lay_out(planned("overview", "medium"), AREAS["medium"].region, stored, 2).regions
     assert places[MAIN_VIEW].height == 16
     assert [places[pane].width for pane in (AGENTS, MESSAGES, METRICS)] == [36, 46, 38]
 
@@ -167,20 +164,25 @@ def test_stored_sizes_keep_the_main_view_height_but_not_the_widths_of_other_pane
 @pytest.mark.parametrize(
     ("rows", "needs", "expected"),
     [
-        (32, RowNeeds(), (17, 9)),
-        (36, RowNeeds(sides=3), (18, 12)),
-        (32, RowNeeds((11,), 10), (12, 14)),
-        (32, RowNeeds((12, 17), 7), (13, 13)),
-        (36, RowNeeds((12, 17), 7), (18, 12)),
-        (36, RowNeeds((12, 17), 16), (13, 17)),
-        (32, RowNeeds(tuple(range(12, 99)), 3), (16, 10)),
-        (32, RowNeeds((50,), 3), (17, 9)),
-        (56, RowNeeds((8,), 1000), (28, 18)),
-        (20, RowNeeds((9,), 6), (10, 10)),
-        (20, RowNeeds((1,), 6), (7, 13)),
+        (32, RowNeeds(), (17, 10, 5)),
+        (36, RowNeeds(sides=3), (18, 13, 5)),
+        (32, RowNeeds((11,), 10), (13, 14, 5)),
+        (32, RowNeeds((12, 17), 7), (14, 13, 5)),
+        (36, RowNeeds((12, 17), 7), (19, 12, 5)),
+        (36, RowNeeds((12, 17), 16), (14, 17, 5)),
+        (36, RowNeeds((12,), 7), (14, 15, 7)),
+        (32, RowNeeds(tuple(range(12, 99)), 3), (16, 11, 5)),
+        (32, RowNeeds((50,), 3), (17, 10, 5)),
+        (56, RowNeeds((8,), 1000), (28, 19, 9)),
     ],
 )
-def test_the_small_panes_get_the_rows_that_the_main_view_does_not_need(rows, needs, expected):
+def test_the_boxes_below_get_the_rows_that_the_main_view_does_not_need(rows, needs, expected):
     area = Size(120, rows)
-    regions = lay_out(planned("overview", "medium", area=area, needs=needs), area.region, {}).regions
+    regions = lay_out(planned("overview", "medium", area=area, needs=needs), area.region, {}, 2).regions
+    assert tuple([regions[pane].height for pane in (MAIN_VIEW, AGENTS, EVENTS)]) == expected
+
+
+@pytest.mark.parametrize(("needs", "expected"), [(RowNeeds((9,), 6), (10, 10)), (RowNeeds((1,), 6), (7, 13))])
+def test_in_a_small_terminal_a_frame_takes_only_one_row(needs, expected):
+    regions = lay_out(planned("overview", "small", needs=needs), AREAS["small"].region, {}, 1).regions
     assert (regions[MAIN_VIEW].height, regions[AGENTS].height) == expected
