@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any, ClassVar, NamedTuple
 
 from textual.actions import SkipAction
@@ -16,7 +17,7 @@ from widgets.kit.glyphs import ELLIPSIS, TONE
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import text_ink
 from widgets.kit.pane import Pane
-from widgets.kit.text import Line, clean, clip_lines, fit, format_seconds, wrap
+from widgets.kit.text import Line, clean, clip_lines, fit, format_count, format_seconds, wrap
 
 EVENTS_VIEW, FINDINGS_VIEW = VIEWS = ("log", "findings")
 _MARKS = {tone: TONE[tone] for tone in ("good", "warn", "bad")}  # the marks that need no legend
@@ -40,8 +41,10 @@ class _Row(NamedTuple):
 class EventList(LineList):
     """The body of the Events pane. The cursor moves by sentence and rests on a sentence's first row."""
 
-    def __init__(self) -> None:
+    def __init__(self, on_scroll: Callable[[], None] = lambda: None) -> None:
+        """`on_scroll` is called when other sentences may have come into view."""
         super().__init__(follows=True)
+        self._report_scroll = on_scroll
         self._lines: tuple[NarrationLine, ...] = ()
         self._rows: list[_Row] = []
         self._text_width = 0
@@ -70,6 +73,16 @@ class EventList(LineList):
     def newest_line(self) -> NarrationLine | None:
         """The last sentence."""
         return self._lines[-1] if self._lines else None
+
+    @property
+    def hidden_counts(self) -> tuple[int, int]:
+        """The numbers of sentences above and below those in view."""
+        rows = self._rows[self.top : self.top + self.visible_rows]
+        return (rows[0].sentence, len(self._lines) - 1 - rows[-1].sentence) if rows else (0, 0)
+
+    def _refresh_changed(self) -> None:
+        super()._refresh_changed()
+        self._report_scroll()
 
     def _first_row(self, sentence: int) -> int:
         return next((index for index, row in enumerate(self._rows) if row.sentence == sentence), 0)
@@ -135,6 +148,7 @@ class EventList(LineList):
         sentence = self._rows[self.cursor].sentence if self.cursor is not None and self.cursor < self.rows else None
         self._lay_out()
         self.cursor = None if sentence is None else self._first_row(sentence)
+        self.rows_changed()
 
     def placeholder(self) -> str:
         return "No events match the filter." if self.is_filtered else "No events yet."
@@ -226,7 +240,7 @@ class EventsPane(Pane):
     def __init__(
         self, *, number: int | None = 5, name: str | None = None, id: str | None = None, classes: str | None = None
     ) -> None:
-        self._list = EventList()
+        self._list = EventList(self._update_corner)
         self._findings = FindingList()
         self._findings.display = False
         super().__init__(self._list, self._findings, number=number, views=VIEWS, name=name, id=id, classes=classes)
@@ -238,6 +252,12 @@ class EventsPane(Pane):
             self._list.clear_cache()
             self._list.refresh()
         self._list.show(lines)
+
+    def _update_corner(self) -> None:
+        """Count the events that are out of view. The findings have their own corner text."""
+        if self.view_name == EVENTS_VIEW:
+            counts = zip(self._list.hidden_counts, ("earlier", "later"), strict=True)
+            self.corner = " · ".join([f"+{format_count(count)} {word}" for count, word in counts if count])
 
     def show_findings(self, lines: tuple[NarrationLine, ...], current_event: int) -> None:
         """Draw these findings, oldest first, for a run whose latest event has the index `current_event`."""
@@ -256,6 +276,7 @@ class EventsPane(Pane):
         self._list.display = view_name == EVENTS_VIEW
         self._findings.display = view_name == FINDINGS_VIEW
         self.corner = ""
+        self._update_corner()
         self.set_active_view(view_name)
         if focused:
             self.focus()

@@ -85,12 +85,18 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
 
 
 def _held_version(sim: Simulation, agent: Gossiper) -> str:
-    """Return the agent's version of the followed update, or "" if it has none or there can be only one."""
+    """Return the agent's version of the followed update, or "" if it has none or there can be only one.
+
+    If the run has several updates, the text names the followed one.
+    """
     update = propagation.followed_update(sim)
     if update is None or not (update.version > 1 or sim.params.update_interval):
         return ""
     held = agent.facts.get(update.key)
-    return "" if held is None or isinstance(held, DeathCertificate) else f"has v{held.version}"
+    version = None if held is None or isinstance(held, DeathCertificate) else held.version
+    if len(tally_of(sim).updates) > 1:
+        return f"no {update.key}" if version is None else f"{update.key} v{version}"
+    return "" if version is None else f"has v{version}"
 
 
 def _state(sim: Simulation, agent: Gossiper, update: Version | None, receipts: Receipts) -> str:

@@ -62,3 +62,22 @@ def test_a_voter_shows_its_preference_only_if_its_state_differs():
     cells = column(sim, "prefers")
     assert any(">" in row.state for row in rows)
     assert all(cells[row.name] != row.state for row in rows)
+
+
+def test_a_gossiper_names_the_followed_update_if_there_are_several():
+    sim = demo("gossip", 22)
+    sim.run(until=12)
+    sim.apply("rumour a-01 again")
+    sim.apply("loss 80%")
+    sim.run(until=24)
+    cells = column(sim, "update")
+    assert cells == {agent.name: "f2 v1" if "f2" in agent.facts else "no f2" for agent in sim.agents}
+    assert len(set(cells.values())) == 2
+
+
+def test_a_member_does_not_call_a_suspect_alive():
+    sim = demo("membership", 907)
+    sim.run(until=8)
+    sim.apply("crash m3")
+    sim.run(until=15.3)
+    assert column(sim, "sees")["m1"] == "8 members"

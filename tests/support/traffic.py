@@ -16,6 +16,7 @@ PANE_SIZES = {(120, 40): (43, 9), (80, 24): (28, 6)}
 """The smallest size of the view in the default layout, for each size of the terminal."""
 MS = 1_000
 DEFAULT_SPEED = object()  # None is max speed
+_HIDDEN_COUNT = re.compile(r" +\+\d+( more)?$")
 _LANE = re.compile(" (?P<label>.+?) +[·╺━▶✕][·╺━▶✕› ]*(?P<reading>.*)")
 
 
@@ -70,12 +71,12 @@ def lane_texts(lines):
     """Return the words of each lane among drawn `lines`, without its track."""
     lanes, heading = [], ""
     for line in lines:
-        if not line or line.startswith("─"):
+        if not line or line.startswith(("─", "+")):
             break
         if match := _LANE.fullmatch(line):
             lanes.append(LaneText(heading, match["label"], match["reading"]))
         else:
-            heading = line
+            heading = _HIDDEN_COUNT.sub("", line)
     return lanes
 
 

@@ -41,6 +41,7 @@ class Bench(App[None]):
     on_network_pane_inspect = on_agents_pane_selected
     on_network_pane_link_clicked = on_agents_pane_selected
     on_network_pane_message_clicked = on_agents_pane_selected
+    on_network_pane_message_opened = on_agents_pane_selected
     on_log_pane_event_selected = on_agents_pane_selected
     on_log_pane_event_opened = on_agents_pane_selected
     on_sequence_pane_selected = on_agents_pane_selected

@@ -44,3 +44,16 @@ async def test_a_wide_pane_shows_times_in_milliseconds() -> None:
     async with bench(pane, size=(80, 4)):
         pane.show((NarrationLine(312_000, "s1 becomes a candidate."), NarrationLine(329_000, "s1 is elected.")))
         assert [line.split()[0] for line in screen(pane.children[0])[:2]] == ["0.312s", "0.329s"]
+
+
+async def test_the_title_counts_the_sentences_that_are_out_of_view() -> None:
+    pane = EventsPane()
+    async with bench(pane, size=(80, 8)) as (_, pilot):
+        body = pane.query_one(LineList)
+        pane.show(tuple([NarrationLine(0, f"Event {number}.") for number in range(body.visible_rows + 5)]))
+        assert pane.corner == "+5 earlier"
+        body.scroll_rows(2)
+        assert pane.corner == "+2 earlier · +3 later"
+        pane.action_next_view()
+        await pilot.pause()
+        assert pane.corner == ""

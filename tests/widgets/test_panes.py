@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 from rich.color import Color
 from textual.binding import Binding
 from textual.geometry import Region
@@ -82,7 +83,7 @@ async def test_a_pane_shows_its_focus_in_more_than_colour_and_can_be_zoomed() ->
 async def test_a_theme_changes_the_inks_of_what_is_drawn(theme: str) -> None:
     pane = AgentsPane()
     async with bench(pane) as (app, pilot):
-        pane.show(make.agents_view(5))
+        pane.show(replace(make.agents_view(5), colours_agents=True))
         await pilot.pause()
         app.theme = "nord"
         await pilot.pause()

@@ -37,10 +37,13 @@ def status_forms(row: AgentRow, marks: str = "") -> list[Line]:
     return [[first, *[(f", {text}", name) for text, name in others]], [first], [(word, ink)]]
 
 
-def draw_status(row: AgentRow, marks: str, value: str, width: int, *, is_value_first: bool) -> Line:
+def draw_status(
+    row: AgentRow, marks: str, value: str, width: int, *, is_value_first: bool, describes_fault: bool = False
+) -> Line:
     """Return the agent's status at the left of `width` cells, and the `value` of its pinned columns at the right.
 
     With `is_value_first`, the value replaces the state of an agent, unless that has a fault or a bad state.
+    A value that `describes_fault`, such as `declared dead`, replaces the fault's word if not both fit.
     """
     forms = status_forms(row, marks)
     is_notable = row.health in FAULTS or bool(marks) or row.tone == "bad"
@@ -52,4 +55,6 @@ def draw_status(row: AgentRow, marks: str, value: str, width: int, *, is_value_f
         form = next((form for form in forms if line_cells(form) <= room), None)
         if form is not None or (not is_notable and room > 0):
             return [*fit_line(form or forms[0], room), (f" {value}", ink)]
+        if describes_fault and row.health in FAULTS and room > 0:
+            return fit_line([(f"{HEALTH[row.health]} {value}", HEALTH_TONE[row.health])], width)
     return fit_line(next((form for form in forms if line_cells(form) <= width), forms[-1]), width)

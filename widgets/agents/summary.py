@@ -42,13 +42,12 @@ def summarize(hidden: Sequence[AgentRow], sides: Mapping[int, str], width: int) 
     not_up = [row for row in hidden if row.health is not Health.UP]
     faulty = {health: rows for health in FAULTS if (rows := [row for row in not_up if row.health == health])}
     more = f" +{format_count(len(hidden))}"
-    starts = [f"{more} more", more]
-    if len(labels := {sides.get(row.id) for row in hidden}) == 1 and None not in labels:
-        starts.insert(0, f"{more} on side {labels.pop()}")
-    for with_names, start in product((True, False), starts):
+    labels = {sides.get(row.id, "") for row in hidden}
+    shared_side: list[Line] = [[(f", side {label}", "dim")] for label in labels if label and len(labels) == 1]
+    for with_names, start in product((True, False), (f"{more} more", more)):
         faults = [_describe_fault(health, rows, with_names=with_names) for health, rows in faulty.items()]
         if line_cells(line := [(start, "dim"), *faults]) <= width:
-            return append_fitting(line, _count_states(hidden), width)
+            return append_fitting(line, [*_count_states(hidden), *shared_side], width)
     return append_fitting([(more, "dim"), *faults[:1]], [[fault] for fault in faults[1:]], width)
 
 

@@ -39,7 +39,6 @@ class AgentsTable(LineList):
     """A table of agents. If some do not fit, the last line summarizes them and names those that are faulty."""
 
     CURSOR_ALWAYS_BRIGHT: ClassVar[bool] = True
-    TRACK: ClassVar[str] = " "  # the rule of the next pane is beside it
 
     def __init__(self) -> None:
         super().__init__(header=1)
@@ -206,7 +205,14 @@ class AgentsTable(LineList):
         if layout.side:
             line += [side_badge(self._view.sides.get(row.id, ""), layout.side), (" " * layout.gap, "plain")]
         value, marks = pinned_text(row.cells, layout.pinned), self._view.marks.get(row.id, "")
-        line += draw_status(row, marks, value, layout.state, is_value_first=layout.is_value_first)
+        line += draw_status(
+            row,
+            marks,
+            value,
+            layout.state,
+            is_value_first=layout.is_value_first,
+            describes_fault=layout.describes_faults,
+        )
         for field in layout.others:
             line += [(" " * field.gap, "plain"), *_draw_cell(row, field)]
         return line

@@ -18,6 +18,7 @@ from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, fit_line
 
 _WHEEL_ROWS = 3  # rows per turn of the wheel
+_THUMB = "▐"  # the scroll bar has no track, which would double the border beside it
 
 
 class LineList(Drawing, can_focus=True):
@@ -41,8 +42,6 @@ class LineList(Drawing, can_focus=True):
     ROWS_OPEN: ClassVar[bool] = True
     """Whether Enter opens a row. Otherwise the screen handles the key."""
 
-    TRACK: ClassVar[str] = "│"
-    """The glyph of the scroll bar outside its thumb."""
     CURSOR_ALWAYS_BRIGHT: ClassVar[bool] = False
     """Whether the cursor stays bright without the focus, because global keys act on its row."""
 
@@ -240,12 +239,8 @@ class LineList(Drawing, can_focus=True):
         thumb = self._thumb()
         if background:
             line = [(text, name if "/" in name else name + background) for text, name in line]
-        if thumb is None:
-            line.append((" ", "faint"))
-        elif thumb[0] <= row < thumb[1]:
-            line.append(("▐", "dim"))
-        else:
-            line.append((self.TRACK, "faint"))
+        is_thumb = thumb is not None and thumb[0] <= row < thumb[1]
+        line.append((_THUMB if is_thumb else " ", "faint"))
         return self.strip(line, width)
 
     def line_text(self, y: int) -> str:

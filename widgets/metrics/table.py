@@ -58,7 +58,6 @@ class MetricTable(LineList):
     """A table of metrics. With the focus, its last lines describe the selected metric."""
 
     ROWS_OPEN: ClassVar[bool] = False
-    TRACK: ClassVar[str] = " "  # a line would look like the divider between the values
 
     def __init__(self) -> None:
         super().__init__(has_cursor=False)

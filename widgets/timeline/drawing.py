@@ -162,7 +162,7 @@ def _draw_bar(bar: BranchBar, scale: TimeScale, until: int) -> list[Cell]:
     line[first] = ("├" if row.parent_row < 0 else "╰", "dim")
     reached = scale.column(until) if until >= 0 else -1
     for column in range(first, last + 1):
-        line[column + 1] = (PAST, "dim") if column <= reached else (FUTURE, "dim")
+        line[column + 1] = (PAST, "dim") if column <= reached else (FUTURE, "faint")
     line[last + 2 if last + 2 < len(line) else -1] = (END, "dim")
     return line
 
@@ -203,7 +203,7 @@ def _draw_marks(bar: BranchBar, line: list[Cell], scale: TimeScale, *, labels: b
 
 
 def _plain_mark(mark: KeyEvent) -> Cell:
-    return (ALERT, mark.tone) if mark.tone in ("bad", "warn") else (TICK, "plain")
+    return (ALERT, mark.tone) if mark.tone in ("bad", "warn") else (TICK, "dim")
 
 
 def _merge_cells(line: list[Cell]) -> Line:

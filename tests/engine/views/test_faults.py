@@ -79,11 +79,11 @@ def test_badges_are_shortened_and_then_counted():
     assert all(line_cells(fault_badges(faults, width)) <= width for width in range(80))
 
 
-def test_the_status_line_is_never_green_during_a_partition():
-    def is_green(*commands):
-        faults = active_faults(run_with(*commands))
-        line = compose_status(faults, Headline(("all 6 agents know f1",), "good"), "", "", 80)
-        return any("good" in ink for _, ink in line)
+def test_the_status_line_marks_a_failure_once_and_is_never_green():
+    def inks(tone, *commands):
+        line = compose_status(active_faults(run_with(*commands)), Headline(("a sentence",), tone), "", "", 80)
+        return [ink for _, ink in line]
 
-    assert is_green("crash a-01")
-    assert not is_green("partition a-01 | *")
+    assert inks("bad") == ["bad!"]
+    assert inks("bad", "crash a-01") == ["bad!/reverse", "title"]
+    assert inks("good", "partition a-01 | *") == ["warn!/reverse", "title"]

@@ -114,10 +114,10 @@ CUT = Headline(("the network is cut: 21 | 19 agents", "the network is cut", "cut
 @pytest.mark.parametrize(
     ("width", "text"),
     [
-        (60, "▌ the network is cut: 21 | 19 agents                 h Heal "),
-        (40, "▌ the network is cut             h Heal "),
-        (24, "▌ cut            h Heal "),
-        (9, "▌ cut    "),
+        (60, "  the network is cut: 21 | 19 agents                 h Heal "),
+        (40, "  the network is cut             h Heal "),
+        (24, "  cut            h Heal "),
+        (9, "  cut"),
     ],
 )
 def test_the_longest_text_that_fits_is_chosen(width: int, text: str) -> None:

@@ -60,6 +60,6 @@ def test_a_column_grows_with_its_values():
     assert widths.fit(40).others[0].width == 6
 
 
-def test_a_few_long_names_do_not_shorten_the_states_of_the_others():
+def test_the_states_begin_after_the_longest_name():
     widths = measured((), (), state="not in the pool", names=("coordinator", "w-1", "w-2"))
-    assert (widths.fit(23).state, widths.fit(23).longest_name, widths.fit(40).name) == (15, 11, 11)
+    assert [(widths.fit(width).name, widths.fit(width).state) for width in (23, 40)] == [(11, 10), (11, 15)]

@@ -47,7 +47,7 @@ async def test_an_agent_is_a_line_with_its_name_and_state() -> None:
         await pilot.pause()
         lines = screen(pane.query_one(AgentsTable))
         assert lines[0].split() == ["state", "known", "sent", "reputation", "load", "role"]
-        assert lines[1].startswith("▸a-01 informed")
+        assert lines[1].startswith("▸a-01  informed")
         assert lines[8].split()[:3] == ["a-08", "✕", "crashed"]
         assert screen(pane)[0].startswith("─ 1 Agents ─")
 

@@ -1,6 +1,7 @@
 """An agent's faults, state and pinned value in one cell, and the summary of hidden agents."""
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow
@@ -57,4 +58,21 @@ def test_a_value_does_not_replace_a_bad_state():
     ],
 )
 def test_the_summary_gives_the_faults_and_notable_states_of_hidden_agents_in_words(rows, width, text):
-    assert text_of(summarize(rows, width)) == text
+    assert text_of(summarize(rows, {}, width)) == text
+
+
+def test_the_summary_names_the_side_that_all_hidden_agents_are_on():
+    rows = [replace(agent("idle"), id=number) for number in (1, 2)]
+    assert text_of(summarize(rows, {1: "B", 2: "B"}, 30)) == " +2 more idle, side B"
+    assert text_of(summarize(rows, {1: "A", 2: "B"}, 30)) == " +2 more idle"
+
+
+@pytest.mark.parametrize(
+    ("width", "text"), [(23, "✕ crashed declared dead"), (20, "✕ declared dead"), (14, "✕ crashed")]
+)
+def test_a_value_that_describes_a_fault_replaces_its_word(width, text):
+    row = agent("crashed", Health.CRASHED)
+    assert (
+        text_of(draw_status(row, "", "declared dead", width, is_value_first=False, describes_fault=True)).strip()
+        == text
+    )

@@ -45,10 +45,10 @@ async def test_without_animations_the_view_has_no_trails_and_its_list_is_clickab
         pane.show(network(message(1, 6, 2), message(77, 0, 4, at=990, took=100, fate="moving")))
         await pilot.pause()
         assert "▶" not in "".join(screen(pane)) and not pane.positions
-        for text in ("miner-3", "→"):
+        for text in ("miner-3", "→", "inv"):
             await pilot.click(NetworkPane, offset=(screen(pane)[3].index(text), 3))
         assert [event.agent_id for event in posted(app, NetworkPane.AgentClicked)] == [2]
-        assert [(event.a, event.b) for event in posted(app, NetworkPane.LinkClicked)] == [(2, 6)]
+        assert [event.index for event in posted(app, NetworkPane.MessageOpened)] == [101, 101]
 
 
 @pytest.mark.integration

@@ -74,7 +74,7 @@ class LaneTable:
     ) -> list[Line]:
         """Return at most `rows` rows for these `lanes` of the view.
 
-        The lanes that do not fit are named in the last row if that is free, and else counted beside the last heading.
+        The lanes that do not fit are named in the last row if that is free, and else counted beside a heading.
         """
         readings = [read_lane(lane, window) for lane in lanes]
         columns = plan_columns(lanes, self._width)
@@ -85,9 +85,9 @@ class LaneTable:
         shown = {index for indexes in chosen.values() for index in indexes}
         hidden = [lane for index, lane in enumerate(lanes) if index not in shown]
         has_last_row = len(shown) + len(chosen) < rows
-        for number, (route, indexes) in enumerate(chosen.items(), 1):
-            counted = len(hidden) if number == len(chosen) and not has_last_row else 0
-            lines.append(_heading(route, counted, self._width))
+        counting = None if has_last_row else _route_with_room(list(chosen), self._width - len(f" +{len(hidden)}"))
+        for route, indexes in chosen.items():
+            lines.append(_heading(route, len(hidden) if route == counting else 0, self._width))
             for index in indexes:
                 lane, reading = lanes[index], readings[index]
                 track, trails = LaneTrack(columns.track, lane_ink(lane)), []
@@ -118,6 +118,12 @@ def _label_text(lane: Lane, width: int) -> str:
     label = clean(lane.label)
     options = [f"{label} ({clean(lane.meaning)})", label] if lane.meaning else [label]
     return next((text for text in options if cells(text) <= width), None) or clip(clean(lane.short_label), width)
+
+
+def _route_with_room(routes: Sequence[Route], width: int) -> Route | None:
+    """Return the last route whose heading fits in `width` cells, or else the last one."""
+    fitting = [route for route in routes if cells(ARROW.join(route)) <= width] or routes
+    return fitting[-1] if fitting else None
 
 
 def _heading(route: Route, hidden: int, width: int) -> Line:

@@ -46,12 +46,19 @@ def test_a_lane_ends_in_an_arrowhead_if_any_message_arrives():
     assert lane(*broadcast(1, 0, range(2, 7)), message(9, 0, 1, fate="dropped"), now=20).endswith("━▶")
 
 
-def test_the_label_of_an_idle_lane_keeps_its_colour():
-    def label(now):
-        view = network(message(1, 0, 1), now=now)
-        return Composition(view, *SMALL).lines(view, None, Playback())[1][0]
+@pytest.mark.parametrize("now", [20, 60_000], ids=["active", "idle"])
+@pytest.mark.parametrize(("colours_kinds", "ink"), [(True, "accent"), (False, "plain")])
+def test_a_label_has_a_colour_only_as_the_key_to_a_diagram(now, colours_kinds, ink):
+    view = network(message(1, 0, 1), now=now, colours_kinds=colours_kinds)
+    assert Composition(view, *SMALL).lines(view, None, Playback())[1][0] == (" inv ", ink)
 
-    assert label(20) == label(60_000) and label(20)[1] == "accent"
+
+def test_the_lanes_that_do_not_fit_are_counted_and_a_free_row_names_them():
+    view = network(*[message(number, 0, 1, kind) for number, kind in enumerate(("ask", "bid", "pay"), 1)], down={5})
+    assert drawn_lines(view, (28, 2))[0].split()[-2:] == ["+2", "more"]
+    assert "more" not in "".join(drawn_lines(view, (28, 4)))
+    view = replace(view, lanes=(*view.lanes[:2], replace(view.lanes[2], senders="buyers")))
+    assert drawn_lines(view, (28, 4))[-1] == "+1 more: pay"
 
 
 def test_a_filter_keeps_the_lanes_of_the_matching_agents():

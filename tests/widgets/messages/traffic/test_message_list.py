@@ -11,9 +11,9 @@ from engine.views.framing import Framer
 from scenarios.launch import launch_side
 from scenarios.registry import find, names
 from tests.support.demos import demo, watch
-from tests.support.traffic import message, network, still_lines
+from tests.support.traffic import message, network, still_lines, texts
 from tests.support.views import summary
-from widgets.messages.traffic.composition import PAGE_S
+from widgets.messages.traffic.composition import PAGE_S, Composition, Playback
 
 MAX_SHORT_LABEL_LENGTH = 11
 SIZE = (41, 9)
@@ -34,6 +34,16 @@ def test_the_list_says_who_sent_what_to_whom_and_what_became_of_it():
         "miner-1 → miner-5 inv held",
     ]
     assert listed(view, selected=2) == ["messages of miner-3", "miner-5 → miner-3 inv lost"]
+
+
+def test_old_messages_are_dim_and_the_title_gives_their_age():
+    def draw(now):
+        view = network(message(1, 4, 6, fate="lost"), now=now)
+        title, row = Composition(view, *SIZE, is_still=True).lines(view, 4, Playback())[2:4]
+        return texts([title])[0].strip("─ "), {ink for text, ink in row if text}
+
+    assert draw(1_000) == ("messages of miner-5", {"plain", "dim", "bad"})
+    assert draw(13_000) == ("messages of miner-5, 12s ago", {"dim"})
 
 
 def test_heartbeats_get_only_the_rows_that_other_messages_leave():

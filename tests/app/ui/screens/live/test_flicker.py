@@ -14,7 +14,6 @@ from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, find
 from tests.support.app import open_live_screen, play_to, screen_text, within
 from tests.support.cases import cases
-from widgets.status.line import BAR
 
 FRAMES_PER_SECOND = 8  # frames per second, as in the main view
 FRAMES = 20 * FRAMES_PER_SECOND
@@ -63,7 +62,7 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     tasks = [(found[1], found.start(), y) for y, line in enumerate(main_view) for found in re.finditer(TASK, line)]
     return {
         "header": places("✓|seed", lines[:1]),
-        "tint of the headline": lines[1].startswith(BAR),
+        "weight of the headline": bool(screen.renderer.headline.rank),
         "panes": [pane.region for pane in screen.panes.by_number.values()],
         "keys": places("Crash|Heal|Quit", lines[-1:]),
         "rules and axes of the stage": [
