@@ -17,13 +17,12 @@ from engine.base.viewdata.panes import AgentRow, AgentsView, Column, Inspection,
 from engine.views.framing import Framer
 from widgets.kit.text import format_seconds
 
-STATE_WIDTH = 16  # columns of a state in the agents pane
 DIFFERS = "≠"
 ABSENT = "–"  # the state of an agent that one branch does not have
 
 
 class BranchesFramer(RunsFramer):
-    """Frames of two branches. Agents and Metrics show the selected branch and mark where the other one differs."""
+    """Frames of two branches. Agents and Metrics show both, in the order of the main views."""
 
     def __init__(self, branches: TwoBranches, shown: int = 0) -> None:
         left, right = branches.sides
@@ -60,26 +59,20 @@ class BranchesFramer(RunsFramer):
         return _with_axes_of(left, right), _with_axes_of(right, left)
 
     def agents(self) -> AgentsView:
-        """Return the agents of both branches, with the selected branch's values first and the differences marked."""
-        view, other_view = self._selected_framer.agents(), self._other_framer.agents()
-        counterparts = {row.name: row for row in other_view.rows}
-        own = {row.name for row in view.rows}
-        ids = {row.id for row in view.rows}
-        pairs: list[tuple[AgentRow, AgentRow | None, AgentRow | None]] = [
-            (row, row, counterparts.get(row.name)) for row in view.rows
+        """Return the agents of both branches, with the ids of the selected one and the differences marked."""
+        views = [framer.agents() for framer in self.framers]
+        view, other_view = views[self.shown], views[1 - self.shown]
+        left, right = ({row.name: row for row in one.rows} for one in views)
+        own, ids = {row.name for row in view.rows}, {row.id for row in view.rows}
+        listed = [
+            *view.rows,
+            *[replace(row, id=-1 - row.id) if row.id in ids else row for row in other_view.rows if row.name not in own],
         ]
-        for row in other_view.rows:
-            if row.name not in own:
-                pairs.append((replace(row, id=-1 - row.id) if row.id in ids else row, None, row))
-        columns = self._column_order(view.columns, [(one, other) for _, one, other in pairs])
-        numbers = [name.removeprefix("branch ") for name in (self.names[self.shown], self.names[1 - self.shown])]
-        heads = [
-            replace(view.columns[index], title=f"{view.columns[index].title} {number}", is_pinned=False)
-            for index in columns
-            for number in numbers
-        ]
-        rows = tuple([_merged_row(row, one, other, columns) for row, one, other in pairs])
-        return replace(view, columns=tuple(heads), rows=rows)
+        pairs = [(left.get(row.name), right.get(row.name)) for row in listed]
+        columns = self._column_order(view.columns, pairs)
+        heads = [replace(view.columns[index], is_pinned=False) for index in columns]
+        rows = [_merged_row(row, *pair, columns) for row, pair in zip(listed, pairs, strict=True)]
+        return replace(view, columns=tuple(heads), rows=tuple(rows))
 
     def _column_order(
         self, columns: Sequence[Column], pairs: Sequence[tuple[AgentRow | None, AgentRow | None]]
@@ -103,22 +96,22 @@ class BranchesFramer(RunsFramer):
 
     def metrics(self) -> tuple[MetricView, ...]:
         """Return one row per metric, with the series of both branches on the same time axis."""
-        own_run, other_run = self.sim, self._other_framer.sim
-        counterparts = {view.name: view for view in other_run.declared.metric_views(other_run)}
-        now = max(own_run.now, other_run.now)
+        left, right = self.sims
+        counterparts = {view.name: view for view in right.declared.metric_views(right)}
+        now = max(left.now, right.now)
         shown = []
-        for view in own_run.declared.metric_views(own_run):
+        for view in left.declared.metric_views(left):
             counterpart = counterparts.get(view.name)
             if counterpart is not None:
                 points = max(len(view.series), len(counterpart.series))
                 view = replace(
                     view,
-                    series=_resample_series(view.series, points, own_run.now, now),
-                    theory_series=_resample_series(view.theory_series, points, own_run.now, now),
+                    series=_resample_series(view.series, points, left.now, now),
+                    theory_series=_resample_series(view.theory_series, points, left.now, now),
                     span=max(view.span, counterpart.span),
                     unit=max(view.unit, counterpart.unit, key=len),  # the plural, unless both values are 1
                     rival=counterpart.value,
-                    rival_series=_resample_series(counterpart.series, points, other_run.now, now),
+                    rival_series=_resample_series(counterpart.series, points, right.now, now),
                 )
             shown.append(view)
         return tuple(shown)
@@ -168,19 +161,18 @@ def _cell_text(row: AgentRow | None, index: int) -> str:
     return row.cells[index] if index < len(row.cells) else ""
 
 
-def _merged_row(row: AgentRow, one: AgentRow | None, other: AgentRow | None, columns: Sequence[int]) -> AgentRow:
-    """Return `row` with the cells of both branches. `one` or `other` is None if that branch lacks the agent."""
-    cells = tuple([_cell_text(side, index) for index in columns for side in (one, other)])
-    if one and other and (one.state, one.health, one.cells) == (other.state, other.health, other.cells):
+def _merged_row(row: AgentRow, left: AgentRow | None, right: AgentRow | None, columns: Sequence[int]) -> AgentRow:
+    """Return `row` with the values of both branches. `left` or `right` is None if that branch lacks the agent."""
+    cells = tuple([_format_pair(_cell_text(left, index), _cell_text(right, index)) for index in columns])
+    if left and right and (left.state, left.health, left.cells) == (right.state, right.health, right.cells):
         return replace(row, cells=cells)
-    states = [side.state if side else ABSENT for side in (one, other)]
-    return replace(row, state=_format_differing_states(*states), tone="warn", cells=cells)
+    state = _format_pair(*[side.state if side else ABSENT for side in (left, right)])
+    return replace(row, state=state if DIFFERS in state else f"{DIFFERS} {state}", tone="warn", cells=cells)
 
 
-def _format_differing_states(left: str, right: str) -> str:
-    """Format two states after the difference mark, or only the first if the column has no room for both."""
-    both = f"{DIFFERS} {left} · {right}"
-    return both if left != right and len(both) <= STATE_WIDTH else f"{DIFFERS} {left}"
+def _format_pair(left: str, right: str) -> str:
+    """Format a value that both branches share, or both values with the difference mark between them."""
+    return left if left == right else f"{left or ABSENT} {DIFFERS} {right or ABSENT}"
 
 
 def _resample_series(series: tuple[float, ...], points: int, until: int, now: int) -> tuple[float, ...]:

@@ -17,7 +17,7 @@ from engine.base.duration import brief_duration
 from engine.base.errors import abbreviate
 from scenarios.launch import launch, read_script
 
-ORIGINAL_LABEL = "original (1)"
+ORIGINAL, VARIATION = "original", "variation"
 MAX_LABEL_LENGTH = 24  # characters of the label that names the change
 
 
@@ -107,7 +107,7 @@ class TwoVariations(TwoBranches):
     def __init__(self, left: History, right: History, clock: Callable[[], float], label: str, known: int) -> None:
         self._known = known  # the number of events that the original run had reached
         super().__init__(left, right, clock)
-        self.labels, self.names = (ORIGINAL_LABEL, f"{label} (2)"), ("1", "2")
+        self.labels, self.names = (ORIGINAL, f"{VARIATION} ({label})"), (ORIGINAL, VARIATION)
 
     @property
     def search_limit(self) -> int:

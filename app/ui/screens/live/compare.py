@@ -7,7 +7,7 @@ from textual.actions import SkipAction
 
 from app.runs.control_run.comparison import ControlFramer, RunAndControl, create_control_driver
 from app.runs.live.comparison import TwoBranches, create_comparison_driver
-from app.runs.live.comparison_frames import BranchesFramer
+from app.runs.live.comparison_frames import DIFFERS, BranchesFramer
 from app.runs.live.driver import Driver
 from app.runs.live.session import Session
 from app.ui.bindings.actions import COMPARE, COMPARE_ONLY, bindings
@@ -52,14 +52,18 @@ class CompareScreen(MultiRunScreen):
         return CompareCauseController(self, self.run, self.panes, self.selection, self.playback, self.branches)
 
     def update_titles(self) -> None:
-        """Name the selected branch, and in a wide Metrics pane both branches with their line styles."""
+        """Name both branches in the panes that show the values of both, if the names fit."""
         super().update_titles()
-        metrics, names, selected = self.panes.metrics, self.branches.names, self._runs_framer.shown
-        legend = f"{metrics.PANE_TITLE}: {SERIES} {names[selected]} · {RIVAL} {names[1 - selected]}"
-        if isinstance(self.branches, RunAndControl):  # its columns name the sides
+        agents, metrics = self.panes.agents, self.panes.metrics
+        if isinstance(self.branches, RunAndControl):  # Agents shows one side, and the columns of Metrics name both
             metrics.heading = metrics.PANE_TITLE
-        elif cells(legend) + TITLE_MARGIN_CELLS <= metrics.outer_size.width:
-            metrics.heading = legend
+            return
+        left, right = self.branches.names
+        both = f"{left} {DIFFERS} {right}"
+        for pane, legends in ((agents, [both]), (metrics, [f"{SERIES} {left} · {RIVAL} {right}", both])):
+            headings = [f"{pane.PANE_TITLE}: {legend}" for legend in legends]
+            room = pane.outer_size.width - TITLE_MARGIN_CELLS
+            pane.heading = next((heading for heading in headings if cells(heading) <= room), pane.PANE_TITLE)
 
     @property
     def unavailable_actions(self) -> frozenset[str]:

@@ -57,7 +57,7 @@ def test_omitting_a_command_makes_the_runs_diverge_at_its_time() -> None:
     done = timed_commands(driver.history)
     both, runs = start_variation(driver, vary_command(SESSION, done, done[2], None))
     assert runs.shared_prefix.moment == 5 * SECOND
-    assert runs.labels == ("original (1)", "without restart a-03 (2)")
+    assert runs.labels == ("original", "variation (without restart a-03)")
     assert [side.sim.now for side in runs.sides] == [6 * SECOND] * 2
     assert [len(side.sim.commands) for side in runs.sides] == [3, 2]
     both.go_to_time(10 * SECOND)
@@ -98,7 +98,7 @@ async def test_key_same_asks_for_one_change_and_shows_both_runs(size: tuple[int,
         await press(pilot, "ctrl+u", "enter")
         both = live(pilot.app)
         assert isinstance(both, CompareScreen)
-        assert "without crash a-01 (2): Propagation" in screen_text(pilot.app)
+        assert "variation (without crash a-01): Propagation" in screen_text(pilot.app)
         assert "Diverged at 2s" in screen_text(pilot.app)
         both.lifecycle.autosave.close()
         await press(pilot, "escape")
@@ -114,7 +114,7 @@ async def test_key_same_takes_enumerations_from_a_list() -> None:
         await press(pilot, "V", "down", "down", "right", "enter")
         both = live(pilot.app)
         assert isinstance(both, CompareScreen)
-        assert both.branches.labels[1] == "mode=push (2)"
+        assert both.branches.labels[1] == "variation (mode=push)"
         assert screen.sim.params.mode == "push-pull"
 
 
@@ -123,7 +123,7 @@ async def test_an_agent_of_only_one_side_can_be_selected() -> None:
         screen.driver.go_to_time(2 * SECOND)
         screen.selection.mark_agent(5)
         await press(pilot, "V", "down", "ctrl+u", "3", "enter")
-        assert "agents=3 (2)" in screen_text(pilot.app)
+        assert "variation (agents=3)" in screen_text(pilot.app)
         for key in ("2", "down", "up", "end", "w", "x", "space", "space", "escape"):
             await press(pilot, key)
 

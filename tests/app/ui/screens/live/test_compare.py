@@ -286,10 +286,10 @@ def test_agents_that_differ_are_marked_and_show_whole_states() -> None:
     _, pair = compared()
     view = BranchesFramer(pair.runs).agents()
     rows = {row.name: row for row in view.rows}
-    assert rows["a-03"].state == "≠ informed"  # the column has no room for both
-    assert BranchesFramer(pair.runs, 1).agents().rows[2].state == "≠ crashed"
+    assert rows["a-03"].state == "informed ≠ crashed"
+    of_second = BranchesFramer(pair.runs, 1).agents()
+    assert [(row.state, row.cells) for row in of_second.rows] == [(row.state, row.cells) for row in view.rows]
     assert rows["a-03"].tone == "warn"
-    assert [column.title.rpartition(" ")[2] for column in view.columns] == ["1", "2"] * (len(view.columns) // 2)
     assert all(len(row.cells) == len(view.columns) for row in view.rows)
     pair.go_to_time(FORK - 1)
     alike = BranchesFramer(pair.runs).agents()
@@ -303,15 +303,16 @@ def test_an_agent_of_only_one_branch_is_listed() -> None:
     driver.apply(command("leave a-05"))
     _, pair = compared(driver, (1, 3))
     rows = {row.name: row for row in BranchesFramer(pair.runs).agents().rows}
-    assert rows["a-05"].state.endswith("·–") or rows["a-05"].state.endswith("· –")
+    assert rows["a-05"].state.endswith(" ≠ –")
     rows = {row.name: row for row in BranchesFramer(compared(driver, (3, 1))[1].runs).agents().rows}
-    assert rows["a-05"].state.startswith(("≠ – ·", "≠ –·"))
+    assert rows["a-05"].state.startswith("– ≠ ")
 
 
 @pytest.mark.integration
-def test_each_metric_is_one_row_with_both_values_and_both_series() -> None:
+@pytest.mark.parametrize("selected", [0, 1])
+def test_each_metric_is_one_row_with_both_values_and_both_series(selected: int) -> None:
     _, pair = compared()
-    views = BranchesFramer(pair.runs).frame(["metrics"]).metrics
+    views = BranchesFramer(pair.runs, selected).frame(["metrics"]).metrics
     assert views is not None
     left, right = (side.sim.scenario.metric_views(side.sim) for side in pair.runs.sides)
     assert [view.name for view in views] == [view.name for view in left]
@@ -398,7 +399,7 @@ async def test_closing_the_comparison_returns_to_the_unchanged_run() -> None:
         text = screen_text(pilot.app)
         assert "command crash a-03" in text.splitlines()[1]
         assert "3 Messages: branch 2" in text
-        assert "⠒⠒ branch 2 · ⠂⠂ branch 1" in text
+        assert "⠒⠒ branch 1 · ⠂⠂ branch 2" in text
         assert "1 branch 2:" in text
         assert "─ branch 1: " in text
         for key in ("escape", "d", "m"):
