@@ -111,9 +111,16 @@ class EventList(LineList):
 
     def scroll_to_event(self, event: int) -> None:
         """Scroll to the first sentence about the event with index `event`."""
-        rows = [index for index, row in enumerate(self._rows) if abs(self._lines[row.sentence].index) == event]
-        if rows:
+        if rows := self._rows_about(event):
             self.scroll_rows(rows[0] - self.visible_rows // 2)
+
+    def select_event(self, event: int) -> None:
+        """Select the first sentence about the event with index `event`, without posting a message."""
+        if rows := self._rows_about(event):
+            self.move_cursor(rows[0], announce=False)
+
+    def _rows_about(self, event: int) -> list[int]:
+        return [index for index, row in enumerate(self._rows) if abs(self._lines[row.sentence].index) == event]
 
     def action_activate(self) -> None:
         """Open the selected sentence. Without a selection, let the screen handle Enter."""
@@ -309,6 +316,10 @@ class EventsPane(Pane):
     def scroll_to_event(self, event: int) -> None:
         """Scroll to the first sentence about the event with index `event`."""
         self._list.scroll_to_event(event)
+
+    def select_event(self, event: int) -> None:
+        """Select the first sentence about the event with index `event`, without posting a message."""
+        self._list.select_event(event)
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:
         """Report the new selection."""

@@ -117,6 +117,18 @@ async def choose_action(pilot: Pilot[Any], words: str) -> None:
     await press(pilot, "enter")
 
 
+def screen_state(screen: LiveScreen) -> dict[str, Any]:
+    """Return what a dialog or a mode must leave as it was."""
+    return {
+        "paused": screen.driver.paused,
+        "view": screen.panes.messages.view_name,
+        "pane widths": {number: pane.region.width for number, pane in screen.panes.by_number.items()},
+        "focus": screen.focused,
+        "agent": screen.selection.agent_name,
+        "item": screen.selection.item,
+    }
+
+
 def send(pilot: Pilot[Any], key: str) -> None:
     """Press a key without waiting for its effects."""
     name = key_name(key) if len(key) == 1 else key

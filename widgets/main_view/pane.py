@@ -119,7 +119,11 @@ class MainViewBody(CachedDrawing, can_focus=True):
 
     def clear_selection(self) -> None:
         """Clear the selection without posting a message."""
-        self._set_viewport(self._viewport._replace(selected=""))
+        self.select("")
+
+    def select(self, key: str) -> None:
+        """Select the item with this key without posting a message."""
+        self._set_viewport(self._viewport._replace(selected=key))
 
     def select_match(self, text: str, direction: int) -> bool:
         """Select the next item whose key contains `text`, or the previous one if `direction` is -1.
@@ -294,6 +298,10 @@ class MainViewPane(Pane):
     def clear_selection(self) -> None:
         """Clear the selection without posting a message."""
         self._body.clear_selection()
+
+    def select(self, key: str) -> None:
+        """Select the item with this key without posting a message."""
+        self._body.select(key)
 
     def select_match(self, text: str, direction: int) -> bool:
         """Select the next or previous item whose key contains `text`. See `MainViewBody.select_match`."""

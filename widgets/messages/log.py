@@ -186,6 +186,12 @@ class LogPane(LineList):
         if announce and self._selected is not None:
             self.post_message(self.EventSelected(self._selected.index))
 
+    def select(self, index: int) -> None:
+        """Select the line of event `index`, if it is listed, without posting a message."""
+        row = next((row for row, line in enumerate(self._lines) if line.index == index), None)
+        if row is not None:
+            self.move_cursor(row, announce=False)
+
     def clear_selection(self) -> None:
         """Clear the selection without posting a message, and follow new events again."""
         if self._selected is not None:

@@ -96,6 +96,10 @@ class MessagesPane(Pane):
         """The message or timer that is selected in the pending view, if that view is active."""
         return self.pending.selected if self.view_name == "pending" else None
 
+    def select_event(self, index: int) -> None:
+        """Select the event with this index in the log or the sequence diagram, without posting a message."""
+        (self.event_log if self.view_name == "log" else self.sequence).select(index)
+
     def clear_selection(self) -> None:
         self.pending.clear_selection()
         self.event_log.clear_selection()

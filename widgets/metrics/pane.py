@@ -70,7 +70,11 @@ class MetricsPane(Pane):
         return next((metric for metric in self._metrics if metric.name == self._selected_name), None)
 
     def clear_selection(self) -> None:
-        self.charts.selected_metric = self._selected_name = ""
+        self.select("")
+
+    def select(self, name: str) -> None:
+        """Select the metric with this name without posting a message."""
+        self.charts.selected_metric = self._selected_name = name
 
     def show(self, metrics: tuple[MetricView, ...]) -> None:
         """Draw `metrics`."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from asyncio import TimerHandle
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from msgspec.structs import replace
 from textual.content import Content
@@ -44,6 +45,14 @@ MIN_COLUMNS_PER_SIDE = 90
 """Several main views are placed in a row if each gets this many columns. Otherwise they are stacked."""
 MIN_ROWS_FOR_ALL_PARTS = 24
 """Main views in a row show all their parts if they have this many rows. Otherwise they show only the first part."""
+
+
+class Placement(NamedTuple):
+    """What decides, beside the preset, which panes are shown and which has the focus."""
+
+    current: int
+    substitute: int
+    is_zoomed: bool
 
 
 class LayoutController:
@@ -169,6 +178,16 @@ class LayoutController:
     def go_to_pane(self, number: int) -> None:
         """Show and focus the pane with this number."""
         self._set_current(number)
+        self.focus_current()
+
+    @property
+    def placement(self) -> Placement:
+        return Placement(self.current, self._substitute, self.is_zoomed)
+
+    def return_to(self, placement: Placement) -> None:
+        """Show and focus the panes as they were at `placement`."""
+        self.current, self._substitute, self.is_zoomed = placement
+        self.arrange()
         self.focus_current()
 
     def adjacent_pane(self, step: int) -> int:

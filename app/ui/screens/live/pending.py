@@ -10,7 +10,9 @@ from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout import LayoutController
 from app.ui.screens.live.layout_presets import MESSAGES
+from app.ui.screens.live.panes import LivePanes
 from app.ui.screens.live.playback import PlaybackController
+from app.ui.screens.live.screen_state import ScreenState
 from app.ui.screens.live.selection import SelectionController
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.commands import vocabulary as c
@@ -22,7 +24,6 @@ from engine.runtime.execution.matching import ARRIVING
 from engine.runtime.execution.message_edits import editable_fields
 from engine.runtime.execution.naming import EventCommands, find_pending
 from scenarios.registry import REAL_TIME_SCENARIOS
-from widgets.messages.pane import MessagesPane
 
 MESSAGE_VERBS = ("drop", "duplicate", "edit")
 """The actions that do not apply to a timer."""
@@ -31,14 +32,14 @@ MESSAGE_VERBS = ("drop", "duplicate", "edit")
 class PendingController:
     """Turns the keys of the pending view into commands, and runs the events that these release.
 
-    Manual mode has no state here. A run is in it while it holds all messages and timers.
+    A run is in manual mode while it holds all messages and timers, so a script or a rewind can also start the mode.
     """
 
     def __init__(
         self,
         host: ScreenHost,
         run: ShownRun,
-        messages: MessagesPane,
+        panes: LivePanes,
         *,
         layout: LayoutController,
         selection: SelectionController,
@@ -48,14 +49,16 @@ class PendingController:
     ) -> None:
         self._host = host
         self._run = run
-        self._messages = messages
-        self._list = messages.pending
+        self._panes = panes
+        self._messages = panes.messages
+        self._list = panes.messages.pending
         self._layout = layout
         self._selection = selection
         self._commands = commands
         self._playback = playback
         self._causes = causes
         self._is_real_time = run.scenario.name in REAL_TIME_SCENARIOS
+        self._before_manual_mode: ScreenState | None = None
 
     @property
     def is_manual(self) -> bool:
@@ -87,7 +90,7 @@ class PendingController:
     # Manual mode
 
     def toggle_manual_mode(self) -> None:
-        """Hold everything, pause and show the view. In manual mode, end all holds and resume."""
+        """Hold everything, pause and show the view. In manual mode, end all holds and restore the screen."""
         if self._host.refuse_if_read_only():
             return
         try:
@@ -101,6 +104,7 @@ class PendingController:
 
     def _enter_manual_mode(self) -> None:
         """Hold everything. A message that is selected in a sequence diagram stays selected in the view."""
+        self._before_manual_mode = ScreenState(self._host, self._run, self._panes, self._layout, self._selection)
         self._pause()
         self._give(c.Hold(MessagePattern(ANY_KIND)))
         self._give(c.Hold(TimerPattern()))
@@ -116,7 +120,18 @@ class PendingController:
     def _leave_manual_mode(self) -> None:
         self._give(c.Unhold())
         self._selection.deselect_items()
-        self._run.driver.paused = False
+        self.restore_screen()
+
+    def restore_screen(self) -> None:
+        """If manual mode has ended, put the screen back as it was when the user started the mode."""
+        if self._before_manual_mode is not None and not self.is_manual:
+            self._before_manual_mode.restore()
+            self._before_manual_mode = None
+
+    def explain_escape(self) -> None:
+        """Name the key that ends manual mode. Escape does not, because that would release what the user holds."""
+        if self.is_manual and not self._run.driver.runs.refusal:
+            self._host.inform(f"Press {self._key('manual')} to leave manual mode and release all messages and timers.")
 
     def _is_start_due(self) -> bool:
         sim = self._run.driver.sim

@@ -105,7 +105,7 @@ class LiveScreen(SizedScreen):
         self.pending = PendingController(
             self,
             run,
-            panes.messages,
+            panes,
             layout=self.pane_layout,
             selection=self.selection,
             commands=self.commands,
@@ -475,11 +475,14 @@ class LiveScreen(SizedScreen):
             self.suggestions.advance()
 
     def action_undo_or_go_back(self) -> None:
+        was_manual = self.pending.is_manual
         if self.tutorial is None:
             undo_latest_action(self, self.run)
-            return
-        self.tutorial.go_back()
-        self.driver.undo_log.forget_after(self.driver.sim.events)
+        else:
+            self.tutorial.go_back()
+            self.driver.undo_log.forget_after(self.driver.sim.events)
+        if was_manual:
+            self.pending.restore_screen()
         self.draw(everything=True)
 
     def action_command(self) -> None:
@@ -596,7 +599,10 @@ class LiveScreen(SizedScreen):
 
     def action_clear(self) -> None:
         """Handle Escape. Its binding has priority, so pass it on if a prompt or the timeline needs it."""
-        if self._focus_handles_escape() or not self._clear_topmost():
+        if self._focus_handles_escape():
+            raise SkipAction
+        self.pending.explain_escape()
+        if not self._clear_topmost():
             raise SkipAction
 
     def _focus_handles_escape(self) -> bool:

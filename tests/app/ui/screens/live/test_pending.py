@@ -10,7 +10,8 @@ from textual.pilot import Pilot
 from app.ui.bindings.keymap import KeyBindings
 from app.ui.screens.live.screen import LiveScreen
 from engine.runtime.execution.matching import pending_messages
-from tests.support.app import open_live_screen, press, screen_text, settle, toasts, write
+from scenarios.registry import find
+from tests.support.app import open_live_screen, play_to, press, screen_state, screen_text, settle, toasts, write
 
 MINERS = {"miners": 3, "transactions": 0}
 TWO_REQUESTS = {"clients": 2, "requests": 2}
@@ -43,9 +44,9 @@ async def test_two_miners_find_a_block_at_once_and_a_rewind_restores_manual_mode
         assert given(screen) == ["hold *", "hold timers", "fire miner-1 find", "fire miner-2 find"]
         assert screen.sim.now == 0 and len(pending_messages(screen.sim)) == 4
         await press(pilot, "u")
-        assert given(screen)[-1] == "unhold" and not screen.driver.paused and not screen.pending.is_manual
+        assert given(screen)[-1] == "unhold" and screen.driver.paused and not screen.pending.is_manual
         await press(pilot, "comma")
-        assert screen.pending.is_manual and "manual mode" in screen_text(pilot.app)
+        assert screen.pending.is_manual and "▷ manual" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
@@ -141,3 +142,23 @@ async def test_end_selects_the_last_row_and_then_goes_to_the_latest_event() -> N
         assert screen.sim.events < latest
         await press(pilot, "end")
         assert screen.sim.events == latest
+
+
+@pytest.mark.integration
+async def test_leaving_manual_mode_restores_the_pause_the_view_the_focus_and_the_selection() -> None:
+    async with open_live_screen(find("pbft").presets["demo"], scenario="pbft", notifications=True) as (screen, pilot):
+        await play_to(screen, pilot, 10, everything=False)
+        seen = []
+        for keys in ("down", "1 down", "4 down", "5 up", "3 v v up", "v up", "2 z", "z t", "escape f2", "space"):
+            await press(pilot, *keys.split())
+            before = screen_state(screen)
+            assert before not in seen, keys
+            seen.append(before)
+            await press(pilot, "u", "down", "down", "escape")
+            assert screen.pending.is_manual and toasts(pilot.app)[-1].startswith("Press u to leave manual mode")
+            await press(pilot, "u")
+            assert screen_state(screen) == before, keys
+        await press(pilot, "space")
+        before = screen_state(screen)
+        await press(pilot, "u", "backspace")
+        assert screen_state(screen) == before
