@@ -148,16 +148,15 @@ DEFAULT_THEME = Theme(
 
 
 def extra_colours(theme: Theme) -> dict[str, str]:
-    """Return defaults for the colours of the selection, secondary text and rules, which Textual's themes lack."""
+    """Return defaults for the colours of the selection and of secondary text, which Textual's themes lack."""
     defaults = DARK if theme.dark else LIGHT
     if theme.ansi:
-        return {"ink-chosen": "ansi_yellow", "quiet": "ansi_bright_black", "rule": "ansi_bright_black"}
+        return {"ink-chosen": "ansi_yellow", "quiet": "ansi_bright_black"}
     background = Color.parse(theme.background or defaults["ground"])
     text = Color.parse(theme.foreground or defaults["text"])
     return {
         "ink-chosen": defaults["chosen"],
         "quiet": background.blend(text, 0.68).hex,
-        "rule": background.blend(text, 0.28).hex,
     }
 
 

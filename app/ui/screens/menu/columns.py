@@ -11,17 +11,27 @@ Row = Section | MenuEntry | None
 """A section's title, an entry, or a blank line."""
 
 
+def least_rows(sections: Sequence[Section]) -> int:
+    """Return the rows that `sections` need in a single column, with their titles and without blank lines."""
+    return sum(1 + len(section.entries) for section in sections)
+
+
 def arrange(sections: Sequence[Section], count: int, max_height: int) -> list[list[Row]]:
     """Return at most `count` columns of rows, as short as possible.
 
-    Sections stay whole if they then fit in `max_height` rows. Otherwise they continue in the next column, and the
-    columns may still be taller than `max_height`.
+    Sections stay whole if they then fit in `max_height` rows. A single column drops its blank lines if it then fits.
+    Otherwise sections continue in the next column, and the columns may still be taller than `max_height`.
     """
     tallest = max((1 + len(section.entries) for section in sections), default=0)
     for height in range(tallest, max_height + 1):
         columns = _pack(sections, height)
         if len(columns) <= count:
             return columns
+    if count == 1 and 0 < least_rows(sections) <= max_height:
+        rows: list[Row] = []
+        for section in sections:
+            rows += [section, *section.entries]
+        return [rows]
     height = max(2, ceil(sum(len(section.entries) for section in sections) / count))
     while len(columns := _fill_columns(sections, height)) > count:
         height += 1

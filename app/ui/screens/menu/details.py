@@ -52,12 +52,13 @@ class EntryDetails(Vertical):
         self._launcher: Launcher | None = None
         self._parameters_by_key: dict[str, FormParameters] = {}
         self._description = Static(id="menu-description")
+        self._description_pane = Pane(self._description, title="Description", classes="-fitted")
         self._command = Static(id="menu-command")
         self._tutorials = ItemGrid("Tutorials", self._displayed_key("menu.tutorials"), "List", id="menu-tutorials")
         self._parameters = ItemGrid("Parameters", self._displayed_key("menu.parameters"), "Edit", id="menu-parameters")
 
     def compose(self) -> ComposeResult:
-        yield self._description
+        yield self._description_pane
         yield self.preview
         yield self._tutorials
         yield self._parameters
@@ -149,7 +150,7 @@ class EntryDetails(Vertical):
         height = self.size.height if self._launcher else 0
         is_editing = self.form is not None
         self.preview.display = height >= (MIN_HEIGHT_FOR_PREVIEW_AND_FORM if is_editing else MIN_PREVIEW_HEIGHT)
-        self._description.display = height >= MIN_HEIGHT_FOR_DESCRIPTION
+        self._description_pane.display = height >= MIN_HEIGHT_FOR_DESCRIPTION
         self._command.display = height >= MIN_HEIGHT_FOR_GRIDS
         for grid in (self._tutorials, self._parameters):
             grid.display = height >= MIN_HEIGHT_FOR_GRIDS and not is_editing

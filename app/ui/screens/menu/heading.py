@@ -9,21 +9,34 @@ from app.ui.screens.key_hints import displayed_key, hint_pieces
 from app.ui.screens.menu.entries import MenuEntry
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.clickable import clickable
-from widgets.kit.text import Line, cells, clean, fit_line, line_cells, wrap
+from widgets.kit.pane import Pane
+from widgets.kit.text import Line, clean, wrap
 
 
-class EntryHeading(CachedDrawing):
-    """A titled rule and the lines below it. Its height follows its text."""
+class EntryHeading(Pane):
+    """A pane with the entry's title, whose height follows its text."""
 
     def __init__(self) -> None:
-        super().__init__(id="menu-heading")
-        self._entry: MenuEntry | None = None
-        self._corner = ""
+        self._summary = _Summary()
+        super().__init__(self._summary, id="menu-heading", classes="-fitted")
 
-    def show(self, entry: MenuEntry | None, corner: str = "") -> None:
-        """Describe `entry`, with the text `corner` at the right end of the rule."""
+    def show(self, entry: MenuEntry | None, count: str = "") -> None:
+        """Describe `entry`. Its subtitle and the `count` of its tutorials are at the right end of the title bar."""
+        self._summary.show(entry)
+        if entry is not None:
+            self.heading = entry.title
+            self.set_corner(" · ".join(filter(None, (entry.subtitle, count))), entry.subtitle, count)
+
+
+class _Summary(CachedDrawing):
+    """The summary of an entry, and its keys."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._entry: MenuEntry | None = None
+
+    def show(self, entry: MenuEntry | None) -> None:
         self._entry = entry
-        self._corner = corner
         self.clear_cache()
         self.refresh(layout=len(self.lay_out(*self.size)) != self.size.height)
 
@@ -34,24 +47,14 @@ class EntryHeading(CachedDrawing):
         entry = self._entry
         if entry is None or width < 4:
             return []
-        lines = [self._title_rule(entry, width)]
+        lines: list[Line] = []
         for paragraph in entry.summary:
-            lines += [[(f"  {text}", "plain")] for text in wrap(clean(paragraph), width - 3)]
+            lines += [[(f" {text}", "plain")] for text in wrap(clean(paragraph), width - 1)]
         if entry.hints:
             hints: Line = []
             for action_id, label in entry.hints:
                 action = BY_ID[action_id]
                 hint = hint_pieces(displayed_key(self.app, action), label)
-                hints += [("  ", "plain"), *clickable(action.target, hint)]
+                hints += [("  " if hints else " ", "plain"), *clickable(action.target, hint)]
             lines.append(hints)
         return lines
-
-    def _title_rule(self, entry: MenuEntry, width: int) -> Line:
-        line: Line = [("─", "faint"), (f" {clean(entry.title)} ", "accent!")]
-        if entry.subtitle and line_cells(line) + cells(entry.subtitle) + 4 <= width:
-            line.append((f" {entry.subtitle} ", "dim"))
-        corner: Line = [(f" {self._corner} ", "dim"), ("─", "faint")] if self._corner else []
-        if line_cells(line) + line_cells(corner) + 2 > width:
-            corner = []
-        dashes = "─" * (width - 1 - line_cells(line) - line_cells(corner))
-        return fit_line([*line, (dashes, "faint"), *corner], width - 1)

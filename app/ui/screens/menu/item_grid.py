@@ -7,16 +7,16 @@ from math import ceil
 from typing import NamedTuple
 
 from textual import events
-from textual.geometry import Size
+from textual.geometry import Offset, Size
 from textual.message import Message
 
-from app.ui.screens.key_hints import hint_pieces
 from app.ui.screens.menu.entries import Piece
 from widgets.kit.cached_drawing import CachedDrawing
+from widgets.kit.pane import Pane
 from widgets.kit.text import Line, cells, fit, fit_line, line_cells
 
 GAP = 4  # cells between columns
-INDENT = 2
+INDENT = 1
 
 
 class GridItem(NamedTuple):
@@ -27,8 +27,8 @@ class GridItem(NamedTuple):
     text: Piece
 
 
-class ItemGrid(CachedDrawing):
-    """A titled rule and a few rows of clickable items. The rule's right end shows `key` and its `label`."""
+class ItemGrid(Pane):
+    """A pane with a few rows of clickable items. The right end of its title bar shows `key` and its `label`."""
 
     class Clicked(Message):
         """The user clicked the item `name`, or with None, another part of the grid."""
@@ -39,15 +39,32 @@ class ItemGrid(CachedDrawing):
             self.name = name
 
     def __init__(self, title: str, key: str, label: str, *, id: str) -> None:
-        super().__init__(id=id)
+        self._rows = _Rows()
+        super().__init__(self._rows, title=title, id=id, classes="-fitted")
+        self.set_hint(f"`{key}` {label}")
+
+    def show(self, items: Sequence[GridItem]) -> None:
+        """Show `items`. The last cell counts those that do not fit."""
+        self._rows.show(items)
+
+    def set_max_rows(self, rows: int) -> None:
+        self._rows.set_max_rows(rows)
+
+    def on_click(self, event: events.Click) -> None:
+        if event.widget is self._rows:
+            self.post_message(self.Clicked(self, self._rows.name_at(event.screen_offset - self._rows.region.offset)))
+
+
+class _Rows(CachedDrawing):
+    """The items of a grid, in as few rows as they fit."""
+
+    def __init__(self) -> None:
+        super().__init__()
         self._max_rows = 1
-        self._title = title
-        self._hint: Line = [(" ", "plain"), *hint_pieces(key, label), (" ─", "faint")]
         self._items: Sequence[GridItem] = ()
         self._places: dict[tuple[int, range], str | None] = {}
 
     def show(self, items: Sequence[GridItem]) -> None:
-        """Show `items`. The last cell counts those that do not fit."""
         self._items = items
         self.clear_cache()
         self.refresh(layout=True)
@@ -60,16 +77,16 @@ class ItemGrid(CachedDrawing):
         return len(self.lay_out(width, container.height))
 
     def lay_out(self, width: int, height: int) -> list[Line]:
-        columns = self._fit_columns(width - INDENT - 1)
+        columns = self._fit_columns(width - INDENT)
         rows: list[Line] = [[] for _ in range(max(map(len, columns), default=0))]
         self._places = {}
         start = INDENT
         for column in columns:
             for y, (item, cell) in enumerate(zip(column, _draw_column(column), strict=True)):
                 rows[y] = [*fit_line(rows[y], start), *cell]
-                self._places[1 + y, range(start, start + line_cells(cell))] = item.name
+                self._places[y, range(start, start + line_cells(cell))] = item.name
             start += _column_width(column) + GAP
-        return [self._title_rule(width), *rows]
+        return rows
 
     def _fit_columns(self, width: int) -> list[list[GridItem]]:
         """Return the items in as few rows as fit in `width` cells, dropping items if the row limit requires it."""
@@ -84,13 +101,10 @@ class ItemGrid(CachedDrawing):
                 break
         return columns
 
-    def _title_rule(self, width: int) -> Line:
-        dashes = "─" * (width - 4 - cells(self._title) - line_cells(self._hint))
-        return [("─", "faint"), (f" {self._title} ", "title"), (dashes, "faint"), *self._hint]
-
-    def on_click(self, event: events.Click) -> None:
-        names = (name for (y, columns), name in self._places.items() if y == event.y and event.x in columns)
-        self.post_message(self.Clicked(self, next(names, None)))
+    def name_at(self, offset: Offset) -> str | None:
+        """Return the name of the item at `offset`, or None."""
+        names = (name for (y, columns), name in self._places.items() if y == offset.y and offset.x in columns)
+        return next(names, None)
 
 
 def _split(items: list[GridItem], row_count: int) -> list[list[GridItem]]:

@@ -19,6 +19,7 @@ from app.ui.bindings.actions import BY_ID, MENU, MENU_FEATURED, MENU_FOOTER, bin
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.key_hints import KeyHints, displayed_key
 from app.ui.screens.menu import layout
+from app.ui.screens.menu.columns import least_rows
 from app.ui.screens.menu.course import course_progress
 from app.ui.screens.menu.entry_list import EntryList
 from app.ui.screens.menu.heading import EntryHeading
@@ -32,6 +33,7 @@ from app.ui.screens.timers import call_after
 from engine.base.errors import SwarmscopeError
 from scenarios.catalog import FEATURED
 from scenarios.inputs.access import is_visitor
+from widgets.kit.pane import Pane
 
 if TYPE_CHECKING:
     from app.runs.live.session import Session
@@ -52,7 +54,7 @@ class MenuScreen(SizedScreen):
         super().__init__()
         shortcuts = [displayed_key(self.app, action) for action in MENU_FEATURED]
         self._navigation = Navigation(shortcuts, displayed_key(self.app, BY_ID["menu.open"]))
-        self._scenario_rows = layout.rows_in_one_column(self._navigation.current.source.sections(""))
+        self._scenario_rows = least_rows(self._navigation.current.source.sections(""))
         self._unfiltered_height = 0
         self._query = ""
         self._tab_bar = TabBar()
@@ -61,6 +63,7 @@ class MenuScreen(SizedScreen):
         self._search: SearchBar | None = None
         self._details: EntryDetails | None = None
         self.entries = EntryList()
+        self._list_pane = Pane(self.entries, id="menu-list-pane")
 
     @property
     def complete(self) -> bool:
@@ -72,7 +75,7 @@ class MenuScreen(SizedScreen):
         yield self._tab_bar
         yield self._offer
         with Container(id="menu"):
-            yield self.entries
+            yield self._list_pane
             yield Vertical(self._heading, id="menu-page")
         yield KeyHints(MENU_FOOTER)
 
@@ -133,6 +136,7 @@ class MenuScreen(SizedScreen):
             if suggested and selected not in suggested:
                 selected = suggested[0]
         self._tab_bar.show(location.tab, course_progress(completed_tutorials()))
+        self._list_pane.heading = location.tab
         self._show_offers()
         self.entries.show(sections, location.source.empty_text(self._query), selected)
         self._place_list()
@@ -151,13 +155,13 @@ class MenuScreen(SizedScreen):
         self.set_class(is_stacked, "-stacked")
         self.set_class(self.entries.selected is None, "-no-entries")
         if self.entries.selected is None:
-            layout.place_alone(self.entries)
+            layout.place_alone(self._list_pane)
         elif not is_stacked:
-            layout.place_beside(self.entries, self.app.size)
+            layout.place_beside(self._list_pane, self.entries, self.app.size)
         elif self._query:  # the page stays in place while the user types
-            layout.place_list_above_page(self.entries, self.app.size, self._unfiltered_height)
+            layout.place_list_above_page(self._list_pane, self.entries, self.app.size, self._unfiltered_height)
         else:
-            self._unfiltered_height = layout.place_list_above_page(self.entries, self.app.size, 0)
+            self._unfiltered_height = layout.place_list_above_page(self._list_pane, self.entries, self.app.size, 0)
 
     @on(EntryList.Selected)
     def _follow_cursor(self) -> None:
