@@ -20,6 +20,8 @@ RESUME = "Resume"
 SPEED = "Speed"
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
+KEYS_BESIDE_LEGEND = 2
+"""The first keys, which the legend of the timeline never covers."""
 BESIDE_CAPTION = ("pause", "peel", "help")
 BESIDE_PANE_KEYS = ("manual", "help", "back", "tour.back", "pause", "own", "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
@@ -39,8 +41,8 @@ class LiveFooter(KeyHints):
 
     Actions of rank 0 are always shown. Unavailable keys are dimmed and keep their place.
     A caption takes the place of the keys, except for those that fit at its right. A click on it acts as escape, so
-    that the keys can be restored without a keyboard. While the timeline has the focus, its legend comes first.
-    The keys of a focused pane take the place of the main keys and of a caption.
+    that the keys can be restored without a keyboard. While the timeline has the focus, its legend covers the last
+    keys. The keys of a focused pane take the place of the main keys and of a caption.
     """
 
     def __init__(self, actions: tuple[Action, ...]) -> None:
@@ -107,16 +109,22 @@ class LiveFooter(KeyHints):
             self._append_key(line, hint, GAP_CELLS)
 
     def _append_legend(self, line: Line, width: int) -> None:
-        """Append the legend, and the keys that fit at its right. Entries that do not fit are counted."""
+        """Append the first keys in their usual places, and the legend. Entries that do not fit are counted."""
+        hints = self._hints_that_fit(width)
+        room = width - sum([hint.width for hint in hints[:KEYS_BESIDE_LEGEND]])
         for count in range(len(self._legend), -1, -1):
-            legend = [piece for entry in self._legend[:count] for piece in (*entry, (" " * GAP_CELLS, "plain"))]
-            if hidden := len(self._legend) - count:
-                legend.append((f"{OMITTED} {hidden} more" + " " * GAP_CELLS, "dim"))
-            if (free := width - line_cells(legend)) >= -GAP_CELLS:
+            hidden = len(self._legend) - count
+            entries = [*self._legend[:count], [(f"{OMITTED} {hidden} more", "dim")]] if hidden else self._legend
+            legend = [piece for entry in entries for piece in ((" " * GAP_CELLS, "plain"), *entry)][1:]
+            if line_cells(legend) <= room:
                 break
-        hints = self._hints_that_fit(free)
-        line += [*legend, (" " * (free + GAP_CELLS - sum([hint.width for hint in hints])), "plain")]
-        self._append_hints(line, hints)
+        free = width - line_cells(legend)
+        for hint in hints:
+            if hint.width > free:
+                break
+            self._append_key(line, hint, GAP_CELLS)
+            free -= hint.width
+        line += [(" " * free, "plain"), *legend]
 
     def _append_caption(self, line: Line, caption: Caption, width: int) -> None:
         free = width - cells(f"{caption.label} ")
