@@ -120,6 +120,8 @@ def draw(grid: PhaseGrid, width: int, height: int, viewport: Viewport = DEFAULT_
     header = plan.header
     lines = _banner_lines(grid, width) if header.banner else []
     visible = _visible_part(grid, plan)
+    if lines and not header.title:
+        lines = [_with_legend(lines[0], visible, plan.detail, width)]
     lines += [_title(visible, plan.detail, 0 if header.legend else width)] if header.title else []
     lines += [append_fitting([], _legend(visible, plan.detail), width)] if header.legend else []
     lines += [_request_headings(grid, plan)] if header.requests else []
@@ -285,7 +287,11 @@ def _banner_lines(grid: PhaseGrid, width: int) -> list[Line]:
 
 
 def _title(grid: PhaseGrid, detail: _Detail, width: int) -> Line:
-    line: Line = [(clean(grid.title) or "replicas", "title!")]
+    return _with_legend([(clean(grid.title) or "replicas", "title!")], grid, detail, width)
+
+
+def _with_legend(line: Line, grid: PhaseGrid, detail: _Detail, width: int) -> Line:
+    """Return `line` followed by the legend entries that fit in `width` cells."""
     legend = append_fitting([], _legend(grid, detail), width - line_cells(line) - 3) if grid.requests else []
     return [*line, ("   ", "plain"), *legend] if legend else line
 
