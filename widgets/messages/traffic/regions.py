@@ -17,7 +17,7 @@ from widgets.messages.traffic.orbit import place_in_orbit, rows_in_orbit
 from widgets.messages.traffic.placement import EMPTY_PLACEMENT, Placement, place
 
 PICTURE_MIN_WIDTH = 36
-LARGE_HEIGHT = 14
+LARGE_HEIGHT = 13
 """A pane of this height has room for the picture of any traffic."""
 GAP = 3  # columns between the lanes and the picture beside them
 _BESIDE_MIN_WIDTH = 96  # a narrower pane has the picture below the lanes

@@ -27,6 +27,7 @@ ROWS_LENT_BY_EVENTS = 2  # to the frames of the boxes
 MIN_COLUMNS_FOR_NARROW_AGENTS = 120  # the pane still holds a name, a side and a state
 AGENTS_HEADER_ROWS = 1  # the column titles
 COLUMNS_BESIDE_NAME = 14  # in the Agents pane: the margins, the glyphs and a state of nine cells
+AMPLE_COLUMNS_BESIDE_NAME = 25  # the box, the margins, a side and a long state
 MAX_AGENTS_SHARE = 33
 COMPARED_METRICS_SHARE = 44
 """The share of its row that Metrics gets when it shows the values of two runs."""
@@ -134,7 +135,8 @@ def _overview_division(area: Size, frame: int, current: int, needs: RowNeeds) ->
     extra = max(0, min(for_names, MAX_AGENTS_SHARE) - 30)
     small_panes: Division = ((30 + extra, AGENTS), (39 - extra, MESSAGES), (31, METRICS))
     if needs.has_narrow_agents and area.width >= MIN_COLUMNS_FOR_NARROW_AGENTS:
-        small_panes = ((27, AGENTS), (36, MESSAGES), (37, METRICS))
+        share = max(27, min(30, ceil(100 * (needs.name_width + AMPLE_COLUMNS_BESIDE_NAME) / area.width)))
+        small_panes = ((share, AGENTS), (63 - share, MESSAGES), (37, METRICS))
     if area.height < EVENTS_ROWS:
         main_view = _main_view_rows(area.height, int(area.height * MAIN_VIEW_SHARE), frame, needs)
         below = EVENTS if current == EVENTS else small_panes
