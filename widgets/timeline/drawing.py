@@ -20,7 +20,6 @@ SHORT_KEY_HINTS = ("`←``→` time", "`[` `]` events", "`↑``↓` branches", "
 FORKS = "┬┯╮"  # the glyphs at which a child branch leaves a bar
 END = "┤"
 ALERT, TICK = "!", "┿"  # the plain marks of a harmful key event and of any other
-CAPTIONS = ("timeline; marks are key events", "marks: key events", "key events", "timeline")
 
 Cell = tuple[str, str]
 """A character and its ink."""
@@ -74,7 +73,7 @@ class TimelineRenderer:
             room = width - line_cells(line)
             hidden_count = len(view.branches) - len(bars) if y == len(bars) - 1 else 0
             line += (
-                _status_text(view, bars, room, hidden_count, focused)
+                _status_text(view, room, hidden_count, focused)
                 if y == 0
                 else _branch_summary(bar.row, room, hidden_count)
             )
@@ -230,27 +229,14 @@ def legend_entries(bars: list[BranchBar]) -> list[Line]:
     return [[(glyph, tone), (f" {kind}", "dim")] for (glyph, kind), tone in tones.items()]
 
 
-def _status_text(view: TimelineView, bars: list[BranchBar], room: int, hidden_count: int, focused: bool) -> Line:
-    """Return the text beside the first bar: the time, the legend or with the focus the keys, and the branch count."""
+def _status_text(view: TimelineView, room: int, hidden_count: int, focused: bool) -> Line:
+    """Return the text beside the first bar: the time, with the focus the keys, and the branch count."""
     clock = clip(_format_clock(view, room - 1), room - 1)
     free = room - cells(clock) - 5
-    if focused:
-        middle = _key_hints(free)
-        count = _format_branch_count(view, hidden_count, free - line_cells(middle))
-    else:
-        count = _format_branch_count(view, hidden_count, free)
-        middle = _caption(bars, free - line_cells(count))
-        is_clock_in_header = len(view.branches) == 1 and view.now >= bars[0].row.end
-        if not middle and is_clock_in_header and (alone := _caption(bars, room - 1)):
-            return [(" ", "plain"), *alone]
+    middle = _key_hints(free) if focused else []
+    count = _format_branch_count(view, hidden_count, free - line_cells(middle))
     gap = free - line_cells(middle) - line_cells(count)
     return [(" ", "plain"), (clock, "title"), ("   ", "plain"), *middle, (" " * max(0, gap), "plain"), *count]
-
-
-def _caption(bars: list[BranchBar], room: int) -> Line:
-    """Return what the plain marks on `bars` are, in at most `room` cells, or nothing if there are none."""
-    has_marks = any(bar.marks for bar in bars)
-    return [(text, "dim") for text in CAPTIONS if has_marks and cells(text) <= room][:1]
 
 
 def _branch_number(row: BranchRow, digits: int, current: int) -> Line:
