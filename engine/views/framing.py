@@ -99,7 +99,7 @@ class Framer:
         self._attributes = AttributeTable(sim)
         self._draws_messages = False  # whether the latest main view did
         self._draws_network = False
-        self._colours_agents = self._colours_kinds = False
+        self._colours_agents = False
         self._network: NetworkView | None = None
         self.reuses_slow_parts = False
         """Whether the invariants, the faults and the agents' states in the network view are reused from the last
@@ -265,7 +265,6 @@ class Framer:
             is_in_main_view=self._draws_messages and not self.is_zoomed and not self.has_tutorial,
             is_picture_in_main_view=self._draws_network and not self.is_zoomed and all(self.main_view_size),
             colours_agents=self._colours_agents,
-            colours_kinds=self._colours_kinds,
             lanes=lanes,
             expected_rows=self._lane_builder.expected_rows,
             hubs=reusable.hubs if reusable else self._lane_builder.hubs(moving),
@@ -312,7 +311,6 @@ class Framer:
         self._draws_messages = view.draws_messages
         self._draws_network = any(part.draws_network for part in view.parts)
         self._colours_agents = any(part.colours_agents for part in view.parts[:1])
-        self._colours_kinds = any(part.shows_traffic for part in view.for_pane(*self.main_view_size).parts)
         detail = self._details(view, chosen) if chosen else None
         broken = counterexample_view(self.sim)
         if broken is not None and not self.causes:

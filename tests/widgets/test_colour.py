@@ -65,3 +65,4 @@ async def test_a_crash_stands_out_in_the_lower_panes(scenario, agent, at, has_ke
         assert 0 < sum(map(is_coloured, colours)) / len(colours) < MAX_COLOURED_SHARE
         hues = {colour for _, colour in letters(screen, AGENTS) if is_coloured(colour)}
         assert (len(hues) > 3) == has_key  # the selection, a warning and a fault have three
+        assert screen.panes.messages.network.colours_kinds == (scenario == "pbft")  # which has a sequence diagram

@@ -61,6 +61,7 @@ class Picture(NamedTuple):
     lines: list[Line]
     items: list[Hotspot]
     has_older: bool = False  # there are older columns to scroll back to
+    shows_traffic: bool = False  # it has a diagram of all messages; set for the whole main view
 
 
 def item_at(items: list[Hotspot], x: int, y: int) -> Hotspot | None:

@@ -37,7 +37,7 @@ def compose(
         return Picture([[] for _ in range(height)], [])
     layout = MainViewLayout(width - 2, viewport, {} if picture_cache is None else picture_cache)
     picture = layout.with_footer(parts, height)
-    return picture._replace(lines=_pad(picture.lines, height))
+    return picture._replace(lines=_pad(picture.lines, height), shows_traffic=layout.shows_traffic)
 
 
 class MainViewLayout:
@@ -51,6 +51,7 @@ class MainViewLayout:
         self.width = width
         self.viewport = viewport
         self.shows_details = bool(viewport.selected) and viewport.selected_here  # they are the last part
+        self.shows_traffic = False  # whether a part that does so has been drawn
         self._cache = picture_cache
 
     def with_footer(self, parts: Parts, height: int) -> Picture:
@@ -79,6 +80,7 @@ class MainViewLayout:
 
     def draw(self, part: MainViewPart, width: int, height: int, slot: int) -> Picture:
         """Draw one part, without a margin."""
+        self.shows_traffic |= part.shows_traffic
         return draw_cached(part, width, height, self.viewport, self._cache, slot)
 
     def side_by_side(self, parts: Parts, widths: list[int], height: int, first_slot: int = 0) -> Picture:

@@ -49,8 +49,16 @@ class MainViewBody(CachedDrawing, can_focus=True):
             super().__init__()
             self.key = key
 
+    class DiagramChanged(Message):
+        """Posted when a diagram of all messages appears or disappears."""
+
+        def __init__(self, is_drawn: bool) -> None:
+            super().__init__()
+            self.is_drawn = is_drawn
+
     def __init__(self) -> None:
         super().__init__()
+        self._shows_traffic = False
         self._view = StageView(title="", parts=())
         self._viewport = Viewport()
         self._items: list[Hotspot] = []
@@ -235,6 +243,9 @@ class MainViewBody(CachedDrawing, can_focus=True):
         parts = (self._primary, *self._view.parts[1:])
         picture = compose(parts, width, height, viewport, self._picture_cache)
         self._items, self._has_older = picture.items, picture.has_older
+        if picture.shows_traffic != self._shows_traffic:
+            self._shows_traffic = picture.shows_traffic
+            self.post_message(self.DiagramChanged(picture.shows_traffic))
         return picture.lines
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from msgspec.structs import replace
 from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
@@ -83,6 +84,8 @@ class NetworkPane(CachedDrawing, can_focus=True):
 
     selected: reactive[int | None] = reactive(None, repaint=False)
     """The id of the highlighted agent."""
+    colours_kinds: reactive[bool] = reactive(False, repaint=False, init=False)
+    """Whether the labels are the key to a diagram in the main view."""
 
     def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
         super().__init__(name=name, id=id, classes=classes)
@@ -106,9 +109,14 @@ class NetworkPane(CachedDrawing, can_focus=True):
         """Highlight the selected agent."""
         self.redraw_changed()
 
+    def watch_colours_kinds(self) -> None:
+        """Draw the labels in their new inks."""
+        self.redraw_changed()
+
     def lay_out(self, width: int, height: int) -> list[Line]:
         """Draw the lanes and, with enough room, the list and the picture. Without animations, nothing moves."""
-        view, is_still = self._view, self.app.animation_level == "none"
+        view = replace(self._view, colours_kinds=self.colours_kinds)
+        is_still = self.app.animation_level == "none"
         layout_key = width, height, is_still, view.colours_agents, division_key(view)
         if layout_key != self._layout_key:
             self._layout_key = layout_key

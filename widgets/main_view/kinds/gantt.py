@@ -97,7 +97,7 @@ def _visible_rows(part: Gantt, room: int, selected: str) -> Sequence[GanttRow]:
 def _draw_row(sheet: Sheet, row: GanttRow, top: int, height: int, axis: LinearAxis, selected: str) -> list[Hotspot]:
     """Draw a row in `height` lines from `top` on, and return its selectable items."""
     name = shorten(clean(row.name), axis.left - 1)
-    name_ink = f"@{row.id}!" if row.id >= 0 else "title!" if row.has_bars else "dim"
+    name_ink = "title" if row.id >= 0 or row.has_bars else "dim"
     sheet.put(0, top, name, "chosen!" if row.name == selected else name_ink)
     sheet.put(axis.left + axis.width + 1, top, clip(_narrow(row.note), _NOTE_WIDTH), row.tone)
     items = [Hotspot(top, 0, cells(name), row.name)] if row.id >= 0 else []

@@ -91,7 +91,7 @@ def draw(part: Journeys, width: int, height: int, viewport: Viewport) -> Picture
         if is_selected:
             marks += _cause_numbers(journey, scale, viewport, y, y + receiver_offset)
         for row, name, ink in (
-            (y, journey.sender, f"@{journey.source}!"),
+            (y, journey.sender, "title"),
             (y + receiver_offset, journey.receiver, "plain"),
         ):
             is_highlighted = is_selected or name == viewport.selected

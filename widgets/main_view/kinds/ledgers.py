@@ -77,7 +77,7 @@ def draw(part: Ledgers, width: int, height: int, viewport: Viewport) -> Picture:
     _draw_legend(sheet, part, width - len(count_text))
     items = []
     for row, (top, bottom) in zip(rows, pairwise(tops), strict=True):
-        sheet.put(0, top, clip(row.name, left - 1), "chosen!" if row.key == viewport.selected else f"@{row.agent}!")
+        sheet.put(0, top, clip(row.name, left - 1), "chosen!" if row.key == viewport.selected else "title")
         items.append(Hotspot(top, 0, min(len(row.name), left - 1), row.key))
         for state, run in groupby(enumerate(row.cells[first:]), key=lambda entry: entry[1]):
             cell = part.legend[state]

@@ -160,7 +160,7 @@ def _draw_links(
 def _draw_node(sheet: Sheet, node: OrgNode, place: _Place, height: int, selected: str) -> Hotspot:
     """Draw a node's name, and its progress bar and status if there is room. Return the name as a selectable item."""
     is_healthy = node.health == Health.UP
-    name_ink = "chosen!" if node.name == selected else f"@{node.id}!"
+    name_ink = "chosen!" if node.name == selected else "title"
     name, text = clean(node.name), clean(node.text)
     badge = (node.badge, "warn") if is_healthy else (HEALTH[node.health], HEALTH_TONE[node.health])
     gauge = ("·", "faint") if node.progress is None else (shade(max(0.01, node.progress)), node.tone)

@@ -72,7 +72,7 @@ def _cell_line(cell: TableCell, *, has_mark: bool) -> Line:
     if cell.agent < 0:
         return [(" " * _MARK_WIDTH, "plain"), *line] if has_mark else line
     mark = " " if cell.health == Health.UP else HEALTH[cell.health]
-    return [(f"{mark} ", HEALTH_TONE[cell.health]), (clean(cell.key), f"@{cell.agent}!"), *line]
+    return [(f"{mark} ", HEALTH_TONE[cell.health]), (clean(cell.key), "title"), *line]
 
 
 def _column_starts(rows: Sequence[Sequence[Line]], min_widths: Sequence[int], gap: int) -> list[int]:

@@ -15,7 +15,6 @@ from widgets.messages.traffic.placement import Placement
 
 RUNNING, UNINFORMED = "●", "○"
 WALL = "╱"
-_MAX_COLOURED_NAMES = 12  # with more agents, only the marks have the agents' colours
 _SELECTED = "chosen!/reverse"
 
 
@@ -49,7 +48,7 @@ class NodeLayer:
         nodes.update({node.id: node for node in changed})
         for node in changed:
             if node.id in placement.names:
-                _draw_name(sheet, *placement.names[node.id], node, _name_ink(node, self._selected, view))
+                _draw_name(sheet, *placement.names[node.id], node, _name_ink(node, self._selected))
             if placement.positions[node.id] not in placement.shared_cells:
                 is_informed = node.id not in uninformed if view.news else None
                 glyph, ink = _agent_mark(node, is_informed, is_small=placement.is_clustered, is_key=view.colours_agents)
@@ -80,14 +79,12 @@ def _agent_mark(node: NetworkNode, is_informed: bool | None, *, is_small: bool, 
     return UNINFORMED if is_informed is False else RUNNING, ink
 
 
-def _name_ink(node: NetworkNode, selected: int | None, view: NetworkView) -> str:
+def _name_ink(node: NetworkNode, selected: int | None) -> str:
     if node.id == selected:
         return "chosen!"
     if node.health in (Health.CRASHED, Health.FAILED):
         return "bad"
-    if node.tone == "dim" and node.health == Health.UP:
-        return "dim"
-    return name_ink(node.id, is_selected=False, is_key=view.colours_agents and len(view.nodes) <= _MAX_COLOURED_NAMES)
+    return "dim" if node.tone == "dim" and node.health == Health.UP else "plain"
 
 
 def _draw_name(sheet: Sheet, x: int, y: int, text: str, node: NetworkNode, ink: str) -> None:

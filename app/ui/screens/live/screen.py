@@ -576,6 +576,10 @@ class LiveScreen(SizedScreen):
     ) -> None:
         self.selection.select_agent(event.agent_id)
 
+    @on(MainViewBody.DiagramChanged)
+    def _colour_the_key_to_the_diagram(self, event: MainViewBody.DiagramChanged) -> None:
+        self.panes.messages.network.colours_kinds = event.is_drawn
+
     @on(MainViewBody.Selected)
     def _sync_main_view_selection(self, event: MainViewBody.Selected) -> None:
         self.selection.select_in_main_view(event.key)

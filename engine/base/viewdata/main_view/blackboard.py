@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, ClassVar, Literal
 
 from msgspec import Struct
 
@@ -42,6 +42,8 @@ class Blackboard(MainViewPart, frozen=True):
     agenda: Bars
     beliefs: Bars | None = None  # shown in place of the Sudoku grid
     host: int = 0  # the agent that stores the entries
+
+    colours_agents: ClassVar[bool] = True
 
     def find(self, key: str) -> BlackboardEntry | None:
         """Return the entry with this selection key, or None."""

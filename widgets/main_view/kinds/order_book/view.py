@@ -100,7 +100,7 @@ def _draw_orders(sheet: Sheet, orders: tuple[BookOrder, ...], deepest: int, *, i
         sheet.set_background(half - tint if is_left else half, y, tint, 1, f"{ink}~3")
         fields = [(f"{order.price:>3}", f"{ink}!"), (f"×{order.quantity:<2}", "plain" if order.quantity > 1 else "dim")]
         name_room = half - sum([len(text) + 1 for text, _ in fields]) - 1
-        fields.append((clip(clean(order.trader), name_room), f"@{order.agent}"))
+        fields.append((clip(clean(order.trader), name_room), "plain"))
         offset = 1  # from the middle of the book
         for text, field_ink in fields:
             sheet.put(half - offset - cells(text) if is_left else half + offset, y, text, field_ink)

@@ -70,9 +70,9 @@ def test_each_replica_has_its_votes_for_each_phase_of_each_request() -> None:
     ]
 
 
-def test_replicas_have_their_own_colour_and_health_is_a_glyph() -> None:
+def test_a_name_is_plain_and_health_is_a_glyph() -> None:
     picture = phases.draw(FOUR, 80, 20)
-    assert inks_of(picture, "r2") == {"@2"}
+    assert inks_of(picture, "r2") == {"plain"}
     assert inks_of(picture, "♛") == {"warn"}
     assert inks_of(picture, "✕") == {"bad"}
     assert inks_of(picture, "■■■") == inks_of(picture, "■■") == {"good"}
