@@ -34,9 +34,9 @@ def messages_leading_to(sim, index):
 
 
 @asynccontextmanager
-async def served(scenario, params, source):
+async def served(scenario, params, source, record=None):
     """Serve a headless run in this process, from the moment at which its source has given a command."""
-    run = launch_real_time(scenario, params, 0, (), source, is_headless=True)
+    run = launch_real_time(scenario, params, 0, (), source, is_headless=True, record=record)
     task = asyncio.create_task(run.serve())
     try:
         await until(lambda: run.sim.commands or not run.is_live)

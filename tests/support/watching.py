@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import re
 import sys
 from contextlib import asynccontextmanager
 
@@ -31,6 +32,11 @@ def tool_call(number, tool="charge", **arguments):
 
 def tool_result(number, text):
     return {"jsonrpc": "2.0", "id": number, "result": {"content": [{"type": "text", "text": text}]}}
+
+
+def untagged(text):
+    """Return `text` without the tags in the placeholders of long generated words, which differ between runs."""
+    return re.sub(r"\[redacted-[0-9a-f]{6}\]", "[redacted]", text)
 
 
 def calls_in(sim):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
@@ -18,7 +19,7 @@ INDENT = 2
 MAX_DEPTH = 120  # beyond this, a value is shown in its short form
 MAX_INDENTED_SHARE = 0.5  # of the width
 MAX_INLINE_ITEMS = 12
-REDACTED = "[redacted]"
+PLACEHOLDER = re.compile(r"(\[redacted(?:-[0-9a-f]{6})?\])")
 
 Path = tuple[str | int, ...]
 
@@ -176,8 +177,7 @@ def _scalar(value: Any, room: int) -> Line | None:
 
 
 def _with_redactions(text: str, ink: str) -> Line:
-    first, *rest = text.split(REDACTED)
-    return [(first, ink), *[piece for part in rest for piece in ((REDACTED, "warn"), (part, ink))]]
+    return [(piece, "warn" if index % 2 else ink) for index, piece in enumerate(PLACEHOLDER.split(text))]
 
 
 def _wrap(text: str, width: int) -> Iterator[str]:

@@ -74,7 +74,7 @@ no_redact_option = click.option(
     type=ExemptName(),
     multiple=True,
     metavar="NAME",
-    help="Do not treat this name as secret. Can be repeated.",
+    help="Do not treat this name as secret, and show the long ids under it. Can be repeated.",
 )
 no_stderr_option = click.option(
     "--no-stderr", "omits_stderr", is_flag=True, help="Do not show or record the programs' standard error."

@@ -84,8 +84,9 @@ class BodyKeeper:
     async def _redact_waiting(self) -> None:
         while self._waiting:
             key, body, headers, secrets = waiting = self._waiting[0]
+            redactor = self._redactor
             job = RedactionJob(
-                body.original, self._limit, body.contexts, secrets | self._redactor.secrets, self._redactor.exempt
+                body.original, self._limit, body.contexts, secrets | redactor.secrets, redactor.exempt, redactor.tag_key
             )
             try:
                 result = await self._worker.redact(job)
@@ -93,7 +94,7 @@ class BodyKeeper:
                 self._attach_start(waiting, WORKER_FAILED)
             else:
                 for secret in result.secrets:
-                    self._redactor.remember(secret)
+                    redactor.remember(secret)
                 self._attach(key, Attachment(result.text, headers, body.full_size if result.is_cut else 0))
             self._waiting.popleft()
             self._waiting_bytes -= len(body.original)

@@ -32,6 +32,7 @@ class RedactionJob(NamedTuple):
     contexts: dict[str, str] | None
     secrets: frozenset[str]  # that are known so far
     exempt: tuple[str, ...] = ()  # names
+    tag_key: bytes = b""  # of the run's redactor, so that a word has the same placeholder in all bodies
 
 
 class RedactionResult(NamedTuple):
@@ -46,7 +47,7 @@ class RedactionWorkerError(Exception):
 
 def redact(job: RedactionJob) -> RedactionResult:
     """Do one job."""
-    redactor = Redactor(exempt=job.exempt)
+    redactor = Redactor(exempt=job.exempt, tag_key=job.tag_key)
     for secret in job.secrets:
         redactor.remember(secret, permanently=True)
     redacted, is_cut = redactor.whole_copy(json.loads(job.original), job.limit, job.contexts)

@@ -81,17 +81,18 @@ class SpanConverter:
         body = self._body(attributes)
         events = [(event, self._body(_attributes(event.attributes))) for event in span.events[:MAX_EVENTS]]
         agent, tool, model, is_internal, traits = read_span(span.name, attributes)
+        identifiers = agent, tool, model, span.name if traits.agent == "loop" else ""
         converted = Span(
             trace=trace,
             id=span_id,
             parent=parent,
-            name=self._label(span.name) or "unnamed",
-            service=self._label(service),
+            name=self._label(span.name, identifiers) or "unnamed",
+            service=self._identifier(service),
             start=span.start_time_unix_nano // 1000,
             duration=max(0, span.end_time_unix_nano - span.start_time_unix_nano) // 1000,
-            agent=self._label(agent),
-            tool=self._label(tool),
-            model=self._label(model),
+            agent=self._identifier(agent),
+            tool=self._identifier(tool),
+            model=self._identifier(model),
             is_internal=is_internal,
             error=clean(self._redactor.log_text(_error(span, attributes), MAX_VALUE_CHARS)).strip(),
             tokens=tokens_of(attributes) if model else 0,
@@ -104,15 +105,18 @@ class SpanConverter:
             if converted.events[position].has_attachment:
                 bodies[converted.event_key(position)] = event_body
         tool_call = ToolCall.of(span.kind, tool, standard) if tool else None
-        traits = traits._replace(sender=traits.sender and self._label(traits.sender))
+        traits = traits._replace(sender=traits.sender and self._identifier(traits.sender))
         return Converted(converted, bodies, tool_call, traits, missing_arguments(converted, standard, library))
 
     def _event(self, event: trace_pb2.Span.Event, body: Body, *, is_brief: bool) -> SpanEvent:
         name = self._label(event.name) or "event"
         return SpanEvent(name, event.time_unix_nano // 1000, **_attribute_fields(body, is_brief=is_brief))
 
-    def _label(self, text: str) -> str:
-        return clean(self._redactor.text(text, MAX_NAME_CHARS)).strip()
+    def _label(self, text: str, keep: tuple[str, ...] = ()) -> str:
+        return clean(self._redactor.text(text, MAX_NAME_CHARS, keep=keep)).strip()
+
+    def _identifier(self, name: str) -> str:
+        return self._label(name, (name,))
 
     def _body(self, attributes: Mapping[str, Any]) -> Body:
         """Return the redacted attributes, the main ones first."""

@@ -182,10 +182,13 @@ class Gateway(WatchSource):
         if self._is_new(text):
             self._submit("notice", clean(self.observer.redactor.text(text)))
 
-    def advise(self, text: str) -> None:
-        """Say once why a login may fail, on the screen or on standard error. The last sentence is the fix."""
+    def advise(self, text: str, address: str = "") -> None:
+        """Say once why a login may fail, on the screen or on standard error. The last sentence is the fix.
+
+        `address` is a public one that the user must copy from the fix, so its generated words stay readable.
+        """
         if self._is_new(text):
-            shown = clean(self.observer.redactor.text(text))
+            shown = clean(self.observer.redactor.text(text, keep=(address,)))
             self._submit("advice", shown)
             if self._run.is_headless:
                 print_error(f"warning: {shown}")

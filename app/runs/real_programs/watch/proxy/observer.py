@@ -15,6 +15,7 @@ from app.runs.real_programs.watch.proxy.callers import Callers
 from app.runs.real_programs.watch.proxy.fingerprints import Fingerprinter, Fingerprints
 from app.runs.real_programs.watch.proxy.pairing import RequestTable
 from app.runs.real_programs.watch.redaction import Redactor
+from app.runs.real_programs.watch.redaction.identifiers import name_on_card
 from engine.base.bounded import Recent
 from engine.base.errors import abbreviate
 from engine.base.printable import clean
@@ -120,10 +121,11 @@ class Observer:
     def http_request(self, verb: str, target: str, headers: Headers, value: Any, session: str) -> Observed:
         """Describe an HTTP request, whose body is `value`."""
         headers = list(headers)
-        shown = self.redactor.headers(headers)
+        named = decode_http_request(verb, target, value)
+        shown = self.redactor.headers(headers, keep=(named.tool, named.task_id))  # `Mcp-Name` repeats one of them
         identifying = [(name.lower(), text) for name, text in headers if name.lower() in CALLER_HEADERS]
         caller = None if session else tuple(sorted(identifying))
-        target = self.redactor.url(target)
+        target = self.redactor.url(target, keep=(named.task_id,))
         request = self._find_request("client", value, session, None)
         summary = decode(value, request=request.summary) if request else decode_http_request(verb, target, value)
         observed = self._describe("client", value, summary, session, request, caller)
@@ -163,8 +165,9 @@ class Observer:
         value = reply.body.value
         if request and isinstance(value, dict) and reply.summary.id is not None:  # redaction may have changed it
             value = value | {"id": reply.summary.id}
-        violation = outcomes.id_violation(value, request.summary if request else None)
-        return reply.changed(violation=self.redactor.text(violation)) if violation else reply
+        asked = request.summary._replace(method=request.message.method) if request else None
+        violation = outcomes.id_violation(value, asked)
+        return reply.changed(violation=self.redactor.identifier(violation)) if violation else reply
 
     def _find_request(self, sender: Side, value: Any, session: str, likely: Observed | None) -> Observed | None:
         """Return the request that `value` answers."""
@@ -207,6 +210,7 @@ class Observer:
         if summary.kind == "error" and decode(value).kind == "error":  # its message was cut and joined into one line
             shown = summary._replace(detail=decode(body.value).detail or "error")
         is_reply = summary.kind in ("response", "error", "event")
+        identifiers = summary.tool, summary.task_id, name_on_card(value)
         number, client = next(self._numbers), session if caller is None else caller
         method = self._text(summary.method)
         is_from_client = sender == "client" and not is_reply
@@ -218,14 +222,14 @@ class Observer:
         message = Message(
             number=number,
             kind=summary.kind,
-            name=self._text(shown.description),
+            name=self.redactor.text(shown.description, MAX_TEXT, keep=identifiers),
             content=body.excerpt,
             full_size=body.full_size,
             caller=self._callers.name_of(client, params) if is_from_client else "",
-            id=self._text(summary.id) if isinstance(summary.id, str) else summary.id,
+            id=self.redactor.identifier(summary.id, MAX_TEXT) if isinstance(summary.id, str) else summary.id,
             method=method,
             operation=method if summary.operation == summary.method else self._text(summary.operation),
-            tool=self._text(summary.tool),
+            tool=self.redactor.identifier(summary.tool, MAX_TEXT),
             answers=request.message.number if request and is_reply else 0,
             cancels=self._find_cancelled(sender, summary, client),
             questions=self._questions(summary, value, body, request),

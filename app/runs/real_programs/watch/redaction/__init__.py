@@ -1,8 +1,8 @@
 """Removes credentials from headers, URLs, command lines and message contents.
 
 A credential is recognized by its name (`api_key`), by its format (`Bearer …`, `sk-…`), or because the same value has
-already appeared under such a name. A secret in free text with none of these signs cannot be recognized,
-so a program's log also loses every word that looks generated.
+already appeared under such a name. A key may have none of these signs, so every text also loses its long words
+that look generated. Logs and errors lose the short ones too.
 
 redactor.py     the methods that the sources call
 json_copy.py    copies a parsed JSON value, up to a size limit
@@ -16,7 +16,8 @@ source_code.py  recognizes code after a secret name; code_lines.py reads its lin
 prose.py        recognizes an error message or a description after a secret name
 schemas.py      recognizes the JSON Schema of a secret parameter
 words.py        tells words from generated values after a secret name
-generated.py    finds generated words in logs, where no name marks them
+generated.py    finds generated words, which no name marks; long_words.py finds and tags those that every text loses
+identifiers.py  recognizes the ids and names in a message, which keep their long words
 error_texts.py  recognizes the parts of a message that explain a failure, which are redacted like logs
 headers.py      decides which values of HTTP headers may be shown
 binary.py       describes binary content by its type and size

@@ -1,4 +1,7 @@
-"""Recognizes the members of a JSON object that explain a failure. They may quote a traceback or a rejected key."""
+"""Recognizes the members of a JSON object that explain a failure. They may quote a traceback or a rejected key.
+
+Only short generated words depend on this list. The long ones are hidden everywhere, so a new place needs no entry here.
+"""
 
 from __future__ import annotations
 

@@ -12,6 +12,7 @@ from bisect import bisect_left
 from collections.abc import Callable, Iterable
 from functools import cached_property, lru_cache
 from itertools import accumulate
+from urllib.parse import unquote
 
 from app.runs.real_programs.watch.redaction.spans import Span
 
@@ -25,6 +26,8 @@ _ENCODINGS = (  # a text that must occur, the sign that the encoding is in use, 
     ("%", re.compile(r"%(?:2[257]|3[AaDd])"), re.compile(r"(%[0-7][0-9a-fA-F])")),
     ("&", re.compile(r"&(?:quot|lt|#34|#39|#x22|#x27);"), re.compile(r"(&(?:quot|apos|amp|lt|gt|#3[49]|#x2[27]);)")),
 )
+# A password may hold `%` by chance, so only a space and the bytes of a UTF-8 character count without another sign.
+_PERCENT_ESCAPES = re.compile(r"(%20|%[C-F][0-9A-F](?:%[89AB][0-9A-F]){1,3})")
 _WHITESPACE = {"n": "\n", "r": "\r", "t": "\t"}
 
 
@@ -32,13 +35,25 @@ def search_all_levels(text: str, search: Search, levels: int = MAX_LEVELS) -> li
     """Return the spans that `search` finds in `text`, and in `text` with its escapes decoded any number of times."""
     found = [span for span in search(text) if span.end > span.start]
     spans = [span for span in found if not span.is_harmless_name]
-    escape = next((escape for mark, sign, escape in _ENCODINGS if mark in text and sign.search(text)), None)
-    if escape is None:
+    if (escape := _escape_in(text)) is None:
         return spans
     if not levels:
         return [Span(0, len(text))]
     decoded = _Decoded(_masked(text, found), escape)
     return spans + [decoded.original(span) for span in search_all_levels(decoded.text, search, levels - 1)]
+
+
+def search_decoded(text: str, search: Search, levels: int = MAX_LEVELS) -> list[Span]:
+    """Return the spans that `search` finds after all escapes in `text` are decoded, also those of a URL's path."""
+    escape = _escape_in(text) or (_PERCENT_ESCAPES if "%" in text and _PERCENT_ESCAPES.search(text) else None)
+    if escape is None or not levels:
+        return list(search(text))
+    decoded = _Decoded(text, escape)
+    return [decoded.original(span) for span in search_decoded(decoded.text, search, levels - 1)]
+
+
+def _escape_in(text: str) -> re.Pattern[str] | None:
+    return next((escape for mark, sign, escape in _ENCODINGS if mark in text and sign.search(text)), None)
 
 
 def _masked(text: str, spans: Iterable[Span]) -> str:
@@ -83,7 +98,7 @@ class _Decoded:
 @lru_cache(maxsize=1024)
 def _decode(escape: str) -> str:
     if escape[0] == "%":
-        return chr(int(escape[1:], 16))
+        return unquote(escape)[0]
     if escape[0] == "&":
         return html.unescape(escape)
     if escape[1] == "u":

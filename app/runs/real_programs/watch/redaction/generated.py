@@ -1,4 +1,4 @@
-"""Finds the words that look generated, wherever they stand. Logs have too many forms to rely on the names in them.
+"""Finds the words that look generated, wherever they stand. Texts have too many forms to rely on the names in them.
 
 A word looks generated if it has a stretch in which many pairs of adjacent characters are unusual in identifiers.
 """
@@ -34,19 +34,22 @@ _USUAL_PAIRS = frozenset(  # the 330 most frequent in the words of Python's stan
 _CHAIN = re.compile(rf"[!#-&(-_a-~]{{{MIN_WORD_CHARS},}}")  # printable ASCII without spaces and quotes
 _PART = re.compile(r"[A-Za-z0-9_+!#$%^&*@?~-]+")  # such as the name of a folder, a module or an argument
 _RUN = re.compile(r"[A-Za-z0-9]+|[+!#$%^&*@?~]+")
-_FAMILIAR = re.compile(  # a time, a quantity, a memory address, or the name of a platform, a type or a standard
+_FAMILIAR = re.compile(  # a time, a quantity, a memory address, a placeholder, or a platform, type or standard
     r"(?<![A-Za-z0-9])(?:\d{2,8}T\d{2,6}Z?|\d+(?:Z|[num]?s|[kKMG]i?B)|0x[0-9a-fA-F]{1,16}|(?i:c?python|cp)3\d+t?"
-    r"|psycopg2|x86|[vV]\d\d?)(?![A-Za-z0-9])"
+    r"|redacted-[0-9a-f]{6}|psycopg2|x86|[vV]\d\d?)(?![A-Za-z0-9])"
     r"|(?i:base64|sha(?:256|384|512)|x509|25519|utf8|(?:u?int|float|win)(?:8|16|32|64)|https?|json|sql)"
 )
 
 
-def find_generated_words(text: str, position: int = 0) -> Iterator[Span]:
+def find_generated_words(text: str, position: int = 0, min_chars: int = MIN_WORD_CHARS) -> Iterator[Span]:
     """Yield the generated words in `text`, from `position` on. In a path or a call, the regular parts stay."""
     for chain in _CHAIN.finditer(text, position):
+        if len(chain[0]) < min_chars:
+            continue
         search = _find_in_short_chain if len(chain[0]) <= MAX_CACHED_CHARS else _find_in_chain
         for start, end in search(chain[0]):
-            yield Span(chain.start() + start, chain.start() + end)
+            if end - start >= min_chars:
+                yield Span(chain.start() + start, chain.start() + end)
 
 
 def _find_in_chain(chain: str) -> list[tuple[int, int]]:

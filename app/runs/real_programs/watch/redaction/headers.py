@@ -19,6 +19,8 @@ SHOWN_HEADERS = frozenset(
     )
 )
 """The only headers whose values are kept, because an agent card can name any header as its API key."""
+IDENTIFYING_HEADERS = ("traceparent",)
+"""Their values stay readable although they look generated."""
 CHALLENGE = "www-authenticate"
 
 _SHOWN_PARAMETERS = ("realm", "scope", "error", "error_description", "error_uri", "resource_metadata")

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection
+from functools import partial
 from itertools import chain, pairwise
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from app.runs.real_programs.watch.redaction.binary import binary_members, describe_data_url
 from app.runs.real_programs.watch.redaction.error_texts import error_members
+from app.runs.real_programs.watch.redaction.identifiers import is_identifier
 from app.runs.real_programs.watch.redaction.known import KnownSecrets
+from app.runs.real_programs.watch.redaction.long_words import MIN_LONG_WORD_CHARS
 from app.runs.real_programs.watch.redaction.names import NAME_LISTS, match_login
 from app.runs.real_programs.watch.redaction.schemas import SCHEMA_MAPS, holds_value, is_schema
 from app.runs.real_programs.watch.redaction.spans import REDACTED
@@ -41,10 +44,13 @@ class Bounds(NamedTuple):
 
 
 class JsonCopy:
-    """Copies one JSON value. For the events of one stream, pass the same `contexts` each time."""
+    """Copies one JSON value. For the events of one stream, pass the same `contexts` each time.
+
+    `message` is that value if a protocol defines ids and names in it, and otherwise None.
+    """
 
     def __init__(
-        self, redactor: Redactor, known: KnownSecrets, bounds: Bounds, contexts: dict[str, str] | None
+        self, redactor: Redactor, known: KnownSecrets, bounds: Bounds, contexts: dict[str, str] | None, message: Any
     ) -> None:
         self.is_cut = False
         self._redactor = redactor
@@ -52,9 +58,12 @@ class JsonCopy:
         self._known = known
         self._bounds = bounds
         self._contexts = contexts
+        self._message = message
+        self._path: list[str] = []  # the names of the members that lead to the item being copied
         self._values_left = bounds.values
         self._chars_left = bounds.chars
         self._is_in_error = False  # whether the item being copied is part of an error, which may quote a traceback
+        self._is_exempt = False  # whether it lies under an exempt name
         self._artifact = ""  # the chunks of several A2A artifacts may alternate in one stream
 
     def of(self, item: Any, name: str = "", depth: int = 0, *, is_secret_schema: bool = False) -> Any:
@@ -72,9 +81,23 @@ class JsonCopy:
             return self._of_array(item, name, depth + 1, is_secret_schema)
         return self._of_object(item, name, depth + 1, is_secret_schema)
 
+    def _of_part(self, item: Any, name: str, depth: int, is_secret_schema: bool, *, is_exempt: bool) -> Any:
+        was_exempt = self._is_exempt
+        self._is_exempt |= is_exempt
+        copy = self.of(item, name, depth, is_secret_schema=is_secret_schema)
+        self._is_exempt = was_exempt
+        return copy
+
     @property
     def _is_full(self) -> bool:
         return self._values_left <= 0 or self._chars_left < -SPARE_CHARS
+
+    @property
+    def _is_identifier(self) -> bool:
+        """Whether the text being copied is an id or a name of its protocol, or lies under an exempt name."""
+        if self._is_exempt:
+            return True
+        return self._message is not None and is_identifier(".".join(self._path), self._message)
 
     def _cut(self) -> str:
         self.is_cut = True
@@ -84,10 +107,12 @@ class JsonCopy:
         if text.startswith("data:"):
             text = describe_data_url(text) or text
         limit = int(min(self._bounds.text_chars, max(self._chars_left, MIN_TEXT_CHARS)))
+        keep = (text,) if len(text) >= MIN_LONG_WORD_CHARS and self._is_identifier else ()
+        redactor, is_log = self._redactor, self._is_in_error
         if self._contexts is None or name not in _STREAMED_MEMBERS:
-            shown = (self._redactor.log_text if self._is_in_error else self._redactor.text)(text, limit)
+            shown = redactor.log_text(text, limit) if is_log else redactor.text(text, limit, keep=keep)
         else:
-            redact = self._redactor.log_chunk if self._is_in_error else self._redactor.chunk
+            redact = redactor.log_chunk if is_log else partial(redactor.chunk, keep=keep)
             shown, self._contexts[self._artifact] = redact(self._contexts.get(self._artifact, ""), text, limit)
         self.is_cut |= shown.endswith(CUT) and max(len(text), len(shown)) >= limit
         self._chars_left -= len(shown)
@@ -105,7 +130,8 @@ class JsonCopy:
             elif login := match_login(item, previous):
                 copy.append(login[1] + self._redacted(login[2]))
             else:
-                copy.append(self.of(item, depth=depth, is_secret_schema=is_secret_schema))
+                is_exempt = isinstance(previous, str) and self._names.is_exempt(previous)  # as after an option
+                copy.append(self._of_part(item, "", depth, is_secret_schema, is_exempt=is_exempt))
         return copy
 
     def _of_object(self, members: dict[str, Any], parent: str, depth: int, is_secret_schema: bool) -> dict[str, Any]:
@@ -132,9 +158,14 @@ class JsonCopy:
             else:
                 keyword = "" if name in schemas and parent in SCHEMA_MAPS else name  # a parameter may have any name
                 self._is_in_error = was_in_error or name in errors
-                shown = self.of(replacements.get(name, item), keyword, depth, is_secret_schema=name in schemas)
+                self._path.append(name)
+                is_exempt = self._names.is_exempt_member(name, members)
+                shown = self._of_part(
+                    replacements.get(name, item), keyword, depth, name in schemas, is_exempt=is_exempt
+                )
+                self._path.pop()
                 self._is_in_error = was_in_error
-            shown_name = self._redactor.text(name)
+            shown_name = self._redactor.identifier(name)
             self._chars_left -= len(shown_name) + 3
             copy[shown_name] = shown
         return copy

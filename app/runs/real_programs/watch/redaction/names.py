@@ -69,11 +69,17 @@ class SecretNames:
 
     def __init__(self, exempt: Iterable[str] = ()) -> None:
         self._exempt = frozenset(map(_joined, exempt))
+        self.has_exemptions = bool(self._exempt)
         self._is_secret = lru_cache(maxsize=4096)(self._is_secret_path)
 
     def is_exempt(self, name: str) -> bool:
         """Return whether the user has exempted `name`, or the last part of a path such as `args.session_id`."""
-        return bool(self._exempt) and not self._exempt.isdisjoint(map(_joined, (name, name.rpartition(".")[2])))
+        return self.has_exemptions and not self._exempt.isdisjoint(map(_joined, (name, name.rpartition(".")[2])))
+
+    def is_exempt_member(self, name: str, members: Mapping[str, Any]) -> bool:
+        """Return whether the member `name` is exempt, or is the value of a pair whose label is."""
+        labels = [members.get(word) for word in LABEL_WORDS] if name == "value" else []
+        return self.has_exemptions and any(isinstance(one, str) and self.is_exempt(one) for one in (name, *labels))
 
     def is_secret(self, name: str, value: object = None) -> bool:
         """Return whether a field, header, option or variable of this name holds a credential.

@@ -26,12 +26,15 @@ class Span(NamedTuple):
     """The number of characters back to its name, if that may be far away, as the title of a column is."""
     is_harmless_name: bool = False
     """Whether it is instead a secret name without a credential, which deeper levels of escaping must ignore."""
+    tag: str = ""
+    """A hash that is equal for equal words. Only a long generated word has one."""
 
 
 def replace_spans(text: str, spans: Iterable[Span], start: int, end: int) -> str:
     """Return `text[start:end]` with one `REDACTED` in place of each group of overlapping `spans`.
 
-    The number of lines follows if there are several, unless they are one JSON value.
+    The number of lines follows if there are several, unless they are one JSON value. A whole word that overlaps no
+    other span shows its tag, as in `[redacted-3fa9c1]`.
     """
     pieces: list[str] = []
     position = start
@@ -39,7 +42,8 @@ def replace_spans(text: str, spans: Iterable[Span], start: int, end: int) -> str
         quote = text[slice(*span.quote)] if span.start >= start else ""
         is_whole = start <= span.start and span.end <= end
         note = _line_count(text[span.start : span.end]) if is_whole and span.value is None else ""
-        pieces += [text[position : span.start], quote, REDACTED, note, quote]
+        placeholder = f"[redacted-{span.tag}]" if span.tag and is_whole else REDACTED
+        pieces += [text[position : span.start], quote, placeholder, note, quote]
         position = span.end
     return "".join(pieces) + text[position:end]
 
@@ -49,8 +53,8 @@ def _merged(spans: Iterable[Span]) -> list[Span]:
     for span in sorted(spans, key=lambda span: (span.start, -span.end, span.value is None)):
         if not merged or span.start > merged[-1].end:
             merged.append(span)
-        elif span.end > merged[-1].end:
-            merged[-1] = merged[-1]._replace(end=span.end)
+        else:
+            merged[-1] = merged[-1]._replace(end=max(span.end, merged[-1].end), tag="")
     return merged
 
 

@@ -85,23 +85,26 @@ class ChangeTracker:
                 break
             if _is_new_delivery(delivery, group.pending.get(entry)):
                 idle = Duration(max(0, delivery.idle_ms) * MILLISECOND)
-                consumer = self.name(delivery.consumer)
+                consumer = self.name(delivery.consumer, is_consumer=True)
                 yield ScenarioCommand("delivered", (*names, format_id(entry), consumer, delivery.deliveries, idle))
             group.pending[entry] = delivery
 
     def _info(self, snapshot: StreamSnapshot) -> StreamInfo:
         groups = {
             self.name(key): GroupInfo(
-                group.lag, group.pending_count, {self.name(name): count for name, count in group.consumers.items()}
+                group.lag,
+                group.pending_count,
+                {self.name(name, is_consumer=True): count for name, count in group.consumers.items()},
             )
             for key, group in snapshot.groups.items()
         }
         return StreamInfo(snapshot.length, groups)
 
-    def name(self, raw: bytes) -> str:
+    def name(self, raw: bytes, *, is_consumer: bool = False) -> str:
         """Return the text for a key, group or consumer. It never changes, and differs from that of any other."""
         if raw not in self._names:
-            name = clean(self._redactor.text(_decode(raw), MAX_NAME_CHARS)) or "(empty)"
+            redact = self._redactor.identifier if is_consumer else self._redactor.text
+            name = clean(redact(_decode(raw), MAX_NAME_CHARS)) or "(empty)"
             if name in self._taken_names:
                 name = f"{name}~{len(self._names)}"
             self._names[raw] = name
@@ -109,7 +112,7 @@ class ChangeTracker:
         return self._names[raw]
 
     def _excerpt(self, fields: Mapping[bytes, bytes]) -> str:
-        redacted = self._redactor.json({_decode(name): _decode(value) for name, value in fields.items()})
+        redacted = self._redactor.fields({_decode(name): _decode(value) for name, value in fields.items()})
         text = json.dumps(redacted, ensure_ascii=False)
         return abbreviate(text, MAX_EXCERPT_CHARS)
 

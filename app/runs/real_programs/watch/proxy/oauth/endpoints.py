@@ -190,10 +190,14 @@ class _LoginStep:
         elif client_id.startswith("https://"):
             self._advise(
                 f"The Client ID Metadata Document {as_text(client_id)} must list the proxy's redirect URI. "
-                f"Add {as_text(callback)} to its redirect_uris, or connect directly"
+                f"Add {as_text(callback)} to its redirect_uris, or connect directly",
+                as_text(callback),
             )
         elif client_id not in self._shared.registered_clients:
-            self._advise(f"If the login page refuses the redirect URI, register {as_text(callback)} for the client")
+            self._advise(
+                f"If the login page refuses the redirect URI, register {as_text(callback)} for the client",
+                as_text(callback),
+            )
 
     def _return_to_client(self) -> web.Response:
         """Send the browser to the client. Only the true issuer becomes the proxy's, so a wrong one is still refused."""

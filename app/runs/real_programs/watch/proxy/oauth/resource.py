@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
+from typing import Protocol
 
 import aiohttp
 
@@ -29,13 +30,19 @@ SIGNED_ADVICE = (
 _METADATA_PARAMETER = re.compile(r"(\bresource_metadata\s*=\s*\"?)([^\"\s,]+)", re.IGNORECASE)
 
 
+class Advise(Protocol):
+    """Tells the user what to change. `address` is a part of `text` that the user must copy."""
+
+    def __call__(self, text: str, address: str = "") -> None: ...
+
+
 class ProtectedResource:
     """Rewrites what the upstream says about OAuth. `advise` is told what the user must change, if anything.
 
     An argument `proxy` is the proxy's origin, as the client wrote it.
     """
 
-    def __init__(self, upstream: Upstream, servers: AuthorizationServers, advise: Callable[[str], None]) -> None:
+    def __init__(self, upstream: Upstream, servers: AuthorizationServers, advise: Advise) -> None:
         self.has_forwarded_grant = False
         """Whether a client has asked for a token through the proxy."""
         self._upstream = upstream
@@ -141,13 +148,15 @@ class ProtectedResource:
         if not (isinstance(listed, list) and listed):
             return rewritten
         issuers = [Issuer(url) for url in listed if self._servers.permitted(url)]
+        first = as_text(listed[0])
         if not issuers:
-            self._advise(f"The server may refuse tokens for the proxy. Restart with {OPTION} {as_text(listed[0])}")
+            self._advise(f"The server may refuse tokens for the proxy. Restart with {OPTION} {first}", first)
             return rewritten
         if issuers[0].url != listed[0]:
             self._advise(
-                f"Direct clients log in at {as_text(listed[0])}, but the proxy offers {as_text(issuers[0].url)}. "
-                f"To watch the same login, add {OPTION} {as_text(listed[0])}"
+                f"Direct clients log in at {first}, but the proxy offers {as_text(issuers[0].url)}. "
+                f"To watch the same login, add {OPTION} {first}",
+                first,
             )
         for issuer in issuers:
             self._issuers.put(issuer.key, issuer)

@@ -105,7 +105,7 @@ async def test_blind_spots_name_missing_models_and_only_the_framework_in_use(lib
 
 
 async def test_a_failure_names_its_tool_and_hides_generated_words():
-    reason = "login rejected using Zq8Lw3Xn5Vb1Mc7T"
+    reason = "login rejected using Zq8Lw3Xn5Vb1"
     event = {"name": "exception", "attributes": [{"key": "exception.message", "value": {"stringValue": reason}}]}
     attributes = {"openinference.span.kind": "TOOL", "tool.name": "charge"}
     sim = await replay([[raw_span(1, "SimpleTool", attributes, status={"code": 2, "message": reason}, events=[event])]])

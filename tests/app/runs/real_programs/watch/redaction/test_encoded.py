@@ -15,7 +15,8 @@ def test_only_base64_with_a_credential_is_removed(encode, start):
         return {"content": encode((start + text).encode()).decode().strip(), "encoding": "base64"}
 
     secret, public = file_with("DB_PASSWORD=swordfish\n"), file_with("DB_HOST=localhost\n")
-    for shown in (Redactor().json([secret, public]), json.loads(Redactor().text(json.dumps([secret, public])))):
+    redactor = Redactor(exempt=["content"])  # Base64 is also a long generated word
+    for shown in (redactor.json([secret, public]), json.loads(redactor.text(json.dumps([secret, public])))):
         assert shown[0]["content"] in (REDACTED, f"{REDACTED} (5 lines)") and shown[1] == public
 
 

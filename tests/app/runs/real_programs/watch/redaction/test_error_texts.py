@@ -1,4 +1,4 @@
-"""A generated word is hidden wherever a message explains a failure."""
+"""A short generated word is hidden wherever a message explains a failure."""
 
 import json
 
@@ -8,7 +8,7 @@ from app.runs.real_programs.watch.bodies.worker import RedactionJob, redact
 from app.runs.real_programs.watch.proxy.observer import Observer
 from app.runs.real_programs.watch.redaction import Redactor
 
-KEY = "Zq8Lw3Xn5Vb1Mc7T"
+KEY = "Zq8Lw3Xn5Vb1"
 REASON = f"login rejected using {KEY}"
 TASK_ID = "0b9f6c1e-52d7-4e83-a6f1-9c3d27e8b45a"
 PARTS = {"parts": [{"text": REASON}]}
@@ -64,5 +64,5 @@ def test_a_long_body_hides_the_key_and_keeps_the_id_of_the_task():
 @pytest.mark.parametrize(
     "value", [reply(a2a("completed")), reply({"structuredContent": {"status": "failed", "order": KEY}})]
 )
-def test_results_keep_their_generated_words(value):
+def test_results_keep_their_short_generated_words(value):
     assert Redactor().json(value) == value

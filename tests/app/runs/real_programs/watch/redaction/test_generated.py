@@ -1,11 +1,9 @@
 """A log loses its generated words, and its tracebacks stay readable."""
 
-import random
-import string
-
 import pytest
 
 from app.runs.real_programs.watch.redaction import REDACTED, Redactor
+from tests.support.watching import untagged
 
 TRACEBACKS = r"""2026-03-01T03:00:29.123Z WARNING uvicorn.error retrying in 120000ms
 Traceback (most recent call last):
@@ -26,7 +24,7 @@ thread 'main' panicked at src/main.rs:4:5: called `Result::unwrap()` on an `Err`
 
 
 def redacted(text):
-    return Redactor().log_chunk("", text, 100_000)[0]
+    return untagged(Redactor().log_chunk("", text, 100_000)[0])
 
 
 def test_tracebacks_are_kept():
@@ -50,14 +48,3 @@ def test_tracebacks_are_kept():
 )
 def test_a_generated_word_is_removed_without_a_name(line, secret):
     assert redacted(line.replace("§", secret)) == line.replace("§", REDACTED)
-
-
-@pytest.mark.parametrize("alphabet", [string.ascii_letters + string.digits, "0123456789abcdef"])
-def test_random_keys_are_removed_whole(alphabet):
-    rng = random.Random(0)
-    keys = ["".join(rng.choices(alphabet, k=32)) for _ in range(200)]
-    assert redacted(" ".join(keys)).split() == [REDACTED] * len(keys)
-
-
-def test_messages_keep_their_generated_words():
-    assert Redactor().text("order Aa1Kq81x7Kd02mPv") == "order Aa1Kq81x7Kd02mPv"

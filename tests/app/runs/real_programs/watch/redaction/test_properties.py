@@ -18,7 +18,9 @@ from app.runs.real_programs.watch.redis_streams.workers import RedactedLogs
 from tests.support.watching import tool_call
 
 MARK = "7777"  # in every leaf of a secret value, and nowhere else
-RANDOM_HASH = re.compile(r'"(?:fingerprint|work)":"[0-9a-f]{16}"')  # its key is random, so it can contain MARK
+RANDOM_HASH = re.compile(
+    r'"(?:fingerprint|work)":"[0-9a-f]{16}"|redacted-\w{6}'
+)  # its key is random, so it can contain MARK
 PUBLIC = "Oslo"
 NAMES = ("credentials", "password", "apiKey", "X-Api-Key", "client_secret", "Authorization", "db.auth", "API Key")
 AWKWARD = ('"', "'", "\\", "}", "]", "{", "[", ", ", ": ", "\n", " ", "é", '", "', "%22", "x")

@@ -52,7 +52,7 @@ def test_credentials_in_text_are_removed(text):
         "the bearer of news",
         "max_tokens=500",
         "exit code=137",
-        "task-0123456789abcdef",
+        "task-oriented-programming",
         "docker run -u 1000:1000 image",
         "date -u +%H:%M",
         "<author>Ada</author>",

@@ -1,0 +1,52 @@
+"""Finds the long generated words, which are hidden in every text, and gives equal words the same tag."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Collection, Iterator
+
+from app.runs.real_programs.watch.redaction.escapes import search_decoded
+from app.runs.real_programs.watch.redaction.generated import find_generated_words
+from app.runs.real_programs.watch.redaction.names import SecretNames
+from app.runs.real_programs.watch.redaction.spans import Span
+
+MIN_LONG_WORD_CHARS = 16  # many product codes and personal names look generated, but are shorter
+TAG_BYTES = 3
+
+_PUNCTUATION = "!#*?@_~-"  # around a word, as in Markdown or at the end of a sentence
+_NAMED_VALUE = re.compile(  # The lookahead lets a value hold further names.
+    r"""(?<![\w.-])([\w.-]++)["']? *+[:=]\s*+(?=(\[[^\[\]]*+\]|"[^"]*+"|'[^']*+'|[^\s,;&"'\[{]{1,200}))"""
+)
+
+
+class LongWords:
+    """The `key` of the tags is never recorded, so that a word cannot be guessed from its tag."""
+
+    def __init__(self, names: SecretNames, key: bytes) -> None:
+        self._names = names
+        self._key = key
+
+    def find(self, text: str, keep: Collection[str] = ()) -> list[Span]:
+        """Return the long generated words in `text`, except those inside one of `keep` or under an exempt name."""
+        for kept in keep:
+            if len(kept) >= MIN_LONG_WORD_CHARS:
+                text = text.replace(kept, " " * len(kept))
+        return search_decoded(text, self._search) if len(text) >= MIN_LONG_WORD_CHARS else []
+
+    def _search(self, text: str) -> Iterator[Span]:
+        text = self._without_exempt_values(text)
+        for span in find_generated_words(text, min_chars=MIN_LONG_WORD_CHARS):
+            word = text[span.start : span.end].strip(_PUNCTUATION)
+            yield span._replace(tag=hashlib.blake2b(word.encode(), digest_size=TAG_BYTES, key=self._key).hexdigest())
+
+    def _without_exempt_values(self, text: str) -> str:
+        """Overwrite the values in `NAME=VALUE` and `"NAME": VALUE` with spaces, if the name is exempt."""
+        if not self._names.has_exemptions:
+            return text
+        pieces, position = [], 0
+        for found in _NAMED_VALUE.finditer(text):
+            if found.start() >= position and self._names.is_exempt(found[1]):
+                pieces += [text[position : found.start(2)], " " * len(found[2])]
+                position = found.end(2)
+        return "".join(pieces) + text[position:]
