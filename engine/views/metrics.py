@@ -49,7 +49,9 @@ def with_delays_since_fault(sim: Simulation, rows: Sequence[MetricView]) -> tupl
 
     names = {row.name for row in rows if row.window and row.name in delays and row.value == recent_text(row)}
     with sim.meters.since_fault(sim.now):
-        return tuple([replace(row, value=recent_text(row)) if row.name in names else row for row in rows])
+        return tuple(
+            [replace(row, value=recent_text(row), since_fault=True) if row.name in names else row for row in rows]
+        )
 
 
 def series_name(sim: Simulation, row: str) -> str:

@@ -18,8 +18,8 @@ from tests.support.demos import partition_command
 
 STOPS = 5
 _SPARKLINE = r"[ ▁-▆▐│┃]*$"
-_ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-\d]\S*)")
-_ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)?│ *(?P<control>no data|n/a|same|[-…?\d]\S*)")
+_ROW = re.compile(r"(?P<label>.+?)(?P<whole_run> so far)? +(?P<value>no data|n/a|[-<\d][^\s│]*)")
+_ROW_WITH_CONTROL = re.compile(_ROW.pattern + r"(?: tx)? ?│ *(?P<control>no data|n/a|same|[-…?<\d]\S*)")
 
 
 class Row(NamedTuple):
@@ -34,6 +34,12 @@ class Row(NamedTuple):
         """The value as a number, or None if there is no data. A percentage is a share of 1."""
         digits = re.match(r"-?[\d,]+(\.\d+)?(e-\d+)?", self.value)
         return digits and float(digits[0].replace(",", "")) / (100 if self.value.endswith("%") else 1)
+
+    @property
+    def rounding(self):
+        """The error that the drawn digits of the value allow. A narrow row rounds a value that is already rounded."""
+        digits = re.match(r"[-\d,]*\.?(\d*)", self.value)[1]
+        return 0.55 * 10 ** -max(1, len(digits)) / (100 if self.value.endswith("%") else 1)
 
 
 class Drawn(NamedTuple):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 _NUMBER = re.compile(r"(-?[0-9][0-9,]*(?:\.([0-9]+))?)(%?)")
-_MULTIPLES = ((1e3, "k"), (1e6, "M"), (1e9, "G"))
+MULTIPLES = ((1e3, "k"), (1e6, "M"), (1e9, "G"))
 
 
 def with_fewer_digits(text: str) -> list[str]:
@@ -18,7 +18,7 @@ def with_fewer_digits(text: str) -> list[str]:
         return [text]
     number, decimals, sign = float(match[1].replace(",", "")), len(match[2] or ""), match[3]
     forms = [f"{number:,.{places}f}{sign}" for places in reversed(range(decimals)) if round(number, places)]
-    for size, letter in _MULTIPLES:
+    for size, letter in MULTIPLES:
         if abs(number) >= size:
             forms += [f"{number / size:,.{places}f}{letter}{sign}" for places in (1, 0)]
     shorter = [text]

@@ -11,8 +11,9 @@ from widgets.kit.area import Area
 from widgets.kit.glyphs import CURSOR, DIFFERS
 from widgets.kit.numerals import NUMERALS, large_number
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line, cells, clean, clip, clip_words, fit, fit_line, wrap
-from widgets.metrics.values import full_label, long_unit, value_forms, with_unit
+from widgets.kit.text import Line, cells, clean, clip, clip_words, fit, fit_line, line_cells, wrap
+from widgets.metrics.pairs import DIVIDER, control_forms, pair_forms
+from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, value_forms, with_unit
 
 SMALL_FRACTION = 0.1  # a percentage that stays below this is scaled to its maximum, not to 100%
 ROUND_FACTORS = (1, 1.5, 2, 3, 4, 5, 6, 8, 10)  # an axis ends at one of these times a power of ten
@@ -94,30 +95,41 @@ def _scale_label(metric: MetricView, value: float) -> str:
 
 
 def _title_lines(metric: MetricView, width: int, title_height: int, cursor_ink: str) -> list[Line]:
-    """Return the metric's label and, right-aligned in the last line, its reference and actual values."""
-    value = with_unit(metric, metric.value)
-    if metric.rival and metric.rival != metric.value:
-        value = f"{value} {DIFFERS} {with_unit(metric, metric.rival)}"
-    above, name = _split_label(metric, width - 1, width - 2 - cells(value), title_height)
-    room = width - 1 - cells(value) - (cells(name) + 2 if name else 0)
-    reference = next((text for text in _reference_texts(metric) if cells(text) <= room), "")
-    if (unit := long_unit(metric)) and cells(f"{reference} {unit}") <= room:
-        value = f"{value} {unit}"
+    """Return the metric's label and, right-aligned in the last line, its values."""
+    values = _values(metric, width - 1 if title_height > 1 else width - 2 - min(cells(metric.label), MIN_LABEL_WIDTH))
+    above, name = _split_label(metric, width - 1, width - 2 - line_cells(values), title_height)
+    room = width - 1 - line_cells(values) - (cells(name) + 2 if name else 0)
+    theory = f"theory {clean(metric.theory)}  "
+    if metric.theory and not (metric.rival or metric.control) and cells(theory) <= room:
+        values, room = [(theory, "dim"), *values], room - cells(theory)
+    if (unit := long_unit(metric)) and not metric.control and cells(unit) < room:
+        values.append((f" {unit}", "title"))
     mark, ink = (CURSOR, cursor_ink) if cursor_ink else (" ", "plain")
-    free = width - 1 - cells(reference) - cells(value)
+    free = width - 1 - line_cells(values)
     front, _, end = name.rpartition(" ")
     if front and cells(name) >= free > cells(end) + 2:  # keep the last word, such as p50 or p99
         name = f"{(clip_words if above else clip)(front, free - cells(end) - 2)} {end}"
-    own, other = (value, "title"), (reference, "dim")
-    values = (own, other) if _differs_from_control(metric) else (other, own)
-    last: Line = [(fit(name, free - 1) + " " if name else " " * free, ink), *values]
+    last: Line = [(fit(name, free - 1) + " " if name and free > 0 else " " * free, ink), *values]
     return [[(mark, ink), (above, ink)], [(" ", ink), *last]] if title_height > 1 else [[(mark, ink), *last]]
 
 
-def _split_label(metric: MetricView, width: int, room: int, title_height: int) -> tuple[str, str]:
-    """Return the label's part above the value, in `width` cells, and the part beside it, for which there is `room`.
+def _values(metric: MetricView, width: int) -> Line:
+    """Return the metric's value, and its value in the control or the other run, if possible in `width` cells."""
+    if metric.control:
+        forms, sign = control_forms(metric), (DIVIDER, "faint")
+    elif metric.rival and metric.rival != metric.value:
+        forms, sign = pair_forms(metric.value, metric.rival, metric.unit), (f" {DIFFERS} ", "title")
+    else:
+        return [(with_unit(metric, metric.value), "title")]
+    pairs = (*forms.precise, *forms.coarse)
+    own, other = min(pairs, key=lambda pair: max(width, cells(sign[0].join(pair))))
+    return [(own, "title"), sign, (other, "dim" if metric.control else "title")]
 
-    `so far` stays in one piece, and is left out where it would displace the label or the value without the fault.
+
+def _split_label(metric: MetricView, width: int, room: int, title_height: int) -> tuple[str, str]:
+    """Return the label's part above the values, in `width` cells, and the part beside them, for which there is `room`.
+
+    `so far` stays in one piece, and is left out where it would displace the label or a value.
     """
     label, whole = clean(metric.label), full_label(metric)
     if title_height == 1:
@@ -126,20 +138,4 @@ def _split_label(metric: MetricView, width: int, room: int, title_height: int) -
         return whole, ""
     above, *more = wrap(label, width)
     beside = " ".join([*more, WHOLE_RUN])
-    has_room = metric.cumulative and cells(beside) <= room and not _differs_from_control(metric)
-    return above, beside if has_room else " ".join(more)
-
-
-def _differs_from_control(metric: MetricView) -> bool:
-    return metric.control not in ("", metric.value)
-
-
-def _reference_texts(metric: MetricView) -> list[str]:
-    """Return the value without the fault if it differs, or else that of the theory, at several lengths."""
-    if _differs_from_control(metric):
-        label, (exact, *rounded) = metric.control_heading.label, value_forms(metric.control)
-        # A single digit is too coarse to compare: 1.4 would read as less than a value of 1.2.
-        forms = [exact, *[form for form in rounded if sum(map(str.isdigit, form.lstrip("0."))) > 1]]
-        whole = f" ({label}: {with_unit(metric, metric.control)})"
-        return [whole, *[text for form in forms for text in (f" ({label}: {form})", f", {label} {form}")]]
-    return [f"theory {clean(metric.theory)}  "] if metric.theory and not metric.rival else []
+    return above, beside if metric.cumulative and cells(beside) <= room else " ".join(more)

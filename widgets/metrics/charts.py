@@ -29,8 +29,8 @@ MIN_VISIBLE_CHARTS = 6  # charts shrink below the preferred size until this many
 MIN_PANE_HEIGHT = 5  # a title, three lines of chart and the legend
 PREFERRED_ASPECT = 3.5  # columns per line
 TYPICAL_VALUE_WIDTH = 8
-TONES: tuple[Tone, ...] = ("accent", "blue", "violet", "rose")
-"""The chart colours. They have no meaning, and a metric keeps its colour when the order changes."""
+AREA_TONE: Tone = "dim"
+SELECTED_TONE: Tone = "accent"
 
 
 class GridShape(NamedTuple):
@@ -55,17 +55,25 @@ def choose_grid(count: int, width: int, height: int) -> GridShape:
     return min(grids, key=aspect_error)
 
 
-def chart_order(metrics: tuple[MetricView, ...]) -> list[tuple[MetricView, Tone]]:
-    """Return each metric with its colour, in display order.
+def all_charts_fit(count: int, width: int, height: int) -> bool:
+    """Return whether `count` charts and their legend fit without scrolling."""
+    grid = choose_grid(count, width, height - _legend_height(height))
+    return grid.columns * grid.rows >= count
+
+
+def _legend_height(height: int) -> int:
+    spare = (height + 1) % MIN_CHART_HEIGHT  # more lines would take a row of charts
+    return 1 if height < PREFERRED_CHART_HEIGHT or spare == 1 else 2
+
+
+def chart_order(metrics: tuple[MetricView, ...]) -> list[MetricView]:
+    """Return the metrics in display order.
 
     Metrics that have changed come first, then constant ones, then those without a time series, and last those without a
     value. Each group keeps the scenario's order.
     """
-    drawn = [metric for metric in metrics if metric.series]
-    toned = [(metric, TONES[index % len(TONES)]) for index, metric in enumerate(drawn)]
-    toned.sort(key=lambda pair: not has_changed(pair[0]))
-    rest = sorted([metric for metric in metrics if not metric.series], key=is_empty)
-    return toned + [(metric, "dim") for metric in rest]
+    drawn = sorted([metric for metric in metrics if metric.series], key=lambda metric: not has_changed(metric))
+    return drawn + sorted([metric for metric in metrics if not metric.series], key=is_empty)
 
 
 def has_changed(metric: MetricView) -> bool:
@@ -75,7 +83,7 @@ def has_changed(metric: MetricView) -> bool:
 
 def is_empty(metric: MetricView) -> bool:
     """Return whether the metric has neither a value nor a time series yet."""
-    return metric.value == NO_VALUE and not metric.series
+    return metric.value == NO_VALUE and not metric.series and metric.control in ("", NO_VALUE)
 
 
 class MetricCharts(CachedDrawing, can_focus=True):
@@ -102,7 +110,7 @@ class MetricCharts(CachedDrawing, can_focus=True):
         """The names of the metrics to show before the others."""
         self.keeps_order = False
         """Whether every metric has a fixed place. Otherwise those that have changed come first."""
-        self._order: list[tuple[MetricView, Tone]] = []
+        self._order: list[MetricView] = []
         self.throttle = LayoutThrottle()
         self._ordered_metrics: dict[str, MetricView] = {}  # as of the last reordering
         self._grid = GridShape(1, 1)
@@ -115,7 +123,7 @@ class MetricCharts(CachedDrawing, can_focus=True):
     def show(self, metrics: tuple[MetricView, ...]) -> None:
         """Draw `metrics`. While the run is playing, the throttle limits how often the charts are reordered."""
         order = chart_order(metrics)
-        by_name = {metric.name: metric for metric, _ in order}
+        by_name = {metric.name: metric for metric in order}
         if (
             self.throttle.allows_change()
             or by_name.keys() != self._ordered_metrics.keys()
@@ -123,7 +131,7 @@ class MetricCharts(CachedDrawing, can_focus=True):
         ):
             self._ordered_metrics = by_name
         names = [*self.pinned, *([metric.name for metric in metrics] if self.keeps_order else self._ordered_metrics)]
-        self._order = sorted(order, key=lambda pair: names.index(pair[0].name))
+        self._order = sorted(order, key=lambda metric: names.index(metric.name))
         self.redraw_changed()
 
     # Drawing
@@ -141,21 +149,22 @@ class MetricCharts(CachedDrawing, can_focus=True):
         first = self._top * grid.columns
         shown = self._order[first : first + grid.columns * grid.rows]
         needed = len(shown) if self.keeps_order else max(1, selected + 1 - first)
-        while len(shown) > needed and is_empty(self._ordered_metrics[shown[-1][0].name]):
+        while len(shown) > needed and is_empty(self._ordered_metrics[shown[-1].name]):
             shown.pop()  # leave a blank instead of an empty chart
         self._report_counts(len(shown))
         self._pitch = pitch_x, pitch_y = width // grid.columns, (room + 1) // grid.rows  # including the gaps
-        has_long_label = any(cells(full_label(metric)) + TYPICAL_VALUE_WIDTH + 2 > pitch_x - 1 for metric, _ in shown)
+        has_long_label = any(cells(full_label(metric)) + TYPICAL_VALUE_WIDTH + 2 > pitch_x - 1 for metric in shown)
         title_height = (
             2
             if pitch_y >= MIN_CHART_HEIGHT
-            and (has_long_label or any(metric.rival or metric.control for metric, _ in shown))
+            and (has_long_label or any(metric.rival or metric.control for metric in shown))
             else 1
         )
         lines: list[Line] = [[] for _ in range(height)]
-        for index, (metric, tone) in enumerate(shown):
+        for index, metric in enumerate(shown):
             top = index // grid.columns * pitch_y
             cursor_ink = "chosen!" if first + index == selected and self.has_focus else ""
+            tone = SELECTED_TONE if cursor_ink else AREA_TONE
             if any(glyph not in explained for _, glyph, _ in metric.marks):
                 metric = replace(metric, marks=tuple([mark for mark in metric.marks if mark[1] in explained]))
             for y, line in enumerate(
@@ -167,12 +176,13 @@ class MetricCharts(CachedDrawing, can_focus=True):
 
     def _lines_below(self, width: int, height: int) -> tuple[list[Line], set[str]]:
         """Return the legend or the description, and the marks that the legend explains."""
-        spare = (height + 1) % MIN_CHART_HEIGHT  # more lines would take a row of charts
-        count = 1 if height < PREFERRED_CHART_HEIGHT or spare == 1 else 2
-        legend, explained = draw_legend([metric for metric, _ in self._order], width, count)
+        count = _legend_height(height)
+        legend, explained = draw_legend(self._order, width, count)
         if not self.has_focus:
             return legend, explained
-        return [[(f" {text}", "dim")] for text in self._description_lines(width - 2, count)], explained
+        kept = legend[: min(1, count - 1)] if self._order[0].control else []  # it names the two values of a chart
+        description = self._description_lines(width - 2, count - len(kept))
+        return [*kept, *[[(f" {text}", "dim")] for text in description]], explained
 
     def _cached_chart(
         self, metric: MetricView, tone: Tone, width: int, height: int, title_height: int, cursor_ink: str
@@ -198,12 +208,12 @@ class MetricCharts(CachedDrawing, can_focus=True):
 
     def _description_lines(self, width: int, lines: int) -> tuple[str, ...]:
         """Return the selected metric's help text, clipped to `lines` lines of `width` cells."""
-        metric = self._order[self._selected_index()][0]
+        metric = self._order[self._selected_index()]
         theory = f"; theory: {metric.theory}" if metric.theory else ""
         return clip_lines(wrap(clean(metric.description + theory), max(10, width)), lines, width)
 
     def _selected_index(self) -> int:
-        return next((index for index, (metric, _) in enumerate(self._order) if metric.name == self.selected_metric), 0)
+        return next((index for index, metric in enumerate(self._order) if metric.name == self.selected_metric), 0)
 
     def _report_counts(self, shown: int) -> None:
         if (shown, len(self._order)) != self.counts:
@@ -215,7 +225,7 @@ class MetricCharts(CachedDrawing, can_focus=True):
     def select(self, index: int) -> None:
         """Select the chart at `index` in display order, and post `Selected`."""
         if self._order:
-            self.selected_metric = self._order[max(0, min(index, len(self._order) - 1))][0].name
+            self.selected_metric = self._order[max(0, min(index, len(self._order) - 1))].name
             self.redraw_changed()
             self.post_message(self.Selected())
 

@@ -9,7 +9,6 @@ from textual.actions import SkipAction
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
-from engine.base.tone import Tone
 from engine.base.viewdata.panes import FigureView, MetricView
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.clickable import hint_line
@@ -38,7 +37,7 @@ class MetricDetail(CachedDrawing, can_focus=True):
         """The name of the metric that is shown."""
         self.cursor_time: int | None = None
         """The time of the cursor (µs). With None, the legend shows the current values."""
-        self._order: list[tuple[MetricView, Tone]] = []
+        self._order: list[MetricView] = []
         self._view = FigureView("")
         self._detail_layout: DetailLayout | None = None
 
@@ -49,9 +48,9 @@ class MetricDetail(CachedDrawing, can_focus=True):
 
     def show(self, metrics: tuple[MetricView, ...]) -> None:
         """Draw the selected one of `metrics`, or else the first. Metrics without a time series are skipped."""
-        self._order = [pair for pair in chart_order(metrics) if pair[0].series]
+        self._order = [metric for metric in chart_order(metrics) if metric.series]
         if self._order:
-            self.selected_metric = self._order[self._selected_index()][0].name
+            self.selected_metric = self._order[self._selected_index()].name
         self.redraw_changed()
 
     def show_details(self, view: FigureView) -> None:
@@ -61,7 +60,7 @@ class MetricDetail(CachedDrawing, can_focus=True):
             self.redraw_changed()
 
     def _selected_index(self) -> int:
-        return next((index for index, (metric, _) in enumerate(self._order) if metric.name == self.selected_metric), 0)
+        return next((index for index, metric in enumerate(self._order) if metric.name == self.selected_metric), 0)
 
     def lay_out(self, width: int, height: int) -> list[Line]:
         """Return the large chart and the thumbnails of the other metrics."""
@@ -79,7 +78,7 @@ class MetricDetail(CachedDrawing, can_focus=True):
             self._select((self._selected_index() + by) % len(self._order))
 
     def _select(self, index: int) -> None:
-        self.selected_metric = self._order[index][0].name
+        self.selected_metric = self._order[index].name
         self.redraw_changed()
         self.post_message(self.Selected())
 

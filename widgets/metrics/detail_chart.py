@@ -10,7 +10,6 @@ from math import ceil, isfinite, nan
 from typing import NamedTuple
 
 from engine.base.duration import SECOND, brief_duration
-from engine.base.tone import Tone
 from engine.base.viewdata.formatting import NO_VALUE, format_metric
 from engine.base.viewdata.panes import FigureView, Histogram, MetricView, OtherSeeds
 from widgets.kit.area import RANGE_GLYPH, THEORY_TOLERANCE, Area, filled_column
@@ -19,7 +18,9 @@ from widgets.kit.glyphs import THEORY_LINE
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, fit, format_count, line_cells, wrap
 from widgets.metrics.chart import SMALL_FRACTION, control_line, draw_chart
+from widgets.metrics.charts import AREA_TONE, SELECTED_TONE
 from widgets.metrics.legend import CONTROL_LINE, MARK_LABELS, OTHER_RUN
+from widgets.metrics.pairs import SAME, pair_forms
 from widgets.metrics.values import unit_of, value_forms
 
 FOOTER_HEIGHT = 2  # the time axis and the legend
@@ -34,7 +35,7 @@ THIS_RUN = "█"
 class DetailLayout(NamedTuple):
     """The data to draw, and the position and size of each section."""
 
-    order: list[tuple[MetricView, Tone]]
+    order: list[MetricView]
     selected: int  # an index into `order`
     view: FigureView
     width: int
@@ -50,7 +51,7 @@ class DetailLayout(NamedTuple):
     @property
     def metric(self) -> MetricView:
         """The selected metric."""
-        return self.order[self.selected][0]
+        return self.order[self.selected]
 
     @property
     def chart_width(self) -> int:
@@ -90,11 +91,9 @@ class DetailLayout(NamedTuple):
         return index if index < len(self.order) else None
 
 
-def plan_layout(
-    order: list[tuple[MetricView, Tone]], selected: int, view: FigureView, width: int, height: int
-) -> DetailLayout:
+def plan_layout(order: list[MetricView], selected: int, view: FigureView, width: int, height: int) -> DetailLayout:
     """Divide the space among the sections for the metric `order[selected]`. The chart has priority."""
-    metric, others = order[selected][0], view.others
+    metric, others = order[selected], view.others
     top = 2 + len(_description_lines(metric, width))
     chart_height = height - top - FOOTER_HEIGHT
     histogram_height = HISTOGRAM_HEIGHT if view.histogram and chart_height - HISTOGRAM_HEIGHT >= MIN_CHART_HEIGHT else 0
@@ -213,18 +212,23 @@ def _legend(layout: DetailLayout, time: int | None) -> Line:
         value = _sample_at(series, span, cursor)
         return NO_VALUE if value is None else _format_value(metric, value)
 
-    own = value_at_cursor(metric.series, metric.span) if has_cursor else clean(metric.value)
-    parts: list[tuple[str, str, str, str]] = [(THIS_RUN, layout.order[layout.selected][1], f"this run {own}", "title!")]
+    def number(series: tuple[float, ...], present: str) -> str:
+        if not (has_cursor and series):
+            return clean(present)
+        return format_metric(_sample_at(series, metric.span, cursor), percent=metric.is_share)
+
+    own = number(metric.series, metric.value)
+    other = (
+        number(metric.control_series, metric.control) if metric.control else number(metric.rival_series, metric.rival)
+    )
+    own, other = pair_forms(own, SAME if metric.control and other == own else other, metric.unit).precise[0]
+    parts: list[tuple[str, str, str, str]] = [(THIS_RUN, SELECTED_TONE, f"this run {own}", "title!")]
     if metric.control:
-        is_sampled = has_cursor and metric.control_series
-        control = value_at_cursor(metric.control_series, metric.span) if is_sampled else clean(metric.control)
-        label = metric.control_heading.label
-        parts.append((CONTROL_LINE, "dim", f"{label}: same" if control == own else f"{label} {control}", "plain"))
+        parts.append((CONTROL_LINE, "dim", f"{metric.control_heading.label} {other}", "plain"))
     if metric.whole_run and not (has_cursor or metric.rival):
         parts.append(("·", "dim", f"whole run {metric.whole_run}", "plain"))
     if metric.rival_series:
-        rival = value_at_cursor(metric.rival_series, metric.span) if has_cursor else clean(metric.rival)
-        parts.append((OTHER_RUN, "warn!", f"other run {rival}", "plain"))
+        parts.append((OTHER_RUN, "warn!", f"other run {other}", "plain"))
     if others is not None and others.median:
         low, middle, high = (
             value_at_cursor(series, others.span) for series in (others.low, others.median, others.high)
@@ -247,13 +251,13 @@ def _legend(layout: DetailLayout, time: int | None) -> Line:
 
 
 def _draw_chart(layout: DetailLayout, time: int | None) -> list[Line]:
-    metric, tone = layout.order[layout.selected]
+    metric = layout.metric
     others = layout.view.others
     sheet = Sheet(layout.chart_width, layout.chart_height)
     area = Area(sheet, 0, layout.low, layout.high)
     elapsed = metric.span / layout.span
     area.shade_tolerance(_theory_series(layout))
-    area.fill(metric.series, tone, elapsed)
+    area.fill(metric.series, SELECTED_TONE, elapsed)
     if others is not None and others.median:
         others_elapsed = others.span / layout.span
         area.shade_range(others.low, others.high, others_elapsed)
@@ -300,7 +304,7 @@ def _draw_time_axis(layout: DetailLayout) -> Line:
 
 def _draw_histogram(layout: DetailLayout, histogram: Histogram, height: int) -> list[Line]:
     """Return the distribution of the samples behind a percentile metric, with a marker at the percentile."""
-    metric, tone = layout.order[layout.selected]
+    metric = layout.metric
     rows, width = height - 3, layout.width - 3
     low, high, value = (_format_value(metric, number) for number in (histogram.low, histogram.high, histogram.value))
     title = f" Distribution of {clean(histogram.of)}: {format_count(histogram.total)} samples, from {low} to {high}"
@@ -309,7 +313,7 @@ def _draw_histogram(layout: DetailLayout, histogram: Histogram, height: int) -> 
     for x in range(width):
         count = histogram.counts[x * len(histogram.counts) // width]
         level = round(8 * rows * count / max_count)
-        for row, (glyph, ink) in enumerate(filled_column(tone, rows, max(level, count > 0.05)), 1):
+        for row, (glyph, ink) in enumerate(filled_column(SELECTED_TONE, rows, max(level, count > 0.05)), 1):
             sheet.put(1 + x, rows - row, glyph, ink)
     fraction = (
         (histogram.value - histogram.low) / (histogram.high - histogram.low) if histogram.high > histogram.low else 0.0
@@ -334,8 +338,8 @@ def _draw_thumbnails(layout: DetailLayout) -> list[Line]:
     """Return the page of small charts that contains the selected metric."""
     width = layout.width // layout.thumbnail_count
     lines: list[Line] = [[] for _ in range(layout.thumbnail_height)]
-    for metric, tone in layout.order[layout.first_thumbnail : layout.first_thumbnail + layout.thumbnail_count]:
-        ink = "title!" if metric is layout.metric else ""
+    for metric in layout.order[layout.first_thumbnail : layout.first_thumbnail + layout.thumbnail_count]:
+        ink, tone = ("title!", SELECTED_TONE) if metric is layout.metric else ("", AREA_TONE)
         for y, line in enumerate(draw_chart(metric, tone, width - 1, layout.thumbnail_height - 1, 1, ink), 1):
             lines[y] += [*line, (" ", "plain")]
     return lines

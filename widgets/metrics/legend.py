@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import isfinite
 
-from engine.base.viewdata.panes import MetricView
-from widgets.kit.text import Line, clean, line_cells
+from engine.base.viewdata.panes import ControlHeading, MetricView
+from widgets.kit.text import Line, line_cells
 from widgets.metrics.chart import control_line
+from widgets.metrics.notes import luck_caveat, period_notes
+from widgets.metrics.pairs import DIVIDER
 
 OTHER_RUN = THEORY_DOTS = "⠂"
 CONTROL_LINE = "─"
@@ -36,6 +38,8 @@ def draw_legend(metrics: Sequence[MetricView], width: int, height: int) -> tuple
         return [], set()
     entries: list[Line] = [[("time: 0 to now", "dim")]]
     label = charted[0].control_heading.label
+    if charted[0].control:
+        entries.insert(0, _pair_names(charted[0].control_heading))
     if caveat := luck_caveat(metrics):
         entries.append(_entry(CONTROL_LINE, "dim", f"{label} ({caveat[-1]})"))
     elif any(any(map(isfinite, control_line(metric))) for metric in charted):
@@ -51,13 +55,15 @@ def draw_legend(metrics: Sequence[MetricView], width: int, height: int) -> tuple
     for glyph, tone in {glyph: tone for _, glyph, tone in reversed(charted[0].marks)}.items():
         if _append(lines, _entry(glyph, f"{tone}!", MARK_LABELS.get(glyph, "command")), width, height):
             explained.add(glyph)
+    for note in period_notes(charted, width - 1, 1, names_windows=False):
+        _append(lines, [(note, "dim")], width, height)
     return lines, explained
 
 
-def luck_caveat(metrics: Sequence[MetricView]) -> tuple[str, ...]:
-    """Return the warning that the values differ from those of the control run by chance, longest first, if any."""
-    source = next((clean(metric.luck) for metric in metrics if metric.luck and metric.control), "")
-    return (f"differences include {source} luck", f"includes {source} luck") if source else ()
+def _pair_names(heading: ControlHeading) -> Line:
+    """Return the names of the two values in the title of a chart."""
+    own = f"with {heading.omits[-1]}" if heading.omits else "with fault"
+    return [(own, "dim"), (DIVIDER, "faint"), (heading.label, "dim")]
 
 
 def _entry(glyph: str, ink: str, meaning: str) -> Line:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import ClassVar
 
 from textual.binding import Binding, BindingType
@@ -11,13 +12,16 @@ from textual.reactive import reactive
 from engine.base.viewdata.panes import FigureView, MetricView
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
-from widgets.metrics.charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts
+from widgets.kit.text import cells
+from widgets.metrics.charts import MIN_CHART_WIDTH, MIN_PANE_HEIGHT, MetricCharts, all_charts_fit
 from widgets.metrics.detail import MetricDetail
+from widgets.metrics.notes import window_names
 from widgets.metrics.table import MetricTable
 
 TABLE, CHARTS = VIEWS = ("table", "charts")
 MAX_MAIN_METRICS = 6
-ROOMY_WIDTH, ROOMY_HEIGHT = 60, 12  # from this size on, the main metrics fit as charts
+ROOMY_WIDTH, ROOMY_HEIGHT = 60, 12  # from this size on, charts are the default if the main metrics all fit
+TITLE_BAR_WIDTH = 11  # cells of the title bar other than the heading and the corner text
 
 
 def main_metrics(rows: tuple[MetricView, ...], pinned: tuple[str, ...] = ()) -> tuple[MetricView, ...]:
@@ -79,6 +83,7 @@ class MetricsPane(Pane):
     def show(self, metrics: tuple[MetricView, ...]) -> None:
         """Draw `metrics`."""
         self._metrics = metrics
+        self.table.corner_width = self.outer_size.width - TITLE_BAR_WIDTH - cells(self.heading)
         self._update_visible_body()
         self._visible_body.show(self._listed)
         self._update_corner()
@@ -125,7 +130,10 @@ class MetricsPane(Pane):
         """Show the table, the charts or the zoomed chart, and move the focus and the selection there."""
         if not self._user_chose_view:
             is_compared = any(metric.rival for metric in self._metrics)
-            is_roomy = self.size.width >= ROOMY_WIDTH and self.size.height >= ROOMY_HEIGHT
+            width, height = self.size
+            is_roomy = (
+                width >= ROOMY_WIDTH and height >= ROOMY_HEIGHT and all_charts_fit(len(self._listed), width, height)
+            )
             self.view_name = CHARTS if self.zoomed or ((self.prefers_charts or is_roomy) and not is_compared) else TABLE
         self.charts.keeps_order = not self.prefers_charts
         is_table = self.view_name == TABLE or self.size.width < MIN_CHART_WIDTH or self.size.height < MIN_PANE_HEIGHT
@@ -174,6 +182,11 @@ class MetricsPane(Pane):
         event.stop()
         self._update_corner()
 
+    def on_metric_table_layout_changed(self, event: MetricTable.LayoutChanged) -> None:
+        """Update the number of visible rows and the window in the title bar."""
+        event.stop()
+        self._update_corner()
+
     def on_metric_detail_selected(self, event: MetricDetail.Selected) -> None:
         """Report the selection. `event` bubbles on, so that the screen supplies the metric's details."""
         self._selected_name = self.detail.selected_metric
@@ -184,29 +197,32 @@ class MetricsPane(Pane):
         if self.detail.display:
             self.set_hint("{} of {} · `↑``↓` Metric · `←``→` Time".format(*self.detail.selected_number_and_total))
             return
-        shown, total = self.charts.counts
-        if self.charts.display and shown < total:
-            self.set_corner(f"{shown} of {total}", f"{shown}/{total}")
-        else:
-            periods = {metric.period for metric in self._listed if metric.window}
-            period = periods.pop() if len(periods) == 1 else ""  # the help names the windows of several sides
-            if self.table.display and not self.table.marks_totals(self.size.width):
-                period = ""  # it would seem to apply to every row
-            has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
-            more = f"`{self.zoom_key}` Show more" if has_more else ""
-            usual = " · ".join(filter(None, (period, more))), more or period, period
-            self.set_hint(*self._control_hints(period), *usual)
+        shown, total = self.charts.counts if self.charts.display else self.table.counts
+        count = f"{shown} of {total}" if shown < total else ""
+        windows = window_names(self._listed)
+        window = " or ".join(windows) if self.charts.display or not self.table.names_windows else ""
+        has_more = self.has_focus_within and len(self._listed) < len(self._metrics)
+        more = f"`{self.zoom_key}` Show more" if has_more else ""
+        variants = [
+            *[(note, count, window, self._compare_hint) for note in self._control_notes()],
+            *[(count, window, key) for key in (self._compare_hint, more) if key],
+            (count, window),
+            (window or count.replace(" of ", "/"),),
+        ]
+        self.set_hint(*[" · ".join(filter(None, parts)) for parts in variants])
 
-    def _control_hints(self, period: str) -> list[str]:
-        """Return the key that compares the runs, and for the charts what the table's header says, the longest first."""
-        if not (self._metrics and self._metrics[0].control):
-            return []
+    @property
+    def _compare_hint(self) -> str:
+        """The key that opens the control beside the run, if there is one."""
+        key = self._metrics[0].control_heading.key if self._metrics and self._metrics[0].control else ""
+        return f"`{key}` Compare" if key else ""
+
+    def _control_notes(self) -> Sequence[str]:
+        """Return, for the charts, what the table's header says about the control, the longest first."""
+        if not (self.charts.display and self._metrics and self._metrics[0].control):
+            return ()
         heading = self._metrics[0].control_heading
-        key = f"`{heading.key}` Compare" if heading.key else ""
-        notes = heading.problem or [f"{heading.label} {faults.replace('`', '')}" for faults in heading.omits] or [""]
-        if not self.charts.display:
-            return [" · ".join(filter(None, (period, key))), key] if key else []
-        return [" · ".join(filter(None, (note, *rest))) for rest in ((period, key), (key,), ()) for note in notes]
+        return heading.problem or [f"{heading.label} {faults.replace('`', '')}" for faults in heading.omits]
 
     def on_line_list_moved(self, event: LineList.Moved) -> None:
         """Report the metric that was selected in the table."""

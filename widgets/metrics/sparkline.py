@@ -23,7 +23,7 @@ def sparkline(series: tuple[float, ...], width: int) -> Line:
     """
     count = min(len(series), width)
     bars = _bars([series[(bar + 1) * len(series) // count - 1] for bar in range(count)]).rjust(width)
-    return [(bars[:-1], "accent~2"), (bars[-1:], "accent")]
+    return [(bars[:-1], "dim"), (bars[-1:], "plain")]
 
 
 def _bars(values: list[float]) -> str:

@@ -2,56 +2,44 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Any, ClassVar, NamedTuple
 
-from engine.base.viewdata.formatting import NO_FAULT, NO_VALUE, NOT_READY, UNKNOWN, WHOLE_RUN
+from textual.message import Message
+
+from engine.base.viewdata.formatting import NO_VALUE, NOT_READY, UNKNOWN, WHOLE_RUN
 from engine.base.viewdata.panes import ControlHeading, MetricView
 from widgets.kit.glyphs import CURSOR, DIFFERS, EQUAL
 from widgets.kit.line_list import LineList
 from widgets.kit.text import Line, cells, clean, clip, clip_lines, fit, fit_line, line_cells, wrap
-from widgets.metrics.legend import luck_caveat
+from widgets.metrics.columns import (
+    COMPARISON_SIGN_WIDTH,
+    CONTROL_WIDTH,
+    MAX_VALUE_WIDTH,
+    MIN_SPARKLINE_WIDTH,
+    THEORY,
+    Widths,
+    fit_columns,
+    needed_columns,
+)
+from widgets.metrics.notes import luck_caveat, period_notes, window_names
+from widgets.metrics.pairs import DIVIDER, Pair, PairForms, control_forms, pair_forms
 from widgets.metrics.sparkline import sparkline, two_sparklines
-from widgets.metrics.values import MAX_SYMBOL_LENGTH, full_label, long_unit, value_forms, with_unit
+from widgets.metrics.values import MIN_LABEL_WIDTH, full_label, long_unit, value_forms, with_unit
 
-THEORY = " theory "
-DIVIDER = "│"  # between the run's value and the value without the fault
 TREND = "trend"  # above the sparklines
-SAME = "same"  # instead of a value without the fault that equals the run's
-MIN_TEXT_WIDTH = 14  # cells for a label and its value
-MIN_LABEL_WIDTH = 6
-VALUE_WIDTH = 5  # beside the longest label
-TOTAL_WIDTH = 3  # beside the longest label with `so far`
+TITLE_GAP = 2  # cells between two titles
 MIN_VALUE_WIDTH = 2
 MIN_ROWS = 3  # that remain when rows with long labels are left out
-COLUMN_STEP = 7  # the widths of the other columns are multiples of this
-MAX_VALUE_WIDTH = 16
-MAX_UNIT_WIDTH = 14
-MIN_THEORY_WIDTH = 5
-MIN_SPARKLINE_WIDTH = 4
-PREFERRED_SPARKLINE_WIDTH = 8
-MAX_SPARKLINE_WIDTH = 36
-COMPARISON_SIGN_WIDTH = 3  # cells for the sign between the values of two runs
-CONTROL_WIDTH = len(NO_FAULT) + 1
-NARROW_CONTROL_WIDTH = 5  # the divider, and a value with fewer digits and no unit
 
 
-class Widths(NamedTuple):
-    """The cells of each column. 0 leaves a column out.
+class _RowText(NamedTuple):
+    """The text of a row. `other` is the value in the control or in the other run."""
 
-    The label and the value share `text`. `rival` is the value in the other of two compared runs, and `whole_run`
-    is the whole-run value of a row that shows a recent one. `control` is the value without the fault.
-    """
-
-    text: int = 0
-    rival: int = 0
-    unit: int = 0
-    sparkline: int = 0
-    theory: int = 0
-    whole_run: int = 0
-    control: int = 0
-    short_text: int = 0  # what `text` needs without `so far`
-    marks_totals: bool = True  # whether `so far` follows the label of each whole-run value
+    label: str
+    mark: str  # `so far`, after a blank, if the value covers the whole run and there is room
+    value: str
+    other: str = ""
 
 
 class MetricTable(LineList):
@@ -59,13 +47,21 @@ class MetricTable(LineList):
 
     ROWS_OPEN: ClassVar[bool] = False
 
+    class LayoutChanged(Message):
+        """Posted when `counts` or `names_windows` changes."""
+
     def __init__(self) -> None:
         super().__init__(has_cursor=False)
         self.pinned: tuple[str, ...] = ()
         """The names of the metrics to list before the others. The first one is marked."""
+        self.corner_width = 0
+        """The cells that the title bar has for the name of the recent window."""
+        self.names_windows = False
+        """Whether a note below the rows says which metrics cover the recent window. Otherwise the title bar must."""
         self._given: tuple[MetricView, ...] = ()
         self._metrics: tuple[MetricView, ...] = ()  # those that have a row
         self._widths = Widths()
+        self._reported = (0, 0), False  # as of the latest `LayoutChanged`
         self._footer_lines: list[Line] = []
 
     def show(self, metrics: tuple[MetricView, ...]) -> None:
@@ -76,10 +72,10 @@ class MetricTable(LineList):
         self._given = metrics
         self._update()
 
-    def marks_totals(self, width: int) -> bool:
-        """Return whether a table of `width` cells tells the whole-run values from the recent ones."""
-        has_totals = any(metric.cumulative for metric in self._given)
-        return not has_totals or fit_columns(needed_columns(self._given), width - 2).marks_totals
+    @property
+    def counts(self) -> tuple[int, int]:
+        """The number of visible metrics and of all metrics."""
+        return min(self.rows, self.visible_rows), len(self._given)
 
     @property
     def selected_metric(self) -> str:
@@ -107,17 +103,34 @@ class MetricTable(LineList):
         self._update()
 
     def _update(self) -> None:
-        self._widths = fit_columns(needed_columns(self._given), self.size.width - 2)
-        self._list_metrics()
-        header = 1 if self._widths.control else 0
-        lines = self._draw_footer_lines(header)
-        if (header, len(lines)) != (self.header, self.footer):
-            self.header, self.footer = header, len(lines)
+        margins = self.header, self.footer
+        needed = needed_columns(self._given)
+        self._lay_out(fit_columns(needed, self.size.width - 2))
+        if self.rows > self.visible_rows and self._widths.sparkline:  # keep the sparklines off the scroll bar
+            self._lay_out(fit_columns(needed, self.size.width - 3))
+        if (self.header, self.footer) != margins:
             self.clear_cache()
             if self.has_cursor and self.cursor is not None:
                 self.reveal(self.cursor)
-        self._footer_lines = lines
         self.rows_changed()
+        if (self.counts, self.names_windows) != self._reported:
+            self._reported = self.counts, self.names_windows
+            self.post_message(self.LayoutChanged())
+
+    def _lay_out(self, widths: Widths) -> None:
+        self._widths = widths
+        self._list_metrics()
+        self.names_windows = self._must_name_windows()
+        header = 1 if widths.control else 0
+        self._footer_lines = self._draw_footer_lines(header)
+        self.header, self.footer = header, len(self._footer_lines)
+
+    def _must_name_windows(self) -> bool:
+        """Return whether the title bar cannot name the window, or would seem to do so for a total as well."""
+        windows = window_names(self._metrics)
+        if len(windows) != 1 or cells(windows[0]) > self.corner_width:
+            return bool(windows)
+        return any(metric.cumulative and not _row_text(metric, self._widths).mark for metric in self._metrics)
 
     def _list_metrics(self) -> None:
         """Leave out the metrics whose labels have no room beside the control's values, and keep the selection."""
@@ -134,13 +147,17 @@ class MetricTable(LineList):
             self.cursor = names.index(selected) if selected in names else position
 
     def _draw_footer_lines(self, header: int) -> list[Line]:
-        width, height = self.size
-        if not self.has_cursor or self.cursor is None or self.cursor >= self.rows:
-            caveat = luck_caveat(self._metrics) if header else ()
-            return [[(f" {_first_that_fits(caveat, width - 1)}", "dim")]] if caveat and height > 2 else []
-        text = wrap(clean(self._metrics[self.cursor].description), max(10, width - 2))
-        max_lines = max(1, height // 4, height - header - self.rows)
-        return [[(f" {line}", "dim")] for line in clip_lines(text, max_lines, width - 2)]
+        """Return the notes, and with the focus the description of the selected metric. Free rows are used first."""
+        width, height = self.size.width - 1, self.size.height
+        free = height - header - self.rows
+        selected = self._metrics[self.cursor] if self.has_cursor and self.selected_metric else None
+        caveat = luck_caveat(self._metrics) if header and selected is None else ()
+        texts = [_first_that_fits(caveat, width)] if caveat else []
+        texts += period_notes(self._metrics, width, free - len(texts), names_windows=self.names_windows)
+        if selected is not None:
+            lines = wrap(clean(selected.description), max(10, width - 1))
+            texts += clip_lines(lines, max(1, height // 4, free - len(texts)), width - 1)
+        return [[(f" {text}", "dim")] for text in texts[max(0, len(texts) + header + 1 - height) :]]
 
     def header_key(self) -> Any:
         return self._footer_lines, self._widths, [metric.control_heading for metric in self._metrics[:1]]
@@ -161,13 +178,13 @@ class MetricTable(LineList):
     def draw_row(self, index: int, width: int) -> Line:
         """Return the row of a metric."""
         metric, widths = self._metrics[index], self._widths
+        text = _row_text(metric, widths)
+        label = [(text.label, "plain"), (text.mark, "dim")]
         if widths.control:
-            label, values = _label_and_both_values(metric, widths)
+            values = _format_control(metric, text, widths)
             widths = widths._replace(text=widths.text + widths.control)
         else:
-            whole = widths.text + (widths.sparkline and widths.sparkline + 1)
-            label, value = _label_and_value(metric, whole, marks_totals=widths.marks_totals)
-            values = [(value, _value_ink(metric))]
+            values = [(text.value, _value_ink(metric))]
         spark = self._draw_sparkline(metric)
         missing = line_cells(label) + 1 + line_cells(values) - widths.text
         if missing > 0 and spark:  # the row takes the cells from the start of its own sparkline
@@ -177,7 +194,7 @@ class MetricTable(LineList):
         mark = CURSOR if metric.name in self.pinned[:1] and not self.has_cursor else " "
         line: Line = [(mark, "plain"), *fit_line(label, widths.text - line_cells(values)), *values]
         if widths.rival:
-            line += _format_other_run_value(metric, widths.rival)
+            line += _format_other_run_value(metric, text.other, widths.rival)
         if widths.unit:
             line.append((f" {fit(long_unit(metric), widths.unit)}", "dim"))
         if spark:
@@ -196,80 +213,25 @@ class MetricTable(LineList):
         return sparkline(metric.trend or metric.series, width) if width else []
 
     def draw_footer(self, y: int, width: int) -> Line:
-        """Return a line of the description."""
+        """Return a line of the notes or of the description."""
         return self._footer_lines[y]
 
 
-def needed_columns(metrics: tuple[MetricView, ...]) -> Widths:
-    """Return the cells that the columns need.
-
-    They depend on the labels and on rounded lengths, so they rarely move as values change, and never depend on earlier
-    frames. A row with a longer value shortens its own sparkline.
-    """
-
-    def widest(texts: Iterable[str], limit: int) -> int:
-        return min(limit, -(-max(map(cells, texts), default=0) // COLUMN_STEP) * COLUMN_STEP)
-
-    has_whole_run = any(metric.whole_run and not metric.rival for metric in metrics)
-    short_text = max([cells(clean(metric.label)) + 1 + VALUE_WIDTH for metric in metrics], default=0)
-    return Widths(
-        text=max([short_text, *[cells(full_label(metric)) + 1 + TOTAL_WIDTH for metric in metrics]]),
-        short_text=short_text,
-        rival=widest([with_unit(metric, metric.rival) for metric in metrics], MAX_VALUE_WIDTH),
-        unit=widest([clean(metric.unit) for metric in metrics if len(metric.unit) > MAX_SYMBOL_LENGTH], MAX_UNIT_WIDTH),
-        theory=widest([clean(metric.theory) for metric in metrics], MAX_SPARKLINE_WIDTH),
-        whole_run=has_whole_run * (len(WHOLE_RUN) + 2 + COLUMN_STEP),
-        control=CONTROL_WIDTH * any(metric.control for metric in metrics),
-    )
-
-
-def fit_columns(needed: Widths, width: int) -> Widths:
-    """Divide `width` cells among the columns.
-
-    In order of priority: the value and the start of the label, the value in the other run or the control, a short
-    sparkline, the rest of the label, `so far`, a longer sparkline, the unit, the theoretical value, the whole-run
-    value, and the full sparkline.
-    """
-    text = min(needed.text, MIN_TEXT_WIDTH, width)
-    rest = width - text
-
-    def reserve_column(wanted: int, overhead: int) -> int:
-        nonlocal rest
-        if not wanted or wanted + overhead > rest:
-            return 0
-        rest -= wanted + overhead
-        return wanted
-
-    rival = reserve_column(min(needed.rival, width // 4, max(COLUMN_STEP, width // 6)), COMPARISON_SIGN_WIDTH)
-    if rival:  # in a comparison, the label is more useful than a sparkline
-        text += reserve_column(min(needed.text - text, rest), 0)
-    is_narrow = needed.short_text + needed.control > width
-    control = reserve_column(min(needed.control, NARROW_CONTROL_WIDTH) if is_narrow else needed.control, 0)
-    if control:  # the two values are more useful than a sparkline
-        text += reserve_column(max(0, min(needed.short_text - text, rest)), 0)
-    spark = reserve_column(MIN_SPARKLINE_WIDTH, 1)
-    text += reserve_column(max(0, min(needed.short_text - text, rest)), 0)
-    text += reserve_column(needed.text - text, 0)
-    spark += reserve_column(min(PREFERRED_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
-    unit = reserve_column(needed.unit, 1)
-    room = max(MIN_THEORY_WIDTH, min(rest - len(THEORY), max(MAX_VALUE_WIDTH, width // 4)))
-    theory = reserve_column(min(needed.theory, room), len(THEORY))
-    whole_run = reserve_column(needed.whole_run, 0)
-    spark += reserve_column(min(MAX_SPARKLINE_WIDTH - spark, rest), 0) if spark else 0
-    if control and not spark:
-        text += rest
-    return Widths(text, rival, unit, spark, theory, whole_run, control, marks_totals=text >= needed.text)
+def _divider(widths: Widths) -> str:
+    return DIVIDER if widths.control >= CONTROL_WIDTH else DIVIDER.strip()
 
 
 def _control_titles(heading: ControlHeading, widths: Widths) -> Line:
-    """Return the titles of the two columns of values."""
+    """Return the titles of the two columns of values. The second may extend above the sparklines."""
     names = [*[f"{faults}: with" for faults in heading.omits], "last: with"] if heading.omits else ["with fault", "now"]
-    divider, room = (DIVIDER, "faint"), widths.text
-    if widths.control < CONTROL_WIDTH:  # the titles are wider than the columns, so they form a legend
-        divider, room = ("/", "dim"), widths.text + widths.control - 1 - cells(heading.label)
+    after = widths.control + (widths.sparkline and widths.sparkline + 1)  # the cells after the run's own value
+    overhang = max(0, cells(DIVIDER + heading.label) - after - 1)
+    divider = (" / ", "dim") if overhang or _divider(widths) != DIVIDER else (DIVIDER, "faint")
+    room = widths.text - overhang  # titles that are not above their columns form a legend
     titles = [(fit(_first_that_fits(names, room), 1 + room, "right"), "dim"), divider, (heading.label, "dim")]
-    if widths.sparkline >= len(TREND) and not widths.unit:
-        titles.append((TREND.rjust(widths.control - cells(heading.label) + widths.sparkline), "dim"))
+    free = after - cells(DIVIDER + heading.label)
+    if free >= TITLE_GAP + len(TREND) and not widths.unit:
+        titles.append((TREND.rjust(free), "dim"))
     return titles
 
 
@@ -282,33 +244,40 @@ def _first_that_fits(texts: Sequence[str], width: int) -> str:
     return next((text for text in map(clean, texts) if cells(text) <= width), clip(texts[-1], width))
 
 
-def _label_and_value(metric: MetricView, width: int, *, marks_totals: bool) -> tuple[Line, str]:
-    """Return a row's label and its value in at most `width` cells. The value loses digits before the label is cut."""
-    name, mark = clean(metric.label), f" {WHOLE_RUN}" if metric.cumulative and marks_totals else ""
-    numbers = value_forms(metric.value)
-    if cells(name + mark + numbers[-1]) >= width:
-        mark = ""
-    room = width - 1 - len(mark)
-    values = [with_unit(metric, value) for value in numbers]
-    if metric.control:  # its column takes the cells that a long row could borrow from the sparkline
-        values.append(numbers[-1])
-    value = next((value for value in values if cells(name + value) <= room), values[-1])
-    value = clip(value, min(MAX_VALUE_WIDTH, room - min(cells(name), MIN_LABEL_WIDTH)))
-    return [(_clip_label(name, room - cells(value)), "plain"), (mark, "dim")], value
+def _row_text(metric: MetricView, widths: Widths) -> _RowText:
+    """Return the text of a row. It loses `so far` first, then digits, and last the end of its label."""
+    name, width, other = clean(metric.label), widths.text, ""
+    room = width - 1 - cells(name)
+    if widths.control:
+        value, other = _fit_pair(control_forms(metric), room, widths.control - len(_divider(widths)))
+    elif widths.rival and metric.rival:
+        value, other = _fit_pair(pair_forms(metric.value, metric.rival, metric.unit), room, widths.rival)
+    else:
+        borrowed = widths.sparkline and widths.sparkline + 1  # a long row shortens its own sparkline
+        values = [with_unit(metric, value) for value in value_forms(metric.value)]
+        value = next((value for value in values if cells(value) <= room + borrowed), values[-1])
+        width += borrowed
+    value = clip(value, min(MAX_VALUE_WIDTH, width - 1 - min(cells(name), MIN_LABEL_WIDTH)))
+    is_marked = metric.cumulative and cells(full_label(metric) + value) < widths.text
+    return _RowText(_clip_label(name, width - 1 - cells(value)), f" {WHOLE_RUN}" if is_marked else "", value, other)
 
 
-def _label_and_both_values(metric: MetricView, widths: Widths) -> tuple[Line, Line]:
-    """Return a row's label, its value and the value without the fault. Values that differ are bold."""
+def _fit_pair(forms: PairForms, own_width: int, other_width: int) -> Pair:
+    """Return the best pair that fits. The first value may exceed its width, at the cost of the label."""
+    for pairs in forms:
+        if fitting := [pair for pair in pairs if cells(pair[1]) <= other_width]:
+            return min(fitting, key=lambda pair: max(own_width, cells(pair[0])))
+    return (forms.coarse or forms.precise)[-1]
+
+
+def _format_control(metric: MetricView, text: _RowText, widths: Widths) -> Line:
+    """Return the value and the value without the fault. Values that differ are bold."""
     differs = metric.control not in ("", NOT_READY, UNKNOWN, metric.value)
-    controls = [SAME] if metric.control == metric.value else value_forms(metric.control)
-    if widths.control >= CONTROL_WIDTH:
-        controls = [with_unit(metric, value) for value in controls]
-    label, value = _label_and_value(metric, widths.text, marks_totals=widths.marks_totals)
-    control = fit(_first_that_fits(controls, widths.control - 1), widths.control - 1, "right")
-    return label, [
-        (value, "title!" if differs else _value_ink(metric)),
-        (DIVIDER, "faint"),
-        (control, "title" if differs else "dim"),
+    divider = _divider(widths)
+    return [
+        (text.value, "title!" if differs else _value_ink(metric)),
+        (divider, "faint"),
+        (fit(text.other, widths.control - len(divider)), "title" if differs else "dim"),
     ]
 
 
@@ -324,11 +293,10 @@ def _clip_label(label: str, width: int) -> str:
     return clip(label, width)
 
 
-def _format_other_run_value(metric: MetricView, width: int) -> Line:
-    """Return the value in the other run, after a sign that says whether it differs."""
+def _format_other_run_value(metric: MetricView, value: str, width: int) -> Line:
+    """Return the `value` in the other run, after a sign that says whether it differs."""
     if not metric.rival:
         return [(" " * (COMPARISON_SIGN_WIDTH + width), "plain")]
-    value = fit(with_unit(metric, metric.rival), width)
     if metric.rival == metric.value:
-        return [(f" {EQUAL} ", "faint"), (value, "title")]
-    return [(f" {DIFFERS} ", "warn!"), (value, "warn!")]
+        return [(f" {EQUAL} ", "faint"), (fit(value, width), "title")]
+    return [(f" {DIFFERS} ", "warn!"), (fit(value, width), "warn!")]

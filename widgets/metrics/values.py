@@ -8,6 +8,7 @@ from widgets.kit.digits import with_fewer_digits
 from widgets.kit.text import clean
 
 MAX_SYMBOL_LENGTH = 2  # a unit this short, such as s or /s, always follows its value
+MIN_LABEL_WIDTH = 6  # a value does not shorten its label further
 NO_DATA = ("no data", "n/a")
 
 
@@ -33,11 +34,14 @@ def value_forms(value: str) -> list[str]:
 
 
 def with_unit(metric: MetricView, value: str) -> str:
-    """Return a value with its unit if that is a symbol, as in `5s`, `5/s` or `5 tx`."""
-    if value == NO_VALUE:
-        return NO_DATA[0]
-    unit = clean(metric.unit)
+    """Return a formatted value of `metric` with its unit, if that is a symbol."""
+    return NO_DATA[0] if value == NO_VALUE else append_unit(clean(value), metric.unit)
+
+
+def append_unit(value: str, unit: str) -> str:
+    """Return a number with its unit if that is a symbol, as in `5s`, `5/s` or `5 tx`. Other text is unchanged."""
+    unit = clean(unit)
     if len(unit) > MAX_SYMBOL_LENGTH or not value.rstrip("kMG")[-1:].isdigit():
-        return clean(value)
+        return value
     gap = " " if len(unit) > 1 and unit.isalpha() else ""
-    return f"{clean(value)}{gap}{unit}"
+    return f"{value}{gap}{unit}"

@@ -326,13 +326,21 @@ class MetricView(Struct, frozen=True):
     control_series: tuple[float, ...] = ()  # NaN before the fault
     control_heading: ControlHeading = ControlHeading()
     luck: str = ""  # a random process, such as mining, that any fault changes, so that `control` differs by chance
+    since_fault: bool = False  # whether the value leaves out the part of its `window` before the fault
 
     @property
     def period(self) -> str:
         """The time that the value covers, such as `last 3s` or `so far`; empty for a current value."""
+        if self.since_fault:
+            return "since the fault"
+        return self.window_name or (WHOLE_RUN if self.cumulative else "")
+
+    @property
+    def window_name(self) -> str:
+        """The recent window in words, such as `last 3s`; empty for any other value."""
         if self.window:
             return f"last {seconds(self.window):.10g}s"
-        return WHOLE_RUN if self.cumulative else ""
+        return ""
 
     @property
     def description(self) -> str:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from engine.base.tone import Tone
 from engine.base.viewdata.panes import FigureView, Histogram, MetricView, OtherSeeds
 from engine.declarations.metric_rows import MARKS
 from tests.support.widgets import bench, screen
@@ -19,7 +18,7 @@ RISING = MetricView(
 OTHERS = OtherSeeds(
     40, 40, 16_000_000, low=(1.0,) * 16, median=(4.0,) * 16, high=(6.0,) * 16, words=("done 8: all 40 runs have less",)
 )
-ORDER: list[tuple[MetricView, Tone]] = [(RISING, "accent"), (replace(RISING, name="sent", label="sent"), "blue")]
+ORDER = [RISING, replace(RISING, name="sent", label="sent")]
 
 
 def text(lines: list[Line]) -> list[str]:
@@ -42,12 +41,12 @@ def test_the_legend_shows_the_values_at_the_cursor() -> None:
     others = FigureView("done", OTHERS)
     assert drawn(others)[-1] == " now   █ this run 8  ⠒ median of 40 other seeds 4"
     assert drawn(others, 4_000_000, 90)[-1] == (" at 4s   █ this run 4  ⠒ median of 40 other seeds 4  ░ p10–p90 1 to 6")
-    assert "this run –" in drawn(others, 12_000_000)[-1]
+    assert "this run no data" in drawn(others, 12_000_000)[-1]
 
 
 def test_the_chart_has_both_axes_and_its_marks_are_in_the_legend() -> None:
     marks = tuple((second * 1_000_000, *MARKS[verb]) for second, verb in enumerate(("crash", "partition", "heal"), 1))
-    lines = text(draw(plan_layout([(replace(RISING, marks=marks), "accent")], 0, FigureView("done"), 80, 14), None))
+    lines = text(draw(plan_layout([replace(RISING, marks=marks)], 0, FigureView("done"), 80, 14), None))
     assert [line.split("┤")[0].strip() for line in lines if "┤" in line] == ["5", "0"]
     assert lines[-2].lstrip().startswith("└┴0s")
     assert lines[-1] == " now   █ this run 8  ✕ crash  ╱ partition  ✓ heal"
@@ -55,11 +54,9 @@ def test_the_chart_has_both_axes_and_its_marks_are_in_the_legend() -> None:
 
 def test_a_constant_theoretical_value_extends_beyond_now() -> None:
     steady = replace(RISING, theory="6", theory_series=(6.0,) * 8)
-    layout = plan_layout(
-        [(steady, "accent")], 0, FigureView("done", replace(OTHERS, low=(), median=(), high=())), 60, 14
-    )
+    layout = plan_layout([steady], 0, FigureView("done", replace(OTHERS, low=(), median=(), high=())), 60, 14)
     assert text(draw(layout, 15_000_000))[-1].endswith("theory 6")
-    layout = layout._replace(order=[(replace(steady, theory_series=(6.0,) * 7 + (5.0,)), "accent")])
+    layout = layout._replace(order=[replace(steady, theory_series=(6.0,) * 7 + (5.0,))])
     assert "theory" not in text(draw(layout, 15_000_000))[-1]
 
 
@@ -83,7 +80,7 @@ async def test_arrows_move_the_cursor_and_select_another_metric() -> None:
     pane = MetricsPane()
     async with bench(pane, size=(80, 20)) as (_, pilot):
         pane.zoomed = True
-        pane.show(tuple(metric for metric, _ in ORDER))
+        pane.show(tuple(ORDER))
         pane.focus()
         await pilot.pause()
         assert pane.detail_metric == "done"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import re
+from contextlib import asynccontextmanager
 
 import pytest
 from msgspec.structs import replace
@@ -114,16 +115,21 @@ def test_the_axis_of_a_percentage_ends_at_100() -> None:
     assert drawn(half)[1:] == [" " * 9, " " * 9, " ████████", " ████████"]
 
 
-@pytest.mark.parametrize(("control", "below"), [("", " so far          8"), ("9", "   8 (no fault: 9)")])
-def test_so_far_stays_in_one_piece_and_gives_way_to_the_control(control: str, below: str) -> None:
-    metric = replace(RISING, label="work messages", cumulative=True, control=control)
-    assert drawn(metric, 18, 6, 2)[:2] == [" work messages    ", below]
+@pytest.mark.parametrize(
+    ("value", "control", "below"),
+    [("8", "", "so far          8"), ("8", "8", "so far   8 │ same"), ("18.69", "19", "18.69 │ 19.00")],
+)
+def test_so_far_stays_in_one_piece_and_gives_way_to_the_digits(value, control, below):
+    metric = replace(RISING, label="work messages", cumulative=True, value=value, control=control)
+    assert [line.strip() for line in drawn(metric, 18, 6, 2)[:2]] == ["work messages", below]
 
 
-@pytest.mark.parametrize(("width", "below"), [(21, "1.20, no fault 1.44"), (19, "1.20, no fault 1.4"), (17, "1.20")])
-def test_the_control_is_never_rounded_to_a_single_digit(width: int, below: str) -> None:
-    metric = replace(RISING, value="1.20", control="1.44")
-    assert drawn(metric, width, 6, 2)[1].strip() == below
+@pytest.mark.parametrize("title_height", [1, 2])
+def test_a_chart_of_any_width_has_the_value_without_the_fault(title_height):
+    metric = replace(RISING, label="throughput", value="2.15", control="6.45", unit="/s", theory="7")
+    for width in range(17, 50):
+        title = drawn(metric, width, 6, title_height)[title_height - 1]
+        assert re.search(r"2\.15/s │ 6\.45/s$|2\.\d/s │ 6\.\d/s$|2\.15 │ 6\.45$|2\.\d │ 6\.\d$", title), title
 
 
 def test_a_long_label_wraps_onto_the_line_of_the_value() -> None:
@@ -142,10 +148,18 @@ def test_the_grid_has_as_many_charts_as_stay_readable(size: tuple[int, int], gri
     assert choose_grid(1, *size) == GridShape(1, 1)
 
 
-def test_constant_metrics_come_last_and_keep_their_colour() -> None:
+def test_constant_metrics_come_last() -> None:
     constant, none = replace(RISING, name="still", series=(0.0, 0.0)), replace(RISING, name="none", series=())
-    order = chart_order((none, constant, RISING))
-    assert [(metric.name, tone) for metric, tone in order] == [("done", "blue"), ("still", "accent"), ("none", "dim")]
+    assert [metric.name for metric in chart_order((none, constant, RISING))] == ["done", "still", "none"]
+
+
+@asynccontextmanager
+async def without_box(pane, size):
+    """Show `pane` as a small terminal does, so that its body has the whole width and all rows but the first."""
+    async with bench(pane, size=size) as (app, pilot):
+        app.add_class("-narrow")
+        await pilot.pause()
+        yield app, pilot
 
 
 def charts_pane():
@@ -157,7 +171,7 @@ def charts_pane():
 @pytest.mark.integration
 async def test_arrows_select_a_chart_and_show_its_description() -> None:
     pane = charts_pane()
-    async with bench(pane, size=(60, 11)) as (_, pilot):
+    async with without_box(pane, size=(60, 11)) as (_, pilot):
         pane.show(make.metrics_view())
         pane.focus()
         await pilot.pause()
@@ -174,7 +188,7 @@ async def test_arrows_select_a_chart_and_show_its_description() -> None:
 @pytest.mark.integration
 async def test_a_click_selects_a_chart() -> None:
     pane = charts_pane()
-    async with bench(pane, size=(60, 11)) as (_, pilot):
+    async with without_box(pane, size=(60, 11)) as (_, pilot):
         pane.show(make.metrics_view())
         await pilot.pause()
         await pilot.click(pane.charts, offset=(25, 4))
@@ -184,7 +198,7 @@ async def test_a_click_selects_a_chart() -> None:
 @pytest.mark.integration
 async def test_the_default_view_is_a_table_and_the_other_one_is_charts() -> None:
     pane = MetricsPane()
-    async with bench(pane, size=(90, 11)) as (_, pilot):
+    async with without_box(pane, size=(90, 11)) as (_, pilot):
         pane.show(make.metrics_view())
         pane.focus()
         await pilot.pause()
@@ -199,7 +213,7 @@ async def test_the_default_view_is_a_table_and_the_other_one_is_charts() -> None
 @pytest.mark.parametrize("size", [(60, 5), (17, 20)])
 async def test_a_pane_too_small_for_charts_shows_the_table(size: tuple[int, int]) -> None:
     pane = charts_pane()
-    async with bench(pane, size=size) as (_, pilot):
+    async with without_box(pane, size=size) as (_, pilot):
         pane.show(make.metrics_view())
         await pilot.pause()
         assert pane.table.display
@@ -209,7 +223,7 @@ async def test_a_pane_too_small_for_charts_shows_the_table(size: tuple[int, int]
 @pytest.mark.integration
 async def test_only_changed_lines_are_repainted() -> None:
     pane = charts_pane()
-    async with bench(pane, size=(60, 11)) as (_, pilot):
+    async with without_box(pane, size=(60, 11)) as (_, pilot):
         coverage, *others = make.metrics_view()
         pane.show((coverage, *others))
         await pilot.pause()
@@ -224,7 +238,7 @@ async def test_only_changed_lines_are_repainted() -> None:
 @pytest.mark.parametrize("width", range(18, 60, 7))
 async def test_lines_are_as_wide_as_the_pane(width: int) -> None:
     pane = charts_pane()
-    async with bench(pane, size=(width, 12)) as (_, pilot):
+    async with without_box(pane, size=(width, 12)) as (_, pilot):
         pane.show(tuple(replace(metric, label=f"消息 {metric.label}") for metric in make.metrics_view()))
         await pilot.pause()
         assert {cells(pane.charts.render_line(y).text) for y in range(10)} == {width}
@@ -233,7 +247,7 @@ async def test_lines_are_as_wide_as_the_pane(width: int) -> None:
 @pytest.mark.integration
 async def test_a_comparison_uses_the_table_until_the_user_switches() -> None:
     pane = MetricsPane()
-    async with bench(pane, size=(90, 11)) as (_, pilot):
+    async with without_box(pane, size=(90, 11)) as (_, pilot):
         coverage, *others = make.metrics_view()
         coverage = replace(coverage, rival="12.0", rival_series=(0.1,) * 40)
         pane.show((coverage, *others))
@@ -270,7 +284,7 @@ def test_a_chart_is_blank_before_its_first_value() -> None:
 @pytest.mark.integration
 async def test_a_narrow_table_keeps_seconds_and_gives_no_unit_to_no_value() -> None:
     pane = MetricsPane()
-    async with bench(pane, size=(36, 5)) as (_, pilot):
+    async with without_box(pane, size=(36, 5)) as (_, pilot):
         slow = replace(RISING, label="mean interval of blocks", unit="s")
         pane.show((slow, replace(slow, value=NO_VALUE), replace(RISING, unit="payments")))
         await pilot.pause()
@@ -280,7 +294,7 @@ async def test_a_narrow_table_keeps_seconds_and_gives_no_unit_to_no_value() -> N
 @pytest.mark.integration
 async def test_a_row_shortens_its_sparkline_to_keep_its_whole_label():
     pane = MetricsPane()
-    async with bench(pane, size=(24, 7)) as (_, pilot):
+    async with without_box(pane, size=(24, 7)) as (_, pilot):
         pane.show((replace(RISING, label="ballots/value", value="1.05"),))
         await pilot.pause()
         assert re.fullmatch(r" ballots/value 1.05 [▁-▇]{2,3}", screen(pane.table)[0])
@@ -289,7 +303,7 @@ async def test_a_row_shortens_its_sparkline_to_keep_its_whole_label():
 @pytest.mark.integration
 async def test_a_long_value_takes_the_place_of_its_own_sparkline():
     pane = MetricsPane()
-    async with bench(pane, size=(24, 7)) as (_, pilot):
+    async with without_box(pane, size=(24, 7)) as (_, pilot):
         pane.show((replace(RISING, label="difficulty", value="12,048,576"), replace(RISING, label="height")))
         await pilot.pause()
         long, short = screen(pane.table)[:2]
@@ -300,7 +314,7 @@ async def test_a_long_value_takes_the_place_of_its_own_sparkline():
 @pytest.mark.integration
 async def test_a_narrow_pane_still_counts_its_charts() -> None:
     pane = charts_pane()
-    async with bench(pane, size=(38, 11)) as (_, pilot):
+    async with without_box(pane, size=(38, 11)) as (_, pilot):
         pane.show(make.metrics_view())
         await pilot.pause()
         assert "2 of 6" in screen(pane)[0]
@@ -309,7 +323,7 @@ async def test_a_narrow_pane_still_counts_its_charts() -> None:
 @pytest.mark.integration
 async def test_a_narrow_table_still_labels_the_theory() -> None:
     pane = MetricsPane()
-    async with bench(pane, size=(56, 5)) as (_, pilot):
+    async with without_box(pane, size=(59, 5)) as (_, pilot):
         pane.show(make.metrics_view())
         await pilot.pause()
         assert " theory " in screen(pane.table)[0] and "┈┈" not in screen(pane.table)[0]
@@ -318,7 +332,7 @@ async def test_a_narrow_table_still_labels_the_theory() -> None:
 @pytest.mark.integration
 async def test_the_label_has_priority_over_the_theory() -> None:
     pane, view = MetricsPane(), make.metrics_view()
-    async with bench(pane, size=(38, 5)) as (_, pilot):
+    async with without_box(pane, size=(38, 5)) as (_, pilot):
         pane.show((replace(view[0], label="commit latency p50", value="43.50", unit="s", theory="9"),))
         await pilot.pause()
         assert "commit latency p50" in screen(pane.table)[0]
@@ -364,11 +378,11 @@ def test_a_sparkline_has_a_scale_that_includes_zero_and_keeps_a_steady_level_low
     assert "".join(text for text, _ in sparkline(series, 4)) == bars
 
 
-@pytest.mark.parametrize(("width", "height", "marks"), [(70, 1, "✕╱"), (44, 1, "╱"), (44, 2, "✕╱")])
+@pytest.mark.parametrize(("width", "height", "marks"), [(80, 1, "✕╱"), (66, 1, "╱"), (66, 2, "✕╱")])
 def test_the_legend_has_the_time_axis_the_lines_and_the_latest_marks_that_fit(width, height, marks):
     metric = replace(RISING, control="9", control_series=(9.0,) * 8, marks=((1, "✕", "bad"), (2, "╱", "bad")))
     lines, explained = draw_legend([metric], width, height)
-    assert text_of(lines[0]).startswith(" time: 0 to now  ─ no fault  ╱ partition")
+    assert text_of(lines[0]).startswith(" with fault │ no fault  time: 0 to now  ─ no fault  ╱ partition")
     assert explained == set(marks)
     assert ("✕ crash" in "".join(map(text_of, lines))) == ("✕" in marks)
 
@@ -377,50 +391,78 @@ def test_the_legend_has_the_time_axis_the_lines_and_the_latest_marks_that_fit(wi
 async def test_a_narrow_table_with_a_control_leaves_out_a_long_label_and_warns_of_luck():
     labels = "height", "stale rate", "messages/request", "reorgs"
     pane = MetricsPane()
-    async with bench(pane, size=(24, 8)) as (_, pilot):
+    async with without_box(pane, size=(24, 8)) as (_, pilot):
         pane.show(tuple(replace(RISING, name=label, label=label, control="9", luck="mining") for label in labels))
         await pilot.pause()
-        lines = [line.removesuffix("8│   9").strip() for line in screen(pane.table)[1:] if line]
+        lines = [line.removesuffix("8│9").strip() for line in screen(pane.table)[1:] if line]
         assert lines == ["height", "stale rate", "reorgs", "includes mining luck"]
+        assert pane.corner == "3 of 4"
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
-    ("width", "rows"),
+    ("width", "corner", "rows"),
     [
         (
-            38,
+            43,
+            "last 3s",
             [
-                "with fault│no fault trend",
-                "latency p50 1.01s│ 0.24s",
-                "committed so far 64│ same",
-                "latency p95 no data│ 0.30s",
+                "with fault │ no fault trend",
+                "latency p50 1.01s │ 0.24s",
+                "committed so far 64 │ same",
+                "latency p95 no data │ 0.30s",
+                "since the fault: latency p50, latency p95",
             ],
         ),
-        (26, ["with fault/no fault", "latency p50 1.01s│0.24", "committed 64│same", "latency p95 no data│0.30"]),
+        (
+            25,
+            "",
+            [
+                "with fault / no fault",
+                "latency p50 1.01s│0.24s",
+                "committed 64│same",
+                "latency p95 n/a│0.30s",
+                "since the fault: latency",
+            ],
+        ),
     ],
 )
-async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width, rows):
-    recent = replace(RISING, label="latency p50", value="1.01", control="0.24", unit="s", window=3_000_000)
+async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width, corner, rows):
+    delay = replace(RISING, label="latency p50", value="1.01", control="0.24", unit="s", window=3_000_000)
+    delay = replace(delay, since_fault=True)
     total = replace(RISING, label="committed", value="64", control="64", cumulative=True, earlier="12")
     pane = MetricsPane()
-    async with bench(pane, size=(width, 5)) as (_, pilot):
-        pane.show((recent, total, replace(recent, label="latency p95", value=NO_VALUE, control="0.30")))
+    async with without_box(pane, size=(width, 6)) as (_, pilot):
+        pane.show((delay, total, replace(delay, label="latency p95", value=NO_VALUE, control="0.30")))
         await pilot.pause()
-        assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table)[:4]] == rows
+        assert [" ".join(re.sub("[▁-▆]", "", line).split()) for line in screen(pane.table)[:5]] == rows
         assert len({line.index("│") for line in screen(pane.table) if "│" in line}) == 1
-        assert pane.corner == ("last 3s" if "so far" in rows[2] else ""), "the window does not apply to every row"
+        assert pane.corner == corner
 
 
-@pytest.mark.parametrize(
-    ("width", "title"), [(25, "4 Metrics"), (26, "4 Metrics last 200s"), (60, "4 Metrics table · charts last 200s")]
-)
-async def test_a_narrow_title_bar_shows_the_window_in_words_or_not_at_all(width, title):
+@pytest.mark.integration
+async def test_the_window_is_named_at_every_width_and_never_seems_to_cover_a_total():
+    recent = replace(RISING, label="block time", window=200_000_000)
     pane = MetricsPane()
-    async with bench(pane, size=(width, 5)) as (_, pilot):
-        pane.show((replace(RISING, window=200_000_000),))
+    async with without_box(pane, size=(60, 6)) as (_, pilot):
+        for width in (22, 25, 26, 27, 30, 34, 60):
+            await pilot.resize_terminal(width, 6)
+            for total in ((), (replace(RISING, name="total", label="view changes", cumulative=True),)):
+                pane.show((recent, *total))
+                await pilot.pause()
+                title, rows = pane.render_line(0).text, " ".join(" ".join(screen(pane.table)).split())
+                assert ("last 200s" in title) != ("last 200s: block time" in rows), width
+                assert not total or "last 200s" not in title or "so far" in rows
+
+
+@pytest.mark.integration
+async def test_a_cut_table_counts_its_rows_and_keeps_the_sparklines_off_the_scroll_bar():
+    pane = MetricsPane()
+    async with without_box(pane, size=(40, 5)) as (_, pilot):
+        pane.show(tuple(replace(RISING, name=name, label=name) for name in "abcdef"))
         await pilot.pause()
-        assert " ".join(re.sub("[─━]", "", pane.render_line(0).text).split()) == title
+        assert "4 of 6" in pane.render_line(0).text
+        assert screen(pane.table)[0].endswith("▆ ▐")
 
 
 @pytest.mark.integration
@@ -431,7 +473,7 @@ async def test_the_pane_lists_six_metrics_until_it_is_zoomed():
     def listed():
         return "".join(line[1] for line in screen(pane.table)[: pane.table.rows])
 
-    async with bench(pane, size=(58, 14)) as (_, pilot):
+    async with without_box(pane, size=(58, 14)) as (_, pilot):
         pane.show(metrics)
         pane.focus()
         await pilot.pause()

@@ -30,7 +30,8 @@ METRICS_LEGEND = (
 )
 CONTROL_LEGEND = (
     "After a fault, “no fault” shows the control run: the same run at the same moment, without the fault. After a "
-    "second fault, “without” shows the run that omits only that one. … means that the control run is catching up. "
+    "second fault, “without” shows the run that omits only that one. Beside it, a delay counts only the work that has "
+    "finished since the fault. … means that the control run is catching up. "
     "{compare} opens it side by side. At the repair, the status line gives the fault's cost. "
     "The control is one run, not an average, so a difference can be luck, above all in mining."
 )

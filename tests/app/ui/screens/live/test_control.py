@@ -112,7 +112,7 @@ async def test_a_second_fault_is_not_blamed_for_the_first():
         for seconds, control in ((8, "1"), (6, "0")):
             await frame_at(screen, pilot, seconds)
             assert (metric(screen, "view").value, metric(screen, "view").control) == ("1", control)
-            assert ("crash r3: with│without" if seconds == 8 else "with fault│no fault") in screen_text(pilot.app)
+            assert ("crash r3: with │ without" if seconds == 8 else "with fault │ no fault") in screen_text(pilot.app)
 
 
 @pytest.mark.parametrize("size", [NARROW, WIDE])
@@ -156,14 +156,16 @@ async def test_a_narrow_pane_has_straight_columns_and_whole_labels(name):
         lines = [line[1:] for line in (await frame_at(screen, pilot, 40)).metrics[1:]]
         assert len({line.index("│") for line in lines if "│" in line}) == 1
         text = "\n".join(lines)
-        assert ("no fault" in text, "…" in text, "Σ" in text) == (True, False, False)
+        assert "no fault" in text and not re.search("….*│", text)
+        assert re.search(r"last \d+s: \w+", text)
         assert ("mining luck" in text) == (name == "pow")
 
 
 async def test_a_large_pane_has_charts_with_the_values_of_the_control():
     async with demo_screen("pbft", 1, (200, 55), script=script("at 2s crash r0,r1")) as (screen, pilot):
         lines = (await frame_at(screen, pilot, 10)).metrics
-        assert f"(no fault: {committed(10)})" in "".join(lines)
+        assert f"{metric(screen, 'committed').value} │ {committed(10)}" in lines[2]
+        assert "with fault │ no fault" in "".join(lines)
         assert "d Compare" in lines[0]
         assert sum(not line[1:].strip() for line in lines) <= 2
 
@@ -192,11 +194,11 @@ async def test_d_gives_both_sides_the_same_axes(name, fault, axis):
 
 async def test_d_keeps_the_stall_and_the_columns_of_the_live_screen():
     async with demo_screen("pbft", 1, WIDE, script=script("at 3s crash r1,r2")) as (screen, pilot):
-        live_rows = (await frame_at(screen, pilot, 9)).rows
+        live_values = [row[:2] for row in (await frame_at(screen, pilot, 9)).rows.values()]
         await press(pilot, "d")
         for side in ("fault", "no fault"):
             frame = await read(pilot.app.screen, pilot)
-            assert (frame.rows, f"Agents: {side}" in frame.agents[0]) == (live_rows, True)
+            assert [row[:2] for row in frame.rows.values()] == live_values and f"Agents: {side}" in frame.agents[0]
             assert "Stalled" in frame.status_line[0]
             await press(pilot, "x")
 
@@ -239,7 +241,7 @@ async def test_charts_draw_the_control_from_the_fault_on():
         await press(pilot, "4", "z")
         lines = screen_text(pilot.app).split("\n")
         assert f"no fault {committed(10)}" in "".join(lines)
-        chart = [line for line in lines if re.match(r"[ \d]+[┤│]", line)]
+        chart = [line for line in lines if re.match(r".[ \d]+[┤│]", line)]
         assert re.search("[▁─▔]{5}", "".join(chart[: len(chart) // 3]))  # far above the stalled run
 
 

@@ -105,8 +105,8 @@ def compare_with_independent_runs(run, frame, script, start):
         expected = {view.value for view in matching}
         if row.is_whole_run and len(matching) == 1 and matching[0].name in totals:
             expected = {format_metric(totals[matching[0].name], percent=matching[0].is_share)}
-        drawn = row.value if row.control == "same" else row.control
-        expected = {form for value in expected for form in value_forms(value)}
+        drawn = re.sub(r"\.0+(?!\d)", "", row.value if row.control == "same" else row.control)
+        expected = {re.sub(r"\.0+(?!\d)", "", form) for value in expected for form in value_forms(value)}
         units = ("", *[view.unit for view in matching])
         assert drawn in {value + unit for value in expected for unit in units}, (label, frame.now, script)
     return sum(row.control != "same" for row in frame.rows.values())

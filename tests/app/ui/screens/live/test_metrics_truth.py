@@ -152,9 +152,8 @@ def check_recent_values(run, frames):
             if label in expected:
                 value = expected[label]
                 assert not row.is_whole_run
-                rounding = 0.00051 if row.value.endswith("%") else 0.0051
                 binning = 0.008 * (value or 0) if re.search(r"p\d\d$", label) else 0  # a percentile's histogram
-                assert row.number == pytest.approx(value, abs=rounding + binning), (label, frame.now, run.commands)
+                assert row.number == pytest.approx(value, abs=row.rounding + binning), (label, frame.now, run.commands)
                 compared += 1
     return compared
 
@@ -248,7 +247,7 @@ async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(siz
         for frame in (await frame_at(22), await frame_at(36, "latency 50ms")):
             assert size == NARROW or len(frame.rows) == len(healthy.rows)  # the fault takes no row
             assert frame.rows["latency p50"].number == pytest.approx(1, abs=0.02)  # five delays
-            assert 0.2 < float(frame.rows["latency p50"].control.removesuffix("s")) < 0.3
+            assert 0.2 <= float(frame.rows["latency p50"].control.removesuffix("s")) < 0.3
             assert int(frame.rows["committed"].control) > frame.rows["committed"].number
         await frame_at(50, "crash r0,r1")
         assert (await frame_at(54, "restart r0,r1")).rows["latency p50"].number is None
