@@ -12,6 +12,7 @@ _FOLD_WIDTH = 7
 _RECENT_HEIGHTS = 5  # the newest heights are folded only to make room for a fork
 _MIN_RECENT_HEIGHTS = 2
 _MIN_FOLDED_HEIGHTS = 3
+_MIN_FOLDED_WIDE_HEIGHTS = 2  # of tiles that are wider than a fold
 
 
 class HeightColumn(NamedTuple):
@@ -27,7 +28,7 @@ class HeightColumn(NamedTuple):
 
     def width(self, pitch: int) -> int:
         """Return the distance to the next column, in cells, if that of a single height is `pitch`."""
-        return max(pitch, _FOLD_WIDTH) if self.folded_count else pitch
+        return _FOLD_WIDTH if self.folded_count else pitch
 
 
 class Folding(NamedTuple):
@@ -65,7 +66,7 @@ class ColumnPlanner:
         """Return columns that show all branches. The oldest may not fit the room."""
         recent = max(_RECENT_HEIGHTS, self._room // pitch // 2)
         folding = self._fit(self._low, pitch, recent, keeps_stale=True)
-        return folding or Folding(self._columns(self._low, self._high - recent + 1, 0))
+        return folding or Folding(self._columns(self._low, self._high - recent + 1, 0, pitch))
 
     def _fit(self, start: int, pitch: int, min_recent: int, *, keeps_stale: bool) -> Folding | None:
         """Return the folding with the most recent heights that fits from height `start` on, or None."""
@@ -73,18 +74,20 @@ class ColumnPlanner:
         for recent in range(min(count, self._room // pitch), min(count, min_recent) - 1, -1):
             first_recent = self._high - recent + 1
             stale_from = 0 if keeps_stale else first_recent
-            if sum([column.width(pitch) for column in self._columns(start, first_recent, stale_from)]) <= self._room:
-                return Folding(self._columns(self._low, first_recent, stale_from), stale_from)
+            columns = self._columns(start, first_recent, stale_from, pitch)
+            if sum([column.width(pitch) for column in columns]) <= self._room:
+                return Folding(self._columns(self._low, first_recent, stale_from, pitch), stale_from)
         return None
 
-    def _columns(self, start: int, first_recent: int, stale_from: int) -> list[HeightColumn]:
+    def _columns(self, start: int, first_recent: int, stale_from: int, pitch: int) -> list[HeightColumn]:
         """Return the columns from height `start` on. No height from `first_recent` on is folded."""
         shown = {height for height, end in self._needed_until.items() if height >= start and end >= stale_from}
         shown.update(range(max(start, first_recent), self._high + 1))
+        min_folded = _MIN_FOLDED_WIDE_HEIGHTS if pitch > _FOLD_WIDTH else _MIN_FOLDED_HEIGHTS
         columns = []
         height = start
         for next_shown in sorted(shown):
-            if next_shown - height >= _MIN_FOLDED_HEIGHTS:
+            if next_shown - height >= min_folded:
                 columns.append(HeightColumn(height, next_shown - 1))
                 height = next_shown
             columns += [HeightColumn(value, value) for value in range(height, next_shown + 1)]
@@ -102,7 +105,10 @@ class ColumnPlanner:
             if parent is None:
                 continue
             is_change = parent.status != block.status or tree.band[parent.id] != tree.band[block.id]
-            if is_change or (block.status != "canonical" and len(tree.children[parent.id]) > 1):
+            rivals = [child for child in tree.children[parent.id] if child is not block]
+            if block.id in tree.active:  # a stale rival needs these heights itself, for as long as it is shown
+                rivals = [child for child in rivals if child.id in tree.active]
+            if is_change or (block.status != "canonical" and rivals):
                 self._need([parent.height, block.height], end)
         marked = [*[tip.block for tip in chain.tips], *chain.justified, *chain.finalised]
         marked += [reorg.left for reorg in chain.reorganisations if reorg.is_recent]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import Chain, ChainBlock
@@ -14,8 +13,9 @@ from widgets.main_view.kinds.chain.order import OrderedTree
 LEFT_MARGIN = 2
 RIGHT_MARGIN = 22  # for the names of the agents at a tip
 _MIN_HEIGHT_FOR_HEADER = 6
-_MIN_HEIGHT_FOR_LARGE_TILES = 8
+_MIN_HEIGHT_FOR_NAMED_TILES = 8
 _MIN_COLUMNS = 4
+_MIN_NAMED_COLUMNS = 6  # with fewer, most forks would not fit, so the tiles would often change their size
 _AMPLE_BAND_ROWS = 6  # bands of this height leave rows to the fork summary
 _MAX_BAND_ROWS = 10
 
@@ -26,12 +26,14 @@ class TileSize(NamedTuple):
     width: int
     pitch: int
     height: int
+    has_name: bool = False  # of its miner, in place of a number
 
 
 TILE_SIZES = (TileSize(4, 6, 2), TileSize(4, 5, 2), TileSize(3, 4, 1), TileSize(1, 2, 1))
 """From the largest to the smallest."""
-LARGE_TILE = TileSize(11, 14, 3)
-"""The tile of a short chain, which also shows the miner and the time."""
+LARGE_TILE = TileSize(9, 11, 3, has_name=True)
+"""The preferred tile, which also shows the time."""
+_NAMED_TILES = (LARGE_TILE, TileSize(7, 8, 2, has_name=True))
 _LARGEST_SIZE_BY_ZOOM = {MAX_ZOOM: 0, 1: 2, MIN_ZOOM: 3}
 
 
@@ -177,15 +179,16 @@ def _choose_columns(tree: OrderedTree, room: int, height: int, viewport: Viewpor
     chain = tree.chain
     sizes = TILE_SIZES[_LARGEST_SIZE_BY_ZOOM[viewport.zoom] :]
     sizes = tuple([size for size in sizes if room >= _MIN_COLUMNS * size.pitch]) or TILE_SIZES[-1:]
-    if viewport.zoom == MAX_ZOOM and _fits_large_tiles(chain, room, height):
-        sizes = (LARGE_TILE,)
+    if viewport.zoom == MAX_ZOOM:
+        sizes = (*_named_tiles(chain, room, height), *sizes)
     is_browsing = bool(viewport.back or viewport.selected)
     if is_browsing:
         sizes = sizes[:1]
     forks = [block.height - 1 for block in chain.blocks if block.status != "canonical" and block.id in tree.active][:1]
     attempts = [(size, fork) for size in sizes for fork in forks]
     if chain.checkpoint_every:
-        attempts[:0] = [(size, min([chain.final, *forks])) for size in sizes if size.width == sizes[0].width]
+        min_width = min(sizes[0].width, TILE_SIZES[0].width)
+        attempts[:0] = [(size, min([chain.final, *forks])) for size in sizes if size.width >= min_width]
     planner = ColumnPlanner(tree, room, viewport.selected)
     for size, start in attempts:
         if folding := planner.back_to(start, size.pitch, keeps_stale=is_browsing):
@@ -193,10 +196,13 @@ def _choose_columns(tree: OrderedTree, room: int, height: int, viewport: Viewpor
     return sizes[0], planner.scrolling(sizes[0].pitch)
 
 
-def _fits_large_tiles(chain: Chain, room: int, height: int) -> bool:
-    """Return whether the whole tree fits in large tiles, and every block has the text for one."""
-    columns = chain.blocks[-1].height - chain.blocks[0].height + 1
-    if columns * LARGE_TILE.pitch > room or height < _MIN_HEIGHT_FOR_LARGE_TILES:
-        return False
-    lanes = max(Counter([block.height for block in chain.blocks]).values())
-    return all(block.signs[1] for block in chain.blocks) and lanes * (LARGE_TILE.height + 1) < height
+def _named_tiles(chain: Chain, room: int, height: int) -> list[TileSize]:
+    """Return the sizes with a miner's name of which the pane holds enough, if the blocks have that text.
+
+    A chain with checkpoints must fit whole. Otherwise its tiles would change size whenever finality lags.
+    """
+    if height < _MIN_HEIGHT_FOR_NAMED_TILES or not any(block.signs[0] for block in chain.blocks):
+        return []
+    heights = chain.blocks[-1].height - chain.blocks[0].height + 1
+    columns = heights if chain.checkpoint_every else min(heights, _MIN_NAMED_COLUMNS)
+    return [size for size in _NAMED_TILES if columns * size.pitch <= room]

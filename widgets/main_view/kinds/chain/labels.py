@@ -71,9 +71,10 @@ def _label_heights(sheet: Sheet, geometry: ChainGeometry) -> None:
         if chain.checkpoint_every and height % chain.checkpoint_every == 0:
             blocks = [block for block in chain.blocks if block.height == height]
             glyph = (checkpoint_mark(chain, blocks[0]) if len(blocks) == 1 else "") or CHECKPOINT
-            labels.append((x, f"{glyph} height {height}" if is_large else f"{glyph}{height}", _CHECKPOINT_INKS[glyph]))
+            labels.append((x, f"{glyph}height {height}" if is_large else f"{glyph}{height}", _CHECKPOINT_INKS[glyph]))
         elif height % every == 0 or index == len(columns) - 1 or (index > 0 and columns[index - 1].folded_count):
-            labels.append((x + is_large, f"height {height}" if is_large else f"#{height}", "dim"))
+            has_word = is_large and len(f"height {columns[-1].last}") < LARGE_TILE.pitch
+            labels.append((x, f"height {height}" if has_word else f"#{height}", "dim"))
     for x, text, ink in labels:
         if sheet.is_free(x, geometry.top - 1, len(text) + 1):
             sheet.put(x, geometry.top - 1, text, ink)

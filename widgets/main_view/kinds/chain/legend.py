@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from engine.base.viewdata.main_view import BlockStatus, Chain, ChainBlock
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.text import Line, clean, clip_clauses, format_count, line_cells
@@ -65,31 +67,31 @@ def _folded_text(geometry: ChainGeometry) -> str:
     return f"{format_count(len(folded))} {kind}{'s' * (len(folded) > 1)} folded"
 
 
-def _maker_entry(chain: Chain, tile_width: int) -> Line:
-    """Explain the text of a tile, with the first agent as the example."""
-    mark = clean(min([mark for tip in chain.tips for mark in tip.marks], default="1"))
+def _maker_entry(chain: Chain, blocks: Sequence[ChainBlock], tile_width: int) -> Line:
+    """Explain the text of a small tile, with the first miner of `blocks` as the example."""
+    mark = clean(min([block.mark for block in blocks if block.mark], key=lambda mark: (len(mark), mark)))
     if not mark.isdecimal():
         return [(f" {mark} ", "dim!/reverse"), (f" = made by {mark}", "dim")]
     return [(by_label(mark, tile_width), "dim!/reverse"), (f" = made by {chain.role or 'agent'} {mark}", "dim")]
 
 
 def _legend_entries(geometry: ChainGeometry) -> list[Line]:
+    """Return an entry for each kind of mark that is drawn."""
     chain = geometry.chain
     tree = geometry.tree
     drawn = [tree.blocks[key] for key in geometry.places if key not in tree.reverted]
     present = {block.status for block in drawn if not tree.is_live(block)}
-    is_tiny = geometry.tile.width == 1
     entries: list[Line] = [[(TIP, "title!"), (" tip", "dim")]]
-    if is_tiny:
+    if geometry.tile.width == 1:
         entries.append([(f"   {STATUS_GLYPHS['canonical']} block", "dim")])
-    else:
-        entries.append([("   ", "plain"), *_maker_entry(chain, geometry.tile.width)])
+    elif not geometry.tile.has_name and any(block.mark for block in drawn):
+        entries.append([("   ", "plain"), *_maker_entry(chain, drawn, geometry.tile.width)])
     if any(geometry.columns[index].folded_count for index in geometry.column_x):
         entries.append([(f"   {OMITTED} hidden blocks", "dim")])
     for status, name in _STATUS_NAMES.items():
         if status in present:
             entries.append([(f"   {STATUS_GLYPHS[status]} {name}", "dim")])
-    if tree.reverted:
+    if len(drawn) < len(geometry.places):
         entries.append([(f"   {REORG}", "bad!"), (" reverted", "dim")])
     if chain.checkpoint_every:
         entries.append([(f"   {CHECKPOINT} checkpoint", "dim")])

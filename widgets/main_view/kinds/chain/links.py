@@ -110,7 +110,7 @@ class _LinkPainter:
     def _label_folds(self, start: int, end: int, y: int, ink: str) -> None:
         """Write the number of folded heights on a link that passes through them."""
         geometry = self.geometry
-        if end - start <= geometry.tile.pitch:
+        if end - start <= geometry.tile.pitch - geometry.tile.width:
             return
         for index, x in geometry.column_x.items():
             column = geometry.columns[index]

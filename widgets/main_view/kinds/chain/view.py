@@ -12,11 +12,10 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.main_view import Chain, ChainBlock
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import clean, fit, fit_line
+from widgets.kit.text import cells, clean, fit, fit_line
 from widgets.kit.viewport import CAUSE_INK, DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
 from widgets.main_view.kinds.chain.forks import REORG, block_ink, fork_summary
 from widgets.main_view.kinds.chain.geometry import (
-    LARGE_TILE,
     LEFT_MARGIN,
     RIGHT_MARGIN,
     TILE_SIZES,
@@ -110,7 +109,7 @@ class _Painter:
         if step_number:
             sheet.put(x - 1, y, str(step_number), CAUSE_INK)
         for row, text in enumerate((block.label, block.signs[1])[: height - 1], 1):
-            text = fit(clean(text), width, "center" if geometry.tile is LARGE_TILE else "left")
+            text = fit(clean(text), width, "center" if geometry.tile.has_name else "left")
             sheet.put(x, y + row, text, "plain/chosen~1" if is_selected or step_number else label_ink)
         if x < sheet.width:
             self.items += [Hotspot(row, x, width, block.id) for row in range(y, y + height)]
@@ -118,8 +117,10 @@ class _Painter:
     def _tile_text(self, block: ChainBlock) -> str:
         """Return the first line of a tile: the miner, between the glyphs of the block's status."""
         tree, tile = self.geometry.tree, self.geometry.tile
-        mark = clean(block.signs[0] if tile is LARGE_TILE else block.mark)
         is_live = tree.is_live(block)
+        name = clean(block.signs[0])
+        has_name = tile.has_name and 0 < cells(name) <= tile.width - (not is_live)
+        mark = name if has_name else clean(block.mark)
         if block.status == "invalid" and not is_live and tile.width > 1:  # ✕ needs a space after it
             return fit(f"{STATUS_GLYPHS['invalid']} {mark}", tile.width)
         if mark.isdecimal():  # a number alone would be read as the height
@@ -129,7 +130,7 @@ class _Painter:
         if tile.width == 1:
             return checkpoint or edge
         if is_live:
-            if checkpoint and block.mark.isdecimal() and tile is not LARGE_TILE:
+            if checkpoint and block.mark.isdecimal() and not has_name:
                 mark = by_label(block.mark, tile.width - 1).rjust(tile.width)
             text = fit(mark, tile.width, "center")
             return checkpoint + text[1:] if checkpoint and text[0] == " " else text
