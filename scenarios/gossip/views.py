@@ -118,7 +118,7 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
     if agent.id not in propagation.receipts(sim):
         return "dim", ""
     update = propagation.followed_update(sim) if agent.hot else None
-    return "good" if update is not None and update.key in agent.hot else "accent", ""
+    return "good" if update is not None and update.key in agent.hot else "plain", ""
 
 
 def informed_agents(sim: Simulation) -> News | None:

@@ -6,12 +6,13 @@ from collections.abc import Sequence
 
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import Hearing, RingMember, Spread
+from engine.base.viewdata.passages import DROPPED
 from widgets.kit.glyphs import HEALTH, LOST, SHADES, shade
 from widgets.kit.legend import LegendEntry
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, format_count
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Viewport
-from widgets.main_view.kinds.spread.ring_places import RingPlaces, arrange, partition_sides
+from widgets.main_view.kinds.spread.ring_places import RingPlaces, arrange, is_crowded, partition_sides
 from widgets.main_view.kinds.spread.ring_trails import (
     INFECTION_LEGEND,
     MESSAGE_LEGEND,
@@ -19,6 +20,8 @@ from widgets.main_view.kinds.spread.ring_trails import (
     draw_messages,
     draw_steps,
 )
+
+Legend = list[LegendEntry]
 
 MIN_WIDTH = 24
 MIN_HEIGHT = 7
@@ -39,24 +42,8 @@ def natural_width(height: int) -> int:
     return max(41, 5 * height // 2 + 12)
 
 
-def legend(part: Spread, width: int, height: int, viewport: Viewport) -> list[LegendEntry]:
-    """Return the legend of a ring of this size, with the entries first that are hardest to guess."""
-    ring = arrange(part.members, width, height)
-    entries = [*(_AGENT_LEGEND if len(ring.marks) == len(part.members) else _GROUP_LEGEND), INFECTION_LEGEND]
-    has_messages = viewport.has_motion and bool(part.messages)
-    if has_messages:
-        entries.append(MESSAGE_LEGEND)
-    if ring.wall is not None:
-        entries.append(PARTITION_LEGEND)
-    if any(member.frozen for member in part.members):
-        entries.append(_FROZEN_LEGEND)
-    if meanings := ["down"] * any(member.down for member in part.members) + ["lost"] * has_messages:
-        entries.append(LegendEntry(LOST, "bad", " or ".join(meanings)))
-    return entries
-
-
-def draw(sheet: Sheet, part: Spread, viewport: Viewport, *, shows_total: bool) -> list[Hotspot]:
-    """Draw the ring. Return the agents and then the messages that can be selected.
+def draw(sheet: Sheet, part: Spread, viewport: Viewport, *, shows_total: bool) -> tuple[list[Hotspot], Legend]:
+    """Draw the ring. Return the agents and then the messages that can be selected, and the legend.
 
     The sides of a partition always count their informed agents. An undivided ring does so only if it `shows_total`.
     """
@@ -79,8 +66,29 @@ def draw(sheet: Sheet, part: Spread, viewport: Viewport, *, shows_total: bool) -
     agents = [Hotspot(y, x, 1, members[0].name) for (x, y), members in ring.marks.items()]
     if shows_steps:
         draw_steps(sheet, ring, [step for step in _steps(part, viewport) if step.target in ring.placement.positions])
-        return agents
-    return agents + draw_messages(sheet, part, ring, viewport)
+        return agents, _legend(sheet, part, ring, has_messages=False)
+    has_messages = viewport.has_motion and not is_crowded(part.members)
+    items = agents + draw_messages(sheet, part, ring, viewport, has_faint_trails=has_messages)
+    return items, _legend(sheet, part, ring, has_messages=has_messages and bool(part.messages))
+
+
+def _legend(sheet: Sheet, part: Spread, ring: RingPlaces, *, has_messages: bool) -> Legend:
+    """Return the legend of the ring on `sheet`. Entries that come and go often are last, so that they move no other."""
+    marks = {sheet.cells[y][x] for x, y in ring.marks}
+    agents = _AGENT_LEGEND if len(ring.marks) == len(part.members) else _GROUP_LEGEND
+    entries = [entry for entry in agents if not marks.isdisjoint(entry.sample)]
+    if has_messages:
+        entries.append(MESSAGE_LEGEND)
+    if ring.wall is not None:
+        entries.append(PARTITION_LEGEND)
+    if _FROZEN_LEGEND.sample in marks:
+        entries.append(_FROZEN_LEGEND)
+    has_losses = has_messages and any(message.fate in DROPPED for message in part.messages)
+    if meanings := ["down"] * (LOST in marks) + ["lost"] * has_losses:
+        entries.append(LegendEntry(LOST, "bad", " or ".join(meanings)))
+    if any(INFECTION_LEGEND.ink in row for row in sheet.inks):
+        entries.append(INFECTION_LEGEND)
+    return entries
 
 
 def propagation_path(part: Spread, name: str) -> list[Hearing]:

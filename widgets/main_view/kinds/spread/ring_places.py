@@ -19,6 +19,7 @@ from widgets.messages.traffic.ways import Way, way_between
 _NAME_WIDTH_DIVISOR = 5  # the names on each side take at most a fifth of the width
 _MARK_DISTANCE = 2  # columns between two marks in one row, and between a mark and the middle
 _OUTLINE_POINTS = 360
+_MAX_UNCROWDED_AGENTS = 20
 
 
 class RingPlaces(NamedTuple):
@@ -45,13 +46,23 @@ def partition_sides(members: Sequence[RingMember]) -> list[Sequence[RingMember]]
     return [first_side, others] if others else [first_side]
 
 
+def is_crowded(members: Sequence[RingMember]) -> bool:
+    """Return whether a ring has so many agents that all their messages would be a tangle."""
+    return len(members) > _MAX_UNCROWDED_AGENTS
+
+
 @lru_cache(maxsize=4)
 def arrange(members: tuple[RingMember, ...], width: int, height: int) -> RingPlaces:
-    """Place `members` in `height` rows of `width` cells. The outermost agent of a row has its name beside it."""
+    """Place `members` in `height` rows of `width` cells. The outermost agent of a row has its name beside it.
+
+    A crowded ring has names only if each agent has its own row.
+    """
     sides = partition_sides(members)
     half = (len(members) + 1) // 2
     left, right = sides if len(sides) > 1 else (members[:half], members[half:])
     name_width = min(max([cells(clean(member.name)) for member in members]), width // _NAME_WIDTH_DIVISOR)
+    if is_crowded(members) and max(len(left), len(right)) > height:
+        name_width = 0
     middle = (width - 1) // 2
     radius = middle - name_width - 1
     marks: dict[Point, tuple[RingMember, ...]] = {}
@@ -67,7 +78,7 @@ def arrange(members: tuple[RingMember, ...], width: int, height: int) -> RingPla
             marks[x, y] = group[::inwards]
             if distance == innermost[y]:  # the others have a mark on that side
                 inner_sides |= {member.agent: inwards for member in group}
-            if len(slots) == len(side) and distance == outermost[y]:
+            if name_width and len(slots) == len(side) and distance == outermost[y]:
                 name = clip(clean(group[0].name), name_width)
                 names[group[0].agent] = (x - 1 - cells(name) if inwards > 0 else x + 2), y, name
     positions = {member.agent: cell for cell, group in marks.items() for member in group}

@@ -1,6 +1,7 @@
 """Draw the lines in a ring of agents: the trails of its messages, or the numbered steps of a path.
 
 A trail is bright if its message infects the receiver, and faint otherwise. It moves by the same rule as in Messages.
+A crowded ring has only the newest bright trails.
 """
 
 from __future__ import annotations
@@ -18,16 +19,17 @@ from widgets.kit.legend import LegendEntry
 from widgets.kit.routing import Point
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Viewport
-from widgets.main_view.kinds.spread.ring_places import RingPlaces
+from widgets.main_view.kinds.spread.ring_places import RingPlaces, is_crowded
 from widgets.messages.traffic.trails import LOSS_POSITION, Trail, trail_of
 from widgets.messages.traffic.ways import Way
 
 INFECTION_LEGEND = LegendEntry("⠒▶", "good!", "infects")
 _FAINT = "dim"
-MESSAGE_LEGEND = LegendEntry("⠂▷", _FAINT, "other message")
+MESSAGE_LEGEND = LegendEntry("⠂▷", _FAINT, "message")
 _HOLLOW = str.maketrans("▶◀▲▼", "▷◁△▽")  # the arrowheads of faint trails, which then differ without colour too
 _CELLS_PER_TRAIL = 28  # of the ring; further trails of one brightness would fill it, so only the newest are drawn
 _MAX_TRAILS = 24
+_MAX_TRAILS_IN_CROWD = 4
 _WALL_DISTANCE = 2  # columns before a partition at which a message stops
 _NUMBER_POSITIONS = (0.5, 0.3, 0.7, 0.15, 0.85, 0.0)
 
@@ -62,9 +64,14 @@ def message_key(message: Passage) -> str:
     return f"message {message.number}"
 
 
-def draw_messages(sheet: Sheet, part: Spread, ring: RingPlaces, viewport: Viewport) -> list[Hotspot]:
+def draw_messages(
+    sheet: Sheet, part: Spread, ring: RingPlaces, viewport: Viewport, *, has_faint_trails: bool
+) -> list[Hotspot]:
     """Draw the trails on the blank cells of `sheet`. Return the cells that select a message, arrowheads first."""
-    trails = _find_trails(part, ring, viewport, min(_MAX_TRAILS, sheet.width * sheet.height // _CELLS_PER_TRAIL))
+    limit = min(_MAX_TRAILS, sheet.width * sheet.height // _CELLS_PER_TRAIL)
+    if is_crowded(part.members):
+        limit = min(limit, _MAX_TRAILS_IN_CROWD)
+    trails = _find_trails(part, ring, viewport, limit, has_faint_trails=has_faint_trails)
     top_first = trails[::-1]
     for drawn in sorted(top_first, key=lambda drawn: not drawn.trail.is_dropped):  # the first mark in a cell stays
         _draw_head(sheet, drawn)
@@ -96,13 +103,16 @@ def draw_steps(sheet: Sheet, ring: RingPlaces, steps: Sequence[PathStep]) -> Non
     _draw_strokes(sheet, [_Stroke(arrow, 0.0, 1.0, "chosen") for arrow in arrows])
 
 
-def _find_trails(part: Spread, ring: RingPlaces, viewport: Viewport, limit: int) -> list[_DrawnTrail]:
+def _find_trails(
+    part: Spread, ring: RingPlaces, viewport: Viewport, limit: int, *, has_faint_trails: bool
+) -> list[_DrawnTrail]:
     """Return up to `limit` faint trails, as many bright ones, and the whole way of the selected message."""
     infection_glow = part.fade_time or viewport.glow
     infections = _infections(part, part.now - infection_glow, limit)
     others = []
     if viewport.has_motion:
         infections += [message for message in part.messages if message.number in part.infecting]
+    if has_faint_trails:
         bright = {message.number for message in infections}
         since = part.now - viewport.glow
         others = [message for message in part.messages if message.due > since and message.number not in bright]

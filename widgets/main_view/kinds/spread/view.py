@@ -73,8 +73,8 @@ def draw(part: Spread, width: int, height: int, viewport: Viewport) -> Picture:
         return Picture(sheet.lines(), items)
     left = Sheet(min(ring_width, width), ring_height)
     right = Sheet(width - left.width - _GAP, ring_height)
-    _draw_ring_legend(sheet, ring.legend(part, left.width, ring_height, viewport))
-    items = ring.draw(left, part, viewport, shows_total=right.width < _MIN_CURVE_WIDTH)
+    items, legend = ring.draw(left, part, viewport, shows_total=right.width < _MIN_CURVE_WIDTH)
+    _draw_ring_legend(sheet, legend)
     sheet.paste(left, 0, 1)
     if right.width >= _MIN_CURVE_WIDTH:
         _draw_curve(right, part)
