@@ -32,6 +32,7 @@ OTHER_ROWS = 9  # of the main view, besides a row for each replica
 MAX_LANES = 8  # replicas in the sequence diagram
 MAX_MERGES = 24
 MAX_VALUE_LENGTH = 300  # characters; no pane is wider
+ROWS_WITH_DIAGRAM = 11  # besides a row and a lane for each replica
 MAX_LISTED = 8  # entries of a replica's metadata
 STATUS_RANK = 15  # below the headlines about recent key events and partitions
 
@@ -39,7 +40,7 @@ _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Return the main view: the values and the conflicts. Zoomed, it has the clocks, all merges and the messages."""
+    """Return the main view: the values and the conflicts. With room, it has clocks, merges and messages."""
     replicas = replicas_of(sim)
     rows = [
         ConvergenceRow(
@@ -59,11 +60,13 @@ def main_view(sim: Simulation) -> StageView:
         tuple(rows),
         tuple([_merge_view(sim, merge) for merge in reversed(merges)]),
     )
+    full = part, spacetime(sim, sim.present()[:MAX_LANES])
     return StageView(
         "Replicas",
         (replace(part, is_brief=True),),
-        height=OTHER_ROWS + len(rows),
-        zoomed_parts=(part, spacetime(sim, sim.present()[:MAX_LANES])),
+        height=(OTHER_ROWS + len(rows), ROWS_WITH_DIAGRAM + 2 * len(rows)),
+        zoomed_parts=full,
+        wide_parts=full,
     )
 
 

@@ -54,13 +54,14 @@ _STATUS_GLYPHS = {"loyal": "", "traitor": " ☠", "down": " ✕", "omission": " 
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Return the message tree. Zoomed, the view also has the sequence diagram."""
+    """Return the message tree. With room, the view also has the sequence diagram."""
     params = sim.params
     legend = " · ? = omission fault" if participating_generals(sim, "omission") else ""
     title = f"Message tree of {params.algorithm.upper()}({params.m}), {params.generals} generals{legend}"
     height = SMALL_TREE_ROWS if _is_small_tree(sim) else at_least(SMALL_TREE_ROWS)
     tree = message_tree(sim)
-    return StageView(title, (tree,), height=height, zoomed_parts=(tree, sequence_diagram(sim)))
+    full = tree, sequence_diagram(sim)
+    return StageView(title, (tree,), height=height, zoomed_parts=full, wide_parts=full if _is_small_tree(sim) else ())
 
 
 def sequence_diagram(sim: Simulation) -> SpaceTime:

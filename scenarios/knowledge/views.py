@@ -25,7 +25,7 @@ from scenarios.knowledge.peer import Peer
 from scenarios.knowledge.queries import impact
 from scenarios.knowledge.reasoner import Proof
 
-MAIN_VIEW_HEIGHT = 12
+MAIN_VIEW_HEIGHT = 12, 17  # the newest inference; the graph
 MAX_LANES = 12  # agents in the sequence diagram
 MAX_SHOWN = 150  # the newest stated facts, and as many inferred ones; their premises are added
 MAX_SUMMARY_LINES = 40
@@ -45,7 +45,7 @@ class _Origin(NamedTuple):
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Return the main view: the newest inference of the running agents. Zoomed, it has the graph and the messages."""
+    """Return the main view: the newest inference of the running agents. With room, it has the graph and messages."""
     known = census(sim)
     title = f"{plural(len(known.stated), 'fact')} stated, {len(known.inferred):,} inferred"
     running = sum([len(group.members) for group in groups(sim)])
@@ -56,6 +56,7 @@ def main_view(sim: Simulation) -> StageView:
         height=MAIN_VIEW_HEIGHT,
         zoomed_parts=(graph, spacetime(sim, sim.present()[:MAX_LANES])),
         zoomed_title="Knowledge graph",
+        wide_parts=(graph,),
     )
 
 

@@ -74,7 +74,8 @@ def _beliefs(sim: Simulation, group: Census) -> TextTable:
                 TableCell(((opinions.describe(), LEGEND[worst].tone),)),
             )
         )
-    legend = "  ".join([f"{cell.glyph} {cell.meaning}" for cell in BAR_CELLS])
+    drawn = "".join([text for row in rows for text, _ in row[2].pieces])
+    legend = "  ".join([f"{cell.glyph} {cell.meaning}" for cell in BAR_CELLS if cell.glyph in drawn])
     headings = "member", "truth", f"views:  {legend}"
     return TextTable("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
 

@@ -126,14 +126,16 @@ def node_style(sim: Simulation, agent: Agent) -> tuple[Tone, str]:
 
 
 def main_view(sim: Simulation) -> StageView:
-    """Build the main view: the owner and the lag of each partition. Zoomed, it has all offsets and the timeline."""
-    log = partitions(sim)
+    """Build the main view: the owner and the lag of each partition. With room, it has the timeline and offsets."""
+    log, timeline = partitions(sim), _timeline(sim)
+    brief = replace(log, outputs=(), is_brief=True)
     return StageView(
         "Each partition is a log with one reader",
-        (replace(log, outputs=(), is_brief=True),),
+        (brief,),
         height=HEADER_ROWS + len(log.strips),
-        zoomed_parts=(log, _timeline(sim)),
+        zoomed_parts=(log, timeline),
         zoomed_title=f"Partitions, {sim.params.assignor} assignor",
+        wide_parts=(brief, replace(timeline, spaced_lines=len(timeline.lines))),
     )
 
 

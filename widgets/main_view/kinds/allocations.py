@@ -9,6 +9,7 @@ from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, format_count, shorten
 from widgets.kit.viewport import Hotspot, Picture, Viewport
+from widgets.main_view.shared.legend import drawn_entries
 from widgets.main_view.shared.renderer import (
     Renderer,
     Width,
@@ -33,10 +34,8 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
     shown = part.rows[: max(0, height - 1)]
     hidden = len(part.rows) - len(shown) + part.others
     more = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
-    is_stuck = any(holder.is_down for row in shown for holder in row.holders)
-    stuck = [LegendEntry(_USED_BY_DEAD, "bad", "stuck")] if is_stuck else []
-    put_title(sheet, part.title, [*more, *stuck, LegendEntry(_FREE, "dim", "free")])
     if not shown:
+        put_title(sheet, part.title, more)
         sheet.put(0, 1, "none", "dim")
         return Picture(sheet.lines(), [])
     row_height = min(_MAX_ROW_HEIGHT, (height - 1) // len(shown))
@@ -59,6 +58,8 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
         if row.queue:
             x, queue_y = (left, y + 1) if row_height > 1 else (left + bar_width + text_width + 2, y)
             sheet.put_text(x, queue_y, clip(f"queue: {clean(row.queue)}", width - x), "warn")
+    legend = LegendEntry(_USED_BY_DEAD, "bad", "stuck"), LegendEntry(_FREE, "dim", "free")
+    put_title(sheet, part.title, [*more, *drawn_entries(legend, sheet)])
     return Picture(sheet.lines(), items)
 
 

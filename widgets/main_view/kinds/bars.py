@@ -62,16 +62,15 @@ def draw(part: Bars, width: int, height: int, viewport: Viewport) -> Picture:
         x = index // rows_per_column * (column_width + _COLUMN_GAP)
         y = 1 + index % rows_per_column
         name = clip(clean(row.name), name_width)
-        name_ink = f"@{row.agent}!" if row.agent >= 0 else row.tone
+        name_ink = "plain" if row.agent >= 0 else row.tone
         sheet.put(x, y, name, "chosen!" if row.name and row.name == viewport.selected else name_ink)
         if row.agent >= 0:
             items.append(Hotspot(y, x, cells(name), row.name))
         x += name_width + 1
         if bar_width >= _MIN_BAR_WIDTH:
             length = round(min(1.0, row.value / full_value) * bar_width) or int(row.value > 0)
-            plain_ink = f"@{row.agent}~1" if row.agent >= 0 else "blue~2"
             glyph = _GROWING_BAR if row.grows else _BAR
-            sheet.put(x, y, glyph * length, plain_ink if row.tone == "plain" else row.tone)
+            sheet.put(x, y, glyph * length, "blue~2" if row.tone == "plain" else row.tone)
             x += length + bool(length)
         sheet.put(x, y, clip(clean(row.text), room), row.tone if row.tone != "plain" else "title!")
         if with_remark:

@@ -22,7 +22,7 @@ from widgets.main_view.shared.renderer import (
 MIN_WIDTH = 26
 _HEADER_ROWS = 2  # the title and the column headings
 _MIN_MERGE_ROWS = 3  # the heading and one wrapped merge
-_PREFERRED_MERGE_ROWS = 6
+_PREFERRED_MERGE_ROWS = 4
 _MIN_ENTRY_WIDTH = 4  # so that the columns stay in place as the clocks grow
 _MARK_WIDTH = 2  # before the name of a replica: its health and a space
 _DIFFERS, _BEHIND, _CONFLICT = "≠", "▾", "!"
@@ -52,8 +52,8 @@ def draw(part: Convergence, width: int, height: int, viewport: Viewport) -> Pict
 
     if height - len(lines) > _PREFERRED_MERGE_ROWS:
         lines.append([])
-    merges = [merge for merge in part.merges if merge.is_conflict or not part.is_brief]
-    lines.append(clip_line(_merges_heading(part), width))
+    merges = _listed_merges(part, height - len(lines) - 1, viewport.selected)
+    lines.append(clip_line(_merges_heading(part, merges), width))
     if not merges:
         lines.append([(clip("none recently" if part.merges else "none yet", width), "dim")])
     time_width = max([len(_time(merge)) for merge in merges], default=0)
@@ -66,17 +66,30 @@ def draw(part: Convergence, width: int, height: int, viewport: Viewport) -> Pict
     return Picture(lines[:height], [item for item in items if item.y < height])
 
 
+def _listed_merges(part: Convergence, room: int, selected: str) -> list[ConvergenceMerge]:
+    """Return the newest merges for `room` rows. The selected one and the newest conflict are always among them."""
+    merges = [merge for merge in part.merges if merge.is_conflict or not part.is_brief]
+    conflict = next((merge for merge in merges if merge.is_conflict), None)
+    listed = sorted(merges, key=lambda merge: (merge.key != selected, merge is not conflict))[: max(1, room)]
+    return [merge for merge in merges if merge in listed]
+
+
 def _legend(part: Convergence, hidden: int) -> list[LegendEntry]:
-    more = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
-    differs = [LegendEntry(_DIFFERS, "warn", f"differs from {row.name}") for row in part.rows[:1]]
-    behind = [] if part.is_brief else [LegendEntry(_BEHIND, "warn", "lacks updates")]
-    return [*more, *differs, *behind]
+    entries = [LegendEntry(glyphs.OMITTED, "dim", f"{format_count(hidden)} more")] if hidden else []
+    if any(row.differs for row in part.rows):
+        entries.append(LegendEntry(_DIFFERS, "warn", f"differs from {part.rows[0].name}"))
+    if not part.is_brief and len({row.clock for row in part.rows}) > 1:
+        entries.append(LegendEntry(_BEHIND, "warn", "lacks updates"))
+    return entries
 
 
-def _merges_heading(part: Convergence) -> Line:
+def _merges_heading(part: Convergence, merges: list[ConvergenceMerge]) -> Line:
     if part.is_brief:
         return [("Resolved conflicts, newest first", "title!")]
-    return [("Merges of concurrent updates", "title!"), (f"  {_CONFLICT}", "warn!"), (" conflict", "dim")]
+    heading: Line = [("Merges of concurrent updates", "title!")]
+    if any(merge.is_conflict for merge in merges):
+        heading += [(f"  {_CONFLICT}", "warn!"), (" conflict", "dim")]
+    return heading
 
 
 def _time(merge: ConvergenceMerge) -> str:
@@ -98,10 +111,10 @@ def _draw_replicas(sheet: Sheet, part: Convergence, rows: tuple[ConvergenceRow, 
 
     sheet.put(0, 1, heading, "dim")
     for column, name in enumerate(map(clean, part.origins[:columns])):
-        sheet.put_text(left + (column + 1) * entry_width - 1 - cells(name), 1, name, f"@{column}")
+        sheet.put_text(left + (column + 1) * entry_width - 1 - cells(name), 1, name, "dim")
     sheet.put(value_x + 2, 1, "value", "dim")
     for y, row in enumerate(rows, _HEADER_ROWS):
-        sheet.put_text(_MARK_WIDTH, y, clean(row.name), f"@{row.agent}!")
+        sheet.put_text(_MARK_WIDTH, y, clean(row.name), "plain")
         if row.health != Health.UP:
             sheet.put(0, y, glyphs.HEALTH[row.health], glyphs.HEALTH_TONE[row.health])
         for column, count in enumerate(row.clock[:columns]):
@@ -118,10 +131,10 @@ def _merge_lines(merge: ConvergenceMerge, time_width: int, width: int, *, is_mar
     mark = _CONFLICT if is_marked else " "
     line: Line = [(_time(merge).rjust(time_width), "dim"), (f" {mark} ", "warn!")]
     indent = line_cells(line)
-    for index, (name, agent, text) in enumerate(merge.updates):
+    for index, (name, _, text) in enumerate(merge.updates):
         if index:
             line.append((" and ", "dim"))
-        line += [(clean(name), f"@{agent}"), (f" {clean(text)}", "plain")]
+        line += [(f"{clean(name)} {clean(text)}", "plain")]
     outcome = f" → {clean(merge.outcome)}", "accent" if merge.is_conflict else "dim"
     if line_cells(line) + cells(outcome[0]) <= width:
         return [[*line, outcome]]

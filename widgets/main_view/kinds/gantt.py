@@ -11,6 +11,7 @@ from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, format_count, shorten
 from widgets.kit.viewport import Hotspot, Picture, Viewport
+from widgets.main_view.shared.legend import drawn_entries
 from widgets.main_view.shared.numbering import put_numbers
 from widgets.main_view.shared.renderer import (
     Height,
@@ -60,7 +61,6 @@ def draw(part: Gantt, width: int, height: int, viewport: Viewport) -> Picture:
         return Picture(sheet.lines(), [])
     span = max(1, part.end - part.start)
     axis = LinearAxis(part.start, span, axis_width, left, (part.now - part.start) * axis_width // span)
-    put_title(sheet, part.title, _LEGEND)
     draw_axis(sheet, axis, 1)
     rows = _visible_rows(part, room, viewport.selected)
     hidden = part.more + len(part.rows) - len(rows)
@@ -74,6 +74,7 @@ def draw(part: Gantt, width: int, height: int, viewport: Viewport) -> Picture:
         items += _draw_row(sheet, row, y, row_height, axis, viewport.selected)
         y += row_height if row.has_bars else 1
     _draw_now(sheet, part, axis, y)
+    put_title(sheet, part.title, drawn_entries(_LEGEND, sheet))
     if hidden:
         sheet.put(0, y, f"{OMITTED} {format_count(hidden)} more", "dim")
     steps = [(number, axis.column(cause.time), cause.way[-1]) for number, cause in viewport.numbered]

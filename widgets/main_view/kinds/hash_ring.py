@@ -14,6 +14,7 @@ from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Dots, Sheet
 from widgets.kit.text import cells, clean, clip, format_count, shorten
 from widgets.kit.viewport import Hotspot, Picture, Viewport
+from widgets.main_view.shared.legend import drawn_entries
 from widgets.main_view.shared.renderer import (
     Height,
     Primary,
@@ -60,7 +61,7 @@ def draw(part: HashRing, width: int, height: int, viewport: Viewport) -> Picture
         left = ring_width + 1
     items = _draw_table(sheet, part, left, viewport.selected)
     ring_legend = [LegendEntry(_TOKEN, "plain", "node"), LegendEntry(_KEY, "plain", "key")] if left else []
-    put_title(sheet, part.title, [*_MARKS.values(), *ring_legend])
+    put_title(sheet, part.title, drawn_entries([*_MARKS.values(), *ring_legend], sheet))
     return Picture(sheet.lines(), items)
 
 

@@ -90,12 +90,9 @@ def draw(part: Journeys, width: int, height: int, viewport: Viewport) -> Picture
         marks += _journey_labels(journey, scale, part.now, y, y + receiver_offset, is_selected=is_selected)
         if is_selected:
             marks += _cause_numbers(journey, scale, viewport, y, y + receiver_offset)
-        for row, name, ink in (
-            (y, journey.sender, "title"),
-            (y + receiver_offset, journey.receiver, "plain"),
-        ):
+        for row, name in ((y, journey.sender), (y + receiver_offset, journey.receiver)):
             is_highlighted = is_selected or name == viewport.selected
-            sheet.put(0, top + row, clip(clean(name), left - 1), "chosen!" if is_highlighted else ink)
+            sheet.put(0, top + row, clip(clean(name), left - 1), "chosen!" if is_highlighted else "plain")
         sheet.put(width - outcome_width, top + y, clip(journey.outcome, outcome_width), f"{journey.tone}!")
         sheet.put(width - outcome_width, top + y + 1, _shorten_reason(journey.why, outcome_width), "dim")
         items.append(Hotspot(top + y, 0, left - 1, journey.key))

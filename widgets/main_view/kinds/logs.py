@@ -2,7 +2,7 @@
 
 An entry is solid if its server knows that it is committed, and otherwise has only an outline. A restarted server has
 lost its commitIndex, so it may outline committed entries (Raft paper, §5.4). The election timers are bars in a column
-before the logs. Where the rows touch, brackets replace the solid tiles, which would merge into columns.
+before the logs. Where the rows touch, every other one is darker, so that the solid tiles do not merge into columns.
 """
 
 from __future__ import annotations
@@ -31,9 +31,8 @@ EDGE = "░"
 CROWN = "♛"
 MATCH_INDEX = "▴"
 WIDE_TILE_WIDTHS = (6, 4)  # used while all entries fit
-COMMITTED_TEXTS = ("committed entry of term 1", "committed")
-SOLID_LEGEND, BRACKETS_LEGEND = (" 1 ", "plain/reverse", COMMITTED_TEXTS), ("[1]", "plain!", COMMITTED_TEXTS)
 LEGEND = (
+    (" 1 ", "plain/reverse", ("committed entry of term 1", "committed")),
     (f"{EDGE}1{EDGE}", "plain", ("not known to be committed", "unconfirmed")),
     (MATCH_INDEX, "accent!", ("matchIndex", "matchIndex")),
 )
@@ -71,9 +70,10 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
     shown = (width - left) // pitch
     first = max(oldest, last - shown + 1 - viewport.back, 1)
     leaders = dict(part.leaders)
-    _draw_legend(sheet, part, has_timers=bool(timer_width), is_solid=row_height > 1)
+    _draw_legend(sheet, part, has_timers=bool(timer_width))
     for position, row in enumerate(rows):
         y = 1 + row_height * position
+        is_darker = row_height == 1 and position % 2 == 1
         _draw_name(sheet, row, y, viewport)
         _draw_note(sheet, row, indent, y + row_height - 1, note_width)
         items.append(Hotspot(y, 2, min(len(row.name), name_width), row.name))
@@ -85,7 +85,7 @@ def draw(part: Logs, width: int, height: int, viewport: Viewport) -> Picture:
             x = left + pitch * (index - first)
             key = f"entry {index}"
             _draw_entry(
-                sheet, row, index, x, y, pitch, leaders, is_selected=key == viewport.selected, is_solid=row_height > 1
+                sheet, row, index, x, y, pitch, leaders, is_selected=key == viewport.selected, is_darker=is_darker
             )
             items.append(Hotspot(y, x, pitch - 1, key))
         if first > 1 and row.first + len(row.terms) <= first:
@@ -120,12 +120,12 @@ def _visible_rows(part: Logs, room: int, selected: str) -> list[LogRow]:
     return [row for row in part.rows if row.id in visible]
 
 
-def _draw_legend(sheet: Sheet, part: Logs, *, has_timers: bool, is_solid: bool) -> None:
+def _draw_legend(sheet: Sheet, part: Logs, *, has_timers: bool) -> None:
     """Draw the legend, or the banner of a membership change while one is in progress."""
     if part.banner:
         sheet.put(0, 0, clip(clean(part.banner), sheet.width), "warn!")
         return
-    legend = [*[TIMER_LEGEND] * has_timers, SOLID_LEGEND if is_solid else BRACKETS_LEGEND, *LEGEND]
+    legend = [*[TIMER_LEGEND] * has_timers, *LEGEND]
     if any(row.signs for row in part.rows):
         legend.insert(-1, MEMBERSHIP_LEGEND)  # before matchIndex, which gives way if the line is full
     if side := min([row.side for row in part.rows if row.side], default=""):
@@ -173,7 +173,7 @@ def _draw_entry(
     leaders: dict[int, int],
     *,
     is_selected: bool,
-    is_solid: bool,
+    is_darker: bool,
 ) -> None:
     """Draw one entry in the colour of its term's leader."""
     if index < row.first:  # compacted into a snapshot
@@ -184,13 +184,12 @@ def _draw_entry(
     colour = f"@{leaders[term]}" if term in leaders else "plain"
     text = sign or str(term)
     tile_width = pitch - 1
-    is_committed = index <= row.committed
-    if is_committed and is_solid:
-        sheet.put(x, y, text.center(tile_width), "chosen!/reverse" if is_selected else f"{colour}/reverse")
+    if index <= row.committed:
+        ink = f"{colour}{'~1' if is_darker else ''}/reverse"
+        sheet.put(x, y, text.center(tile_width), "chosen!/reverse" if is_selected else ink)
     else:
-        left, right = ("[", "]") if is_committed else (EDGE, EDGE)
-        text = f"{left}{text}" if tile_width <= len(text) + 1 else f"{left}{text.center(tile_width - 2)}{right}"
-        sheet.put(x, y, text[:tile_width], "chosen!" if is_selected else colour + "!" * is_committed)
+        text = f"{EDGE}{text}" if tile_width <= len(text) + 1 else f"{EDGE}{text.center(tile_width - 2)}{EDGE}"
+        sheet.put(x, y, text[:tile_width], "chosen!" if is_selected else colour)
 
 
 def _draw_axis(sheet: Sheet, first: int, last: int, left: int, pitch: int, y: int, others: int) -> None:

@@ -7,7 +7,7 @@ Very many partitions are drawn as rows of short tiles.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec.structs import replace
 
@@ -18,15 +18,21 @@ from widgets.kit.glyphs import CROWN, HEALTH, HEALTH_TONE, LOST
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import Line, cells, clean, clip, line_cells, shorten
 from widgets.kit.viewport import Hotspot, Picture, Viewport
+from widgets.main_view.shared.pictures import GAP
 from widgets.main_view.shared.renderer import (
     Height,
+    Parts,
     Primary,
     Renderer,
     Width,
     leave_spare_lines,
 )
 
+if TYPE_CHECKING:
+    from widgets.main_view.layout import MainViewLayout
+
 MIN_WIDTH = 24
+BRIEF_WIDTH = 62  # beside another part
 HEADER_ROWS = 2  # the legend and the column headings
 COLUMN_GAP = 2
 MIN_COLUMN_WIDTH = 20  # narrower columns are replaced by tiles
@@ -51,9 +57,9 @@ LEGEND = (
     (WAITING, "waiting"),
     (UNREPLICATED, "unreplicated"),
     (CROWN, "leader"),
-    (OUT_OF_SYNC, "out of sync"),
 )
-BRIEF_LEGEND = ((COMMITTED, "committed"), (WAITING, "not committed yet (lag)"))
+OUT_OF_SYNC_LEGEND = OUT_OF_SYNC, "out of sync"
+BRIEF_LEGEND = ((COMMITTED, "committed"), (WAITING, "not yet (lag)"))
 
 
 class _Fields(NamedTuple):
@@ -80,7 +86,7 @@ def draw(part: Partitions, width: int, height: int, viewport: Viewport) -> Pictu
     rows = height - HEADER_ROWS
     if rows < 1 or not part.strips:
         return Picture(sheet.lines(), [])
-    _draw_legend(sheet, BRIEF_LEGEND if part.is_brief else LEGEND)
+    _draw_legend(sheet, _legend(part))
     if part.is_brief:
         part = replace(part, strips=tuple(map(_brief_strip, part.strips)))
     status = clean(part.status)
@@ -193,6 +199,13 @@ def _records_per_cell(strips: Sequence[PartitionStrip], width: int) -> int:
     """Return the smallest power of two at which the largest lag fits into `width` cells."""
     lag = max([strip.end - strip.committed for strip in strips])
     return 1 << max(0, ceil_div(lag, max(1, width)) - 1).bit_length()
+
+
+def _legend(part: Partitions) -> Sequence[tuple[str, str]]:
+    if part.is_brief:
+        return BRIEF_LEGEND
+    is_in_sync = all(replica.is_in_sync for strip in (*part.strips, *part.outputs) for replica in strip.replicas)
+    return LEGEND if is_in_sync else (*LEGEND, OUT_OF_SYNC_LEGEND)
 
 
 def _draw_legend(sheet: Sheet, legend: Sequence[tuple[str, str]]) -> None:
@@ -333,10 +346,18 @@ def _replicas(strip: PartitionStrip) -> Line:
     return pieces
 
 
+def _arrange(layout: MainViewLayout, part: Partitions, others: Parts, height: int) -> Picture | None:
+    """In a wide pane, draw the last part beside the brief strips, which need only some of the width."""
+    sidebar_width = layout.width - BRIEF_WIDTH - GAP
+    if not part.is_brief or not others or sidebar_width < layout.min_width(others[-1]):
+        return None
+    return layout.with_sidebar(part, others[-1], sidebar_width, height)
+
+
 RENDERER = Renderer(
     Partitions,
     draw,
     Width(MIN_WIDTH),
     height=Height(preferred=natural_height),
-    primary=Primary(spans_width=True, room_below=leave_spare_lines),
+    primary=Primary(arrange=_arrange, spans_width=True, room_below=leave_spare_lines),
 )

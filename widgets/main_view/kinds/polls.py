@@ -61,7 +61,7 @@ def draw(part: Polls, width: int, height: int, viewport: Viewport) -> Picture:
             group = poll.group
             sheet.put(0, y, clean(group), "chosen!" if group == viewport.selected else "title!")
             items.append(Hotspot(y, 0, cells(clean(group)), group))
-        sheet.put(group_width + _GAP, y, clean(poll.name), f"@{poll.agent}!" if poll.agent >= 0 else "title!")
+        sheet.put(group_width + _GAP, y, clean(poll.name), "plain" if poll.agent >= 0 else "title!")
         x = left + _draw_votes(sheet, part, poll, left, y, voter_width) + _GAP
         sheet.put(x, y, clip(clean(poll.words), width - x), f"{poll.tone}!" if poll.tone == "good" else poll.tone)
     return Picture(sheet.lines(), items, hidden > 0)
@@ -99,10 +99,10 @@ def _draw_votes(sheet: Sheet, part: Polls, poll: Poll, x: int, y: int, voter_wid
 
 
 def _draw_legend(sheet: Sheet, legend_cells: Sequence[MatrixCell], votes: bytes, title_width: int) -> None:
-    """Draw the legend. If it does not fit, prefer the entries in `votes`, and later ones, which are harder to guess."""
+    """Draw the legend of `votes`. If it does not fit, prefer the later entries, which are harder to guess."""
     entries: dict[int, Line] = {}
     room = sheet.width - title_width - 1 if title_width else sheet.width + _GAP  # the first gap may be cut off
-    for index in sorted(range(len(legend_cells)), key=lambda index: (index not in votes, -index)):
+    for index in reversed([index for index in range(len(legend_cells)) if index in votes]):
         entry: Line = [
             ("  ", "plain"),
             (legend_cells[index].glyph, legend_cells[index].tone),

@@ -203,8 +203,7 @@ def _row_fields(row: TreeRow, mark_gap: str, *, is_brief: bool = False) -> list[
     handle = " "
     if _has_children(node):
         handle = OPEN if row.is_open else CLOSED
-    name, blank, rest = clean(node.label).partition(" ")
-    label = [(name, "title" if node.agent >= 0 else "plain"), (blank + rest, "plain")]
+    label = [(clean(node.label), "plain")]
     marks: Line = [(mark.glyph + mark_gap, mark.tone) for mark in node.marks]
     if len(marks) > _MAX_MARKS:
         marks = [(f"{glyph}{format_count(count)} ", tone) for (glyph, tone), count in sorted(Counter(marks).items())]

@@ -15,6 +15,7 @@ MainViewHeight = int | Sequence[int] | Literal["low", "usual", "high", "tall"]
 """The rows that a main view needs, or several heights that it can fill. Each of the words selects the default."""
 MAX_HEIGHT = 200
 LARGE_ROWS, LARGE_CELLS = 19, 2400  # a pane with both shows what a smaller one shows only while it is zoomed
+WIDE_COLUMNS = 110
 ROWS_FOR_LARGE_PARTS = 8  # beyond the greatest `height`
 
 
@@ -39,6 +40,7 @@ class StageView(Struct, frozen=True):
     zoomed_title: str = ""  # the title above `zoomed_parts`; default: `title`
     draws_messages: bool = False  # if true, a small Messages pane has only lanes, and no picture
     large_parts: tuple[MainViewPart, ...] = ()  # they replace `parts` in a large pane; default: `zoomed_parts`
+    wide_parts: tuple[MainViewPart, ...] = ()  # if there are any, they replace `parts` in a wide pane that is not large
 
     def zoomed(self) -> StageView:
         """Return the view for a zoomed pane."""
@@ -47,14 +49,15 @@ class StageView(Struct, frozen=True):
     def for_pane(self, width: int, height: int) -> StageView:
         """Return the view for a pane that is not zoomed, and has `height` rows of `width` cells."""
         if height < LARGE_ROWS or width * height < LARGE_CELLS:
-            return self
+            is_wide = self.wide_parts and width >= WIDE_COLUMNS
+            return self._with_parts(self.wide_parts, self.title) if is_wide else self
         if not self.large_parts:
             return self.zoomed()
         has_room = height >= max(self.useful_heights(), default=0) + ROWS_FOR_LARGE_PARTS
         return self._with_parts(self.large_parts, self.title) if has_room else self
 
     def _with_parts(self, parts: tuple[MainViewPart, ...], title: str) -> StageView:
-        return replace(self, title=title, parts=parts, zoomed_parts=(), large_parts=())
+        return replace(self, title=title, parts=parts, zoomed_parts=(), large_parts=(), wide_parts=())
 
     def useful_heights(self) -> tuple[int, ...]:
         """Return the heights that `height` names, in ascending order; none for the default.

@@ -33,9 +33,7 @@ class _BidRow(NamedTuple):
 
 def agent_label(agent: int, name: str) -> tuple[str, str]:
     """Return the (text, ink) of an agent's name. A negative id means that the agent is unknown."""
-    if agent < 0:
-        return clean(name) or "unknown", "plain"
-    return clean(name) or f"agent {agent}", f"@{agent}"
+    return clean(name) or ("unknown" if agent < 0 else f"agent {agent}"), "plain"
 
 
 def draw_bids(task: BoardTask, unit: str, width: int, height: int, max_bar_width: int) -> list[Line]:

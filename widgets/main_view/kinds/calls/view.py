@@ -122,7 +122,7 @@ def _fields(
     duration = "" if row.status == "sent" else brief_duration((now if row.end is None else row.end) - row.start)
     return [
         [gutter, (fit(_start_of(row, columns.places), columns.start - 1, "right"), "dim")],
-        [(shorten(clean(row.caller), columns.caller), f"@{row.agent}" if row.agent >= 0 else "plain")],
+        [(shorten(clean(row.caller), columns.caller), "plain")],
         _call_field(row, guides, columns.call),
         [(f"{glyph} {_outcome_of(row)}", tone)],
         [(fit(duration, columns.time, "right"), "dim" if row.end is None else "plain")],

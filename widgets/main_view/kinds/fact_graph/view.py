@@ -35,10 +35,10 @@ _MAX_LIST_WIDTH = 44
 _FULL_WIDTH = 110  # of the graph and the list; another part may have the rest of a wide pane
 _MIN_SIDEBAR_WIDTH = 50
 _MAX_NEW_EDGES = 6  # the graph shows this many of the new inferences; the list has them all
-_LEGEND: list[Line] = [
-    [(f"  {NEW_MARK}", NEW_INK), (" new", "dim")],
-    [(f"  {NO}", "bad"), (" overruled", "dim")],
-]
+_LEGEND: dict[str, Line] = {
+    "new": [(f"  {NEW_MARK}", NEW_INK), (" new", "dim")],
+    "overruled": [(f"  {NO}", "bad"), (" overruled", "dim")],
+}
 
 
 def owner_of(part: FactGraph, key: str) -> int | None:
@@ -91,7 +91,9 @@ def _draw_graph(part: FactGraph, width: int, height: int, selected: GraphFact | 
     centred = _first_row(rows, room, focus)
     starts = [y for y in paths.root_rows if focus - room < y <= focus]  # so that no tree is cut at the top
     top = min(starts, key=lambda y: (y > centred, abs(y - centred)), default=centred)
-    lines = [append_fitting([(clean(part.title), "title!")], _LEGEND, width), *paths.lines[top : top + room]]
+    statuses = {edge.fact.status for edge in paths.edges if top <= edge.y < top + room}
+    legend = [entry for status, entry in _LEGEND.items() if status in statuses]
+    lines = [append_fitting([(clean(part.title), "title!")], legend, width), *paths.lines[top : top + room]]
     if rows > room:
         hidden = {"above": top, "below": max(0, rows - top - room)}
         counts = ", ".join([f"{count} {side}" for side, count in hidden.items() if count])
@@ -159,7 +161,7 @@ def _draw_proof(part: FactGraph, root: GraphFact, width: int, height: int, viewp
             (f" {row.guides}", "dim"),
             (fit(row.label, label_width - len(row.guides)), "accent" if fact.is_inferred else "plain"),
         ]
-        remarks: list[Line] = [[(f"  by {clean(fact.origin)}", f"@{fact.agent}")]]
+        remarks: list[Line] = [[(f"  by {clean(fact.origin)}", "plain")]]
         if fact.is_inferred:
             remarks = [[(f"  {clean(fact.origin)} rule", "dim")]]
         remarks.append([(f", confidence {fact.confidence:g}", "dim")])

@@ -16,6 +16,7 @@ from widgets.kit.viewport import Hotspot, Picture, Viewport
 from widgets.main_view.kinds.graph import layout as graph_layout
 from widgets.main_view.kinds.graph.layout import GraphLayout, Shape
 from widgets.main_view.kinds.graph.routing import DOWN, LEFT, RIGHT, UP, Box, GraphLink, opposite
+from widgets.main_view.shared.legend import drawn_entries
 from widgets.main_view.shared.renderer import (
     MIN_PRIMARY_HEIGHT,
     Height,
@@ -37,10 +38,8 @@ GRAPH_LEGEND = (
     LegendEntry("5╮", "dim", "5 visits"),
 )
 UNREACHED_LEGEND = (LegendEntry("┈▷", "dim", "never reached"),)
-TOKEN_LEGEND = (
-    LegendEntry(f"{TOKEN_GLYPHS['running']}3", "plain", "execution 3 is running"),
-    *(LegendEntry(glyph, "plain", status) for status, glyph in TOKEN_GLYPHS.items() if status != "running"),
-)
+RUNNING_LEGEND = LegendEntry(f"{TOKEN_GLYPHS['running']}3", "plain", "execution 3 is running")
+STATUS_LEGEND = [LegendEntry(glyph, "plain", status) for status, glyph in TOKEN_GLYPHS.items() if status != "running"]
 _HEADING_ROWS = 2  # the title with the legend of the graph, and the legend of the executions
 
 _ARROWHEADS = {RIGHT: "▶", DOWN: "▼", LEFT: "◀", UP: "▲"}
@@ -89,7 +88,7 @@ def draw(part: StateGraph, width: int, height: int, viewport: Viewport) -> Pictu
     has_unreached = any(node.is_unreached for node in part.nodes) or any(edge.is_unreached for edge in part.edges)
     legend = (*UNREACHED_LEGEND, *GRAPH_LEGEND) if has_unreached else GRAPH_LEGEND
     put_title(heading, f"{part.title}: {total - hidden} of {total:,} states" if hidden else part.title, legend)
-    put_legend(heading, TOKEN_LEGEND, 1, 0, width)
+    put_legend(heading, [*drawn_entries(STATUS_LEGEND, sheet, top=0), RUNNING_LEGEND], 1, 0, width)
     return Picture([clip_line(line, width) for line in (*heading.lines(), *sheet.lines())], items)
 
 

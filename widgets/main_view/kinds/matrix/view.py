@@ -8,7 +8,7 @@ from math import ceil
 from typing import NamedTuple
 
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import Matrix
+from engine.base.viewdata.main_view import Matrix, MatrixCell
 from widgets.kit.glyphs import OMITTED, SHADES, shade
 from widgets.kit.text import Line, cells, clean, clip, fit, line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Hotspot, Picture, Viewport
@@ -61,7 +61,8 @@ def draw(matrix: Matrix, width: int, height: int, viewport: Viewport = DEFAULT_V
     has_notes = bool(matrix.column_notes)
     lines = max(1, height - top - 1 - has_notes)
     grid = _choose_grid(matrix, width, lines, viewport.back)
-    legend = _legend(matrix, is_shaded=grid.agents_per_cell > 1)
+    present = [cell for value, cell in enumerate(matrix.legend) if any(value in row for row in matrix.cells)]
+    legend = _shades_legend(matrix) if grid.agents_per_cell > 1 else _legend(present)
     head: Line = [(clean(matrix.title), "title!"), ("   ", "plain")]
     result: list[Line] = [[*head, *legend]] if top == 1 else [head, legend]
     name_width = _name_width(matrix)
@@ -79,16 +80,18 @@ def draw(matrix: Matrix, width: int, height: int, viewport: Viewport = DEFAULT_V
 
 
 def _title_line(matrix: Matrix) -> Line:
-    return [(clean(matrix.title), "title!"), ("   ", "plain"), *_legend(matrix, is_shaded=False)]
+    return [(clean(matrix.title), "title!"), ("   ", "plain"), *_legend(matrix.legend)]
 
 
-def _legend(matrix: Matrix, *, is_shaded: bool) -> Line:
-    if is_shaded:
-        counted = [matrix.legend[number] for number in sorted(_counted_values(matrix))]
-        meanings = ", ".join(dict.fromkeys(clean(cell.meaning) for cell in counted))
-        return [(SHADES, counted[-1].tone if counted else "dim"), (f" 0–100%: {meanings}", "dim")]
+def _shades_legend(matrix: Matrix) -> Line:
+    counted = [matrix.legend[number] for number in sorted(_counted_values(matrix))]
+    meanings = ", ".join(dict.fromkeys(clean(cell.meaning) for cell in counted))
+    return [(SHADES, counted[-1].tone if counted else "dim"), (f" 0–100%: {meanings}", "dim")]
+
+
+def _legend(entries: Sequence[MatrixCell]) -> Line:
     line: Line = []
-    for cell in dict.fromkeys(matrix.legend):  # skip duplicate entries
+    for cell in dict.fromkeys(entries):  # skip duplicate entries
         line.append((f"{'  ' if line else ''}{clean(cell.glyph)[:1]} ", cell.tone))
         line.append((clean(cell.meaning), "dim"))
     return line
