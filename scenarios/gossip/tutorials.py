@@ -92,7 +92,7 @@ FIRST = Experiment(
         ),
         Step(
             goal="crash an agent",
-            text="a-01 is selected, in yellow. Open the list of actions, and choose Crash. The list shows each key.",
+            text="a-01 is selected. Open the list of actions, and choose Crash. The list shows each key.",
             when="crash",
             seen=(
                 "{who} is down. Its peers get no answer, and pick another next time. Outside a tutorial, backspace "
@@ -457,7 +457,7 @@ CRASH = Experiment(
             select="a-01",
             ask=Question(
                 text="Will the other 40 all hear it?",
-                answers={"yes, a little later": "coverage >= 100%", "no: too many are down": "coverage < 100%"},
+                answers={"yes, but later": "coverage >= 100%", "no: too many are down": "coverage < 100%"},
             ),
             accepts="rumour a-01 *",
         ),

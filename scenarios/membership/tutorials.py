@@ -163,7 +163,7 @@ DRAIN = Experiment(
                 "Do requests fail when it crashes?", {"yes": "failed_requests > 0", "no": "failed_requests = 0"}
             ),
             when="declared-dead",
-            seen="No. The clients had stopped calling m3 before it crashed. The prediction was correct.",
+            seen="No. The clients had stopped calling m3 before it crashed. Its slow replies had warned of that.",
         ),
     ),
     then="With drain=0, clients call m3 until it is suspected.",

@@ -45,8 +45,8 @@ CRASH = Experiment(
             text="After 1 s, clients retransmit to all replicas. The backups then wait 1 s for r0. Watch the timers.",
             when="new-view",
             seen=(
-                "{who} took over after {took}. Each primary's turn is called a view, and 3 of 4 replicas voted to end "
-                "view 0."
+                "{who} took over after {took}, when 3 of 4 replicas voted to end view 0, r0's turn. The primary of "
+                "view v is replica v mod n."
             ),
             ask=Question(
                 text="Which replica becomes primary?",

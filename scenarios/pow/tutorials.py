@@ -37,14 +37,14 @@ FORK = Experiment(
             text="Each miner builds on the block that it received first.",
             when="reorg",
             seen=(
-                "A new block made one branch longer, so {who} switched to it. This is a reorg. The other block is now "
-                "stale."
+                "A new block made one branch longer, so {who} switched to it: a reorg. The other block is stale. Which "
+                "was found first does not count."
             ),
             ask=Question(
-                text="What decides which block stays?",
+                text="What ends the fork?",
                 answers={
-                    "where the next block goes": "reorgs > 0",
-                    "which was found first": "reorgs = 0",
+                    "the next block": "reorgs > 0",
+                    "a vote of the miners": "reorgs = 0",
                     "nothing: both stay": "stale_rate = 0%",
                 },
             ),
@@ -122,15 +122,15 @@ PARTITION = Experiment(
             text="The two sides exchange their blocks.",
             when="max_reorg_depth >= 2 and one-chain holds",
             seen=(
-                "The longer branch won. The other side reverted {max_reorg_depth}, whose transactions must be mined "
-                "again."
+                "The longer branch won; the next block breaks a tie. The other side reverted {max_reorg_depth}, whose "
+                "transactions must be mined again."
             ),
             ask=Question(
                 text="Which branch will survive?",
                 answers={
                     "both, merged": "max_reorg_depth < 2",
                     "neither": "height < 3",
-                    "the longer one": "max_reorg_depth >= 2",
+                    "the one that gets longer": "max_reorg_depth >= 2",
                 },
             ),
         ),
