@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from app.runs.live.tutorials.bookmark import load_bookmark
 from app.runs.live.tutorials.progress import completed_tutorials
 from app.ui.screens.menu.course import ChapterProgress, course_progress, is_completed, progress_mark
-from app.ui.screens.menu.entries import MenuEntry, Piece, Section, matches
+from app.ui.screens.menu.entries import MenuEntry, Section, matches
 from app.ui.screens.menu.launchers import DemoLauncher, ExperimentLauncher
 from app.ui.screens.menu.scenarios_tab import catalog_in_menu_order
 from engine.base.plural import plural
@@ -99,24 +99,25 @@ def _chapter_entry(number: int, progress: ChapterProgress) -> MenuEntry:
         summary=(f"Tutorial {position}: {tutorial.title}",),
         hints=(("menu.go-on", _start_label(chapter.scenario, tutorial)), ("menu.tutorials", "All tutorials")),
         prefix=(mark, (f" {number:2}", "dim")),
-        note=_completed_fraction(progress.completed, len(chapter.tutorials)),
+        note=(f"{progress.completed}/{len(chapter.tutorials)}", "good" if progress.completed else "dim"),
         is_suggested=progress.is_current,
     )
 
 
 def _scenario_entry(item: CatalogItem, completed: Collection[str]) -> MenuEntry:
-    experiments = find(item.name).experiments
-    done = sum(is_completed(item.name, experiment.name, completed) for experiment in experiments)
+    """Return a scenario's entry. It has no fraction, which would compete with that of its chapter."""
+    tutorials = [experiment for experiment in find(item.name).experiments if experiment.steps]
+    done = sum(is_completed(item.name, tutorial.name, completed) for tutorial in tutorials)
     return MenuEntry(
         key=item.name,
         label=item.title,
         launcher=DemoLauncher(item.name),
         title=item.title,
-        subtitle=f"{done} of {len(experiments)} completed",
+        subtitle=f"{done} of {len(tutorials)} completed",
         summary=(item.summary,),
         hints=(("menu.go-on", "List tutorials"), ("menu.experiments", "List experiments")),
-        prefix=(progress_mark(completed=done == len(experiments)),),
-        note=_completed_fraction(done, len(experiments)),
+        prefix=(progress_mark(completed=done == len(tutorials)),),
+        note=(plural(len(tutorials), "tutorial"), "dim"),
         opens_tutorials=True,
     )
 
@@ -158,7 +159,3 @@ def _start_label(scenario: str, experiment: Experiment) -> str:
     if saved is None:
         return f"Start tutorial ({plural(len(experiment.steps), 'step')})"
     return f"Resume at step {saved.step + 1} of {len(experiment.steps)}"
-
-
-def _completed_fraction(completed: int, total: int) -> Piece:
-    return f"{completed}/{total}", "good" if completed else "dim"

@@ -8,6 +8,7 @@ import pytest
 
 from app.runs.live.tutorials.progress import completed_tutorials, mark_completed
 from app.ui.screens.menu.course import course_progress
+from app.ui.screens.menu.tutorials_tab import CourseSource
 from scenarios.course import COURSE, Chapter
 from scenarios.registry import find, names
 from tests.support.app import NARROW, WIDE, live, open_live_screen, open_menu, press, screen_text, until
@@ -19,6 +20,11 @@ SHORT = (Chapter("One", "gossip", ("partition", "last")), Chapter("Two", "pow", 
 def test_each_tutorial_is_an_experiment_of_its_scenario(chapter: Chapter) -> None:
     known = [one.name for one in find(chapter.scenario).experiments]
     assert chapter.tutorials and all(one in known for one in chapter.tutorials)
+
+
+def test_a_scenario_has_one_fraction_and_its_experiments_are_not_counted() -> None:
+    entries = [entry for section in CourseSource().sections("") for entry in section.entries]
+    assert [entry.note[0] for entry in entries if entry.label == "Raft"] == ["0/4", "4 tutorials"]
 
 
 @pytest.mark.integration
