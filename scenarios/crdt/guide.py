@@ -11,15 +11,15 @@ GUIDE = Guide(
     ),
     main_view=(
         "Each row has a replica's value. Below are the conflicts between concurrent updates, with the rule that "
-        "resolved each. The zoomed view adds the vector clocks, which count the updates that a replica has from "
-        "each origin, the merges without a conflict, and a sequence diagram.\n\n"
+        "resolved each. A wide or zoomed pane adds the vector clocks, which count the updates that a replica has "
+        "from each origin, the merges without a conflict, and a sequence diagram.\n\n"
         "Press {stage} and select a replica to see its tags or tombstones, or a merge to see the clocks of its "
         "updates. {why} on a merge traces the event in which a replica first made it."
     ),
     symbols={
         "≠": "a value that differs from the first replica's",
         "→": "the rule that decided a merge",
-        "▾ !": "when zoomed: a clock entry that is behind, and a merge with a conflict",
+        "▾ !": "a clock entry that is behind, and a merge with a conflict",
         "Ψ": "in the sequence diagram: a replica resolves a conflict",
     },
     faults=(

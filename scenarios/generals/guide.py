@@ -13,7 +13,8 @@ GUIDE = Guide(
         'The main view is a tree of the orders that each lieutenant received. A node such as "g2 says g0 said" is '
         "one message, and its children are what the other lieutenants say about it. With oral messages, a "
         "lieutenant takes the majority at each level, from the leaves up. A missing order counts as retreat. Lies "
-        "are highlighted, and the heading counts them. Press {stage} and then {zoom} for a sequence diagram."
+        "are highlighted, and the heading counts them. If the pane has no room for the sequence diagram, press "
+        "{stage} and then {zoom}."
     ),
     symbols={
         "▲ ▽": "attack, retreat",

@@ -12,7 +12,7 @@ GUIDE = Guide(
     main_view=(
         "The main view shows the tasks with their providers, the newest inference, and any contradiction. An inferred "
         "edge is dotted, and runs below the path of facts that it follows from. Press {stage} and then {zoom} for "
-        "the graph of all facts, as paths from left to right. A large pane shows that graph at once.\n\n"
+        "the graph of all facts, as paths from left to right. A wide pane shows that graph at once.\n\n"
         "Select a fact with the arrow keys, and press {why} for its proof tree. With an agent "
         "selected, {why} proves that agent's newest inference. An inference has the lowest confidence of the "
         "stated facts in its proof. For a fact that was asserted during the run, {why} traces that event. The "
@@ -21,7 +21,7 @@ GUIDE = Guide(
     symbols={
         "─▶ ◀─": "a stated fact, from its subject to its object",
         "┄▶ ┄▲": "an inference",
-        "★": "when zoomed: a new inference",
+        "★": "in the graph of all facts: a new inference",
         "✗": "a fact that has lost a contradiction, or a task that has no provider or depends on what has failed",
         "✓": "a task with its providers",
         "≠": "in the sequence diagram: a statement is overruled",

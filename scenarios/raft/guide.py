@@ -10,11 +10,9 @@ GUIDE = Guide(
     ),
     main_view=(
         "Each row is one server's log, and each tile is an entry, labelled with its term. Solid tiles are "
-        "committed; where the rows touch, they have brackets instead. During a partition, `A` or `B` gives the "
-        "server's side."
+        "committed. During a partition, `A` or `B` gives the server's side."
     ),
     symbols={
-        "[ ]": "the edges of a committed entry",
         "░": "the edges of an entry that is not known to be committed by this server",
         "━╸─": "the election timer: the heavy part runs down, and a heartbeat resets it; the shortest expires first",
         "♛": "the leader with the highest term; in the sequence diagram: its election",

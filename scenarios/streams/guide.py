@@ -12,8 +12,8 @@ GUIDE = Guide(
         "Each row is a partition: a log of records, with the newest at the right. Its reader is the consumer that "
         "owns it, or `none` while it is unassigned. Its leader is the broker that accepts its writes. Select a "
         "partition to see its replicas and its latest records.\n\n"
-        "Press {stage} and then {zoom} for the offsets, all replicas, the output topics and a timeline of the "
-        "consumers."
+        "A wide pane adds a timeline of the consumers. Press {stage} and then {zoom} for the offsets, all replicas "
+        "and the output topics."
     ),
     symbols={
         "─": "records that the group has committed",

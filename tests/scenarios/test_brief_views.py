@@ -210,7 +210,6 @@ async def test_the_title_bar_names_the_keys_that_show_more():
         ("delegation", "of 54 done", "• report"),
         ("voting", "first choices", "pairwise votes"),
         ("pbft", "pre-prep", "Committed chain"),
-        ("streams", "t0-5", "dead-letters-0"),
     ],
 )
 async def test_a_large_pane_shows_what_a_smaller_one_leaves_to_the_zoom(name, kept, added):
@@ -230,6 +229,24 @@ async def test_a_large_pane_shows_what_a_smaller_one_leaves_to_the_zoom(name, ke
             and added not in screen_text(screen.app)
             and "then z" in screen_text(screen.app)
         )
+
+
+@pytest.mark.parametrize(
+    ("name", "height", "added"),
+    [
+        ("crdt", 17, "Sequence diagram"),
+        ("generals", 11, "● sent"),
+        ("knowledge", 17, "known by"),
+        ("streams", 10, "Consumers"),
+    ],
+)
+def test_a_wide_pane_shows_more_and_does_not_ask_to_be_zoomed(name, height, added):
+    _, sim = demo_sides(name, 1)
+    sim.run(until=1)
+    for width, is_wide in ((80, False), (118, True)):
+        view = sim.scenario.stage(sim).for_pane(width, height)
+        assert (added in "".join(text_lines(compose(view.parts, width, height)))) == is_wide
+        assert bool(view.zoomed_parts) != is_wide
 
 
 def test_a_table_that_fills_a_large_pane_keeps_its_hint():

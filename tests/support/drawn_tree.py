@@ -82,7 +82,7 @@ class DrawnTree:
         """Return the height that is written above the column of the block `key`, if there is one."""
         tile = self.tiles[key]
         for row in self.rows[: min(other.y for other in self.tiles.values())]:
-            if label := re.match(r"(?:[#◇◈◆]|[ ◇◈◆] ?height )(\d+)", row[tile.x :]):
+            if label := re.match(r"(?:[#◇◈◆]|height )(\d+)", row[tile.x :]):
                 return int(label[1])
         return None
 

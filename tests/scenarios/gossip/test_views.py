@@ -466,7 +466,7 @@ def test_the_state_of_a_rumour_monger() -> None:
 
 def test_the_network_colours_informed_agents() -> None:
     _, framer = watch(0.0, agents=5)
-    assert [node.tone for node in framer.network().nodes] == ["accent", "dim", "dim", "dim", "dim"]
+    assert [node.tone for node in framer.network().nodes] == ["plain", "dim", "dim", "dim", "dim"]
     assert watch(0.0, agents=5, rumours=0)[1].network().nodes[0].tone == "dim"
 
 

@@ -14,6 +14,7 @@ from scenarios.hybrid.scenario import Hybrid
 from scenarios.launch import launch, launch_side
 from scenarios.pow import cluster
 from scenarios.pow.scenario import ProofOfWork
+from tests.support.demos import recorded_demo
 from tests.support.drawn_tree import DrawnTree
 from widgets.main_view.layout import compose
 
@@ -162,8 +163,21 @@ def test_the_sides_keep_their_rows_when_the_lead_changes_and_a_heal_marks_the_re
     sim.run(until=150)
     lost -= set(cluster.miner(sim, 0).tree.active)
     wide, narrow = drawn_trees(sim, "pow")
-    assert {key for key in wide.tiles if "↶" in wide.text(key)} == {block.hex() for block in lost}
+    marked = {key for key in wide.tiles if "↶" in wide.text(key)}
+    assert marked <= {block.hex() for block in lost}
+    assert len(marked) + sum(wide.follow(key).folded for key in marked) == len(lost)
     assert first_rows == {tuple([drawn.tiles[key].y for drawn in (wide, narrow) for key in firsts])}
     assert f"miners 1–4: {len(lost)} blocks reverted" in str(narrow)
     sim.run(until=300)
     assert "healed" not in str(drawn_trees(sim, "pow")[0])
+
+
+@pytest.mark.integration
+def test_tiles_name_their_miner_while_the_fork_fits_and_the_legend_explains_no_other_form():
+    (sim,) = recorded_demo("pow", 91, "at 20s partition miner-[1-4] | *\nat 100s heal")
+    for seconds in range(20, 200, 20):
+        sim.run(until=seconds)
+        drawn = DrawnTree(compose(Framer(sim).main_view().parts, 118, 14), real_blocks(sim))
+        tip = cluster.canonical_chain(sim).tip
+        assert drawn.text(tip.id.hex()).strip() == sim.names[tip.body.miner], drawn
+        assert "made by" not in drawn.rows[0], drawn

@@ -27,7 +27,7 @@ def test_differences_and_conflicts_have_a_mark():
         ["r1", "2", "0▾", "{}"],
         ["r2", "2", "1", "≠", "{世界�}"],
     ]
-    assert text_lines(picture)[5] == "1.50s ! r1 remove 世界 and r2 add 世界 → the add wins"
+    assert text_lines(picture)[6] == "1.50s ! r1 remove 世界 and r2 add 世界 → the add wins"
     assert [convergence.owner_of(PART, item.key) for item in picture.items] == [0, 1, None]
 
 
@@ -39,13 +39,20 @@ def test_the_brief_form_has_only_the_values_and_the_conflicts():
         "replica value",
         "r1 {}",
         "r2 ≠ {世界�}",
+        "",
         "Resolved conflicts, newest first",
         "1.50s r1 remove 世界 and r2 add 世界 → the add wins",
     ]
 
 
 def test_an_outcome_that_does_not_fit_gets_its_own_line():
-    assert text_lines(convergence.draw(PART, 40, 10, DEFAULT_VIEWPORT))[6].strip() == "→ the add wins"
+    assert text_lines(convergence.draw(PART, 40, 10, DEFAULT_VIEWPORT))[7].strip() == "→ the add wins"
+
+
+def test_newer_merges_do_not_push_the_newest_conflict_out():
+    commuting = [replace(MERGE, key=f"other {number}", is_conflict=False) for number in range(10)]
+    picture = convergence.draw(replace(PART, merges=(*commuting, MERGE)), 76, 8, DEFAULT_VIEWPORT)
+    assert [item.key for item in picture.items] == ["r1", "r2", "other 0", "other 1", "merge"]
 
 
 def test_the_table_scrolls_to_the_selected_replica():

@@ -72,11 +72,14 @@ def test_any_logs_fit_any_size() -> None:
 def test_one_line_per_server_keeps_status_votes_and_match_index() -> None:
     rows = replace(ROWS[0], health=Health.BYZANTINE), ROWS[1], replace(ROWS[1], votes=(2, 1, 3), matched=-1)
     assert text(Logs("logs", rows, ()), 58, 5)[:4] == [
-        "[1] committed   ░1░ unconfirmed   ▴ matchIndex",
-        "♛☠s1 leads term 2  [ 1 ] [ 1 ] [ 2 ] ░ 2 ░",
-        "  s2 term 2        [ 1 ] [ 1 ] ░ 2 ░▴",
-        "  s2 ●●○✕ votes    [ 1 ] [ 1 ] ░ 2 ░",
+        " 1  committed   ░1░ unconfirmed   ▴ matchIndex",
+        "♛☠s1 leads term 2    1     1     2   ░ 2 ░",
+        "  s2 term 2          1     1   ░ 2 ░▴",
+        "  s2 ●●○✕ votes      1     1   ░ 2 ░",
     ]
+    lines = draw(Logs("logs", rows, ()), 58, 5, DEFAULT_VIEWPORT).lines[1:4]
+    tiles = [next(ink for part, ink in line if part == "  1  ") for line in lines]
+    assert tiles == ["plain/reverse", "plain~1/reverse", "plain/reverse"]
 
 
 @pytest.mark.integration

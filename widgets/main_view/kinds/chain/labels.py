@@ -18,7 +18,7 @@ from widgets.main_view.kinds.chain.forks import (
     reorg_agents,
     reverted_text,
 )
-from widgets.main_view.kinds.chain.geometry import LARGE_TILE, LEFT_MARGIN, TILE_SIZES, ChainGeometry
+from widgets.main_view.kinds.chain.geometry import LEFT_MARGIN, TILE_SIZES, ChainGeometry
 from widgets.main_view.kinds.chain.legend import CHECKPOINT, FINALIZED, JUSTIFIED, LAGGING_TIP, TIP, checkpoint_mark
 
 _FINALITY_LINE = "║"
@@ -62,7 +62,7 @@ def _label_heights(sheet: Sheet, geometry: ChainGeometry) -> None:
     """Label every height or, with small tiles, every fifth, the last one, checkpoints, and each one after a fold."""
     columns, chain = geometry.columns, geometry.chain
     every = 1 if geometry.tile.width >= TILE_SIZES[0].width else 5
-    is_large = geometry.tile is LARGE_TILE
+    has_word = len(f"height {columns[-1].last}") < geometry.tile.pitch and not chain.checkpoint_every
     labels = []
     for index, x in reversed(geometry.column_x.items()):
         height = columns[index].first
@@ -71,9 +71,8 @@ def _label_heights(sheet: Sheet, geometry: ChainGeometry) -> None:
         if chain.checkpoint_every and height % chain.checkpoint_every == 0:
             blocks = [block for block in chain.blocks if block.height == height]
             glyph = (checkpoint_mark(chain, blocks[0]) if len(blocks) == 1 else "") or CHECKPOINT
-            labels.append((x, f"{glyph}height {height}" if is_large else f"{glyph}{height}", _CHECKPOINT_INKS[glyph]))
+            labels.append((x, f"{glyph}{height}", _CHECKPOINT_INKS[glyph]))
         elif height % every == 0 or index == len(columns) - 1 or (index > 0 and columns[index - 1].folded_count):
-            has_word = is_large and len(f"height {columns[-1].last}") < LARGE_TILE.pitch
             labels.append((x, f"height {height}" if has_word else f"#{height}", "dim"))
     for x, text, ink in labels:
         if sheet.is_free(x, geometry.top - 1, len(text) + 1):

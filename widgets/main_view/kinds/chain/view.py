@@ -118,15 +118,15 @@ class _Painter:
         """Return the first line of a tile: the miner, between the glyphs of the block's status."""
         tree, tile = self.geometry.tree, self.geometry.tile
         is_live = tree.is_live(block)
+        checkpoint = checkpoint_mark(self.chain, block)
         name = clean(block.signs[0])
-        has_name = tile.has_name and 0 < cells(name) <= tile.width - (not is_live)
+        has_name = tile.has_name and 0 < cells(name) <= tile.width - (2 if checkpoint else not is_live)
         mark = name if has_name else clean(block.mark)
         if block.status == "invalid" and not is_live and tile.width > 1:  # ✕ needs a space after it
             return fit(f"{STATUS_GLYPHS['invalid']} {mark}", tile.width)
         if mark.isdecimal():  # a number alone would be read as the height
             mark = by_label(mark, tile.width - (not is_live))
         edge = REORG if block.id in tree.reverted else STATUS_GLYPHS["canonical" if is_live else block.status]
-        checkpoint = checkpoint_mark(self.chain, block)
         if tile.width == 1:
             return checkpoint or edge
         if is_live:

@@ -74,10 +74,9 @@ def test_a_winner_has_a_line_with_its_progress_and_lease() -> None:
     ]
 
 
-def test_agents_have_their_own_colour_and_a_low_lease_is_a_warning() -> None:
+def test_names_are_plain_and_a_low_lease_is_a_warning() -> None:
     picture = board.draw(Board("Tasks", (OPEN, AWARDED), 2), 200, 20)
-    assert inks_of(picture, "c-2") == {"@2"}
-    assert inks_of(picture, "c-1") == {"@1"}
+    assert inks_of(picture, "c-2") == {"plain"}
     assert inks_of(picture, "0.9s") == {"warn"}
     long_lease = BoardTask("t", "", "awarded", winner=1, winner_name="c-1", lease=0.31, lease_text="9s")
     picture = board.draw(Board("Tasks", (long_lease,), 1), 80, 20)

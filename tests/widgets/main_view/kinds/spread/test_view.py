@@ -10,6 +10,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.viewdata.main_view import Curve, Hearing, RingMember, Spread
+from engine.base.viewdata.passages import Passage
 from widgets.kit.text import Line
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Picture, Viewport
 from widgets.main_view.kinds.spread.view import draw
@@ -64,7 +65,23 @@ def test_the_ring_has_a_mark_for_every_agent(size: tuple[int, int]) -> None:
     marks = {item.key: lines(picture)[item.y][item.x] for item in picture.items}
     assert "".join(marks[f"a-{agent}"] for agent in range(1, 41)) == "●" * 12 + "○" * 18 + "✕" + "○" * 9
     assert full_text(picture).count("12 of ") == 1
-    assert "● informed  ○ not yet  ⠒▶ infects  ✕ down" in lines(picture)[0]
+    assert "● informed  ○ not yet  ✕ down  ⠒▶ infects" in lines(picture)[0]
+
+
+def test_the_legend_of_the_ring_names_only_what_is_drawn() -> None:
+    picture = draw(doubling(16, 16, 60, members=ring(16)), 116, 19, DEFAULT_VIEWPORT)
+    assert lines(picture)[0].strip() == "● informed"
+
+
+@pytest.mark.parametrize("size", [(76, 8), (80, 16)])
+def test_a_crowded_ring_has_a_mark_for_each_agent_and_few_trails(size: tuple[int, int]) -> None:
+    others = tuple(
+        [Passage(0, 60 * SECOND, agent, agent + 20, "push", "moving", number=agent + 1) for agent in range(20)]
+    )
+    part = doubling(30, 40, members=ring(40), fade_time=60 * SECOND, messages=others)
+    drawn = "".join(lines(draw(part, *size, DEFAULT_VIEWPORT))[1:])
+    assert (drawn.count("●"), drawn.count("○")) == (30, 10)
+    assert 0 < len(re.findall("[▶◀▲▼]", drawn)) <= 4 and not re.search("[▷◁△▽]|a-", drawn)
 
 
 @pytest.mark.parametrize("size", [(76, 11), (116, 16), (196, 30)])
