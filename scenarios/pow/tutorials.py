@@ -41,9 +41,9 @@ FORK = Experiment(
                 "was found first does not count."
             ),
             ask=Question(
-                text="What ends the fork?",
+                text="What decides which block stays?",
                 answers={
-                    "the next block": "reorgs > 0",
+                    "where the next block goes": "reorgs > 0",
                     "a vote of the miners": "reorgs = 0",
                     "nothing: both stay": "stale_rate = 0%",
                 },
