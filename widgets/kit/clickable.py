@@ -22,6 +22,11 @@ def clickable(target: str, line: Line) -> Line:
     return [(text, f"{target} {ink}") for text, ink in line]
 
 
+def without_keys(markup: str) -> str:
+    """Return the hints of `markup` that have no key."""
+    return " · ".join([hint for hint in _BETWEEN_HINTS.split(markup)[::2] if not _KEY.search(hint)])
+
+
 def hint_line(markup: str) -> Line:
     """Return hints such as "`enter` opens · `<` `>` zoom" in the footer's inks, with each key in backticks clickable.
 

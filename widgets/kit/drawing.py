@@ -66,6 +66,9 @@ class Drawing(Widget):
     A subclass keeps its own caches and drops them in `clear_cache`.
     """
 
+    shows_keys = True
+    """Whether key hints are drawn. A picture of a single pane has none."""
+
     def __init__(
         self, *children: Widget, name: str | None = None, id: str | None = None, classes: str | None = None
     ) -> None:

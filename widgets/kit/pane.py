@@ -10,7 +10,7 @@ from textual.reactive import reactive
 from textual.widget import Widget
 
 from widgets.kit import frame
-from widgets.kit.clickable import hint_line
+from widgets.kit.clickable import hint_line, without_keys
 from widgets.kit.drawing import Drawing
 from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip, line_cells
@@ -94,7 +94,8 @@ class Pane(Drawing):
 
     def set_hint(self, markup: str, *shorter: str) -> None:
         """Set a corner text that has keys, in the markup of `hint_line`."""
-        self._show_corner([hint_line(variant) for variant in (markup, *shorter)])
+        variants = (markup, *shorter)
+        self._show_corner([hint_line(variant if self.shows_keys else without_keys(variant)) for variant in variants])
 
     def _show_corner(self, variants: list[Line]) -> None:
         if variants != self._corner:

@@ -257,6 +257,8 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
         """Return the details of the selection, or else a key hint."""
         if self._selected_item is not None:
             return describe_item(self._selected_item, width)
+        if not self.shows_keys:
+            return []
         if not self.following:
             return hint_line(" `esc` follow new events")
         return next((hint for hint in _HINTS if line_cells(hint) <= width), []) if self.rows else []

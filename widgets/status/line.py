@@ -69,7 +69,7 @@ class StatusLine(Drawing):
 
     def _lay_out(self, headline: Headline, key: str, label: str, width: int) -> Line:
         if self._replay is None:
-            return compose_status(self._faults, headline, key, label, width)
+            return compose_status(self._faults, headline, key if self.shows_keys else "", label, width)
         notice = compose_replay(self._replay, width * 2 // 5)
         room = width - line_cells(notice)
         status = compose_status(self._faults, headline, "", "", room)

@@ -19,6 +19,10 @@ FONT = Path(styles.__file__).with_name("DejaVuSansMono.ttf")
 FONT_SIZE = 15  # At this size, a character is 9.03 pixels wide.
 BASELINE = 14
 MIDDLE = (WIDTH // 2, HEIGHT // 2)
+BOLD_OFFSET = 0.6  # pixels
+ROUNDED_CORNERS = {"╭": (1, 1), "╮": (-1, 1), "╰": (1, -1), "╯": (-1, -1)}  # the directions of the two arms
+CORNER_RADIUS = 5  # The curve then ends at the edge of the cell.
+OVERSAMPLING = 8
 WEIGHTS = {"LIGHT": 1, "SINGLE": 1, "HEAVY": 3, "DOUBLE": 3}
 ARMS = {
     "UP": ("UP",),
@@ -30,6 +34,7 @@ ARMS = {
 }
 DASHES = {"DOUBLE DASH": 2, "TRIPLE DASH": 3, "QUADRUPLE DASH": 4}
 SHADES = {"░": 64, "▒": 128, "▓": 191}
+SQUARES = {"■": 255, "□": 0}  # The font's squares fill the width of the cell, so a row of them could not be counted.
 PAUSE = "‖"  # The only glyph of the interface that the font lacks.
 # Indexed by a bit mask minus 1. The bits are upper left, upper right, lower left and lower right.
 QUADRANTS = "▘▝▀▖▌▞▛▗▚▐▜▄▙▟█"
@@ -37,32 +42,61 @@ BRAILLE = ((0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2), (0, 3), (1, 3))  # co
 
 
 @lru_cache(maxsize=8192)
-def character_mask(character: str, bold: bool = False, cells: int = 1) -> Image.Image:
-    """Return an image of how much `character`, which is `cells` wide, covers each pixel (0 to 255)."""
-    image = Image.new("L", (WIDTH * cells, HEIGHT))
+def character_mask(character: str, bold: bool = False, cells: int = 1, scale: int = 1) -> Image.Image:
+    """Return an image of how much `character`, which is `cells` wide, covers each pixel (0 to 255).
+
+    The image has `scale` times the width and the height of the cells.
+    """
+    size = (WIDTH * cells * scale, HEIGHT * scale)
     if character.isspace() or not character:
-        return image
-    draw = ImageDraw.Draw(image)
-    code = ord(character[0])
-    if character == PAUSE:
-        draw.rectangle((2, 4, 3, BASELINE), fill=255)
-        draw.rectangle((6, 4, 7, BASELINE), fill=255)
-    elif 0x2800 <= code <= 0x28FF:
-        _draw_braille(draw, code - 0x2800)
-    elif not (0x2580 <= code <= 0x259F and _draw_block_element(draw, character)) and not (
-        0x2500 <= code <= 0x257F and _draw_box_character(draw, character)
-    ):
-        draw.text((0, BASELINE), character, fill=255, font=_load_font(), anchor="ls")
-        if bold:  # The bundled font has no bold face, so overprint with a small offset.
-            overprint = Image.new("L", image.size)
-            ImageDraw.Draw(overprint).text((0.6, BASELINE), character, fill=255, font=_load_font(), anchor="ls")
-            image = ImageChops.lighter(image, overprint)
+        return Image.new("L", size)
+    if character in ROUNDED_CORNERS:
+        return _rounded_corner_mask(character).resize(size, Image.Resampling.BOX)
+    shape = Image.new("L", (WIDTH * cells, HEIGHT))
+    if _draw_shape(ImageDraw.Draw(shape), character):
+        return shape.resize(size, Image.Resampling.NEAREST)
+    image = _text_mask(character, size, scale, 0)
+    # The bundled font has no bold face, so overprint with a small offset.
+    return ImageChops.lighter(image, _text_mask(character, size, scale, BOLD_OFFSET)) if bold else image
+
+
+def _text_mask(character: str, size: tuple[int, int], scale: int, offset: float) -> Image.Image:
+    image = Image.new("L", size)
+    ImageDraw.Draw(image).text((offset * scale, BASELINE * scale), character, 255, _load_font(scale), anchor="ls")
     return image
 
 
 @cache
-def _load_font() -> ImageFont.FreeTypeFont:
-    return ImageFont.truetype(FONT, FONT_SIZE)
+def _load_font(scale: int) -> ImageFont.FreeTypeFont:
+    return ImageFont.truetype(FONT, FONT_SIZE * scale)
+
+
+def _rounded_corner_mask(character: str) -> Image.Image:
+    """Return a rounded corner at the scale OVERSAMPLING. It is one corner of a box that extends beyond the cell."""
+    image = Image.new("L", (WIDTH * OVERSAMPLING, HEIGHT * OVERSAMPLING))
+    (x, y), (across, down) = MIDDLE, ROUNDED_CORNERS[character]
+    left, right = sorted((x, x + across * 2 * WIDTH))
+    top, bottom = sorted((y, y + down * 2 * HEIGHT))
+    box = (left * OVERSAMPLING, top * OVERSAMPLING, (right + 1) * OVERSAMPLING - 1, (bottom + 1) * OVERSAMPLING - 1)
+    ImageDraw.Draw(image).rounded_rectangle(box, CORNER_RADIUS * OVERSAMPLING, outline=255, width=OVERSAMPLING)
+    return image
+
+
+def _draw_shape(draw: ImageDraw.ImageDraw, character: str) -> bool:
+    """Draw a character that consists of rectangles. Return False if the font has to draw it."""
+    code = ord(character[0])
+    if character == PAUSE:
+        draw.rectangle((2, 4, 3, BASELINE), fill=255)
+        draw.rectangle((6, 4, 7, BASELINE), fill=255)
+    elif character in SQUARES:
+        draw.rectangle((1, MIDDLE[1] - 3, WIDTH - 2, MIDDLE[1] + 3), fill=SQUARES[character], outline=255)
+    elif 0x2800 <= code <= 0x28FF:
+        _draw_braille(draw, code - 0x2800)
+    elif 0x2580 <= code <= 0x259F:
+        _draw_block_element(draw, character)
+    else:
+        return 0x2500 <= code <= 0x257F and _draw_box_character(draw, character)
+    return True
 
 
 def _draw_braille(draw: ImageDraw.ImageDraw, bits: int) -> None:
@@ -72,8 +106,8 @@ def _draw_braille(draw: ImageDraw.ImageDraw, bits: int) -> None:
             draw.rectangle((x - 1, y - 1, x, y), fill=255)
 
 
-def _draw_block_element(draw: ImageDraw.ImageDraw, character: str) -> bool:
-    """Draw a block element as rectangles, and return True."""
+def _draw_block_element(draw: ImageDraw.ImageDraw, character: str) -> None:
+    """Draw a block element as rectangles."""
     code = ord(character)
     if character in SHADES:
         draw.rectangle((0, 0, WIDTH, HEIGHT), fill=SHADES[character])
@@ -93,7 +127,6 @@ def _draw_block_element(draw: ImageDraw.ImageDraw, character: str) -> bool:
         ):
             if bits >> bit & 1:
                 draw.rectangle(box, fill=255)
-    return True
 
 
 def _draw_box_character(draw: ImageDraw.ImageDraw, character: str) -> bool:
@@ -129,7 +162,7 @@ def box_arm_thicknesses(name: str) -> dict[str, int]:
 
     Examples of names: LIGHT DOWN AND RIGHT; DOWN HEAVY AND HORIZONTAL LIGHT; LIGHT LEFT AND HEAVY RIGHT.
     """
-    words = name.replace("ARC ", "").split()
+    words = name.split()
     weight_comes_first = words[0] in WEIGHTS  # Weights come either before or after their directions.
     weights: dict[str, int] = {}
     weight = 1

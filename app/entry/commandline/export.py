@@ -62,10 +62,14 @@ def export(
                 from app.runs.export.metrics_csv import write_metrics
 
                 return write_metrics(file, span, request, progress)
-            case "svg":
-                from app.entry.pictures.svg import write_screenshot
+            case "png":
+                from app.entry.pictures.png import write_png
 
-                return write_screenshot(file, span, request, progress)
+                return write_png(file.buffer, span, request, progress)
+            case "svg":
+                from app.entry.pictures.svg import write_svg
+
+                return write_svg(file, span, request, progress)
             case "cast":
                 from app.entry.pictures.cast import write_cast
 

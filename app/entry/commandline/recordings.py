@@ -272,9 +272,11 @@ def select_single_side(recording: Recording, label: str | None, purpose: str) ->
     "--to",
     "format_name",
     required=True,
-    type=click.Choice(["shiviz", "csv", "svg", "cast", "gif", "jsonl", "mermaid", "plantuml", "perfetto", "exercise"]),
+    type=click.Choice(
+        ["shiviz", "csv", "png", "svg", "cast", "gif", "jsonl", "mermaid", "plantuml", "perfetto", "exercise"]
+    ),
     metavar="FORMAT",
-    help="svg: screenshot; gif: animation; cast: asciicast; csv: metrics; jsonl: every event; mermaid, plantuml: "
+    help="png, svg: screenshot; gif: animation; cast: asciicast; csv: metrics; jsonl: every event; mermaid, plantuml: "
     "sequence diagram; perfetto: trace; shiviz: event log with vector clocks; exercise: exercise file.",
 )
 @click.option(
@@ -313,6 +315,8 @@ def select_single_side(recording: Recording, label: str | None, purpose: str) ->
     help="Limit a sequence diagram to the causes of an event number, an agent's last change or a violated invariant.",
 )
 @click.option("--events", hidden=True, help="Limit a sequence diagram to these events, for the live screen.")
+@click.option("--theme", hidden=True, help="Draw a picture in this theme, for the live screen.")
+@click.option("--selected", hidden=True, help="Select this agent in a picture, for the live screen.")
 @click.option("--branches", metavar="LIST", help="Branches to write as executions of one ShiViz log: all, or 1,3.")
 @side_option
 @allow_changed_option

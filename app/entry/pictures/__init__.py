@@ -1,1 +1,1 @@
-"""Exports pictures of the live screen, which `headless_app` runs without a terminal: SVG, asciicast and GIF."""
+"""Exports pictures of the live screen, which `headless_app` runs without a terminal: PNG, SVG, asciicast and GIF."""

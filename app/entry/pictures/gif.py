@@ -7,38 +7,21 @@ palette, and index 255 is transparent. The second pass paints the frames and wri
 from __future__ import annotations
 
 from collections import Counter
-from functools import lru_cache
-from typing import BinaryIO, NamedTuple
+from typing import BinaryIO
 
 from PIL import GifImagePlugin, Image, ImageChops
-from rich.cells import cell_len
-from rich.color import Color
-from rich.style import Style
 
 from app.base.reports.cells import HEIGHT, WIDTH, character_mask
-from app.entry.pictures.headless_app import Animation, Cell, Frame, split_into_cells
+from app.entry.pictures.cell_style import RGB, CellStyle, blend, resolve_style
+from app.entry.pictures.headless_app import Animation, Frame, split_into_cells
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
 
-RGB = tuple[int, int, int]
 LEVELS = 6  # Anti-aliasing steps between background and foreground.
 TRANSPARENT_INDEX = 255  # The palette index of pixels that keep their previous colour.
 LAST_FRAME_S = 1.0  # The last frame stays this long before the animation loops.
 MAX_DELAY_CS = 60_000  # Per frame, in hundredths of a second.
-FOREGROUND = (214, 219, 227)
-BACKGROUND = (16, 19, 25)  # Used when a style sets no colour.
 CAPTURE_SHARE = 0.6  # The first pass's share of the progress bar.
-
-
-class CellStyle(NamedTuple):
-    """The character, colours and attributes of a cell, and its width in cells."""
-
-    character: str
-    fore: RGB
-    back: RGB
-    bold: bool
-    underlined: bool
-    cells: int
 
 
 Change = dict[tuple[int, int], CellStyle]
@@ -100,33 +83,6 @@ def _changed_cells(before: Frame, after: Frame) -> Change:
     return change
 
 
-def resolve_style(cell: Cell) -> CellStyle:
-    """Resolve a cell's Rich style into a `CellStyle`."""
-    character, style = cell
-    fore, back = _foreground_and_background(style)
-    return CellStyle(character, fore, back, bool(style.bold), bool(style.underline), cell_len(character))
-
-
-@lru_cache(maxsize=4096)
-def _foreground_and_background(style: Style) -> tuple[RGB, RGB]:
-    fore, back = _to_rgb(style.color, FOREGROUND), _to_rgb(style.bgcolor, BACKGROUND)
-    if style.reverse:
-        fore, back = back, fore
-    return (_blend(back, fore, 0.5) if style.dim else fore), back
-
-
-def _to_rgb(colour: Color | None, default: RGB) -> RGB:
-    if colour is None or colour.is_default:
-        return default
-    red, green, blue = colour.get_truecolor()
-    return red, green, blue
-
-
-def _blend(back: RGB, fore: RGB, part: float) -> RGB:
-    red, green, blue = (round(b + (f - b) * part) for b, f in zip(back, fore, strict=True))
-    return red, green, blue
-
-
 class Palette:
     """The 255 colours of an animation.
 
@@ -141,7 +97,7 @@ class Palette:
             if not cell_style.character.isspace():
                 solid[cell_style.fore] += count
                 for level in range(1, LEVELS):
-                    edges[_blend(cell_style.back, cell_style.fore, level / LEVELS)] += count
+                    edges[blend(cell_style.back, cell_style.fore, level / LEVELS)] += count
         ranked = dict.fromkeys(colour for counts in (solid, edges) for colour, _ in counts.most_common())
         self.colours = list(ranked)[:TRANSPARENT_INDEX]
         self._indices = {colour: index for index, colour in enumerate(self.colours)}
@@ -201,7 +157,7 @@ class Painter:
     def _cell_tile(self, cell_style: CellStyle) -> Image.Image:
         if cell_style not in self._tiles:
             indices = [
-                self._palette.nearest_index(_blend(cell_style.back, cell_style.fore, level / LEVELS))
+                self._palette.nearest_index(blend(cell_style.back, cell_style.fore, level / LEVELS))
                 for level in range(LEVELS + 1)
             ]
             covered = character_mask(cell_style.character, cell_style.bold, cell_style.cells)

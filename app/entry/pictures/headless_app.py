@@ -5,15 +5,27 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 import anyio
 from rich.cells import cell_len
 from rich.style import Style
+from textual.color import Color
+from textual.filter import ANSIToTruecolor
 from textual.pilot import Pilot
 from textual.strip import Strip
 
-from app.runs.export.request import ALL_PANES, DEFAULT_FPS, DEFAULT_SIZE, MAX_FRAMES, PANES, ExportError, ExportRequest
+from app.base.config.settings_file import settings_file
+from app.runs.export.request import (
+    ALL_PANES,
+    DEFAULT_FPS,
+    DEFAULT_SIZE,
+    MAX_FRAMES,
+    PANE_NAMES,
+    PANES,
+    ExportError,
+    ExportRequest,
+)
 from app.runs.export.time_span import Progress, TimeSpan
 from app.runs.live.driver import Driver
 from app.runs.live.runs import Runs
@@ -22,10 +34,13 @@ from app.ui.application import SwarmscopeApp
 from app.ui.screens.live.layout_presets import MESSAGES
 from app.ui.screens.live.screen import LiveScreen
 from app.ui.settings.settings import Settings
+from app.ui.settings.themes import THEMES_FOLDER, user_themes
 from app.ui.textual_internals import render_screen
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
 from engine.declarations.authoring.overrides import declared_by
+from widgets.kit.drawing import Drawing
+from widgets.kit.pane import Pane
 from widgets.messages.pane import VIEWS, MessagesPane
 
 Frame = list[Strip]
@@ -42,12 +57,21 @@ VIEW_ALIASES = {"calls": "exchanges"}
 
 
 class HeadlessApp(SwarmscopeApp):
-    """The application, showing runs that only the caller advances."""
+    """The application, showing runs that only the caller advances.
 
-    def __init__(self, runs: Runs, speed: float, *, is_paused: bool) -> None:
+    `theme` names a built-in theme or one of the user's, and is empty for the default.
+    Raises ExportError if it is unknown.
+    """
+
+    def __init__(self, runs: Runs, speed: float, theme: str = "", *, is_paused: bool) -> None:
         super().__init__(
-            Session(runs.scenario.name, seed=runs.history.sim.seed), settings=Settings(), clock=lambda: 0.0
+            Session(runs.scenario.name, seed=runs.history.sim.seed), settings=Settings(theme=theme), clock=lambda: 0.0
         )
+        if theme:
+            for own in user_themes(settings_file().parent / THEMES_FOLDER)[0]:
+                self.register_theme(own)
+            if theme not in self.available_themes:
+                raise ExportError(f"there is no theme {theme!r}; choose one of {', '.join(self.available_themes)}")
         self.animation_level = "basic"  # "none" would replace the messages' trails with a list
         self._runs = runs
         self._shown_speed = speed
@@ -73,7 +97,7 @@ class _ManualDriver(Driver):
 def run_headless(
     span: TimeSpan, request: ExportRequest, capture: Callable[[HeadlessScreen], Awaitable[None]], *, is_paused: bool
 ) -> None:
-    """Open the live screen with the size, pane and view of `request`, and await `capture` on it.
+    """Open the live screen with the size, theme, pane and view of `request`, and await `capture` on it.
 
     The screen shows the run at the speed of `request`, which sets the length of the messages' trails even in a pause.
     """
@@ -83,15 +107,14 @@ def run_headless(
     span.sim.record = True  # The charts need the metric history.
 
     async def run() -> None:
-        app = HeadlessApp(span.runs, _speed_of(span, request), is_paused=is_paused)
+        app = HeadlessApp(span.runs, _speed_of(span, request), request.theme or "", is_paused=is_paused)
         async with app.run_test(size=request.size or DEFAULT_SIZE) as pilot:
-            headless = HeadlessScreen(app, pilot, span)
+            headless = HeadlessScreen(app, pilot, span, request.selected or "")
             await headless.wait_for_layout()
             pane = request.pane or ALL_PANES
             app.screen.query_one(MessagesPane).view_name = view
             if pane != ALL_PANES:
-                headless.screen.action_pane(PANES.index(pane) + 1)
-                headless.screen.action_zoom()
+                await headless.show_only(PANES.index(pane) + 1)
             elif request.view is not None:
                 headless.screen.action_pane(MESSAGES)
             await capture(headless)
@@ -104,11 +127,15 @@ def _speed_of(span: TimeSpan, request: ExportRequest) -> float:
 
 
 class HeadlessScreen:
-    """A handle for advancing and capturing the live screen of a `HeadlessApp`."""
+    """A handle for advancing and capturing the live screen of a `HeadlessApp`.
 
-    def __init__(self, app: HeadlessApp, pilot: Pilot[Any], span: TimeSpan) -> None:
+    The agent with the name `selected` is selected as soon as the run has it.
+    """
+
+    def __init__(self, app: HeadlessApp, pilot: Pilot[Any], span: TimeSpan, selected: str = "") -> None:
         self.app = app
         self._pilot = pilot
+        self._selected = selected
         self._span = span
 
     @property
@@ -116,6 +143,22 @@ class HeadlessScreen:
         """The live screen."""
         assert isinstance(self.app.screen, LiveScreen)
         return self.app.screen
+
+    async def show_only(self, number: int) -> None:
+        """Fill the screen below the status line with the pane `number`, and remove all key hints."""
+        screen, panes = self.screen, self.screen.panes
+        screen.action_pane(number)
+        screen.action_zoom()
+        await self.wait_for_layout()
+        screen.set_focus(None)
+        for row in (panes.tabs, screen.query_one("#below-panes"), panes.footer):
+            row.display = False
+        for pane in screen.query(Pane):
+            pane.number = None
+        for widget in screen.query(Drawing):
+            widget.shows_keys = False
+            widget.clear_cache()
+        await self.wait_for_layout()
 
     async def go_to(self, moment: int, progress: Progress = lambda share, text: None) -> None:
         """Advance the run to `moment` (µs) and redraw. The run cannot go backward.
@@ -129,6 +172,8 @@ class HeadlessScreen:
 
         self._span.go_to(moment, lambda: report(sim.now, 0, "replaying the run"))
         self.screen.control.finish(lambda now: report(now, 0.5, "repeating the run without the fault"))
+        if (agent := self.screen.sim.ids.get(self._selected)) is not None:
+            self.screen.selection.mark_agent(agent)
         self.screen.draw(everything=True)
         await self.wait_for_layout()
         self.screen.metric_detail.finish_other_seed_runs()
@@ -139,8 +184,47 @@ class HeadlessScreen:
             await self._pilot.pause(0)
 
     def lines(self) -> Frame:
-        """Return the rendered lines of the screen."""
-        return render_screen(self.screen)
+        """Return the rendered lines of the screen. A theme of terminal colours gets those of a typical terminal."""
+        lines = render_screen(self.screen)
+        if not self.app.current_theme.ansi:
+            return lines
+        colours = self.app.ansi_theme
+        to_rgb = ANSIToTruecolor(colours)
+        return [line.apply_filter(to_rgb, Color(*colours.background_color)) for line in lines]
+
+
+class Screenshot(NamedTuple):
+    """The `lines` of the screen at the virtual time `moment` (µs), and a `summary` for the user."""
+
+    lines: Frame
+    moment: int
+    is_dark: bool
+    summary: str
+
+
+def take_screenshot(span: TimeSpan, request: ExportRequest, progress: Progress) -> Screenshot:
+    """Capture the paused screen at the time `request.at`, or else at the end. A single pane is as high as it needs."""
+    moment = span.end.now if request.at is None else request.at
+    summary = f"{PANE_NAMES.get(request.pane or ALL_PANES, 'the screen')} at {seconds(moment):,g} s"
+    taken: list[Screenshot] = []
+
+    async def capture(headless: HeadlessScreen) -> None:
+        await headless.go_to(moment, progress)
+        lines = _without_empty_bottom(headless.lines()) if request.pane in PANES else headless.lines()
+        taken.append(Screenshot(lines, moment, headless.app.current_theme.dark, summary))
+
+    run_headless(span, request, capture, is_paused=True)
+    progress(1.0, "")
+    return taken[0]
+
+
+def _without_empty_bottom(lines: Frame) -> Frame:
+    """Return the `lines` of a pane without the empty rows at its bottom. The lower edge of its box stays."""
+    edge = lines[-1:] if lines[-1].text.startswith("╰") else []
+    body = lines[: len(lines) - len(edge)]
+    while body and not body[-1].text.strip("│ "):
+        body.pop()
+    return [*body, *edge]
 
 
 def split_into_cells(line: Strip) -> list[Cell]:

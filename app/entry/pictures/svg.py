@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+import io
 import re
 from typing import TextIO
 
-from app.entry.pictures.headless_app import HeadlessScreen, run_headless
+from rich.console import Console
+from rich.segment import SegmentLines
+from rich.terminal_theme import DEFAULT_TERMINAL_THEME
+
+from app.entry.pictures.headless_app import take_screenshot
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
 from engine.base.duration import seconds
@@ -13,18 +18,24 @@ from engine.base.duration import seconds
 FONTS = "DejaVu Sans Mono, Menlo, Consolas, monospace"
 
 
-def write_screenshot(file: TextIO, span: TimeSpan, request: ExportRequest, progress: Progress) -> str:
+def write_svg(file: TextIO, span: TimeSpan, request: ExportRequest, progress: Progress) -> str:
     """Write a screenshot of the time `request.at` (default: the end) to `file`, and return a summary."""
-    moment = span.end.now if request.at is None else request.at
-    title = f"Swarmscope: {span.runs.scenario.name}, {seconds(moment):,g} s"
-
-    async def capture(screen: HeadlessScreen) -> None:
-        await screen.go_to(moment, progress)
-        file.write(remove_web_fonts(screen.app.export_screenshot(title=title)))
-
-    run_headless(span, request, capture, is_paused=True)
-    progress(1.0, "")
-    return f"the screen at {seconds(moment):,g} s"
+    screenshot = take_screenshot(span, request, progress)
+    lines = screenshot.lines
+    console = Console(
+        width=lines[0].cell_length,
+        height=len(lines),
+        file=io.StringIO(),
+        force_terminal=True,
+        color_system="truecolor",
+        record=True,
+        legacy_windows=False,
+    )
+    console.print(SegmentLines([list(line) for line in lines], new_lines=True))
+    title = f"Swarmscope: {span.runs.scenario.name}, {seconds(screenshot.moment):,g} s"
+    window = None if screenshot.is_dark else DEFAULT_TERMINAL_THEME  # the colours of the frame around the screen
+    file.write(remove_web_fonts(console.export_svg(title=title, theme=window)))
+    return screenshot.summary
 
 
 def remove_web_fonts(svg: str) -> str:

@@ -14,6 +14,7 @@ from engine.base.errors import SwarmscopeError
 FORMATS = {
     "shiviz": ".log",
     "csv": ".csv",
+    "png": ".png",
     "svg": ".svg",
     "cast": ".cast",
     "gif": ".gif",
@@ -25,6 +26,9 @@ FORMATS = {
 }
 """The file suffix of each format."""
 
+STILL_FORMATS = ("png", "svg")
+ANIMATION_FORMATS = ("cast", "gif")
+SCREEN_FORMATS = (*STILL_FORMATS, *ANIMATION_FORMATS)
 DIAGRAM_FORMATS = ("mermaid", "plantuml")
 SINGLE_RUN_FORMATS = {
     "shiviz": "a ShiViz log",
@@ -38,6 +42,7 @@ SINGLE_RUN_FORMATS = {
 
 ALL_BRANCHES = "all"
 PANES = ("main", "agents", "messages", "metrics", "events")
+PANE_NAMES = dict(zip(PANES, ("the main view", "Agents", "Messages", "Metrics", "Events"), strict=True))
 ALL_PANES = "all"
 MIN_SIZE = (60, 18)  # columns and rows
 MAX_SIZE = (400, 200)
@@ -48,12 +53,15 @@ MAX_SPEED = 1e6
 DEFAULT_FPS = 10
 DEFAULT_SIZE = (120, 40)
 
-_ANIMATION_OPTIONS = frozenset({"since", "until", "pane", "view", "size", "fps", "speed"})
+_SCREEN_OPTIONS = frozenset({"pane", "view", "size", "speed", "theme", "selected"})
+_STILL_OPTIONS = _SCREEN_OPTIONS | {"at"}
+_ANIMATION_OPTIONS = _SCREEN_OPTIONS | {"since", "until", "fps"}
 _DIAGRAM_OPTIONS = frozenset({"since", "until", "why", "events"})
 _SUPPORTED_OPTIONS = {
     "shiviz": frozenset({"since", "until", "branches"}),
     "csv": frozenset({"since", "until", "every"}),
-    "svg": frozenset({"at", "pane", "view", "size", "speed"}),
+    "png": _STILL_OPTIONS,
+    "svg": _STILL_OPTIONS,
     "cast": _ANIMATION_OPTIONS,
     "gif": _ANIMATION_OPTIONS,
     "jsonl": frozenset({"since", "until"}),
@@ -63,7 +71,7 @@ _SUPPORTED_OPTIONS = {
     "exercise": frozenset({"until"}),
 }
 _FLAGS = {"since": "--from"}  # Every other flag has the name of its field.
-_TIME_HINTS = {"svg": "a screenshot shows a single moment"}
+_TIME_HINTS = dict.fromkeys(STILL_FORMATS, "a screenshot shows a single moment")
 
 
 class ExportError(SwarmscopeError):
@@ -87,6 +95,8 @@ class ExportRequest(NamedTuple):
     branches: tuple[int, ...] | None = None
     why: str | None = None
     events: tuple[int, ...] | None = None  # the exact events of a causal trace that the screen shows
+    theme: str | None = None
+    selected: str | None = None  # the name of the agent that the screen has selected
 
     def check(self, end: DigestMark) -> None:
         """Raise ExportError if an option does not fit the format or a run that ends at `end`."""

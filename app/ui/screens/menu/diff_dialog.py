@@ -21,6 +21,7 @@ from app.runs.recordings.loader import open_recording
 from app.runs.recordings.recording import Recording
 from app.runs.recordings.trust import Trust
 from app.ui.screens.dialog import Dialog
+from app.ui.screens.form import MarkedOptionList
 from engine.base.errors import SwarmscopeError
 from widgets.kit.text import clean
 
@@ -41,7 +42,7 @@ class DiffDialog(Dialog):
 
     def fields(self) -> ComposeResult:
         yield Static(_describe(self._run), markup=False)
-        yield OptionList(*[Option(_describe(one)) for one in self._others], id="diff-runs", markup=False)
+        yield MarkedOptionList(*[Option(_describe(one)) for one in self._others], id="diff-runs", markup=False)
         with VerticalScroll(id="diff-result", can_focus=False):
             yield Static(markup=False)
 

@@ -44,7 +44,11 @@ pytestmark = pytest.mark.integration
 
 either_failure = pytest.mark.parametrize("interruption", [None, KeyboardInterrupt], ids=["full disk", "ctrl+c"])
 RUN = "run gossip -p agents=12 --events 100"
-SHORT = {"gif": "--until 0.2s --size 80x24", "cast": "--until 0.2s --size 80x24", "svg": "--size 80x24"}
+SHORT = {
+    "gif": "--until 0.2s --size 80x24",
+    "cast": "--until 0.2s --size 80x24",
+    **dict.fromkeys(("png", "svg"), "--size 80x24"),
+}
 
 
 @pytest.fixture

@@ -18,11 +18,14 @@ from PIL import Image
 from rich.style import Style
 from textual.strip import Segment, Strip
 
+from app.base.config.settings_file import settings_file
 from app.base.reports.cells import HEIGHT, WIDTH, box_arm_thicknesses, character_mask
 from app.entry.commandline.export import export
 from app.entry.pictures.cast import encode_frame_changes
-from app.entry.pictures.gif import LAST_FRAME_S, TRANSPARENT_INDEX, CellStyle, Painter, Palette, resolve_style
-from app.entry.pictures.headless_app import Animation, Frame, split_into_cells
+from app.entry.pictures.cell_style import CellStyle, resolve_style
+from app.entry.pictures.gif import LAST_FRAME_S, TRANSPARENT_INDEX, Painter, Palette
+from app.entry.pictures.headless_app import Animation, Frame, split_into_cells, take_screenshot
+from app.entry.pictures.png import SCALE
 from app.runs.export.request import ExportError, ExportRequest
 from app.runs.export.time_span import TimeSpan
 from app.runs.live.runs import Runs
@@ -31,6 +34,7 @@ from engine.base.duration import MILLISECOND, SECOND
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.support.glyphs import drawn_glyphs
+from widgets.kit.clickable import TARGET
 
 SMALL = (80, 24)
 
@@ -127,10 +131,34 @@ def test_a_screenshot_has_no_external_resources(tmp_path: Path) -> None:
     assert "@font-face" not in text
 
 
+def screenshot(**options: Any) -> Frame:
+    span = TimeSpan(Runs(run(), lambda: 0.0), end())
+    return take_screenshot(span, ExportRequest("png", "", **options), silent).lines
+
+
 @pytest.mark.integration
-def test_a_single_pane_can_be_exported(tmp_path: Path) -> None:
-    words = words_of(exported(tmp_path / "a.svg", "svg", pane="metrics"))
-    assert "coverage" in words and "Events" not in words
+@pytest.mark.parametrize(
+    ("options", "title"),
+    [
+        ({"pane": "main"}, "Propagation"),
+        ({"pane": "agents", "size": (60, 18)}, "Agents"),
+        ({"pane": "messages", "view": "sequence"}, "Messages"),
+        ({"pane": "metrics"}, "Metrics"),
+        ({"pane": "events"}, "Events"),
+    ],
+)
+def test_a_single_pane_has_no_keys_and_no_empty_bottom(options: dict[str, Any], title: str) -> None:
+    lines = screenshot(**options)
+    text = text_of(lines)
+    assert text[2].strip("╭─ ").startswith(title)
+    assert [part.text for line in lines[1:] for part in line if part.style and TARGET in part.style.meta] == []
+    assert not any("Try:" in line or "Resume" in line for line in text)
+    assert all(line.strip("│ ") for line in text[-2:])
+
+
+@pytest.mark.integration
+def test_a_screenshot_has_the_selected_agent() -> None:
+    assert any("▸a-05" in line for line in text_of(screenshot(selected="a-05")))
 
 
 @pytest.mark.integration
@@ -148,6 +176,28 @@ def test_an_unknown_view_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(ExportError, match="has no view 'back'"):
         exported(tmp_path / "a.svg", "svg", view="back")
     assert not (tmp_path / "a.svg").exists()
+
+
+# --- PNG ------------------------------------------------------------------------------------------
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("theme", "ground"), [(None, "#101319"), ("swarmscope-light", "#f7f8fa"), ("own", "#fbf7ee")])
+def test_a_png_shows_the_screen_in_the_theme(theme: str | None, ground: str, tmp_path: Path) -> None:
+    themes = settings_file().parent / "themes"
+    themes.mkdir(parents=True, exist_ok=True)
+    (themes / "own.toml").write_text('dark = false\nground = "#fbf7ee"\n')
+    settings_file().write_text('[look]\ntheme = "own"\n')
+    with Image.open(exported(tmp_path / "a.png", "png", size=SMALL, theme=theme)) as image:
+        assert (image.format, image.size) == ("PNG", (SMALL[0] * WIDTH * SCALE, SMALL[1] * HEIGHT * SCALE))
+        assert "#{:02x}{:02x}{:02x}".format(*max(image.getcolors(100_000))[1]) == ground
+        pixels = np.asarray(image)[::SCALE, ::SCALE]
+    assert same_cells(screenshot(size=SMALL, theme=theme), pixels)
+
+
+def test_an_unknown_theme_is_rejected(tmp_path: Path) -> None:
+    with pytest.raises(ExportError, match="there is no theme 'nope'"):
+        exported(tmp_path / "a.png", "png", theme="nope")
 
 
 # --- asciicast ------------------------------------------------------------------------------------
@@ -280,6 +330,16 @@ def test_lines_and_blocks_meet_those_of_the_next_cell() -> None:
         pixels = np.asarray(character_mask(character))
         touched = {"l": pixels[:, 0], "r": pixels[:, -1], "u": pixels[0], "d": pixels[-1]}
         assert {edge for edge, line in touched.items() if line.any()} == set(edges)
+
+
+@pytest.mark.parametrize("scale", [1, SCALE])
+@pytest.mark.parametrize(("rounded", "square"), ["╭┌", "╮┐", "╰└", "╯┘"])
+def test_a_rounded_corner_is_curved_and_ends_where_the_lines_do(rounded: str, square: str, scale: int) -> None:
+    curve, angle = (np.asarray(character_mask(one, scale=scale)) > 127 for one in (rounded, square))
+    for edge in (np.s_[0], np.s_[-1], np.s_[:, 0], np.s_[:, -1]):
+        assert (curve[edge] == angle[edge]).all()
+    middle = HEIGHT // 2 * scale, WIDTH // 2 * scale
+    assert angle[middle] and not curve[middle]
 
 
 def test_the_arms_of_a_line_are_read_from_its_name() -> None:

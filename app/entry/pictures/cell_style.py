@@ -1,0 +1,55 @@
+"""Resolves the cells of a screen into the colours with which PNG and GIF paint them."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import NamedTuple
+
+from rich.cells import cell_len
+from rich.color import Color
+from rich.style import Style
+
+from app.entry.pictures.headless_app import Cell
+
+RGB = tuple[int, int, int]
+FOREGROUND = (214, 219, 227)
+BACKGROUND = (16, 19, 25)  # Used when a style sets no colour.
+
+
+class CellStyle(NamedTuple):
+    """The character, colours and attributes of a cell, and its width in cells."""
+
+    character: str
+    fore: RGB
+    back: RGB
+    bold: bool
+    underlined: bool
+    cells: int
+
+
+def resolve_style(cell: Cell) -> CellStyle:
+    """Resolve a cell's Rich style into a `CellStyle`."""
+    character, style = cell
+    fore, back = _foreground_and_background(style)
+    return CellStyle(character, fore, back, bool(style.bold), bool(style.underline), cell_len(character))
+
+
+@lru_cache(maxsize=4096)
+def _foreground_and_background(style: Style) -> tuple[RGB, RGB]:
+    fore, back = _to_rgb(style.color, FOREGROUND), _to_rgb(style.bgcolor, BACKGROUND)
+    if style.reverse:
+        fore, back = back, fore
+    return (blend(back, fore, 0.5) if style.dim else fore), back
+
+
+def _to_rgb(colour: Color | None, default: RGB) -> RGB:
+    if colour is None or colour.is_default:
+        return default
+    red, green, blue = colour.get_truecolor()
+    return red, green, blue
+
+
+def blend(back: RGB, fore: RGB, part: float) -> RGB:
+    """Return the colour that is the share `part` of the way from `back` to `fore`."""
+    red, green, blue = (round(b + (f - b) * part) for b, f in zip(back, fore, strict=True))
+    return red, green, blue
