@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from widgets.main_view.layout import MainViewLayout
 
 MIN_WIDTH = 24
-BRIEF_WIDTH = 62  # beside another part
+BRIEF_WIDTH = 63  # beside another part
 HEADER_ROWS = 2  # the legend and the column headings
 COLUMN_GAP = 2
 MIN_COLUMN_WIDTH = 20  # narrower columns are replaced by tiles
@@ -59,7 +59,7 @@ LEGEND = (
     (CROWN, "leader"),
 )
 OUT_OF_SYNC_LEGEND = OUT_OF_SYNC, "out of sync"
-BRIEF_LEGEND = ((COMMITTED, "committed"), (WAITING, "not yet (lag)"))
+BRIEF_LEGEND = ((COMMITTED, "committed"), (WAITING, "uncommitted (lag)"))
 
 
 class _Fields(NamedTuple):

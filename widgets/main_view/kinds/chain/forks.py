@@ -104,7 +104,7 @@ def _length_bars(chain: Chain, fork: Fork, width: int, height: int) -> list[Line
                 (fit(names[index], name_width), ink),
                 *bar,
                 (f" +{lengths[index]}", ink),
-                (LEADING * leads, "warn!"),
+                (LEADING * leads, "accent!"),
             ]
         )
     return lines

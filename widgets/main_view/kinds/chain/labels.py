@@ -145,7 +145,7 @@ def _label_tip(sheet: Sheet, geometry: ChainGeometry, tip: Tip) -> None:
     used = _put_first_fitting(sheet, after, y, [*[f"{TIP} {name}" for name in names], TIP], "title!")
     contenders = [one for one in (tree.fork.contenders if tree.fork else ()) if block in one.blocks[-1:]]
     if used and tree.fork and leading_contender(geometry.chain, tree.fork) in contenders:
-        used += _put_first_fitting(sheet, after + used, y, [LEADING], "warn!")
+        used += _put_first_fitting(sheet, after + used, y, [LEADING], "accent!")
     has_one_fork = tree.fork is not None and len(tree.fork.contenders) <= 2
     lengths = [
         f"+{len(one.blocks)} since {'the fork' if has_one_fork else f'#{one.blocks[0].height - 1}'}"

@@ -45,7 +45,7 @@ def header_line(geometry: ChainGeometry, width: int, columns_back: int) -> Line:
     chain = geometry.chain
     notices: Line = [(f"{clean(chain.title)}  ", "title!")] if chain.title else []
     if geometry.folded:
-        notices.append((f"{FOLDED_BRANCH} {_folded_text(geometry)}  ", "warn"))
+        notices.append((f"{FOLDED_BRANCH} {_folded_text(geometry)}  ", "dim"))
     if columns_back:
         notices.append((f"scrolled back {columns_back} column{'s' if columns_back > 1 else ''}  ", "accent"))
     if chain.hidden_note:

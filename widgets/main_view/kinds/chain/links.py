@@ -65,7 +65,7 @@ class _LinkPainter:
             if parent := geometry.places.get(block.parent):
                 x = parent.x + geometry.tile.width
                 if x < self.sheet.width and self.sheet.cells[parent.y][x] in STRAIGHT_LINKS:
-                    self.sheet.put(x, parent.y, FOLDED_BRANCH, "warn!")
+                    self.sheet.put(x, parent.y, FOLDED_BRANCH, "title!")
 
     def _source(self, block: ChainBlock) -> str:
         """Return the id of the block at which the link to `block` starts."""

@@ -92,14 +92,24 @@ def _slots(agents: int, radius: int, height: int) -> list[Point]:
     If there are fewer marks than `agents`, the agents share them.
     """
     if agents <= height:
-        shares = [(2 * number + 1) / (2 * agents) for number in range(agents)]
         return [
-            (max(_MARK_DISTANCE, round(radius * sqrt(1 - (2 * share - 1) ** 2))), int(share * height))
-            for share in shares
+            (max(_MARK_DISTANCE, round(radius * sqrt(1 - ((2 * row + 1) / height - 1) ** 2))), row)
+            for row in _rows(agents, height)
         ]
     outline = _outline(radius, height)
     marks = min(agents, len(outline))
     return [outline[(2 * number + 1) * len(outline) // (2 * marks)] for number in range(marks)]
+
+
+def _rows(agents: int, height: int) -> list[int]:
+    """Return a row for each agent of a half.
+
+    If not all can have a blank row between them, those at the top and the bottom are closer, as on a circle.
+    """
+    shares = [(2 * number + 1) / (2 * agents) for number in range(agents)]
+    rows = [int(height * (1 - cos(pi * share)) / 2) for share in shares]
+    is_round = height < 2 * agents - 1 and len(set(rows)) == agents
+    return rows if is_round else [int(share * height) for share in shares]
 
 
 def _outline(radius: int, height: int) -> list[Point]:

@@ -77,7 +77,7 @@ def draw(part: Spread, width: int, height: int, viewport: Viewport) -> Picture:
     _draw_ring_legend(sheet, legend)
     sheet.paste(left, 0, 1)
     if right.width >= _MIN_CURVE_WIDTH:
-        _draw_curve(right, part)
+        _draw_curve(right, part, is_partition_explained=ring.PARTITION_LEGEND in legend)
         sheet.paste(right, left.width + _GAP, 1)
     return Picture(sheet.lines(), [item.moved(0, 1) for item in items])
 
@@ -100,7 +100,7 @@ def _draw_progress_bar(sheet: Sheet, part: Spread) -> None:
     sheet.put(filled, 1, "░" * (sheet.width - filled), "dim")
 
 
-def _draw_curve(sheet: Sheet, part: Spread) -> CurveScale:
+def _draw_curve(sheet: Sheet, part: Spread, *, is_partition_explained: bool = False) -> CurveScale:
     rows = sheet.height - _FRAME_ROWS
     scale = _time_scale(part, sheet.width - _GUTTER)
     plot = Sheet(scale.width, rows)
@@ -116,7 +116,7 @@ def _draw_curve(sheet: Sheet, part: Spread) -> CurveScale:
             [_interpolate(part.theory, scale.column_end_time(x) / SECOND) for x in range(scale.width)], "title!", 1
         )
         legend.append(LegendEntry("⠂⠂", "title!", "theory"))
-    if partitions:
+    if partitions and not is_partition_explained:
         legend.append(ring.PARTITION_LEGEND)
     sheet.paste(plot, _GUTTER, 1)
     put_title(sheet, _title(part, sheet.width - sum([entry.width for entry in legend])), legend)
