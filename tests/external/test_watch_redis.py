@@ -146,6 +146,8 @@ class Polled:
         ("add 3; poll; read; poll; XDEL q 1-1; poll; XAUTOCLAIM q g d 0 0; poll; XACK q g 1-0 1-2", 2, 0, 1),
         ("add 3; poll; read; poll; XGROUP DELCONSUMER q g c", 0, 0, 3),
         ("add 10; poll; work 2; poll; XGROUP SETID q g $", 2, 0, 8),
+        ("add 10; XREADGROUP GROUP g c COUNT 3 STREAMS q >; poll; DEL q", 0, 7, 3),
+        ("add 10; XREADGROUP GROUP g c COUNT 3 STREAMS q >; poll; XGROUP DESTROY q g", 0, 7, 3),
     ],
 )
 async def test_trimmed_and_deleted_entries_are_not_acknowledged(server, script, acknowledged, removed, unknown):
@@ -219,7 +221,7 @@ async def test_the_last_output_of_a_worker_has_no_generated_word_or_is_left_out(
     async with watch(server.url, workers=1, program=program, omits_stderr=omits_stderr) as run:
         await until(lambda: run.sim.lifecycle.is_down(0))
     for text in (run.sim.commands[-1], str(dict(run.source.standard_error()))):
-        assert "Aa1K" not in text and ("refused [redacted]" in text) != omits_stderr
+        assert "Aa1K" not in text and ("refused [redacted-" in text) != omits_stderr
 
 
 def add_keys(client, count):

@@ -78,7 +78,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
     hand_offs = counter(HandedOff, "times that one agent passed control to another")
     latency_p50 = percentile("latency", 0.5, "median duration of calls")
     latency_p95 = percentile("latency", 0.95, "95th percentile of that duration")
-    tokens = counter("tokens", "input and output tokens of model requests")
+    tokens = counter("tokens", "input and output tokens of model requests and of hosted agents")
     spans = counter("spans", "spans received")
 
     def population(self) -> Sequence[tuple[str, str]]:
@@ -139,7 +139,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
 
     @command("usage 100", tokens=arg("int", "the input and output tokens"))
     def usage(self, sim: Simulation, tokens: int) -> None:
-        """Record the tokens of a request to a model."""
+        """Record the tokens of a request to a model, or those that a hosted agent reports."""
         sim.meters.count("tokens", tokens)
 
     @command(

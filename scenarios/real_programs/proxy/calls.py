@@ -17,7 +17,7 @@ from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.failures import Failure
 from scenarios.real_programs.proxy.messages import CLIENT, SERVER, Message, Packet
 from scenarios.real_programs.proxy.notes import Abandoned, Forward, NoReply, Paused, SlowReply, Superseded, TaskChanged
-from scenarios.real_programs.proxy.summaries import outcome_of, summarize
+from scenarios.real_programs.proxy.summaries import INVALID_JSON, outcome_of, summarize
 from scenarios.real_programs.proxy.tasks import FAILED_STATES
 
 RESPONSE_STARTED = "Response"
@@ -171,12 +171,14 @@ def _start_row(sim: Simulation, sender: Endpoint, packet: Packet, shown: CallMes
     if message.kind == "request":
         status, outcome = "open" if message.is_subscription else "pending", ""
     else:
-        outcome = "not MCP" if message.stray else "invalid id" if message.violation else ""
+        violation = INVALID_JSON if message.is_malformed else "invalid id" if message.violation else ""
+        outcome = "not MCP" if message.stray else violation
         status = "error" if outcome else "sent"
     task = _client(sim).tasks.get(message.task)
     parent = message.within or (task.call if task else 0)
     previous = _previous_attempt(sim, sender, packet)
-    if previous and message.hint:
+    attempt, first_attempt = _position_after(previous)
+    if first_attempt and message.hint:
         shown = replace(shown, note="; ".join(filter(None, [shown.note, f"the tool declares {message.hint}"])))
     sim.calls.add(
         CallRow(
@@ -191,8 +193,8 @@ def _start_row(sim: Simulation, sender: Endpoint, packet: Packet, shown: CallMes
             messages=(shown,),
             method=message.method if message.tool else "",
             fault=effect.on(shown) if effect else "",
-            attempt=previous.attempt + 1 if previous else 1,
-            first_attempt=(previous.first_attempt or previous.key) if previous else "",
+            attempt=attempt,
+            first_attempt=first_attempt,
             parent=call_key(sim, parent) if parent else "",
             agent=sender.id,
             event=sim.events,
@@ -225,14 +227,27 @@ def _questions_of(sim: Simulation, row: CallRow) -> list[CallRow]:
 
 
 def _previous_attempt(sim: Simulation, sender: Endpoint, packet: Packet) -> CallRow | None:
-    """Return the latest call for the same work, if `packet` repeats it because it failed or is still unanswered."""
+    """Return the latest call for the same work, if it failed, was redirected or is still unanswered."""
     message = packet.message
     signatures = [one for one in (message.fingerprint, message.work, message.signature) if one]
     previous = sim.calls.get(call_key(sim, max([sender.latest_attempts.get(one, 0) for one in signatures], default=0)))
     for signature in signatures:
         sender.latest_attempts.put(signature, message.number)
     is_unsettled = packet.first_attempt not in (0, message.number)
-    return previous if previous and (is_unsettled or previous.status in _FAILED) else None
+    return previous if previous and (is_unsettled or previous.status in _FAILED or _was_redirected(previous)) else None
+
+
+def _position_after(previous: CallRow | None) -> tuple[int, str]:
+    """Return the number of the attempt that follows `previous`, and the key of the first attempt if it is a retry."""
+    if previous is None:
+        return 1, ""
+    if _was_redirected(previous):
+        return previous.attempt, previous.first_attempt
+    return previous.attempt + 1, previous.first_attempt or previous.key
+
+
+def _was_redirected(row: CallRow) -> bool:
+    return row.outcome.startswith("HTTP 3")
 
 
 def _call_message(sim: Simulation, message: Message, effect: Effect | None, title: str = "") -> CallMessage:
@@ -258,7 +273,7 @@ def _append(sim: Simulation, row: CallRow, message: CallMessage, **changes: Any)
 
 
 def _status_of(reply: Message) -> CallStatus:
-    if reply.headers.get(":status", "").startswith("3"):  # it is a failure only in that the request is sent again
+    if reply.headers.get(":status", "").startswith("3"):  # older recordings mark a redirect as a failure
         return "ok"
     return "error" if reply.is_failure or (reply.task_state in FAILED_STATES and not reply.is_poll) else "ok"
 

@@ -21,7 +21,9 @@ from scenarios.real_programs.proxy.notes import (
     Executed,
     Forward,
     NoReply,
+    NotExecuted,
     Paused,
+    RepetitionRedirected,
     SlowReply,
     StreamEndedEarly,
     Superseded,
@@ -74,6 +76,7 @@ class Endpoint(RestorableAgent):
         "retryable": RetryableCalls,
         "arrivals": dict[int, int],
         "first_attempts_received": dict[int, int],
+        "executions": dict[int, int],
         "works": dict[int, Work],
         "enclosing": dict[int, int],
         "tasks": dict[str, Task],
@@ -93,6 +96,7 @@ class Endpoint(RestorableAgent):
         self.retryable = RetryableCalls()
         self.arrivals: dict[int, int] = {}  # request number → the event that delivered it, for causal traces
         self.first_attempts_received: dict[int, int] = {}  # request number → that of its first attempt
+        self.executions: dict[int, int] = {}  # number of an unanswered tool call → how often it has arrived
         self.works: dict[int, Work] = {}  # by the number of the first attempt
         self.tasks: dict[str, Task] = {}
         self.rounds: dict[int, int] = {}  # number of a later round of a call → that of the first round
@@ -119,7 +123,10 @@ class Endpoint(RestorableAgent):
             self.abandon(message.cancels, CANCELLED)
         if message.answers in self.enclosing:
             self._restart_timeout(self.enclosing.pop(message.answers), is_running=is_running)
-        if message.task_state and message.is_inconclusive:
+        executions = self.executions.pop(message.answers, 0)
+        if message.is_redirect:
+            self._undo_receipt(message.answers, executions)
+        elif message.task_state and message.is_inconclusive:
             for work in self.works.values():
                 work.withdraw(message.task)
         elif message.answers in self.first_attempts_received:
@@ -226,6 +233,7 @@ class Endpoint(RestorableAgent):
         if request.within in self.calls:
             _remember(self.enclosing, request.number, request.within)
         if request.tool and (is_duplicate or not request.continues):
+            _remember(self.executions, request.number, self.executions.get(request.number, 0) + 1)
             self.ctx.note(Executed())
         if not first_attempt:
             return
@@ -233,7 +241,19 @@ class Endpoint(RestorableAgent):
         if work := self.works.get(first_attempt):
             self.ctx.note(work.repeat(request))
         else:
-            _remember(self.works, first_attempt, Work(request.number, request.session, request.is_unique))
+            work = Work(request.number, request.session, request.is_unique, first=request.number)
+            _remember(self.works, first_attempt, work)
+
+    def _undo_receipt(self, number: int, executions: int) -> None:
+        """Withdraw what the arrival of the request `number` has caused, because the program has redirected it."""
+        if executions:
+            self.ctx.note(NotExecuted(executions))
+        first_attempt = self.first_attempts_received.pop(number, 0)
+        if work := self.works.get(first_attempt):
+            for _ in work.forget_attempt(number):
+                self.ctx.note(RepetitionRedirected(number))
+            if work.first == number and not work.unconfirmed:
+                del self.works[first_attempt]
 
     def _confirm_execution(self, reply: Message) -> None:
         """Note that work has certainly run twice, if the program's own `reply` shows that."""
@@ -255,7 +275,9 @@ class Endpoint(RestorableAgent):
                 self._clear_deadline(reply.answers)  # a stream may be silent for any time
             return
         self.forget(reply.answers)
-        if self._starts_running_task(reply):  # `_follow_task` settles the call when it learns the outcome
+        if reply.is_redirect:
+            self._expect_redirected(reply.answers, call)
+        elif self._starts_running_task(reply):  # `_follow_task` settles the call when it learns the outcome
             self.retryable.add(call.fingerprint, call.started)
         else:
             self._settle(call, is_known=is_genuine and not reply.is_inconclusive, is_failure=reply.is_failure)
@@ -267,6 +289,13 @@ class Endpoint(RestorableAgent):
         if is_error and (task := self.tasks.get(call.task)) and task.call == reply.answers:
             task.is_failure_counted = True
         self._note_answer(call, reply.name, is_failure=is_error)
+
+    def _expect_redirected(self, number: int, call: Call) -> None:
+        """Let the request that follows a redirect take the place of the call `number` among the attempts."""
+        self.retryable.add(call.fingerprint, call.started)
+        for key in (call.message_id, call.fingerprint):
+            if self.first_attempts.get(key) == number:
+                del self.first_attempts[key]
 
     def _starts_running_task(self, reply: Message) -> bool:
         """Return whether `reply` says that its call has started a task on which the server is still working."""

@@ -19,10 +19,14 @@ class Work(Struct):
     is_unique: bool = False  # whether all attempts have the same message id
     done: list[str] = []  # the executions that the server has confirmed
     unconfirmed: list[RepeatedExecution] = []  # the findings that are not certain yet
+    first: int = 0  # the number of the request that arrived first; 0 in older snapshots
+    earlier_session: str = ""  # of the attempt before the latest
 
     def repeat(self, request: Message) -> RepeatedExecution:
         """Record the arrival of another attempt, and return its finding."""
         finding = RepeatedExecution(request.subject, request.number, self._reason(request), request.hint)
+        if request.number != self.latest:
+            self.earlier_session = self.session
         self.latest, self.session = request.number, request.session
         self.is_unique &= request.is_unique
         self.unconfirmed = [*self.unconfirmed[-MAX_ATTEMPTS:], finding]
@@ -42,6 +46,14 @@ class Work(Struct):
         finding = next((one for one in self.unconfirmed if one.number == reply.answers), self.unconfirmed[0])
         self.unconfirmed.remove(finding)
         return replace(finding, is_certain=True)
+
+    def forget_attempt(self, number: int) -> list[RepeatedExecution]:
+        """Undo each arrival of the request `number`, which the server has redirected. Return their findings."""
+        if number == self.latest:
+            self.session = self.earlier_session
+        findings = [one for one in self.unconfirmed if one.number == number]
+        self.unconfirmed = [one for one in self.unconfirmed if one.number != number]
+        return findings
 
     def withdraw(self, task: str) -> None:
         """Stop counting `task` as an execution, because it has failed with a timeout."""

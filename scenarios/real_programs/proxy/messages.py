@@ -46,7 +46,7 @@ class Message(Struct, frozen=True, kw_only=True, omit_defaults=True):
     task: str = ""  # equal for the messages about one task
     task_state: str = ""  # the state that this message reports, such as `working`
     reason: str = ""  # why that task has failed
-    violation: str = ""  # how the id of this reply breaks the protocol
+    violation: str = ""  # how the id or the encoding of this reply breaks the protocol
     stray: str = ""  # the start of a line on the server's standard output that is not an MCP message
     fingerprint: str = ""  # equal for requests in which one client asks for the same work
     signature: str = ""  # the same for the other requests, whose repetition does no harm
@@ -60,6 +60,8 @@ class Message(Struct, frozen=True, kw_only=True, omit_defaults=True):
     is_last: bool = False  # whether this reply completes its call
     is_failure: bool = False
     is_inconclusive: bool = False  # whether this failure leaves it unknown if the server did the work
+    is_malformed: bool = False  # whether this reply is not strict JSON in UTF-8
+    is_redirect: bool = False  # whether this reply sends its request elsewhere; older recordings have `is_failure`
     can_repeat: bool = True  # false for the body of an HTTP response
     is_exempt: bool = False  # whether the message has been forwarded already, so that no fault can apply
 

@@ -14,7 +14,9 @@ from scenarios.real_programs.proxy.notes import (
     Executed,
     FaultApplied,
     NoReply,
+    NotExecuted,
     RepeatedExecution,
+    RepetitionRedirected,
     SlowReply,
     StreamEndedEarly,
     TaskFailed,
@@ -41,13 +43,13 @@ class ProxyMetrics(Scenario):
     calls = counter(Called, "requests that expect a reply")
     failed_calls = counter("failed calls", "calls that ended with an error, or whose task failed")
     tool_calls = counter("tool calls", "tool calls that the client sent")
-    tool_executions = counter(Executed, "tool calls that reached the server")
+    tool_executions = counter(Executed, "tool calls that reached the server, and that it did not redirect")
     unanswered_calls = counter(NoReply, "calls that got no reply")
     slow_calls = counter(SlowReply, "calls that got their reply after the reply timeout")
     repeated_executions = counter(RepeatedExecution, "duplicates and retries of work that the server had received")
     incomplete_streams = counter(StreamEndedEarly, "streams that ended before their last message")
     stray_lines = counter("stray lines", "lines on a stdio server's standard output that were not MCP messages")
-    invalid_replies = counter("invalid replies", "replies without the id of their request")
+    invalid_replies = counter("invalid replies", "replies that were not valid JSON, or lacked the id of their request")
     faults = counter(FaultApplied, "messages to which a fault applied")
     latency_p50 = percentile("latency", 0.5, "median time from a request to its last reply")
     latency_p95 = percentile("latency", 0.95, "95th percentile of that time")
@@ -63,11 +65,15 @@ class ProxyMetrics(Scenario):
         if noted.data.is_failure:
             sim.meters.count("failed calls")
 
+    @hears(NotExecuted)
+    def discount_execution(self, sim: Simulation, noted: Any) -> None:
+        sim.meters.count("executed", -noted.data.count)
+
     @hears(TaskFailed)
     def count_failed_task(self, sim: Simulation, noted: Any) -> None:
         sim.meters.count("failed calls")
 
-    @hears(SlowReply, RepeatedExecution)
+    @hears(SlowReply, RepeatedExecution, RepetitionRedirected)
     def discount_corrected_finding(self, sim: Simulation, noted: Any) -> None:
         if corrected := noted.data.corrects():
             sim.meters.count(corrected["type"], -1)

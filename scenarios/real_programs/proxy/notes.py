@@ -24,6 +24,12 @@ class Executed(Quiet):
     """The server has received a tool call."""
 
 
+class NotExecuted(Quiet):
+    """The server has redirected a tool call that it received `count` times."""
+
+    count: int
+
+
 class Abandoned(Quiet):
     """The call `number` has ended without its last reply."""
 
@@ -144,6 +150,15 @@ class RepeatedExecution(AnomalyNote):
 
     def corrects(self) -> dict[str, Any]:
         return {"type": "repeated-execution", "number": self.number, "is_certain": False} if self.is_certain else {}
+
+
+class RepetitionRedirected(AnomalyNote):
+    """The server has redirected the request `number`, so that request has not repeated any work."""
+
+    number: int
+
+    def corrects(self) -> dict[str, Any]:
+        return {"type": "repeated-execution", "number": self.number, "is_certain": False}
 
 
 class InvalidReply(AnomalyNote):

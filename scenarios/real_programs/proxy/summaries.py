@@ -9,6 +9,8 @@ from engine.base.viewdata.short_forms import short_form
 from engine.protocols.wire.fields import as_object
 from scenarios.real_programs.proxy.messages import Message
 
+INVALID_JSON = "invalid JSON"
+
 _ENVELOPE = ("jsonrpc", "id", "_meta", "resultType")
 _TEXT_HOLDERS = (
     *("content", "contents", "messages"),  # MCP
@@ -37,6 +39,8 @@ def summarize(message: Message) -> str:
 
 def outcome_of(reply: Message) -> str:
     """Return what `reply` says about its call, such as `error -32602`, or nothing if it is a plain result."""
+    if reply.is_malformed:
+        return INVALID_JSON
     status = reply.headers.get(":status", "")
     if status and not status.startswith("2"):
         return f"HTTP {status}"

@@ -43,7 +43,10 @@ class RedisMetrics(ObservedSystem):
 
     reclaimed = counter(Reclaimed, "pending entries that moved to another consumer")
     acknowledged = counter("acknowledged", "entries that were seen to be acknowledged")
-    removed_unread = counter("removed unread", "entries that were trimmed or deleted before a group read them")
+    removed_unread = counter(
+        "removed unread",
+        "entries that were trimmed or deleted before a group read them, or that a destroyed group had not read",
+    )
     outcome_unknown = counter("outcome unknown", "entries that may have been acknowledged or lost between two polls")
 
     @metric(unit="s")

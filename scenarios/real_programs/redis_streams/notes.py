@@ -64,14 +64,18 @@ class RemovedUnread(AnomalyNote):
     group: str
     count: int
     is_inferred: bool  # only in older recordings
+    is_group_destroyed: bool = False  # the stream may still have the entries
     key_event = "✗ {stream} lost unread entries"
 
     display = NoteDisplay(
         Field("entries", "the entries that the group never read", "count"),
         Field("inferred", "the removal was not observed directly", "is_inferred"),
+        hidden=("is_group_destroyed",),
     )
 
     def get_event_text(self) -> str:
+        if self.is_group_destroyed:
+            return f"The group {{group}} was destroyed before it read {plural(self.count, 'entry')} of {{stream}}."
         entries = f"{plural(self.count, 'entry')} of {{stream}} {'was' if self.count == 1 else 'were'} removed"
         sentence = f"{entries} before the group {{group}} read {'it' if self.count == 1 else 'them'}"
         return sentence + (" (inferred: the removal and a read came between two polls)." if self.is_inferred else ".")

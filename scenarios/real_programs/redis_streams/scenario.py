@@ -183,14 +183,14 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         stream=_STREAM,
         group=_GROUP,
         count=arg("int", "the number of entries"),
-        order=arg("word", "how it is known that they were not read", "seen", "inferred"),
+        order=arg("word", "how it is known that they were not read", "seen", "inferred", "destroyed"),
     )
     def removed(self, sim: Simulation, stream: str, group: str, count: int, order: str) -> None:
-        """Record that entries were trimmed or deleted before a group read them."""
+        """Record that entries were trimmed or deleted before a group read them, or the group was destroyed."""
         sim.meters.count("removed unread", count)
         sim.meters.count(removals := f"removals from {stream} for {group}")
         if sim.meters.value(removals) <= MAX_REMOVAL_FINDINGS:
-            sim.note(server_of(sim).id, RemovedUnread(stream, group, count, order == "inferred"))
+            sim.note(server_of(sim).id, RemovedUnread(stream, group, count, order == "inferred", order == "destroyed"))
 
     @command("unknown tasks workers 8", stream=_STREAM, group=_GROUP, count=arg("int", "the number of entries"))
     def unknown(self, sim: Simulation, stream: str, group: str, count: int) -> None:

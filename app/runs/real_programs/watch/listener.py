@@ -7,6 +7,7 @@ import ipaddress
 import logging
 from collections.abc import Awaitable, Callable, Collection
 from functools import lru_cache
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from aiohttp import web
@@ -24,19 +25,40 @@ Handler = Callable[[web.BaseRequest], Awaitable[web.StreamResponse]]
 _SILENT_LOGGER = logging.Logger("swarmscope.watch", logging.CRITICAL + 1)
 
 
+class Refusal(NamedTuple):
+    """Why a request is refused. It never quotes the request."""
+
+    reason: str
+    remedy: str
+
+    def __str__(self) -> str:
+        return f"{self.reason}. {self.remedy}"
+
+
+_OTHER_ORIGIN = Refusal("its Origin is not this machine", "Add --allow-origin to accept it")
+_OTHER_HOST = Refusal("its Host is not a loopback address", "Connect to localhost or 127.0.0.1, or give --host")
+
+
 class Listener:
     """Passes each accepted request to `handler`, which is cancelled if its client disconnects.
 
     The handler reads `request.content` itself, and so applies its own size limit. Bodies are not decompressed.
+    `on_refusal` is told of each other request.
     """
 
     def __init__(
-        self, handler: Handler, port: int, host: str = LOOPBACK, allowed_origins: Collection[str] = ()
+        self,
+        handler: Handler,
+        port: int,
+        host: str = LOOPBACK,
+        allowed_origins: Collection[str] = (),
+        on_refusal: Callable[[web.BaseRequest, Refusal], None] = lambda request, refusal: None,
     ) -> None:
         self.host = host
         self.port = port
         """After `open`, the real port, even if 0 was requested."""
         self._handler = handler
+        self._on_refusal = on_refusal
         self._allowed_origins = {origin.rstrip("/").lower() for origin in allowed_origins}
         self._runner: web.ServerRunner | None = None
 
@@ -72,19 +94,20 @@ class Listener:
             await runner.cleanup()
 
     async def _handle(self, request: web.BaseRequest) -> web.StreamResponse:
-        if reason := self._refusal(request):
-            return web.Response(status=403, text=f"Swarmscope refused this request: {reason}.\n")
+        if refusal := self._refusal(request):
+            self._on_refusal(request, refusal)
+            return web.Response(status=403, text=f"Swarmscope refused this request: {refusal}.\n")
         return await self._handler(request)
 
-    def _refusal(self, request: web.BaseRequest) -> str:
-        """Return why `request` is refused, or an empty string."""
+    def _refusal(self, request: web.BaseRequest) -> Refusal | None:
+        """Return why `request` is refused, if it is."""
         for origin in request.headers.getall("Origin", ()):
             if origin.lower() not in self._allowed_origins and not is_loopback(_host_of(origin)):
-                return "its Origin is not this machine; add --allow-origin to accept it"
+                return _OTHER_ORIGIN
         # After DNS rebinding, a page's own GET requests have no Origin, but they carry the page's host name.
         if is_loopback(self.host) and not is_loopback(_host_of("//" + request.headers.get("Host", ""))):
-            return "its Host is not a loopback address; connect to localhost or 127.0.0.1"
-        return ""
+            return _OTHER_HOST
+        return None
 
 
 @lru_cache(maxsize=64)

@@ -1,6 +1,6 @@
 """The source of `swarmscope watch otlp`.
 
-wire.py        reads and answers OTLP/HTTP requests
+wire.py        reads and answers OTLP/HTTP requests; repairs.py replaces their invalid values
 spans.py       converts and redacts a span
 conventions.py reads its GenAI or OpenInference attributes; frameworks.py has all that is specific to one framework
 failures.py    finds the span in which a failure began

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from app.runs.real_programs.watch.otlp.conventions import Attributes, lacks_arguments
 from app.runs.real_programs.watch.otlp.frameworks import argument_remedy
 from scenarios.real_programs.blind_spots import BlindSpot
@@ -18,6 +20,11 @@ NO_MODELS = BlindSpot(
     "tool call is reported",
     "If the agents use a model, turn on the instrumentation of the model's client",
 )
+ONLY_AGENT_TOKENS = replace(
+    NO_MODELS,
+    text="No span shows a request to a model, so only the tokens that agents report are counted, and an intended "
+    "repetition of a tool call is reported",
+)
 NO_CONVENTIONS = BlindSpot(
     "no-conventions",
     "No span names an agent, a tool or a model, so their calls are not counted",
@@ -33,9 +40,9 @@ def missing_arguments(span: Span, attributes: Attributes, library: str) -> Blind
     return BlindSpot("no-arguments", text, argument_remedy(attributes, library))
 
 
-def missing_spans(problem: str) -> BlindSpot:
+def missing_spans(problem: str, remedy: str = "Correct the exporter's settings to see those spans") -> BlindSpot:
     """Return the blind spot of spans that the receiver did not accept."""
-    return BlindSpot("refused-spans", f"Swarmscope {problem}", "Correct the exporter's settings to see those spans")
+    return BlindSpot("refused-spans", f"Swarmscope {problem}", remedy)
 
 
 class SpanCensus:
@@ -55,5 +62,5 @@ class SpanCensus:
         if self._has_spans and not self._has_names:
             return [NO_CONVENTIONS]
         if not self._has_models:
-            return [NO_MODELS] if self._has_agents else []
+            return [ONLY_AGENT_TOKENS if self._has_tokens else NO_MODELS] if self._has_agents else []
         return [] if self._has_tokens else [NO_TOKENS]

@@ -31,10 +31,10 @@ class _Party(NamedTuple):
 
 @dataclass
 class _Usage:
-    """The tokens of a request to a model, which the spans inside it may report again."""
+    """The tokens of a request to a model or of a call of an agent, which the spans inside it may report again."""
 
     unclaimed: int  # counted already, and not yet reported by a span inside
-    outer: _Usage | None  # of the request that encloses this one
+    outer: _Usage | None  # of the request or the call that encloses this one
 
 
 class _Context(NamedTuple):
@@ -46,6 +46,7 @@ class _Context(NamedTuple):
     service: str
     start: int
     usage: _Usage | None = None  # of the innermost request to a model, unless a tool or an agent lies between
+    agent_usage: _Usage | None = None  # of the innermost agent whose own tokens were counted
     agent: str = ""  # the innermost one, even if a tool lies between
     scope: str = ""  # that agent's, for its hand-offs
     graph: str = ""  # the key of the span of a graph, inside one of its nodes and until the next call
@@ -73,11 +74,14 @@ class CallAssembler:
         self._deadlines: dict[str, int] = {}  # by trace, earliest first
         self._waited: Counter[str] = Counter()  # the number of spans that have had to wait, by trace
         self._traits: dict[str, Traits] = {}  # of the spans that are not placed yet
+        self._above_tokens: Recent[str, None] = Recent(MAX_PLACED_SPANS)  # spans with tokens reported inside them
         self._hand_offs = HandOffs()
 
     def add(self, span: Span, now: int, traits: Traits = _PLAIN) -> None:
         """Accept a `span` that arrived at the time `now` (µs)."""
         self._traits[span.key] = traits
+        if span.parent and (span.tokens or span.key in self._above_tokens):
+            self._above_tokens.put(span.parent_key, None)
         if not span.parent or span.parent_key in self._contexts:
             self._ready.append(span)
         else:
@@ -120,15 +124,27 @@ class CallAssembler:
                 result = ScenarioCommand("return", (span.key, Duration(duration), *filter(None, [span.error])))
                 # At the same time, returns precede calls, and inner returns precede outer ones.
                 steps.append((start + max(1, duration), -next(order), result))
-            if span.model:
-                context = context._replace(usage=_Usage(span.tokens, parent.usage))
-                if tokens := _claim(span.tokens, parent.usage):
-                    steps.append((start, next(order), ScenarioCommand("usage", (tokens,))))
+            context, tokens = self._count_tokens(span, parent, context)
+            if tokens:
+                steps.append((start, next(order), ScenarioCommand("usage", (tokens,))))
             self._contexts.put(span.key, context)
             for child in self._waiting.get(span.trace, {}).pop(span.id, ()):
                 heappush(queue, (max(child.start, start), next(order), child))
         for _, _, command in sorted(steps, key=lambda step: step[:2]):
             yield command
+
+    def _count_tokens(self, span: Span, parent: _Context, context: _Context) -> tuple[_Context, int]:
+        """Return the `context` of the children of `span` with its usage, and the tokens that no other span counts.
+
+        A hosted agent reports its tokens itself. Those of any other agent only sum up the spans inside it.
+        """
+        if span.model:
+            tokens = _claim(_claim(span.tokens, parent.usage), parent.agent_usage)
+            return context._replace(usage=_Usage(span.tokens, parent.usage)), tokens
+        if not span.tokens or span.key in self._above_tokens:
+            return context, 0
+        tokens = _claim(span.tokens, parent.agent_usage)
+        return context._replace(agent_usage=_Usage(span.tokens, parent.agent_usage)), tokens
 
     def _enter(self, span: Span, parent: _Context) -> tuple[_Context, list[ScenarioCommand]]:
         """Return the context of the children of `span`, and the commands that start its call if it is one."""
@@ -229,7 +245,7 @@ class CallAssembler:
 
 
 def _claim(tokens: int, usage: _Usage | None) -> int:
-    """Return how many of a span's `tokens` the requests around it have not counted."""
+    """Return how many of a span's `tokens` the spans around it have not counted."""
     while usage is not None and tokens:
         claimed = min(tokens, usage.unclaimed)
         usage.unclaimed -= claimed

@@ -58,7 +58,7 @@ def callee_of(span_name: str, attributes: Attributes) -> Callee:
         return first
     second = _open_inference_callee(span_name, attributes)
     if first.agent:
-        is_call = second.agent or attributes.get("gen_ai.operation.name") == "invoke_agent"
+        is_call = second.agent or invokes_agent(attributes)
         return second._replace(agent=first.agent, is_internal=False, traits=Traits("call" if is_call else "label"))
     if attributes.get("gen_ai.operation.name") == "invoke_workflow":
         return second._replace(is_internal=True)
@@ -81,8 +81,13 @@ def lacks_arguments(attributes: Attributes) -> bool:
     return attributes.get("input.value") == HIDDEN or not _first(attributes, "gen_ai.tool.call.result", "output.value")
 
 
+def invokes_agent(attributes: Attributes) -> bool:
+    """Return whether a span stands for a whole call of an agent, whose tokens it may report."""
+    return attributes.get("gen_ai.operation.name") == "invoke_agent"
+
+
 def tokens_of(attributes: Attributes) -> int:
-    """Return the input and output tokens of a request to a model."""
+    """Return the input and output tokens of a request to a model, or of a call of an agent."""
     counts = [_first(attributes, *names) for names in _USAGE]
     if not any(counts):
         counts = [attributes.get("llm.token_count.total")]

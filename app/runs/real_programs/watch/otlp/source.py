@@ -13,7 +13,7 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTrace
 from app.base.config.watch_limits import DEFAULT_BODY_CHARS
 from app.runs.real_programs.realtime.run import RealTimeRun
 from app.runs.real_programs.watch.bodies.keeper import BodyKeeper
-from app.runs.real_programs.watch.listener import Listener
+from app.runs.real_programs.watch.listener import Listener, Refusal
 from app.runs.real_programs.watch.observing import ObservingSource
 from app.runs.real_programs.watch.otlp import wire
 from app.runs.real_programs.watch.otlp.blind_spots import SpanCensus, missing_spans
@@ -44,7 +44,7 @@ class OtlpSource(ObservingSource):
     ) -> None:
         super().__init__()
         self._redactor = redactor
-        self._listener = Listener(self._handle, port, host, allowed_origins)
+        self._listener = Listener(self._handle, port, host, allowed_origins, self._report_refusal)
         self._converter = SpanConverter(redactor)
         self._assembler = CallAssembler(parent_timeout)
         self._repeats = RepeatFinder()
@@ -99,6 +99,12 @@ class OtlpSource(ObservingSource):
             self.report_blind_spot(missing_spans(f"skipped spans: {INVALID_IDS}"))
         self._submit_calls()
         return wire.success_response(request, rejected, INVALID_IDS)
+
+    def _report_refusal(self, request: web.BaseRequest, refusal: Refusal) -> None:
+        if request.path == wire.TRACES_PATH:  # with any method, because a browser asks with OPTIONS first
+            self.report_blind_spot(missing_spans(f"refused a request: {refusal.reason}", refusal.remedy))
+        else:
+            self._report_once(f"refused a request: {refusal}")
 
     async def _submit_spans(self, export: ExportTraceServiceRequest) -> int:
         """Submit the spans of `export`, and return the number of invalid ones."""

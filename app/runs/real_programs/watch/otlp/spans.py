@@ -14,7 +14,7 @@ from opentelemetry.proto.trace.v1 import trace_pb2
 from app.base.config.watch_limits import MAX_EXCERPT_CHARS
 from app.runs.real_programs.watch.bodies.body import Body, redact_body
 from app.runs.real_programs.watch.otlp.blind_spots import missing_arguments
-from app.runs.real_programs.watch.otlp.conventions import MAIN_ATTRIBUTES, Traits, tokens_of
+from app.runs.real_programs.watch.otlp.conventions import MAIN_ATTRIBUTES, Traits, invokes_agent, tokens_of
 from app.runs.real_programs.watch.otlp.frameworks import read_span, with_standard_names, without_traceback
 from app.runs.real_programs.watch.otlp.repeats import ToolCall
 from app.runs.real_programs.watch.redaction import Redactor
@@ -95,7 +95,7 @@ class SpanConverter:
             model=self._identifier(model),
             is_internal=is_internal,
             error=clean(self._redactor.log_text(_error(span, attributes), MAX_VALUE_CHARS)).strip(),
-            tokens=tokens_of(attributes) if model else 0,
+            tokens=tokens_of(attributes) if model or invokes_agent(attributes) else 0,
             events=tuple([self._event(event, event_body, is_brief=is_brief) for event, event_body in events]),
         )
         arguments = arguments_of(replace(converted, attributes=_excerpt(body.value))) if is_brief else ""

@@ -7,6 +7,7 @@ import io
 import json
 import zlib
 from base64 import urlsafe_b64encode
+from contextlib import suppress
 from http import HTTPStatus
 from typing import Any
 
@@ -20,12 +21,14 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
 )
 
 from app.base.config.watch_limits import MAX_MESSAGE_BYTES
+from app.runs.real_programs.watch.otlp.repairs import repair_members, repair_strings
 
 TRACES_PATH = "/v1/traces"
 PROTOBUF = "application/x-protobuf"
 JSON = "application/json"
 
 _ID_FIELDS = frozenset(("traceId", "spanId", "parentSpanId", "trace_id", "span_id", "parent_span_id"))
+_JSON_ERRORS = (ValueError, TypeError, OverflowError, RecursionError, json_format.ParseError)
 _TOO_LARGE = f"it is larger than {MAX_MESSAGE_BYTES // 1_000_000} MB; lower OTEL_BSP_MAX_EXPORT_BATCH_SIZE"
 
 
@@ -94,22 +97,33 @@ def _decompress(body: bytes) -> bytes:
 
 def _parse_protobuf(data: bytes) -> ExportTraceServiceRequest:
     message = ExportTraceServiceRequest()
-    try:
+    with suppress(DecodeError):
         message.ParseFromString(data)
-    except DecodeError:
+        return message
+    repaired = bytearray(data)
+    try:
+        repair_strings(repaired, message.DESCRIPTOR, 0, len(repaired))
+        message.ParseFromString(bytes(repaired))
+    except (DecodeError, RecursionError):
         raise RequestError(HTTPStatus.BAD_REQUEST, "its body is not an ExportTraceServiceRequest in protobuf") from None
     return message
 
 
 def _parse_json(data: bytes) -> ExportTraceServiceRequest:
-    message = ExportTraceServiceRequest()
-    try:
-        document = json.loads(data, object_hook=_convert_ids)
-        if not isinstance(document, dict):
-            raise TypeError
-        json_format.ParseDict(document, message, ignore_unknown_fields=True)
-    except (ValueError, TypeError, RecursionError, json_format.ParseError):
+    with suppress(*_JSON_ERRORS):
+        return _from_document(json.loads(data, object_hook=_convert_ids))
+    try:  # repairs are slow, and most requests need none
+        text = data.decode("utf-8-sig", errors="replace")
+        return _from_document(json.loads(text, object_hook=lambda members: _convert_ids(repair_members(members))))
+    except _JSON_ERRORS:
         raise RequestError(HTTPStatus.BAD_REQUEST, "its body is not an ExportTraceServiceRequest in JSON") from None
+
+
+def _from_document(document: Any) -> ExportTraceServiceRequest:
+    if not isinstance(document, dict):
+        raise TypeError
+    message = ExportTraceServiceRequest()
+    json_format.ParseDict(document, message, ignore_unknown_fields=True)
     return message
 
 

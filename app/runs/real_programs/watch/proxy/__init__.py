@@ -7,6 +7,6 @@ gateway.py      submits it to the run, and reports when the simulation delivers 
 relay.py        `watch mcp`; server.py runs its server, and pipes.py or threaded_pipes.py reads and writes its streams
 reverse.py      `watch http`; exchange.py serves one request, and upstream.py maps addresses
 event_stream.py passes on server-sent events; streams.py finds the call that a request resumes
-bodies.py       reads and parses HTTP bodies
+bodies.py       reads HTTP bodies; parsing.py parses them and lines as JSON, and finds what strict JSON forbids
 oauth/          lets clients log in through `watch http`
 """

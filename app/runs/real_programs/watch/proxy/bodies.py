@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Mapping
-from typing import Any
 
 import aiohttp
 
 from app.base.config.watch_limits import MAX_MESSAGE_BYTES
-from app.runs.real_programs.watch.proxy.observer import parse_json
+from app.runs.real_programs.watch.proxy.parsing import Parsed, parse_json
 from app.runs.real_programs.watch.redaction.binary import describe_binary
 
 SAMPLE_CHARS = 4_000
@@ -24,20 +23,20 @@ async def read_up_to_limit(content: aiohttp.StreamReader) -> bytes:
     return bytes(body)
 
 
-def parse_body(body: bytes, headers: Mapping[str, str]) -> Any:
-    """Return the JSON value or the text of a body, or None if it is empty or cannot be decompressed.
+def parse_body(body: bytes, headers: Mapping[str, str]) -> Parsed:
+    """Parse a body. The value is None if it is empty or cannot be decompressed.
 
-    For binary content, return its type and size.
+    The value of binary content is its type and size.
     """
     if headers.get("Content-Encoding", "identity") != "identity":
         try:
             body = zlib.decompressobj(zlib.MAX_WBITS | 32).decompress(body, MAX_MESSAGE_BYTES)  # gzip or zlib
         except zlib.error:
-            return None
-    value = parse_json(body) if body else None
+            return Parsed(None)
+    value, flaw = parse_json(body) if body else Parsed(None)
     if isinstance(value, str) and _is_binary(value):
-        return describe_binary(headers.get("Content-Type"), len(body))
-    return value
+        value = describe_binary(headers.get("Content-Type"), len(body))
+    return Parsed(value, flaw)
 
 
 def describe_unread(response: aiohttp.ClientResponse) -> str | None:

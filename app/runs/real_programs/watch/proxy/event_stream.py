@@ -11,7 +11,8 @@ from aiohttp import web
 
 from app.runs.real_programs.watch.framing import EVENT_END, Event, Splitter, StreamFrame, parse_event
 from app.runs.real_programs.watch.proxy.gateway import Gateway, Transit
-from app.runs.real_programs.watch.proxy.observer import Observed, parse_json
+from app.runs.real_programs.watch.proxy.observer import Observed
+from app.runs.real_programs.watch.proxy.parsing import Parsed, parse_json
 from app.runs.real_programs.watch.proxy.streams import StreamTable
 from engine.base.duration import MILLISECOND
 from engine.protocols.wire.mcp import is_resumable
@@ -138,13 +139,13 @@ class EventStream:
         event, data = parse_event(frame.data), frame.data
         if not event.data:
             return _Queued(data, event)
-        value = parse_json(event.data)
+        value, flaw = parse_json(event.data)
         if event.name == "endpoint" and isinstance(value, str):  # MCP's HTTP+SSE transport, up to 2024-11-05
             self._session = self._streams.add_endpoint(value)
             if (rewritten := self._rewrite(value)) != value:
                 data = data.replace(event.data, rewritten.encode())
             value = self._gateway.observer.redactor.url(value)
-        observed = self._gateway.observer.message("server", value, self._session, self._call, streamed=True)
+        observed = self._gateway.observer.event(Parsed(value, flaw), self._session, self._call)
         return _Queued(data, event, observed, self._gateway.offer(observed, len(data)))
 
 

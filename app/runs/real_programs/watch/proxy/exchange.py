@@ -8,6 +8,7 @@ import re
 from collections.abc import Mapping
 from contextlib import suppress
 from functools import cached_property
+from http import HTTPStatus
 from typing import Any, NamedTuple
 
 import aiohttp
@@ -22,6 +23,7 @@ from app.runs.real_programs.watch.proxy.event_stream import EventStream, is_open
 from app.runs.real_programs.watch.proxy.gateway import Gateway
 from app.runs.real_programs.watch.proxy.oauth.resource import ProtectedResource
 from app.runs.real_programs.watch.proxy.observer import Observed
+from app.runs.real_programs.watch.proxy.parsing import Parsed
 from app.runs.real_programs.watch.proxy.streams import StreamTable
 from app.runs.real_programs.watch.proxy.upstream import ANY_ADDRESS, Upstream, host_of
 from engine.protocols.wire import is_json_rpc, unbatch
@@ -103,7 +105,7 @@ class Exchange:
             self._observer.http_request(
                 request.method, request.raw_path, request.headers.items(), one, self._mcp_session
             )
-            for one in _unbatch_json_rpc(parse_body(self._body, request.headers))
+            for one in _unbatch_json_rpc(parse_body(self._body, request.headers).value)
         ]
 
     @property
@@ -175,14 +177,14 @@ class Exchange:
         is_card = self._call.summary.operation in CARD_OPERATIONS
         if is_whole and not (is_card or is_metadata) and self._gateway.is_transparent:
             return await self._pass_and_record(response, body)
-        value = parse_body(body, response.headers) if is_whole else describe_unread(response)
-        if error := await self._offer_response(response, value, len(body)):
+        parsed = parse_body(body, response.headers) if is_whole else Parsed(describe_unread(response))
+        if error := await self._offer_response(response, parsed, len(body)):
             return error
         if not is_whole:
             return await self._pass_bytes(response, body)
         headers = self._response_headers(response, without="content-length")
         rewrite = self._rewritten_card if is_card else self._rewritten_metadata
-        if (is_card or is_metadata) and (rewritten := rewrite(value)):
+        if (is_card or is_metadata) and (rewritten := rewrite(parsed.value)):
             body, headers = rewritten, [header for header in headers if header[0].lower() != "content-encoding"]
         return web.Response(status=response.status, reason=response.reason, headers=headers, body=body)
 
@@ -198,9 +200,9 @@ class Exchange:
             self._record_replies(response, self._replies_in(response, parse_body(body, response.headers)))
         return passed
 
-    async def _offer_response(self, response: aiohttp.ClientResponse, value: Any, size: int) -> web.Response | None:
+    async def _offer_response(self, response: aiohttp.ClientResponse, body: Parsed, size: int) -> web.Response | None:
         """Wait until the response is delivered. Return the error that replaces it, if there is one."""
-        replies = self._replies_in(response, value)
+        replies = self._replies_in(response, body)
         if len(replies) != 1 or _is_redirect(response):
             self._record_replies(response, replies)
             return None
@@ -222,17 +224,22 @@ class Exchange:
         if not self._call.message.is_reply:
             self._gateway.report_response(self._call, headers)
 
-    def _replies_in(self, response: aiohttp.ClientResponse, value: Any) -> list[Observed]:
-        """Return the messages in a response with the body `value`."""
+    def _replies_in(self, response: aiohttp.ClientResponse, body: Parsed) -> list[Observed]:
+        """Return the messages in a response with this `body`."""
+        value = body.value
         is_receipt = response.status == 202 and value is None and self._call.summary.id is not None
         is_unasked = self._call.summary.kind == "notification" and is_json_rpc(value)
         if response.status < 400 and (is_receipt or self._call.summary.kind != "request") and not is_unasked:
             return []  # any reply comes on another stream
         if len(batch := _unbatch_json_rpc(value)) > 1:
-            return [self._observer.message("server", item, self._mcp_session, self._call) for item in batch]
+            replies = [self._observer.message("server", item, self._mcp_session, self._call) for item in batch]
+            return [reply.with_flaw(body.flaw) for reply in replies]
         reply = self._observer.http_response(response.status, response.headers.items(), batch[0], self._call)
-        # After a redirect, the client repeats a request that the server has not executed.
-        return [reply.changed(is_failure=True) if _is_redirect(response) else reply]
+        if _is_redirect(response) and response.status != HTTPStatus.SEE_OTHER:  # which names the result of the work
+            return [self._observer.redirect(reply)]
+        is_known_call = self._call.summary.protocol != "unknown" or self._call.summary.id is not None
+        claims_json = "json" in response.content_type or not isinstance(value, str)
+        return [reply.with_flaw(body.flaw) if is_known_call and claims_json and response.status < 300 else reply]
 
     def _response_headers(self, response: aiohttp.ClientResponse, without: str = "") -> list[tuple[str, str]]:
         headers = _end_to_end(response.headers, frozenset((without,)))
@@ -305,7 +312,7 @@ class Exchange:
         return self._stream
 
     async def _pass_events(self, response: aiohttp.ClientResponse) -> web.StreamResponse:
-        if is_open_ended(self._call) and (error := await self._offer_response(response, None, 0)):
+        if is_open_ended(self._call) and (error := await self._offer_response(response, Parsed(None), 0)):
             return error
         last_event_id = self._request.headers.get("Last-Event-ID", "")
         events = self._events = EventStream(

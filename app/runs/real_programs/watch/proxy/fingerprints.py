@@ -36,6 +36,7 @@ class Fingerprinter:
         self._key = secrets.token_bytes(16)
         self._rounds: Recent[int, tuple[str, int]] = Recent(MAX_ROUNDS)  # request → its call's hash, its first round
         self._questions: Recent[str, list[int]] = Recent(MAX_ROUNDS)  # the first rounds, by call and request state
+        self._answers: Recent[int, tuple[str, int]] = Recent(MAX_ROUNDS)  # a later round → its key there, the first
 
     def of_request(self, number: int, summary: WireSummary, value: Any, client: Hashable) -> Fingerprints:
         """Return the fingerprints of the request `value`, which `client` sends."""
@@ -52,8 +53,10 @@ class Fingerprinter:
             call = self.hash(summary.method, value if summary.id is None else arguments, sender)
         first_round = 0
         if any(name in params for name in ROUND_PARAMS):
-            waiting = self._questions.get(self.hash(call, params.get("requestState")))
-            first_round = waiting.pop(0) if waiting else 0
+            key = self.hash(call, params.get("requestState"))
+            if waiting := self._questions.get(key):
+                first_round = waiting.pop(0)
+                self._answers.put(number, (key, first_round))
         self._rounds.put(number, (call, first_round or number))
         return Fingerprints(*((call, "") if summary.tool else ("", call)), continues=first_round)
 
@@ -63,6 +66,12 @@ class Fingerprinter:
             call, first_round = self._rounds.pop(request)
             key = self.hash(call, state)
             self._questions.put(key, [*self._questions.get(key, [])[-MAX_ROUNDS:], first_round])
+
+    def repeat_round(self, request: int) -> None:
+        """Expect the answers in `request` again, if it is a later round of a call."""
+        if request in self._answers:
+            key, first_round = self._answers.pop(request)
+            self._questions.put(key, [first_round, *self._questions.get(key, [])])
 
     def hash(self, *values: Any) -> str:
         """Return a short text that is equal for equal JSON `values`. It is empty if they are nested too deeply."""

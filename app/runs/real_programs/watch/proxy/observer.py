@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Hashable, Iterable
 from itertools import count
 from typing import Any, NamedTuple
@@ -14,6 +13,7 @@ from app.runs.real_programs.watch.proxy import outcomes
 from app.runs.real_programs.watch.proxy.callers import Callers
 from app.runs.real_programs.watch.proxy.fingerprints import Fingerprinter, Fingerprints
 from app.runs.real_programs.watch.proxy.pairing import RequestTable
+from app.runs.real_programs.watch.proxy.parsing import Parsed, parse_json, recover_reply
 from app.runs.real_programs.watch.redaction import Redactor
 from app.runs.real_programs.watch.redaction.identifiers import name_on_card
 from engine.base.bounded import Recent
@@ -56,17 +56,18 @@ class Observed(NamedTuple):
         message = replace(self.message, content=content, full_size=0)
         return self._replace(message=message, body=Body(content, content))
 
+    def with_flaw(self, flaw: str) -> Observed:
+        """Mark a reply that is not strict JSON for this reason. Its receiver may never learn what it says."""
+        if not (flaw and self.message.is_reply):
+            return self
+        invalid = self.changed(violation=f"sent a reply that is not valid JSON: {flaw}", is_malformed=True)
+        if not self.message.is_last:
+            return invalid
+        return invalid.changed(is_failure=True, is_inconclusive=True, task_state="", reason="", questions=None)
+
     def injected_error(self, failure: Failure) -> bytes:
         """Return the error that takes the place of this message, in JSON-RPC if the message has an id."""
         return failure.body(self.summary.id).encode()
-
-
-def parse_json(data: bytes) -> Any:
-    """Return the JSON value in `data`, or its text if it is not JSON."""
-    try:
-        return json.loads(data)
-    except (ValueError, RecursionError):
-        return data.decode(errors="replace").strip()
 
 
 class Observer:
@@ -103,18 +104,29 @@ class Observer:
             return observed.changed(within=request.message.number)
         return observed
 
+    def event(self, parsed: Parsed, session: str, request: Observed) -> Observed:
+        """Describe a server-sent event in the response to `request`."""
+        reply = recover_reply(parsed.value) if parsed.flaw and isinstance(parsed.value, str) else None
+        observed = self.message("server", reply or parsed.value, session, request, streamed=True)
+        if reply:
+            observed = observed.with_content(clean(self.redactor.log_text(parsed.value)))
+        return observed.with_flaw(parsed.flaw)
+
     def line(self, sender: Side, data: bytes) -> list[Observed]:
         """Describe a line on a stdio stream. Only a JSON-RPC batch has several messages."""
-        items = unbatch(parse_json(data))
+        value, flaw = parse_json(data)
+        items = unbatch(value)
         if all(is_json_rpc(item) for item in items):
-            messages = [self._line_message(sender, item) for item in items]
+            messages = [self._line_message(sender, item).with_flaw(flaw) for item in items]
             if all(as_object(item).get("jsonrpc") == "2.0" for item in items):
                 return messages
             return [_as_stray(one, one.message.content) for one in messages]
-        # Any other line is a log. It may be indented JSON, in which a secret value spans several lines.
+        # Any other line is redacted as a log. It may be indented JSON, in which a secret value spans several lines.
         text = data.decode(errors="replace").rstrip()
         shown, self._line_contexts[sender] = self.redactor.log_chunk(self._line_contexts.get(sender, ""), f"\n{text}")
         shown = clean(shown.strip())
+        if flaw and (reply := recover_reply(text)):
+            return [self._line_message(sender, reply).with_content(shown).with_flaw(flaw)]
         message = Message(number=next(self._numbers), kind="unknown", name="text that is not MCP")
         return [_as_stray(Observed(sender, message, WireSummary()).with_content(shown), shown)]
 
@@ -145,6 +157,11 @@ class Observer:
             observed = observed.changed(task_state="", reason="")
         is_inconclusive = observed.message.is_inconclusive or status in outcomes.INCONCLUSIVE_STATUSES
         return observed.changed(headers=shown, can_repeat=False, is_inconclusive=is_inconclusive)
+
+    def redirect(self, reply: Observed) -> Observed:
+        """Mark a `reply` after which the client repeats its request, which the server has not executed."""
+        self._fingerprinter.repeat_round(reply.message.answers)
+        return reply.changed(is_redirect=True)
 
     def response_headers(self, status: int, headers: Headers, request: Observed) -> dict[str, str]:
         """Return the status and the redacted headers of the HTTP response to `request`."""

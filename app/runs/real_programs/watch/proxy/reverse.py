@@ -11,7 +11,7 @@ from aiohttp import web
 from app.base.config.watch_limits import DEFAULT_BODY_CHARS, MAX_MESSAGE_BYTES
 from app.base.reports.plaintext import print_error
 from app.runs.real_programs.realtime.run import RealTimeRun
-from app.runs.real_programs.watch.listener import MAX_HEADER_BYTES, Listener
+from app.runs.real_programs.watch.listener import MAX_HEADER_BYTES, Listener, Refusal
 from app.runs.real_programs.watch.proxy.bodies import read_up_to_limit
 from app.runs.real_programs.watch.proxy.exchange import Exchange, ProxyContext
 from app.runs.real_programs.watch.proxy.gateway import Gateway
@@ -45,7 +45,7 @@ class ReverseProxy(Gateway):
         body_limit: int = DEFAULT_BODY_CHARS,
     ) -> None:
         super().__init__(redactor, body_limit=body_limit)
-        self.listener = Listener(self._handle, port, host, allowed_origins)
+        self.listener = Listener(self._handle, port, host, allowed_origins, self._report_refusal)
         self._upstream = upstream
         self._session: aiohttp.ClientSession | None = None
         self._servers = AuthorizationServers(upstream, authorization_servers, host)
@@ -83,6 +83,9 @@ class ReverseProxy(Gateway):
         await asyncio.gather(*self._background, return_exceptions=True)
         if self._session is not None:
             await self._session.close()
+
+    def _report_refusal(self, request: web.BaseRequest, refusal: Refusal) -> None:
+        self.notify(f"The proxy refused a request: {refusal}")
 
     async def _handle(self, request: web.BaseRequest) -> web.StreamResponse:
         if request.method == "CONNECT" or not request.raw_path.startswith("/"):

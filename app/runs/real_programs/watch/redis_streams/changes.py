@@ -52,11 +52,16 @@ class ChangeTracker:
         for key, stream in list(self._streams.items()):
             if key not in snapshots or snapshots[key].last_id < stream.last_id:
                 del self._streams[key]
+                yield from self._end_groups(self.name(key), stream, list(stream.groups), "seen")
                 yield ScenarioCommand("deleted", (self.name(key),))
         for key, snapshot in snapshots.items():
             yield from self._stream_changes(self.name(key), self._streams.setdefault(key, _Stream()), snapshot)
 
     def _stream_changes(self, name: str, stream: _Stream, snapshot: StreamSnapshot) -> Iterator[ScenarioCommand]:
+        if not snapshot.skipped_groups:  # otherwise a missing group may only be beyond the limit
+            gone = [key for key in stream.groups if key not in snapshot.groups]
+            is_emptied = snapshot.first_id > stream.last_id  # as when it was deleted, and XADD has created it again
+            yield from self._end_groups(name, stream, gone, "seen" if is_emptied else "destroyed")
         stream.last_id = snapshot.last_id
         if (info := self._info(snapshot)) != stream.info:
             stream.info = info
@@ -76,6 +81,12 @@ class ChangeTracker:
         del stream.entry_ids[: bisect_left(stream.entry_ids, snapshot.first_id)]
         if snapshot.remaining:
             stream.entry_ids = [entry for entry in stream.entry_ids if not snapshot.may_lack(entry)]
+
+    def _end_groups(self, name: str, stream: _Stream, groups: list[bytes], how: str) -> Iterator[ScenarioCommand]:
+        """Yield the outcomes of the `groups` that have disappeared. `how` is the last argument of `removed`."""
+        for key in groups:
+            outcomes = stream.groups[key].final_outcomes(stream.entry_ids)
+            yield from _outcome_commands((name, self.name(key)), outcomes, how)
 
     def _deliveries(
         self, names: tuple[str, str], stream: _Stream, group: GroupTracker, now: GroupSnapshot
@@ -117,9 +128,9 @@ class ChangeTracker:
         return abbreviate(text, MAX_EXCERPT_CHARS)
 
 
-def _outcome_commands(names: tuple[str, str], outcomes: Outcomes) -> Iterator[ScenarioCommand]:
+def _outcome_commands(names: tuple[str, str], outcomes: Outcomes, how: str = "seen") -> Iterator[ScenarioCommand]:
     if outcomes.lost:
-        yield ScenarioCommand("removed", (*names, outcomes.lost, "seen"))
+        yield ScenarioCommand("removed", (*names, outcomes.lost, how))
     if outcomes.unknown:
         yield ScenarioCommand("unknown", (*names, outcomes.unknown))
     if outcomes.trimmed:

@@ -65,6 +65,12 @@ class GroupTracker:
         unknown = len(released) + len(doubtful) + unseen
         return Outcomes(sorted(set(gone) - set(released)), released, trimmed, lost, unknown)
 
+    def final_outcomes(self, known: Sequence[EntryId]) -> Outcomes:
+        """Return the outcomes of what the group had not finished at the previous poll. It has disappeared since."""
+        unread = len(known) - bisect_right(known, _position(self._stream, self._group))
+        lost = unread if self._group.lag is None else self._group.lag
+        return Outcomes([], [], 0, lost, max(self._group.pending_count, len(self.pending)))
+
     def _was_removed(self, entry: EntryId, stream: StreamSnapshot) -> bool:
         """Return whether `entry` may have left the stream, so that XAUTOCLAIM could take it off the pending list."""
         return entry in self._removed_pending or stream.may_lack(entry) or entry < stream.later_first_id

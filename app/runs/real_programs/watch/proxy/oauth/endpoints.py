@@ -220,7 +220,7 @@ class _LoginStep:
         return response
 
     def _with_redirect_uris(self, body: bytes, change: Callable[[Any, str], Any]) -> bytes:
-        client = as_object(parse_body(body, {}))
+        client = as_object(parse_body(body, {}).value)
         if not isinstance(uris := client.get("redirect_uris"), list):
             return body
         return json.dumps({**client, "redirect_uris": [change(uri, self._proxy) for uri in uris]}).encode()
@@ -306,4 +306,4 @@ def _redirect(url: str) -> web.Response:
 
 
 def _json_of(response: web.Response) -> JsonObject:
-    return as_object(parse_body(response.body, {})) if isinstance(response.body, bytes) else {}
+    return as_object(parse_body(response.body, {}).value) if isinstance(response.body, bytes) else {}

@@ -82,7 +82,7 @@ class AuthorizationServers:
         ) as got:
             if got.status != 200:
                 return Document({})
-            content = as_object(parse_body(await read_up_to_limit(got.content), got.headers))
+            content = as_object(parse_body(await read_up_to_limit(got.content), got.headers).value)
             return Document(content, got.headers.get("Access-Control-Allow-Origin", ""))
 
     async def discover(self, session: aiohttp.ClientSession, issuer: str, page_origin: str = "") -> Document:

@@ -91,3 +91,18 @@ def test_a_tree_of_calls_is_not_reported_as_a_pipeline():
     tools = [span(f"t{number}", "b", 20 + number, 21 + number, tool="search") for number in range(4)]
     sim = run([span("a", agent="planner"), span("b", "a", 10, 90, agent="booker"), *tools])
     assert [finding.message for finding in sim.findings()] == []
+
+
+@pytest.mark.parametrize(
+    ("inner", "tokens"),
+    [
+        ([], 500),
+        ([span("b", "a", model="m")], 500),
+        ([span("b", "a", model="m", tokens=500)], 500),
+        ([span("b", "a", agent="tutor", service="host", tokens=500), span("c", "b", model="m", tokens=500)], 500),
+        ([span("b", "a", tool="x"), span("c", "b", model="m", tokens=700)], 700),
+    ],
+)
+def test_the_tokens_of_an_agent_count_unless_spans_inside_it_report_them(inner, tokens):
+    for order in permutations([span("a", agent="tutor", tokens=500), *inner]):
+        assert run(*[[one] for one in order]).metrics()["tokens"] == tokens

@@ -244,3 +244,31 @@ async def test_fault_keys_are_not_offered_and_say_that_they_need_a_proxy():
         offered = {entry.title.split()[0] for entry in app.screen.palette_entries()}
         assert "Inspect" in offered and not offered & {"Crash", "Freeze", "Make", "Add", "Undo", "Change"}
     assert not app.errors and run.error is None and not run.sim.user_commands
+
+
+@pytest.mark.parametrize(
+    ("value", "shown"),
+    [
+        ({"stringValue": "placed \ud83c"}, "placed \ufffd"),
+        ({"intValue": 1e21}, "1e+21"),
+        ({"doubleValue": float("nan")}, "NaN"),
+    ],
+)
+async def test_an_invalid_value_does_not_lose_its_batch(run, value, shown):
+    odd = span(2) | {"attributes": [{"key": "preview", "value": value}]}
+    assert await post(run, export(span(1), odd)) == (200, b"{}")
+    assert [row.messages[0].body for row in run.sim.calls.rows] == ["", {"preview": shown}]
+
+
+async def test_invalid_utf8_in_protobuf_does_not_lose_its_batch(run):
+    spans = [{"trace_id": bytes(16), "span_id": bytes([n] * 8), "name": name} for n, name in ((1, "a"), (2, "b ### #"))]
+    data = ExportTraceServiceRequest(resource_spans=[{"scope_spans": [{"spans": spans}]}]).SerializeToString()
+    assert (await post(run, data.replace(b"### #", b"\xed\xa0\xbc \xe9"), PROTOBUF))[0] == 200
+    assert [row.name for row in run.sim.calls.rows] == ["a", "b \ufffd ?"]
+
+
+@pytest.mark.parametrize(("header", "remedy"), [("Host", "localhost"), ("Origin", "--allow-origin")])
+async def test_a_forbidden_request_is_a_blind_spot(run, header, remedy):
+    assert (await post(run, export(span(1)), JSON | {header: "agents.test"}))[0] == 403
+    [spot] = run.sim.result_tables()["blind_spots"]
+    assert spot["kind"] == "refused-spans" and header in spot["text"] and remedy in spot["remedy"]

@@ -41,7 +41,7 @@ def blind_spots(sim):
 
 
 @asynccontextmanager
-async def scripted():
+async def scripted(script=""):
     """Yield a function that posts a message, to which the server gives a reply, a status or a list of events."""
     replies = []
 
@@ -50,16 +50,18 @@ async def scripted():
         if isinstance(reply, list):
             text = "".join(f"data: {json.dumps(event)}\n\n" for event in reply)
             return web.Response(text=text, content_type="text/event-stream")
-        return web.Response(status=reply) if isinstance(reply, int) else web.json_response(reply, headers=headers)
+        if isinstance(reply, int):
+            return web.Response(status=reply, headers=headers)
+        return web.json_response(reply, headers=headers)
 
     listener = Listener(handle, 0)
     await listener.open()
     try:
-        async with http_proxy(listener.url) as (url, run), aiohttp.ClientSession(url) as client:
+        async with http_proxy(listener.url, script) as (url, run), aiohttp.ClientSession(url) as client:
 
             async def post(message, reply, headers=None, reply_headers=None):
                 replies.append((reply, reply_headers))
-                await (await client.post("/", json=message, headers=headers)).read()
+                await (await client.post("/", json=message, headers=headers, allow_redirects=False)).read()
 
             yield post, run.sim
     finally:
@@ -298,3 +300,36 @@ async def test_a_tool_call_repeats_work_only_after_an_unknown_outcome(first_repl
         talk.say("server", first_reply)
         talk.call(2, "done")
     assert repetitions(talk.sim) == expected
+
+
+MOVED = {"Location": "/mcp/"}
+
+
+@pytest.mark.parametrize("status", [301, 307, 308])
+@pytest.mark.parametrize("call", [tool_call(1), send(1)])
+async def test_a_redirected_request_has_neither_run_nor_failed(call, status):
+    async with scripted() as (post, sim):
+        for reply in (status, status, result(1, content=[])):
+            await post(call, reply, reply_headers=MOVED)
+    assert [sim.metrics()[name] for name in ("tool_executions", "failed_calls")] == [call["method"] == "tools/call", 0]
+    assert anomalies(sim) == [] and [(row.status, row.attempt) for row in sim.calls.rows] == [("ok", 1)] * 3
+
+
+async def test_a_retry_through_a_redirect_certainly_runs_twice():
+    async with scripted("fault fail replies count=1") as (post, sim):
+        for number in (1, 2):
+            await post(tool_call(number), 307, reply_headers=MOVED)
+            await post(tool_call(number), tool_result(number, "paid"))
+    assert [sim.metrics()[name] for name in ("tool_executions", "repeated_executions", "failed_calls")] == [2, 1, 1]
+    assert [finding.evidence["is_certain"] for finding in sim.findings() if finding.kind == "anomaly"] == [True]
+    assert [row.attempt for row in sim.calls.rows] == [1, 1, 2, 2]
+
+
+async def test_a_redirected_round_still_continues_its_call():
+    first, second = tool_call(1), tool_call(2)
+    second["params"] |= {"requestState": "s", "inputResponses": {}}
+    async with scripted() as (post, sim):
+        await post(first, result(1, resultType="input_required", requestState="s"))
+        await post(second, 307, reply_headers=MOVED)
+        await post(second, tool_result(2, "paid"))
+    assert sim.metrics()["tool_executions"] == 1 and rows(sim) == [(0, "charge", "ok", "")]

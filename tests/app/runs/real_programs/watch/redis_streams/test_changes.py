@@ -123,13 +123,21 @@ def test_an_entry_that_leaves_the_stream_and_the_pending_list_at_once_is_unknown
     assert anomalies(mirror.sim) == findings
 
 
-@pytest.mark.parametrize("delete", [lambda mirror: mirror.report({}), lambda mirror: mirror.poll(has_group=False)])
-def test_deletion_removes_pending_entries_without_acknowledging_them(mirror, delete):
+@pytest.mark.parametrize(
+    ("delete", "finding"),
+    [
+        (lambda mirror: mirror.report({}), "2 entries of tasks were removed before the group g read them"),
+        (lambda mirror: mirror.poll(last=4, first_id=(4, 0), has_group=False), "2 entries of tasks were removed"),
+        (lambda mirror: mirror.poll(has_group=False), "The group g was destroyed before it read 2 entries of tasks"),
+    ],
+)
+def test_a_deleted_stream_or_group_loses_its_unfinished_entries(mirror, delete, finding):
     mirror.poll(read=1, pending={1: (b"w1", 1, 0)})
     delete(mirror)
     mirror.sim.run_to(20 * SECOND)
     assert not server_of(mirror.sim).pending and not mirror.sim.failures
-    assert mirror.sim.metrics()["acknowledged"] == 0
+    assert [mirror.sim.metrics()[name] for name in ("acknowledged", "removed_unread", "outcome_unknown")] == [0, 2, 1]
+    assert anomalies(mirror.sim) == ["removed-unread"] and finding in mirror.sim.findings()[0].message
 
 
 @pytest.mark.parametrize("name", [b"", b"7", b"redis", b'a "b" #c', b"\xff\x1b[31m\n", b"*", b"x" * 500])
