@@ -68,7 +68,7 @@ contracts: $(VENV)/.dev ## check the import layers and the other rules for the s
 
 check: lint types contracts test test-integration ## run the linters and the quick and integration tests
 
-release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons digests site windows" selects parts
+release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons lowest digests site windows" selects parts
 	bash .ci/release $(PARTS)
 
 bench: $(VENV)/.dev ## measure the ten main results in ten minutes; ARGS="--all" runs every benchmark

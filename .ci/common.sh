@@ -23,10 +23,10 @@ install_debian_packages() {
   "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 }
 
-# Creates an environment in $2 for the Python $1, and installs only the requirement $3 in it.
+# Creates an environment in $2 for the Python $1, and installs only the requirement $3 in it. $4 replaces constraints.txt.
 install() {
   "$1" -m venv "$2"
-  "$2/bin/python" -m pip --disable-pip-version-check install -qq --no-compile -c "$root/constraints.txt" "$3"
+  "$2/bin/python" -m pip --disable-pip-version-check install -qq --no-compile -c "${4:-$root/constraints.txt}" "$3"
 }
 
 # Builds the wheel in $work, and prints its path.
