@@ -82,7 +82,7 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     columns = (
         Column("service", "service", "left", 8, "the services that a member advertises, or that a client uses"),
         Column("incarnation", "incarnation", "right", 4, "the member's incarnation number"),
-        Column("live", "sees", "right", 4, "members that it has not declared dead, with itself", is_pinned=True),
+        Column("live", "members", "right", 4, "members that it has not declared dead, with itself", is_pinned=True),
     )
     message_kinds = (
         MessageKind("ping", "○", "blue"),

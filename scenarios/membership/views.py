@@ -196,8 +196,8 @@ def agent_row(sim: Simulation, agent: Agent) -> AgentRow:
     if isinstance(agent, Member):
         state = "draining" if agent.is_draining else "serving"
         tone: Tone = "warn" if agent.is_draining else "plain"
-        live = plural(agent.view.size - len(agent.view.dead), "member")  # which includes the suspects
-        return row_of(sim, agent, state, ",".join(agent.advertised), agent.incarnation, live, tone=tone)
+        members = agent.view.size - len(agent.view.dead)  # which includes the suspects
+        return row_of(sim, agent, state, ",".join(agent.advertised), agent.incarnation, members, tone=tone)
     assert isinstance(agent, Client)
     state = "routing" if agent.usable_instances() else "searching"
     return row_of(sim, agent, state, agent.service, "", "", tone="accent")

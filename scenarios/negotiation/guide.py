@@ -10,7 +10,7 @@ GUIDE = Guide(
     ),
     main_view=(
         "An arrow leads from a waiting process to each holder of the resource that it needs. A red cycle is a "
-        "deadlock. A yellow one is not a deadlock, because a resource on it has another holder that can still "
+        "deadlock. An orange one is not a deadlock, because a resource on it has another holder that can still "
         "finish. Processes that wait for the same holders share one line. The bars show each owner's record of its "
         "holders.\n\n"
         "With `demands`, the banker's table or the fair shares appear instead. In `bargaining` mode, each bar is "

@@ -75,9 +75,9 @@ def test_a_gossiper_names_the_followed_update_if_there_are_several():
     assert len(set(cells.values())) == 2
 
 
-def test_a_member_does_not_call_a_suspect_alive():
+def test_a_member_counts_a_suspect_as_a_member():
     sim = demo("membership", 907)
     sim.run(until=8)
     sim.apply("crash m3")
     sim.run(until=15.3)
-    assert column(sim, "sees")["m1"] == "8 members"
+    assert column(sim, "members")["m1"] == "8"

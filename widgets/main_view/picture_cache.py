@@ -60,16 +60,18 @@ def _with_cursor(picture: Picture, key: str) -> list[Line]:
 def _highlight(line: Line, start: int, width: int) -> Line:
     """Put the cursor background behind `width` cells from `start` on, except where they have a background.
 
-    Many fonts draw the mark of a crash wider than a cell, so a blank after it gets the background too.
+    Many fonts draw the mark of a crash wider than a cell, so a blank after it gets the same background.
     """
     highlighted: Line = []
     x = 0
-    width += f"{LOST} " in "".join([text for text, _ in line])[start + width - 1 : start + width + 1]
     for index, (text, ink) in enumerate(line):
-        if x >= start + width:
+        if x > start + width:
             return highlighted + line[index:]
         for character in text:
             is_inside = start <= x < start + width and "/" not in ink
-            highlighted.append((character, f"{ink}/cursor" if is_inside else ink))
+            if x == start + width and character == " " and highlighted and highlighted[-1][0] == LOST:
+                highlighted.append((character, highlighted[-1][1]))
+            else:
+                highlighted.append((character, f"{ink}/cursor" if is_inside else ink))
             x += cells(character)
     return highlighted

@@ -24,6 +24,7 @@ from scenarios.registry import find, names
 from tests.support.app import forward, live, open_live_screen, press, screen_text
 from tests.support.engine import Parcel, puppet_run
 from tests.support.paths import ROOT
+from widgets.inspector.pane import Inspector
 from widgets.inspector.value_diff import pair_items
 
 EXAMPLES = sorted(str(path) for path in (ROOT / "docs" / "examples").glob("*.py"))
@@ -140,6 +141,10 @@ def rows(screen: Any) -> list[str]:
     return [line.strip("│ ▐") for line in screen_text(screen.app).splitlines()]
 
 
+def changes(screen: Any) -> list[str]:
+    return [line for line in screen.app.screen.query_one(Inspector).full_text.splitlines() if "→" in line]
+
+
 @pytest.mark.integration
 async def test_the_changes_of_the_last_event_are_shown_after_a_step_or_a_seek() -> None:
     async with open_live_screen(scenario="pbft") as (screen, pilot):
@@ -151,9 +156,9 @@ async def test_the_changes_of_the_last_event_are_shown_after_a_step_or_a_seek() 
         assert any(re.search(r"Last change +\d+ +COMMIT from r2 at", row) for row in there)
         assert any(re.search(r"lastExecuted +4 → 5", row) for row in there)
         assert any(re.search(r"→ +◆ lastExecuted +5", row) for row in there)
+        before = changes(screen)
         await press(pilot, "full_stop", "comma")
-        changed = [row for row in rows(screen) if "→" in row and "→ branch 2" not in row]
-        assert [row.partition("││")[0] for row in changed] == [row.partition("││")[0] for row in there if "→" in row]
+        assert changes(screen) == before
 
 
 @pytest.mark.integration

@@ -72,3 +72,15 @@ async def test_enter_on_a_block_shows_its_nonce_and_its_whole_hash_above_the_tar
         assert lines[row + 1].index(f"{decode_target(tip.body.header.target):064x}") == lines[row].index(tip.id.hex())
         await press(pilot, "w")
         assert isinstance(pilot.app.screen, WhyScreen)
+
+
+async def test_a_click_on_the_label_of_a_listed_message_opens_it():
+    async with open_live_screen() as (screen, pilot):
+        forward(screen, 40)
+        await settle(pilot)
+        lines = screen_text(pilot.app).splitlines()
+        y, row = next((y, row) for y, line in enumerate(lines) if (row := re.search(r"(a-\d+ → a-\d+) (\w+)", line)))
+        await pilot.click(offset=(row.start(2), y))
+        await settle(pilot)
+        assert isinstance(pilot.app.screen, MessageScreen)
+        assert f"{row[2]}  {row[1]}  delivered" in screen_text(pilot.app)

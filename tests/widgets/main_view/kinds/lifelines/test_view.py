@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from engine.base.duration import SECOND
@@ -260,6 +262,15 @@ def test_a_period_keeps_its_label_where_the_curve_covers_it() -> None:
     curves, periods = (Curve("waiting", (0.0,), (9.0,)),), (Period(SECOND, 4 * SECOND, "a rush"),)
     shown = text_lines(drawn(view(curves=curves, periods=periods), width=54, height=16))
     assert "a rush" in shown[2] and "━" not in next(row for row in shown if "┴0s" in row)
+
+
+@pytest.mark.parametrize("waiting", [0.0, 9.0], ids=["in the chart", "on the axis"])
+@pytest.mark.parametrize("tenths", range(10, 30, 2))
+def test_the_labels_of_two_periods_are_whole_and_apart(waiting: float, tenths: int) -> None:
+    periods = (Period(SECOND, 4 * SECOND, "a rush"), Period(tenths * SECOND // 10, 5 * SECOND, "partition"))
+    part = view(curves=(Curve("waiting", (0.0,), (waiting,)),), periods=periods)
+    text = "\n".join(text_lines(drawn(part, width=54, height=16)))
+    assert "a rush" in text and "partition" in text and not re.search("rush.?partition", text)
 
 
 def test_marks_cover_neither_one_another_nor_a_crash() -> None:

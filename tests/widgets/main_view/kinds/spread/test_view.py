@@ -14,6 +14,7 @@ from engine.base.viewdata.passages import Passage
 from widgets.kit.text import Line
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Picture, Viewport
 from widgets.main_view.kinds.spread.view import draw
+from widgets.main_view.layout import compose
 
 SECOND = 1_000_000
 
@@ -170,3 +171,13 @@ def test_the_title_says_that_it_counts_only_live_agents(width: int, title: str) 
     *live, last = ring(16)
     part = doubling(15, 15, members=(*live, replace(last, down=True)), theory=Curve("theory", (0.0, 9.0), (0.0, 1.0)))
     assert title in full_text(draw(part, width, 12, DEFAULT_VIEWPORT))
+
+
+@pytest.mark.parametrize("is_selected_here", [True, False])
+def test_the_highlight_of_a_crashed_agent_includes_the_blank_after_its_mark(is_selected_here) -> None:
+    part = doubling(4, 8, members=ring(8, down={1}))
+    picture = compose((part,), 118, 19, Viewport(selected="a-2", selected_here=is_selected_here))
+    [(mark, blank)] = [
+        pair for line in picture.lines for pair in pairwise(line) if pair[0][0] == "✕" and "/" in pair[0][1]
+    ]
+    assert blank == (" ", mark[1])
