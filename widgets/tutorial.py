@@ -7,14 +7,15 @@ from typing import NamedTuple
 from engine.base.viewdata.tutorial import Choice, KeyHint, TutorialView
 from widgets.kit.clickable import clickable
 from widgets.kit.drawing import Drawing
+from widgets.kit.frame import BOX
 from widgets.kit.glyphs import NO, OMITTED, YES
 from widgets.kit.strips import LeanStrip
-from widgets.kit.text import Line, cells, clean, fit, line_cells, wrap
+from widgets.kit.text import Line, cells, clean, fit, fit_line, line_cells, wrap
 
 PANEL_WIDTH = 36
 STRIP_HEIGHT = 8
 COMPACT_HEIGHT = 5
-BORDER, RULE = "┃", "━"
+RULE = "━"
 PAST_STEP, CURRENT_STEP, LATER_STEP = "●", "◉", "○"
 STEP_LINK = "─"
 FOOTER_KEY_STYLE = "accent!/accent~3"
@@ -58,20 +59,18 @@ class TutorialPane(Drawing):
 
 
 def lay_out_panel(view: TutorialView, footer_keys: tuple[KeyHint, ...], width: int, height: int) -> list[Line]:
-    """Lay out `view` as a column. If it is too long, earlier results are dropped first, then later steps."""
-    inner = width - 3
-    track = _step_track(view)
-    position = fit(_step_counter(view), max(0, inner - line_cells(track)), "right")
-    header = [*_paragraph(view.title, "title!", inner), [*track, (position, "dim")]]
+    """Lay out `view` as a column in a box. If it is too long, earlier results are dropped first, then later steps."""
+    inner, rows = width - 4, height - 2
+    header = _paragraph(view.title, "title!", inner)
     if view.is_step_complete:
         current = [*_intro_lines(view, inner), *_question_lines(view, inner), *_main_text(view, inner)]
     else:
         current = [*_main_text(view, inner), *_question_lines(view, inner), *_progress_bar(view, inner)]
     if view.notice:
         current.append(_paragraph(view.notice, "warn", inner))
-    footer = _wrap_key_hints(footer_keys, inner + 3, FOOTER_KEY_STYLE)
+    footer = _wrap_key_hints(footer_keys, inner + 2, FOOTER_KEY_STYLE)
 
-    free_rows = height - 1 - sum(len(block) + 1 for block in (header, *current, footer))
+    free_rows = rows - sum(len(block) + 1 for block in (header, *current, footer))
     results = [_wrap_after_mark(YES, "good", text, "dim", inner) for text in view.earlier_results]
     while results and sum(map(len, results)) + 1 > free_rows:
         results.pop(0)
@@ -79,8 +78,20 @@ def lay_out_panel(view: TutorialView, footer_keys: tuple[KeyHint, ...], width: i
 
     body = _join_with_blank_lines([header, _join_blocks(results), *current])
     bottom = [*_later_step_lines(view, inner, free_rows), *footer]
-    gap: Block = [[]] * max(0, height - len(body) - len(bottom))
-    return [[(BORDER, "accent"), (" ", "plain"), *line] for line in [*body, *gap, *bottom][:height]]
+    gap: Block = [[]] * max(0, rows - len(body) - len(bottom))
+    left, right = (f"{BOX.left} ", "accent"), (f" {BOX.right}", "accent")
+    lines = [[left, *fit_line(line, inner), right] for line in [*body, *gap, *bottom][:rows]]
+    return [_top_of_box(view, width), *lines, BOX.bottom(width, "accent")]
+
+
+def _top_of_box(view: TutorialView, width: int) -> Line:
+    """Return the first line of the panel's box, with the steps, and their count if it fits."""
+    start: Line = [(f"{BOX.top_left} ", "accent"), *_step_track(view), (" ", "plain")]
+    end: Line = [(f" {_step_counter(view)} ", "dim"), (BOX.dash, "accent")]
+    if line_cells(start) + line_cells(end) >= width:
+        end = []
+    dashes = BOX.dash * (width - 1 - line_cells(start) - line_cells(end))
+    return [*fit_line([*start, (dashes, "accent"), *end], width - 1), (BOX.top_right, "accent")]
 
 
 def _later_step_lines(view: TutorialView, width: int, rows: int) -> Block:

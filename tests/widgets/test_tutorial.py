@@ -36,10 +36,12 @@ def text(lines: list[Line]) -> list[str]:
 
 
 def test_the_panel_joins_the_steps_and_ends_with_its_keys() -> None:
-    lines = text(lay_out_panel(ASKING, KEYS, PANEL_WIDTH, 30))
-    assert lines[:2] == ["┃ Cut it", "┃ ●─◉─○─○                    2 of 4"]
-    assert "┃  1  at 100 %" in lines and "┃  2  near half" in lines
-    assert lines[-3:] == ["┃ ○ heal it", "┃", "┃  ⌫  back   T  on"]
+    top, *rows, bottom = text(lay_out_panel(ASKING, KEYS, PANEL_WIDTH, 30))
+    assert (top, bottom) == ("╭─ ●─◉─○─○ ─────────────── 2 of 4 ─╮", f"╰{'─' * 34}╯")
+    assert len(rows) == 28 and {(row[:2], row[34:]) for row in rows} == {("│ ", " │")}
+    lines = [row[2:34].rstrip() for row in rows]
+    assert lines[0] == "Cut it" and " 1  at 100 %" in lines and " 2  near half" in lines
+    assert lines[-3:] == ["○ heal it", "", " ⌫  back   T  on"]
 
 
 def test_progress_appears_only_after_the_question_is_answered() -> None:
