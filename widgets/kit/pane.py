@@ -16,6 +16,7 @@ from widgets.kit.strips import LeanStrip
 from widgets.kit.text import Line, cells, clean, clip, line_cells
 
 NEXT_VIEW_HINT = "`v` Next view"
+_CELLS_BESIDE_HEADING = 6  # the pane's number, the blanks, and the right end of the title bar
 CORNER_HEIGHT = 2  # rows of each corner of the highlight frame of a pane without a box
 
 
@@ -78,6 +79,11 @@ class Pane(Drawing):
         if text != self._heading:
             self._heading = text
             self._redraw_title_bar()
+
+    @property
+    def heading_width(self) -> int:
+        """The cells that the title bar has for the title."""
+        return self.outer_size.width - len(self._frame.top_left) - _CELLS_BESIDE_HEADING
 
     @property
     def corner(self) -> str:
@@ -224,7 +230,7 @@ class Pane(Drawing):
             line.append((f" {self.number}", "accent" if is_active else "dim"))
         # The filter summary has priority over the title and the view names.
         reserved = cells(self._filter_summary) + 4 if self._filter_summary else 0
-        title = clip(clean(self.heading), max(0, width - 6 - len(edges.top_left) - reserved))
+        title = clip(clean(self.heading), max(0, self.heading_width - reserved))
         line.append((f" {title} ", "title!" if is_active else "title"))
         self._view_spans = []
         if self.views:

@@ -25,8 +25,6 @@ from widgets.kit.text import cells
 from widgets.main_view.pane import MainViewBody
 from widgets.metrics.sparkline import RIVAL, SERIES
 
-TITLE_MARGIN_CELLS = 7  # of a pane's top border, around its title
-
 
 class CompareScreen(MultiRunScreen):
     """Two `branches` at the same virtual time, of which the one with the index `selected` is selected first."""
@@ -62,7 +60,7 @@ class CompareScreen(MultiRunScreen):
         both = f"{left} {DIFFERS} {right}"
         for pane, legends in ((agents, [both]), (metrics, [f"{SERIES} {left} · {RIVAL} {right}", both])):
             headings = [f"{pane.PANE_TITLE}: {legend}" for legend in legends]
-            room = pane.outer_size.width - TITLE_MARGIN_CELLS
+            room = pane.heading_width
             pane.heading = next((heading for heading in headings if cells(heading) <= room), pane.PANE_TITLE)
 
     @property
