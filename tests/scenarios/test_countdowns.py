@@ -14,7 +14,7 @@ from widgets.main_view.pane import MainViewBody
 
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
-NARROW, WIDE = (78, 12), (118, 19)  # the main views of auction and scaling
+NARROW, WIDE = (78, 12), (118, 18)  # the main views of auction and scaling
 each_seed = pytest.mark.parametrize("seed", [1, 2, 3])
 
 

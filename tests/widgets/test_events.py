@@ -31,7 +31,7 @@ async def test_the_newest_sentence_stays_visible() -> None:
 @pytest.mark.integration
 async def test_the_first_row_is_never_the_end_of_a_sentence() -> None:
     pane = EventsPane()
-    async with bench(pane, size=(30, 4)) as (_, pilot):
+    async with bench(pane, size=(30, 5)) as (_, pilot):
         pane.show((NarrationLine(0, "A finds a block at height 17."), NarrationLine(0, "B finds another one as well.")))
         await pilot.pause()
         body = pane.query_one(LineList)

@@ -64,9 +64,10 @@ async def test_a_heading_and_a_corner_are_drawn_when_they_change() -> None:
 
 
 @pytest.mark.integration
-async def test_a_pane_shows_its_focus_in_more_than_colour_and_can_be_zoomed() -> None:
+async def test_a_pane_without_a_box_shows_its_focus_in_more_than_colour_and_can_be_zoomed() -> None:
     first, second = AgentsPane(), MetricsPane()
     async with bench(first, second) as (_, pilot):
+        pilot.app.screen.add_class("-narrow")
         first.focus()
         await pilot.pause()
         assert screen(first)[0].startswith("━ 1 Agents")

@@ -11,6 +11,7 @@ from engine.views.headline import headline
 from scenarios.launch import launch
 from scenarios.pbft import cluster
 from scenarios.pbft.faults import wrong_digest
+from scenarios.pbft.headlines import headlines
 from scenarios.pbft.tutorials import EQUIVOCATION
 from tests.support.countdowns import (
     MAIN_VIEW_SIZES,
@@ -36,7 +37,7 @@ CELL = re.compile(r"(?P<own>[■A-Z]*)(?P<missing>□*)(?P<kept>◆?)(?:\+(?P<ot
 
 def read_grid(lines):
     """Return the four drawn cells of each seq and replica, and the text that ends each replica's row."""
-    if "│" in lines[0]:  # the chain has forked, and is beside the grid
+    if "│" in lines[0]:  # the chain is beside the grid
         lines = [line[: lines[0].rindex("│")] for line in lines]
     heading = next((line for line in lines if re.match(r" +seq \d", line)), "")
     numbers = [int(number) for number in re.findall(r"\d+", heading)]
@@ -155,6 +156,11 @@ def test_the_drawn_grid_is_true_for_many_seeds(seed):
     assert check_run(seed).total()
 
 
+def countdown_in_status_line(sim):
+    [timer] = timers_in([headline.texts[0] for headline in headlines(sim)])
+    return timer
+
+
 @pytest.mark.integration
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 def test_countdowns_lead_from_the_primarys_crash_to_the_view_change(size):
@@ -163,12 +169,13 @@ def test_countdowns_lead_from_the_primarys_crash_to_the_view_change(size):
     assert not timers_in(drawn_lines(sim, size))
     sim.apply("crash r0")
     sim.run(until=2.8)
-    [timer] = timers_in(drawn_lines(sim, size))
-    assert timer.text.startswith("c-2 resends") and timer.ends_after(time_of_next(sim, "asks-all"))
+    assert not timers_in(drawn_lines(sim, size))
+    timer = countdown_in_status_line(sim)
+    assert "c-2 resends" in timer.text and timer.ends_after(time_of_next(sim, "asks-all"))
     sim.run(until=3.8)
-    banner, *rows = timers_in(drawn_lines(sim, size))
-    assert banner.text == "r3 requests view 1 in" and len(rows) == 3
-    assert banner.ends_after(time_of_next(sim, "wants-view"))
+    timer = countdown_in_status_line(sim)
+    assert timer.text.endswith("r3 requests view 1 in") and len(timers_in(drawn_lines(sim, size))) == 3
+    assert timer.ends_after(time_of_next(sim, "wants-view"))
     sim.run(until=6)
     assert not timers_in(drawn_lines(sim, size))
 

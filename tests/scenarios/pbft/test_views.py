@@ -107,12 +107,12 @@ def test_the_primary_is_crowned_and_a_view_change_is_seen() -> None:
     assert "View 1, primary r1" in grid.title and not grid.banner
 
 
-@pytest.mark.parametrize(("size", "has_diagram"), [((78, 12), False), ((118, 19), True), ((198, 30), True)])
+@pytest.mark.parametrize(("size", "has_diagram"), [((78, 12), False), ((118, 18), True), ((198, 30), True)])
 @pytest.mark.parametrize("script", ["", "at 1s crash r0", "at 1s partition r0,r1 | *"])
-def test_zooming_adds_the_committed_chain(script: str, size: tuple[int, int], has_diagram: bool) -> None:
+def test_a_wide_or_zoomed_view_has_the_committed_chain(script: str, size: tuple[int, int], has_diagram: bool) -> None:
     view = Framer(play(2.2, script=script)).main_view()
     unzoomed = "".join(text for line in compose(view.parts, *size).lines for text, _ in line)
-    assert ("Committed chain" in unzoomed, "Sequence diagram" in unzoomed) == (False, has_diagram)
+    assert ("Committed chain" in unzoomed, "Sequence diagram" in unzoomed) == (has_diagram, has_diagram)
     picture = compose(view.zoomed().parts, *size)
     lines = ["".join(text for text, _ in line) for line in picture.lines]
     assert "Committed chain" in lines[0].partition(" │ ")[2]

@@ -23,7 +23,7 @@ async def test_a_column_keeps_its_priority_once_agents_have_differed_in_it() -> 
     pane = AgentsPane()
     columns = tuple([Column(name, name, width=8) for name in ("same", "differs")])
     rows = tuple([AgentRow(index, f"a-{index}", "", Health.UP, "", ("1", str(index))) for index in range(3)])
-    async with bench(pane, size=(16, 8)) as (_, pilot):
+    async with bench(pane, size=(18, 9)) as (_, pilot):
         pane.show(AgentsView(columns, rows))
         await pilot.pause()
         pane.show(AgentsView(columns, tuple([replace(row, cells=("1", "2")) for row in rows])))
@@ -49,7 +49,7 @@ async def test_an_agent_is_a_line_with_its_name_and_state() -> None:
         assert lines[0].split() == ["state", "known", "sent", "reputation", "load", "role"]
         assert lines[1].startswith("▸a-01  informed")
         assert lines[8].split()[:3] == ["a-08", "✕", "crashed"]
-        assert screen(pane)[0].startswith("─ 1 Agents ─")
+        assert screen(pane)[0].startswith("╭─ 1 Agents ─")
 
 
 @pytest.mark.integration
@@ -164,7 +164,7 @@ async def test_the_scroll_bar_scrolls_without_selecting() -> None:
 @pytest.mark.integration
 async def test_the_grid_selects_by_click_and_keeps_a_selection_when_its_agent_leaves():
     pane = AgentsPane()
-    async with bench(pane, size=(24, 8)) as (app, pilot):
+    async with bench(pane, size=(26, 9)) as (app, pilot):
         view = make.agents_view(40)
         pane.show(view)
         await pilot.pause()
@@ -186,7 +186,7 @@ async def test_the_title_counts_no_crashed_failed_or_frozen_agent_as_up() -> Non
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("size", [(24, 7), (31, 13), (52, 16)])
+@pytest.mark.parametrize("size", [(26, 8), (33, 14), (54, 17)])
 async def test_the_grid_explains_each_glyph_that_it_draws_and_the_sides(size):
     kinds = [(Health.UP, "idle", "dim"), (Health.UP, "runs t4", "good"), (Health.UP, "overdue", "warn")]
     kinds += [(health, health.value, "plain") for health in Health if health != Health.UP]

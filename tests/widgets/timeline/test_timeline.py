@@ -66,14 +66,13 @@ def drawn(view: TimelineView, width: int, max_rows: int = 4, **options: Any) -> 
 
 
 def test_a_run_without_branches_takes_one_line() -> None:
-    caption = "timeline; marks are key events"
     assert [drawn(ALONE, width) for width in WIDTHS] == [
-        [" ├━━━━!━━━━━━!━━━━!━━━━!━━━━▌┤ 184.2s   marks: key events"],
-        [" ├━━━━━━━!━━━━━━━━━!━━━━━━!━━━━━━━━!━━━━━━▌┤ 184.2s   marks: key events"],
-        [f" ├━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━!━━━━━━━━━━━━!━━━━━━━━━━━▌┤ 184.2s   {caption}"],
+        [" ├━━━━!━━━━━━!━━━━!━━━━!━━━━▌┤ 184.2s"],
+        [" ├━━━━━━━!━━━━━━━━━!━━━━━━!━━━━━━━━!━━━━━━▌┤ 184.2s"],
+        [" ├━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━!━━━━━━━━━━━━!━━━━━━━━━━━▌┤ 184.2s"],
         [
             " ├━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━!━━━━━━━━━━━━━━━━━━━━━━!"
-            f"━━━━━━━━━━━━━━━━━━━▌┤ 184.2s   {caption}"
+            "━━━━━━━━━━━━━━━━━━━▌┤ 184.2s"
         ],
     ]
 
@@ -83,7 +82,7 @@ def test_key_events_have_their_own_glyphs_only_with_the_focus() -> None:
 
 
 def test_the_future_is_a_light_line_and_the_end_time_is_shown() -> None:
-    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━!━━━━━━!━▌──!────!─────┤ 92.1s of 184.2s   key events"]
+    assert drawn(replace(ALONE, now=at(92.1)), 60) == [" ├━━━━!━━━━━━!━▌──!────!─────┤ 92.1s of 184.2s"]
     assert drawn(replace(ALONE, now=0), 60)[0].startswith(" ├▌───!──────!────!────!─────┤ 0.0s of 184.2s")
 
 
@@ -96,7 +95,7 @@ def test_branches_connect_to_their_parent_at_the_fork() -> None:
     ]
     assert drawn(TREE, 121) == [
         "  1 ├━━━━━━┯━━━!━━━━━━━━┯━─────!─────────!────────────!───────────┤ 140.0s of 160.0s"
-        "   marks: key events   branch 3 of 4",
+        "                       branch 3 of 4",
         "  2        │            ╰!━━━━┯━──────┿ heal─┤                      from 60.0s: crash m-4, heal",
         " ▸3        │                  ╰┿ loss 20%━━━━━━━━━━▌──────┤         from 80.0s: loss 20%",
         "  4        ╰────┤                                                   from 20.0s",
@@ -342,7 +341,7 @@ async def test_a_click_on_the_bar_seeks_to_that_time_or_key_event() -> None:
         assert app.requests == [("SeekRequested", 1, 0, None)]
         await pilot.click(Timeline, offset=(line.index("┤"), 0))
         assert app.requests == [("SeekRequested", 1, at(184.2), None)]
-        await pilot.click(Timeline, offset=(line.index("s ") + 4, 0))
+        await pilot.click(Timeline, offset=(line.index("s") + 4, 0))
         assert app.requests == []
 
 

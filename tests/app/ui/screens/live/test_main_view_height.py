@@ -66,7 +66,7 @@ async def test_a_short_main_view_leaves_room_for_all_agents(scenario):
         lines = screen_text(pilot.app).splitlines()
         agents = "\n".join(within(screen.panes.agents, lines))
         assert all(name in agents for name in screen.sim.names) and " more" not in agents
-        assert any(line.strip(" │") for line in within(screen.panes.main_view, lines)[-3:])
+        assert any(line.strip(" │") for line in within(screen.panes.main_view, lines)[-4:-1])
 
 
 async def test_only_the_first_height_of_a_users_view_counts(tmp_path):
@@ -87,9 +87,8 @@ def test_a_height_is_a_number_several_numbers_or_a_word(height, expected):
     assert StageView("", (), height=height).useful_heights() == expected
 
 
-@pytest.mark.parametrize("size", [(80, 24), (120, 36)])
-async def test_a_rule_with_a_blank_on_each_side_separates_messages_from_metrics(size):
-    async with open_live_screen({}, scenario="membership", size=size) as (screen, pilot):
+async def test_in_a_small_terminal_a_rule_with_a_blank_on_each_side_separates_messages_from_metrics():
+    async with open_live_screen({}, scenario="membership", size=(80, 24)) as (screen, pilot):
         await play_to(screen, pilot, 5, everything=True)
         lines = screen_text(pilot.app).splitlines()
         messages, metrics = (within(pane, lines)[1:] for pane in (screen.panes.messages, screen.panes.metrics))

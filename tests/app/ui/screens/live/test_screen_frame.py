@@ -30,31 +30,33 @@ PLACES = {
     },
     (120, 40): {
         MAIN_VIEW: Region(0, 2, 120, 20),
-        AGENTS: Region(0, 22, 36, 10),
-        MESSAGES: Region(36, 22, 46, 10),
-        METRICS: Region(82, 22, 38, 10),
-        EVENTS: Region(0, 32, 120, 6),
+        AGENTS: Region(0, 22, 36, 11),
+        MESSAGES: Region(36, 22, 46, 11),
+        METRICS: Region(82, 22, 38, 11),
+        EVENTS: Region(0, 33, 120, 5),
     },
     (200, 60): {
         MAIN_VIEW: Region(0, 2, 200, 31),
-        AGENTS: Region(0, 33, 60, 15),
-        MESSAGES: Region(60, 33, 78, 15),
-        METRICS: Region(138, 33, 62, 15),
-        EVENTS: Region(0, 48, 200, 10),
+        AGENTS: Region(0, 33, 60, 16),
+        MESSAGES: Region(60, 33, 78, 16),
+        METRICS: Region(138, 33, 62, 16),
+        EVENTS: Region(0, 49, 200, 9),
     },
 }
-NARROW_AGENTS_WIDTHS = {(120, 40): (31, 44, 45), (200, 60): (52, 74, 74)}
+NARROW_AGENTS_WIDTHS = {(120, 40): (32, 43, 45), (200, 60): (54, 72, 74)}
 """The widths of Agents, Messages and Metrics when Agents leaves out its secondary columns."""
-COLUMNS_FOR_LONG_NAMES = {("scaling", NARROW): 1, ("streams", NARROW): 2}
+COLUMNS_FOR_LONG_NAMES = {("scaling", NARROW): 1, ("streams", NARROW): 2, ("scaling", WIDE): 4}
 TITLES = {AGENTS: "2 Agents", MESSAGES: "3 Messages", METRICS: "4 Metrics", EVENTS: "5 Events"}
 
 
-def places_with_spare_rows(size, rows):
-    """Return the regions of the panes when the main view leaves `rows` rows to the three panes below it."""
+def places_with_spare_rows(size, rows, for_events):
+    """Return the regions of the panes when the main view leaves `rows` rows, of which Events gets `for_events`."""
     places = dict(PLACES[size])
     places[MAIN_VIEW] = places[MAIN_VIEW].shrink((0, 0, rows, 0))
     for number in (AGENTS, MESSAGES, METRICS):
-        places[number] = places[number].grow((rows, 0, 0, 0))
+        places[number] = places[number].grow((rows, 0, -for_events, 0))
+    if for_events:
+        places[EVENTS] = places[EVENTS].grow((for_events, 0, 0, 0))
     return places
 
 
@@ -102,18 +104,19 @@ async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size
     async with open_live_screen({}, scenario=scenario, size=size) as (screen, pilot):
         await advance(screen, pilot, 2 * screen.sim.scenario.default_speed)
         spare_rows = PLACES[size][MAIN_VIEW].height - regions(screen)[MAIN_VIEW].height
-        places = places_with_spare_rows(size, spare_rows)
+        for_events = 0 if size == NARROW else regions(screen)[EVENTS].height - PLACES[size][EVENTS].height
+        places = places_with_spare_rows(size, spare_rows, for_events)
         if any(column.is_secondary for column in screen.sim.scenario.columns):
             places = with_narrow_agents(places, size)
         extra = COLUMNS_FOR_LONG_NAMES.get((scenario, size), 0)
         places[AGENTS] = places[AGENTS].grow((0, extra, 0, 0))
         places[MESSAGES] = places[MESSAGES].shrink((0, 0, 0, extra))
-        assert spare_rows >= 0 and regions(screen) == places
+        assert spare_rows >= 0 and 0 <= for_events <= 2 and regions(screen) == places
         assert not [line for line in pane_lines(screen, AGENTS) if "…" in line[:15]]
         for number in PLACES[size]:
             title, *body = pane_lines(screen, number)
             assert TITLES.get(number, f"1 {screen.panes.main_view.heading[:20]}") in title
-            assert any(body), f"pane {number} is empty"
+            assert any(line.strip("│╰─╯ ") for line in body), f"pane {number} is empty"
         assert "▸" in pane_text(screen, AGENTS) and screen.sim.names[0] in pane_text(screen, AGENTS)
         assert [key for key in footer(screen).strip().split("  ") if key in FOOTER_KEYS] == FOOTER_KEYS
         assert screen.panes.agents.has_focus_within
