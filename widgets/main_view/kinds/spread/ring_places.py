@@ -47,7 +47,7 @@ def partition_sides(members: Sequence[RingMember]) -> list[Sequence[RingMember]]
 
 
 def is_crowded(members: Sequence[RingMember]) -> bool:
-    """Return whether a ring has so many agents that all their messages would be a tangle."""
+    """Return whether a ring has too many agents to draw all their messages legibly."""
     return len(members) > _MAX_UNCROWDED_AGENTS
 
 
