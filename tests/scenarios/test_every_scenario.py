@@ -222,7 +222,9 @@ def test_the_main_view_fits_any_pane(name: str) -> None:
         for moment in (0.0, 0.2, 1.0):
             sim.run(until=kind.preview_at * (1 + moment) if moment else 0.0)
             view = framer.main_view()
-            for parts, (width, height) in product(filter(None, (view.parts, view.zoomed_parts)), PANE_SIZES):
+            for parts, (width, height) in product(
+                filter(None, (view.parts, view.zoomed_parts, view.wide_parts)), PANE_SIZES
+            ):
                 picture = compose(parts, width, height)
                 assert len(picture.lines) == height
                 assert all(line_cells(one) <= width for one in picture.lines)
