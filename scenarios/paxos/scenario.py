@@ -402,9 +402,10 @@ def _remaining_work(sim: Simulation) -> str:
     for agent in sim.agents:  # This runs after every event, and usually returns at the first agent.
         if isinstance(agent, Proposer) and is_alive(agent.id) and agent.has_work:
             return f"{agent.name} still has values to propose"
-    highest_slot = max([learner.highest_slot for learner in sim.alive(Learner)], default=0)
+    # Not `highest_slot`: a value that only a minority has accepted may never be chosen.
+    highest_chosen = max([max(one.chosen, default=one.first_unchosen - 1) for one in sim.alive(Learner)], default=0)
     for learner in sim.alive(Learner):
-        if not isinstance(learner, Proposer) and learner.first_unchosen <= highest_slot:
+        if not isinstance(learner, Proposer) and learner.first_unchosen <= highest_chosen:
             return f"{learner.name} has not learned every value yet"
     return ""
 

@@ -75,6 +75,27 @@ def test_the_end_message_reports_what_crashed_agents_left_undone(crashed, messag
     assert unmet(sim) == (set() if is_live else {"all-chosen"})
 
 
+UNCHOSEN_SLOT = """
+partition p-1 > a-3
+drop accept p-1 > a-1,a-2
+drop accept p-1 > a-2
+drop accept p-1 > a-2
+drop accept p-1 > a-2
+drop accept p-1 > a-2
+heal
+drop prepare p-1 > a-1
+"""
+
+
+def test_a_value_that_only_one_acceptor_has_accepted_need_not_be_learned():
+    params = {"variant": "multi", "acceptors": 3, "proposers": 1, "requests": 2, "rate": 50}
+    sim = launch("paxos", params | {"latency_model": "constant"}, 0, UNCHOSEN_SLOT)
+    sim.finish(until=60)
+    learner = sim.agents[sim.ids["l-1"]]
+    assert learner.highest_slot > max(learner.chosen)
+    assert (sim.over, unmet(sim)) == (GOAL, set())
+
+
 UNLEARNED = """
 at 0s crash p-2
 at 0s propose p-1 tea
