@@ -18,6 +18,7 @@ from tests.support.paths import ROOT
 
 DOCS = ROOT / "docs"
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "CHANGELOG.md", *sorted(DOCS.rglob("*.md"))]
+PAGES_WITH_EXACT_OUTPUT = ("finding-a-bug.md",)  # each line of their `text` blocks is printed by one of their commands
 SAMPLE = re.compile(
     r"(?:Save (?:this|it) as `(?P<file>[\w.-]+)`[^\n]*\n\n|Add this to `\w+` in `(?P<extended>[\w.-]+)`:\n\n"
     r"|Change `(?P<changed>[\w.-]+)`:\n\n)?"
@@ -103,6 +104,11 @@ def test_samples_run(page, capfd, monkeypatch):
             script.write_text(sample["block"], encoding="utf-8")
             monkeypatch.setattr(sys, "argv", [str(script)])
             runpy.run_path(str(script), run_name="__main__")
+    if page.name in PAGES_WITH_EXACT_OUTPUT:
+        quoted = "".join(
+            re.findall(r"^```text\n(.*?)^```$", page.read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)
+        )
+        assert quoted and set(quoted.splitlines()) - set(capfd.readouterr().out.splitlines()) <= {"..."}
 
 
 @pytest.mark.parametrize("page", PAGES, ids=page_id)
