@@ -1,10 +1,10 @@
-"""Lists what happened to the agents that an invariant reads: their changes, and the messages that they ignored."""
+"""Lists what happened to the agents in a violation: their changes, and the messages that they ignored."""
 
 from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from engine.base.plural import abbreviate_list
@@ -17,6 +17,7 @@ from engine.tools.explanation.causes import agents_of
 from engine.tools.explanation.draft import ReportDraft
 from engine.tools.explanation.effects import describe_changes, describe_handling, describe_notes
 from engine.tools.explanation.folding import MIN_REPEATS, regular_series
+from engine.tools.explanation.routine import routine_series
 from engine.tools.explanation.run_log import RunLog
 from engine.tools.explanation.sentences import abbreviate, describe_event, time_of
 from engine.tools.explanation.symptom import anomaly_of
@@ -24,6 +25,7 @@ from engine.tools.explanation.values import formatter_for
 from engine.views.summaries import Summary
 
 MAX_LINES = 40  # of a list that is the summary: about 30 changes, with the faults and the other selected events
+MAX_LAST_CHANGES = 5  # of an agent that the invariant does not read
 MAX_DESCRIBED = 300  # changes, and as many groups of ignored messages
 
 _TIME = re.compile(r"(?<==)\d[\d,.]*s\b")  # the value of a field
@@ -37,33 +39,55 @@ class Listing(NamedTuple):
     is_short: bool
 
 
+class _Coverage(NamedTuple):
+    """A list has all changes of `agents`, and only the last ones of `others`."""
+
+    agents: frozenset[int]
+    others: frozenset[int] = frozenset()
+
+
 def list_events(draft: ReportDraft) -> Listing | None:
     """Return the list that completes the selection in `draft`, or None if the agents' states are unknown.
 
-    If a safety invariant reads too many agents for a short list, the list has only both sides of the conflict. A
-    consistency guarantee reads no agent, so its list has the violating client and the servers in the evidence.
+    It is about as many agents as a short list allows, or else about the most important ones.
     """
-    log = draft.log
-    if log.symptom.is_overdue:
-        return _list_for(draft, set(checked_attributes(log)))
-    if anomaly := anomaly_of(log.sim, log.symptom.invariant):
-        return _list_for(draft, {anomaly.operation.client, *draft.agents})
-    sides = [log.symptom.index, *filter(log.__contains__, log.conflict.events)]
-    agents = {agent for side in sides for agent in agents_of(log, side)}
-    if log.conflict.reads.keys() - agents:
-        listing = _list_for(draft, agents | log.conflict.reads.keys())
+    listing = None
+    for coverage in dict.fromkeys(_coverages(draft)):
+        listing = _list_for(draft, set(coverage.agents), coverage.others)
         if listing and listing.is_short:
-            return listing
-    return _list_for(draft, agents)
+            break
+    return listing
 
 
-def _list_for(draft: ReportDraft, agents: set[int]) -> Listing | None:
+def _coverages(draft: ReportDraft) -> list[_Coverage]:
+    """Return the agents that a list may be about, in order of preference.
+
+    An invariant often reads the agent that suffers, and not the one that errs. A consistency guarantee reads no agent,
+    so its list has the violating client and the servers in the evidence.
+    """
+    log, index = draft.log, draft.log.symptom.index
+    if log.symptom.is_overdue:
+        checked = frozenset(checked_attributes(log))
+        return [_Coverage(checked, frozenset(draft.final_agents) - checked), _Coverage(checked)]
+    if anomaly := anomaly_of(log.sim, log.symptom.invariant):
+        return [_Coverage(frozenset({anomaly.operation.client, *draft.agents}))]
+    violators = agents_of(log, index)
+    sender = {log[index][SOURCE]} - {NOBODY} if log.is_message(index) else set()
+    sides = violators.union(*[agents_of(log, side) for side in log.conflict.events if side in log])
+    read = sides | log.conflict.reads.keys()
+    with_sender = [agents | sender for agents in (read, sides, violators) if sender]
+    return [_Coverage(frozenset(agents)) for agents in (*with_sender, read, sides)]
+
+
+def _list_for(draft: ReportDraft, agents: set[int], others: frozenset[int]) -> Listing | None:
     log = draft.log
     start = max([log.states_start, *map(log.states.known_since, agents)])
     if not agents or start >= log.symptom.index:
         return None
-    changes = _changes(log, agents, start)
-    groups = _ignored_messages(draft, agents, start, changes)
+    all_changes = _changes(log, agents, start)
+    groups = _ignored_messages(draft, agents, start, all_changes)
+    routine = routine_series(log, [index for index in all_changes if index not in draft.summary])
+    changes = sorted(set(all_changes).difference(*[series[:-1] for series in routine]))
     start = max([start, *changes[:-MAX_DESCRIBED], *[group[-1] for group in groups[:-MAX_DESCRIBED]]])
     faults = {fault: draft.details[fault] for fault in draft.omitted_faults}
     lines = {group[-1]: _describe_ignored(draft, group) for group in groups if group[-1] > start}
@@ -73,22 +97,28 @@ def _list_for(draft: ReportDraft, agents: set[int]) -> Listing | None:
             lines |= _with_state(draft, index, agents)
         elif index > start and (text := _describe_change(draft, index, agents)):
             texts[index] = text
-    for *earlier, last in regular_series(texts, {*draft.summary, *faults, *lines}):
-        texts[last] += f". The last of {len(earlier) + 1:,} such events since {time_of(log, earlier[0])}"
+    folded = {series[-1] for series in routine}
+    for *earlier, last in [*routine, *regular_series(texts, {*draft.summary, *faults, *lines, *folded})]:
+        if last in texts:
+            texts[last] += f". The last of {len(earlier) + 1:,} such events since {time_of(log, earlier[0])}"
         for index in earlier:
-            del texts[index]
-    lines = faults | lines | texts
+            texts.pop(index, None)
+    lines = _last_changes(draft, others) | faults | lines | texts
     is_short = len(lines.keys() | draft.summary.keys()) <= MAX_LINES and len(changes) <= MAX_DESCRIBED
-    return Listing(lines, _describe_scope(log, agents, start), is_short)
+    return Listing(lines, _describe_scope(log, agents, others, start), is_short)
 
 
-def _describe_scope(log: RunLog, agents: set[int], start: int) -> str:
-    names = [log.sim.names[agent] for agent in sorted(agents)]
-    listed = " and ".join(names) if len(names) == 2 else abbreviate_list(names, 5)
+def _describe_scope(log: RunLog, agents: set[int], others: frozenset[int], start: int) -> str:
     since = f" after {time_of(log, max(start, log.skipped + 1))}" if start else ""
-    ignored = f"messages {'it' if len(names) == 1 else 'they'} ignored"
+    ignored = f"messages {'it' if len(agents) == 1 else 'they'} ignored"
     rest = f"{ignored}, and faults" if log.faults.commands else f"and {ignored}"
-    return f"Includes all events that changed {listed}{since}, {rest}."
+    also = f" Also includes the last changes of {_list_names(log, others)}." if others else ""
+    return f"Includes all events that changed {_list_names(log, agents)}{since}, {rest}.{also}"
+
+
+def _list_names(log: RunLog, agents: Iterable[int]) -> str:
+    names = [log.sim.names[agent] for agent in sorted(agents)]
+    return " and ".join(names) if len(names) == 2 else abbreviate_list(names, 5)
 
 
 # Changes
@@ -100,6 +130,18 @@ def _changes(log: RunLog, agents: set[int], start: int) -> list[int]:
     events |= {index for agent in agents for index in log.timers.changes.get(agent, ())} - log.states.starts
     events |= {note.index for note in log.notes if note.agent in agents and note.kind in log.checked_kinds}
     return sorted(index for index in events if start < index <= log.symptom.index)
+
+
+def _last_changes(draft: ReportDraft, agents: frozenset[int]) -> dict[int, str]:
+    """Return a line for each of the last events that changed the attributes of each agent, other than routine ones."""
+    log, lines = draft.log, {}
+    for agent in sorted(agents):
+        changes = [index for index, _ in reversed(log.states.history(agent)) if log.is_handled(index)]
+        routine = {index for series in routine_series(log, changes) for index in series}
+        for index in [index for index in changes if index not in routine][-MAX_LAST_CHANGES:]:
+            if index not in draft.summary:
+                lines[index] = _describe_change(draft, index, {agent})
+    return lines
 
 
 def _describe_change(draft: ReportDraft, index: int, agents: set[int]) -> str:

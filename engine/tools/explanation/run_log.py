@@ -172,6 +172,10 @@ class RunLog:
     def is_delivered(self, index: int) -> bool:
         return self[index][KIND] in (Kind.DELIVER, Kind.ENVELOPE)
 
+    def is_handled(self, index: int) -> bool:
+        """Return whether the event `index` is in the log, and is a delivery or the expiry of a timer."""
+        return index in self and (self.is_delivered(index) or self[index][KIND] == Kind.TIMER)
+
     def is_idle(self, index: int) -> bool:
         """Return whether the event `index` is known to have left the attributes of its agent unchanged."""
         return index in self and self.states.changes(self[index][TARGET], index) == []

@@ -36,6 +36,7 @@ MAX_SEARCHED_AGENTS = 32
 MIN_EVENTS = 5  # of a summary without a subject
 MAX_STEPS = 4  # of one agent
 MAX_REPETITIONS = 2  # types of message, for one agent
+MAX_FINAL_STATES = 5
 MAX_FINAL_ATTRIBUTES = 5
 MAX_OTHER_ENTRIES = 3  # of a collection that is shown although none of them is pending
 
@@ -66,19 +67,27 @@ def add_stall(draft: ReportDraft) -> None:
         if (timer := _idle_timer(log, agent)) and (len(draft.summary) <= MAX_EVENTS or agent == agents[0]):
             _add_event(draft, timer)
     _add_last_changes(draft)
-    others = [log[index][TARGET] for index in sorted(draft.summary, reverse=True)]
-    others = [agent for agent in others if agent not in log.sim.lifecycle.left and log.states.variables(agent)]
-    for agent in list(dict.fromkeys([*agents, *others]))[: max(min(len(agents), MAX_AGENTS), 2)]:
+    draft.final_agents = _agents_in_explanation(draft, agents)
+    for agent in draft.final_agents:
         draft.agents.add(agent)
         _add_final_change(draft, agent)
         draft.remarks += filter(None, [_describe_end(draft, agent, checked.get(agent, []), entry)])
+
+
+def _agents_in_explanation(draft: ReportDraft, stalled: Sequence[int]) -> list[int]:
+    """Return the `stalled` agents, and then those in the summary, the latest first. A small run has all its agents."""
+    log, present = draft.log, draft.log.sim.present()
+    others = [log[index][end] for end in (TARGET, SOURCE) for index in sorted(draft.summary, reverse=True)]
+    others += present if len(present) <= MAX_FINAL_STATES else []
+    others = [agent for agent in others if agent in present and log.states.variables(agent)]
+    return list(dict.fromkeys([*stalled, *others]))[:MAX_FINAL_STATES]
 
 
 def _add_cycle(draft: ReportDraft, failures: Sequence[int]) -> None:
     """Add the events between the last two `failures` of the invariant that changed an agent."""
     log, (start, end) = draft.log, failures[-2:]
     success = next(index for index in log.progress.successes if index > start)
-    events = [index for index in range(start + 1, end + 1) if _is_handled(log, index)]
+    events = [index for index in range(start + 1, end + 1) if log.is_handled(index)]
     changes = [index for index in events if not log.is_idle(index)]
     draft.add_details(changes[-4 * MAX_EVENTS :])
     ranked = [start, success, end, *_in_turn([one for one in changes if one < success][::-1], changes[::-1])]
@@ -99,7 +108,7 @@ def _add_subject_events(draft: ReportDraft, entry: AwaitedEntry) -> None:
     own = [
         index
         for index, changes in log.states.history(entry.agent)
-        if _is_handled(log, index)
+        if log.is_handled(index)
         and any(one.attribute == entry.attribute and entry.subject.is_changed_by(one) for one in changes)
     ]
     ranked = [
@@ -114,10 +123,6 @@ def _add_subject_events(draft: ReportDraft, entry: AwaitedEntry) -> None:
 
 def _in_turn(*lists: Sequence[int]) -> Iterable[int]:
     return filter(None, chain.from_iterable(zip_longest(*lists)))
-
-
-def _is_handled(log: RunLog, index: int) -> bool:
-    return index in log and (log.is_delivered(index) or log[index][KIND] == Kind.TIMER)
 
 
 def _add_event(draft: ReportDraft, index: int) -> None:
@@ -171,7 +176,7 @@ def _add_last_steps(draft: ReportDraft, agent: int, checked: list[str], limit: i
     log = draft.log
     first, *rest = _ranked_attributes(log, agent, checked)
     changes = [log.states.last_change(agent, name, log.symptom.index + 1) for name in (first, *checked, *rest)]
-    steps = [index for index in dict.fromkeys(changes) if _is_handled(log, index)][:MAX_STEPS]
+    steps = [index for index in dict.fromkeys(changes) if log.is_handled(index)][:MAX_STEPS]
     draft.agents.add(agent)
     draft.add_details(steps)
     for step in steps[:limit]:
@@ -186,7 +191,7 @@ def _last_change(log: RunLog, agent: int) -> int:
 def _add_final_change(draft: ReportDraft, agent: int) -> None:
     """Add the event that left `agent` in its final state, unless it is about another item than the subject."""
     log, last = draft.log, _last_change(draft.log, agent)
-    if _is_handled(log, last) and subjects_at(log, last, draft.subjects) == draft.subjects:
+    if log.is_handled(last) and subjects_at(log, last, draft.subjects) == draft.subjects:
         draft.add_step(last)
 
 
@@ -195,7 +200,7 @@ def _add_last_changes(draft: ReportDraft) -> None:
     log = draft.log
     changes = [_last_change(log, agent) for agent in log.sim.present()[:MAX_SEARCHED_AGENTS]]
     for index in sorted(changes, reverse=True):
-        if len(draft.summary) < MIN_EVENTS and not draft.subjects and _is_handled(log, index):
+        if len(draft.summary) < MIN_EVENTS and not draft.subjects and log.is_handled(index):
             draft.add_step(index)
 
 
@@ -263,7 +268,7 @@ def _add_repetition(draft: ReportDraft, last: int, *, is_known: bool) -> None:
         names = [name for name in log.states.reads.get(last, ()) if name in variables and draft.subjects]
         names = [name for name in names if not isinstance(state.get(name), COLLECTIONS)]
         changes = [log.states.last_change(receiver, name, last) for name in names[-1:]]
-        sources = [index for index in changes if _is_handled(log, index)]
+        sources = [index for index in changes if log.is_handled(index)]
     for index in sources:
         draft.add_step(index)
 

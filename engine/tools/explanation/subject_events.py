@@ -46,13 +46,13 @@ def _varied(log: RunLog, events: Sequence[int], limit: int) -> list[int]:
     counts: Counter[Hashable] = Counter()
     ranks = {}
     for index in reversed(events):
-        kind = _type_of(log, index)
+        kind = type_of_event(log, index)
         ranks[index] = counts[kind]
         counts[kind] += 1
     return sorted([index for index, rank in ranks.items() if rank < limit], key=ranks.__getitem__)
 
 
-def _type_of(log: RunLog, index: int) -> Hashable:
+def type_of_event(log: RunLog, index: int) -> Hashable:
     """Return what events have in common that do the same thing, whichever agents of a role take part."""
     event = log[index]
     label = log.label_of(index) if log.is_message(index) else split_timer_name(event[MESSAGE])[0]

@@ -1,12 +1,14 @@
 """A short run is explained by a list of what happened to the agents that the invariant reads."""
 
+import re
+
 import pytest
 
 from app.runs.rewinding.explainer import Explainer
 from engine.tools.explanation import listing, run_log, states
 from engine.tools.explanation.plain_text import event_lines
 from engine.tools.explanation.symptom import symptom_at
-from swarmscope import SECOND, Agent, Message, Role, Scenario
+from swarmscope import SECOND, Agent, Message, Role, Scenario, liveness, safety
 from tests.engine.tools.explanation.meters import metered
 from tests.engine.tools.explanation.queues import Jobs
 from tests.support.explanations import assert_tells, checked_report, played, selected_texts
@@ -22,7 +24,7 @@ def texts(steps):
 
 def test_the_list_has_the_irregular_change_between_the_folded_ones():
     report = checked_report(metered(LOST_READING, readings=16), "all-counted")
-    assert report.summary_scope == "Includes all events that changed meter, messages it ignored, and faults."
+    assert report.summary_scope.startswith("Includes all events that changed meter, messages it ignored, and faults.")
     assert_tells(
         texts(report.summary),
         "meter receives Reading number=1 ",
@@ -40,13 +42,115 @@ def test_ignored_messages_are_listed_and_routine_requests_are_not():
     report = checked_report(history, "all-counted")
     assert_tells(texts(report.summary), "meter receives Reading number=3 .* State unchanged: last 4")
     assert_tells(texts(report.summary), r"meter receives Ping time=… from sensor, 1\d times since 1\.010s\.")
-    assert not any("Status" in text for event, text in report.summary if event.index not in report.selected)
+    assert not any("receives Status" in text for event, text in report.summary if event.index not in report.selected)
 
 
 def test_a_message_that_only_starts_a_timer_is_listed():
     report = checked_report(played(Jobs, {}, 0, "at 4s drop finish", 20), "all-done")
     listed = [text for event, text in report.summary if event.index not in report.selected]
     assert_tells(listed, "queue receives Add job=1 .* queue sets timer “store 1”", "timer “store 1” of queue expires")
+
+
+def test_a_stuck_run_has_the_final_state_and_the_last_changes_of_an_agent_that_the_invariant_does_not_read():
+    report = checked_report(metered(LOST_READING), "all-counted")
+    assert report.summary_scope.endswith(" Also includes the last changes of sensor.")
+    numbers = re.findall(r"timer “read” of sensor expires.*number \d+ → (\d+)", "\n".join(texts(report.summary)))
+    assert numbers[-5:] == ["8", "9", "10", "11", "12"] and "1" not in numbers
+    assert re.findall(r"Final state of (\w+)", report.remark) == ["meter", "sensor"]
+
+
+class Heartbeat(Message):
+    pass
+
+
+class Monitor(Agent):
+    """Counts the heartbeats, and uses up its two slots without finishing."""
+
+    def __init__(self, params):
+        self.heartbeats, self.slots, self.is_done = 0, 2, False
+
+    def on_start(self):
+        self.ctx.set_timer("take", SECOND)
+
+    def on_timer(self, name):
+        self.slots -= 1
+        if self.slots:
+            self.on_start()
+
+    def on_heartbeat(self, sender, heartbeat):
+        self.heartbeats += 1
+
+
+class Peer(Agent):
+    def on_start(self):
+        self.ctx.set_timer("beat", SECOND // 4 + self.rng.below(SECOND // 4))
+
+    def on_timer(self, name):
+        self.ctx.send(0, Heartbeat())
+        self.on_start()
+
+
+class Monitoring(Scenario):
+    name = "monitoring"
+    roles = (Role("monitor", Monitor, 1), Role("p{}", Peer, 4))
+
+    @liveness
+    def done(self, sim):
+        """The monitor finishes."""
+        return "" if sim.agents[0].is_done else "the monitor"
+
+
+def test_the_heartbeats_after_a_stall_are_folded_before_they_count_against_the_limits():
+    history = played(Monitoring, {}, 0, "", 60)
+    assert history.sim.agents[0].heartbeats > listing.MAX_DESCRIBED
+    report = checked_report(history, "done")
+    assert report.summary_scope.startswith("Includes all events that changed monitor, and")
+    assert_tells(texts(report.summary), ".*slots 2 → 1", ".*slots 1 → 0", r".*The last of \d{3} such events")
+
+
+class Answer(Message):
+    number: int
+
+
+class Server(Agent):
+    """Answers with its own id, after that many seconds."""
+
+    def __init__(self, params):
+        self.number = 0
+
+    def on_start(self):
+        self.ctx.set_timer("prepare", SECOND // 2)
+
+    def on_timer(self, name):
+        if name == "prepare":
+            self.number = self.id
+            self.ctx.set_timer("answer", self.id * SECOND)
+        else:
+            self.ctx.send(0, Answer(self.number))
+
+
+class Asker(Agent):
+    def __init__(self, params):
+        self.answers = []
+
+    def on_answer(self, sender, answer):
+        self.answers.append(answer.number)
+
+
+class Answering(Scenario):
+    name = "answering"
+    roles = (Role("client", Asker, 1), Role("s{}", Server, 2))
+
+    @safety()
+    def one_answer(self, sim, event, memory):
+        """All answers are equal."""
+        return "the answers differ" if len(set(sim.agents[0].answers)) > 1 else ""
+
+
+def test_the_list_has_the_sender_of_the_violating_message():
+    report = checked_report(played(Answering, {}, 0, "", 5), "one-answer")
+    assert report.summary_scope.startswith("Includes all events that changed client and s2,")
+    assert_tells(texts(report.summary), "timer “prepare” of s2 expires. State: number 0 → 2")
 
 
 def test_a_safety_invariant_lists_the_other_agents_that_it_reads():

@@ -27,7 +27,7 @@ def test_a_deadlock_shows_the_repeated_messages_and_the_state_that_ignores_them(
     )
 
 
-def test_a_stall_follows_the_remaining_entry_of_a_dict_and_leaves_out_finished_agents():
+def test_a_stall_follows_the_remaining_entry_of_a_dict():
     script = "at 20s crash consumer; at 118s restart *"
     sentences = explained("outbox:claim-never-expires", "all-published", 0, script, 300)
     assert_tells(
@@ -36,7 +36,7 @@ def test_a_stall_follows_the_remaining_entry_of_a_dict_and_leaves_out_finished_a
         r"relay's Publish order=\1 to consumer is dropped because consumer is down. No retry was found",
         r"database receives Poll .* outbox includes \[\1: .* sends Claimed orders=none to relay",
     )
-    assert sentences[-1].count("Final state of") == 1
+    assert sentences[-1].startswith("Final state of database ")
 
 
 def test_a_stall_without_messages_shows_that_no_timer_is_set():
