@@ -93,7 +93,7 @@ async def test_clients_of_the_old_transport_post_to_the_proxy_and_keep_their_own
         for response in responses:
             endpoint = (await response.content.readuntil(b"\n\n")).split()[-1].decode()
             assert endpoint.startswith(f"{response.url.origin()}/post?s=")
-            await client.post(endpoint, json=tool_call(1))
+            await client.post(endpoint.removeprefix(str(response.url.origin())), json=tool_call(1))
         for stream, response in zip(streams, responses, strict=True):
             await stream.write(event(RESULT).encode())
             await response.content.readuntil(b"\n\n")
