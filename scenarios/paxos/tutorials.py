@@ -23,7 +23,7 @@ TWO_PHASES = Experiment(
         ),
         Step(
             goal="phase 2: accept",
-            text="p-1 now asks the acceptors to accept ■ its value.",
+            text="p-1 now asks the acceptors to accept its value.",
             when="decided",
             seen="“{value}” is chosen ★, because a majority accepted it. Phase 2 took {took}.",
         ),
