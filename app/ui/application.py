@@ -20,9 +20,9 @@ from app.base.storage import state
 from app.program import EXIT_INTERNAL_ERROR, INTERNAL_ERROR_MESSAGE
 from app.runs.live.session import Session, ViewingOptions
 from app.ui.base_app import BaseApp
-from app.ui.screens.interfaces import AppServices
+from app.ui.screens.interfaces import AppServices, RunViewer
 from app.ui.screens.menu.screen import MenuScreen
-from app.ui.screens.palette import REPLACED_TEXTUAL_COMMANDS, palette_commands
+from app.ui.screens.palette import palette_commands
 from app.ui.settings.loader import SettingsLoader
 from app.ui.settings.settings import Settings
 from app.ui.settings.themes import DEFAULT_THEME, builtin_themes, extra_colours, textual_themes
@@ -136,10 +136,15 @@ class SwarmscopeApp(BaseApp):
         return extra_colours(self.current_theme)
 
     def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
-        yield from palette_commands(self, screen)
-        for command in super().get_system_commands(screen):
-            if command.title not in REPLACED_TEXTUAL_COMMANDS:
-                yield command
+        return palette_commands(self, screen)
+
+    def action_command_palette(self) -> None:
+        """Open the list of actions in a run, and Textual's palette on the other screens."""
+        screen = self.screen
+        if isinstance(screen, RunViewer):
+            screen.search_actions()
+        elif not screen.has_class("-action-list"):
+            super().action_command_palette()
 
     # Opening screens
 

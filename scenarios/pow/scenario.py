@@ -258,7 +258,7 @@ class ProofOfWork(PowMetrics, PowInvariants, PowPruning):
     @command(
         "hashpower miner-4 0.51",
         agent=arg("agent", "the miner"),
-        share=arg("number", "its share of the new total, from 0 to 0.999"),
+        share=arg("number", "its share of the new total, such as 0.3 or 30%; at most 0.999"),
     )
     def hashpower(self, sim: Simulation, agent: int, share: float) -> None:
         """set a miner's share of the hash power; the other miners keep their hash rates"""

@@ -17,6 +17,7 @@ from textual.widget import Widget
 from app.runs.live import comparison
 from app.runs.live.session import Session
 from app.ui.application import SwarmscopeApp
+from app.ui.screens.live.dialogs.action_list import ActionListDialog
 from app.ui.screens.live.screen import LiveScreen
 from app.ui.screens.menu.preview import Preview
 from app.ui.screens.menu.screen import MenuScreen
@@ -115,6 +116,15 @@ async def choose_action(pilot: Pilot[Any], words: str) -> None:
     await press(pilot, "i")
     await write(pilot, words)
     await press(pilot, "enter")
+
+
+async def action_list(pilot: Pilot[Any]) -> ActionListDialog:
+    """Open the list of actions with ctrl+p, close it, and return it. Its entries can still be searched."""
+    await press(pilot, "ctrl+p")
+    dialog = pilot.app.screen
+    assert isinstance(dialog, ActionListDialog)
+    await press(pilot, "escape")
+    return dialog
 
 
 def screen_state(screen: LiveScreen) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from engine.base.commands.specs import ArgSpec, CommandSpec
 from engine.base.commands.values import quote
 from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.errors import CommandError
-from engine.declarations.params import find_spec, named_values, parameter_text
+from engine.declarations.params import find_spec, named_values, parameter_text, specs
 from engine.simulation import Simulation
 
 AGENT_ARGUMENT_KINDS = ("agent", "who")
@@ -26,6 +26,7 @@ class CommandForm(NamedTuple):
     help: str
     args: tuple[ArgSpec, ...]
     values: tuple[str, ...]
+    unchanged: tuple[str, ...] | None = None  # the values with which the command would change nothing
 
     @property
     def is_complete(self) -> bool:
@@ -39,12 +40,19 @@ class CommandForm(NamedTuple):
             if is_keyword(argument):
                 words.append(argument.choices[0])
             elif value:
-                words.append(quote(value) if argument.kind in ("word", "text") else value)
+                words.append(_as_word(argument, value))
             elif argument.optional:
                 break
             else:
                 raise CommandError(f"{self.name} requires {argument.name}: {argument.help or argument.kind}")
         return " ".join(words)
+
+
+def _as_word(argument: ArgSpec, value: str) -> str:
+    """Return the text of a field as a command needs it. The label of a factor makes its `x` unnecessary."""
+    if argument.kind in ("word", "text"):
+        return quote(value)
+    return f"{value}x" if argument.kind == "factor" and value.replace(".", "", 1).isdecimal() else value
 
 
 def is_keyword(argument: ArgSpec) -> bool:
@@ -71,25 +79,51 @@ def example_arguments(spec: CommandSpec) -> Sequence[object]:
 def example_form(spec: CommandSpec, sim: Simulation, selected: str) -> CommandForm:
     """Return the form of a scenario's command, with the values of its example and agents of `sim`.
 
-    The agent `selected` takes the first place whose example has its role.
+    The agent `selected` takes the first place whose example has its role. A command that sets a parameter to one of
+    its choices has the current value.
     """
+    if len(spec.args) == 1 and (current := _current_choice(spec.name, sim)) in spec.args[0].choices:
+        return form_with(spec, [current])._replace(unchanged=(current,))
     values: list[str] = []
     for argument, value in zip_longest(spec.args, example_arguments(spec)):
         if argument.kind in AGENT_ARGUMENT_KINDS:
-            values.append(_agent_with_role_of(str(value), sim, selected, excluded=values))
+            values.append(_agents_like(str(value), sim, selected, taken=values))
         else:
             values.append("" if argument.optional or value is None else str(value))
     return form_with(spec, values)
 
 
 def switch_form(name: str, sim: Simulation) -> CommandForm:
-    """Return the form that switches the parameter `name` of `sim`, with another choice than the current one."""
+    """Return the form that switches the parameter `name` of `sim`, with its current value."""
     parameter, current = find_spec(type(sim.params), name), parameter_text(named_values(sim.current_params)[name])
-    value = next((choice for choice in parameter.choices if choice != current), current)
+    current = _current_choice(name, sim) or current
     arguments = (ArgSpec("", "word", choices=(name,)), ArgSpec(name, "word", parameter.help, choices=parameter.choices))
     others = " or ".join([choice for choice in parameter.choices if choice != current])
     help_text = f"Change it from {current} to {others or 'another value'}"
-    return CommandForm("switch", f"Switch {name.replace('_', ' ')}", help_text, arguments, (name, value))
+    values = name, current
+    return CommandForm("switch", f"Switch {name.replace('_', ' ')}", help_text, arguments, values, unchanged=values)
+
+
+def _current_choice(name: str, sim: Simulation) -> str:
+    """Return the value of the parameter `name`, or "" unless it has choices. A command of that name can change it."""
+    choices = next((spec.choices for spec in specs(type(sim.params)) if spec.name == name), ())
+    if not choices:
+        return ""
+    for command in reversed(sim.user_commands):
+        *start, value = command.split()
+        if start[-1:] == [name] and value in choices:
+            return value
+    return parameter_text(named_values(sim.current_params)[name])
+
+
+def _agents_like(example: str, sim: Simulation, selected: str, taken: Sequence[str]) -> str:
+    """Return as many agents of `sim` as `example` lists, other than those `taken`. A list keeps those that exist."""
+    names = example.split(",")
+    chosen: list[str] = []
+    for name in names:
+        preferred = selected if len(names) == 1 else name
+        chosen.append(_agent_with_role_of(name, sim, preferred, excluded=[*taken, *chosen]))
+    return ",".join(filter(None, chosen))
 
 
 def _agent_with_role_of(example: str, sim: Simulation, selected: str, excluded: Sequence[str]) -> str:

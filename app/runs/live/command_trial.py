@@ -65,27 +65,33 @@ class CommandTrial:
         return reasons[0] if reasons else ""
 
     def fill_in(self, spec: CommandSpec, sim: Simulation, selected: str) -> tuple[CommandForm, str]:
-        """Return a form of `spec` with values that the run accepts, or else the example's form and its refusal."""
+        """Return a form of `spec` with values that the run accepts, or else a form and its refusal."""
         form = example_form(spec, sim, selected)
         if not form.is_complete or not (refusal := self.refusal(form.command())):
             return form, ""
-        for other in _alternatives(spec, form, sim, refusal):
+        suggested = _suggested_by(refusal, form)
+        for other in (*_alternatives(spec, form, sim), *suggested):
             if other.is_complete and not self.refusal(other.command()):
                 return other, ""
+        if suggested:  # the first refusal would recommend values that are refused too
+            return suggested[0], self.refusal(suggested[0].command())
         return form, refusal
 
 
-def _alternatives(spec: CommandSpec, form: CommandForm, sim: Simulation, refusal: str) -> Iterator[CommandForm]:
-    """Yield the forms to try after `form` was refused: the whole example, and `form` with other first values."""
-    if not spec.args:
-        return
-    yield form_with(spec, example_arguments(spec))
+def _alternatives(spec: CommandSpec, form: CommandForm, sim: Simulation) -> Iterator[CommandForm]:
+    """Yield the forms to try after `form` was refused: the whole example, and `form` with other first agents."""
+    if spec.args:
+        yield form_with(spec, example_arguments(spec))
+    if spec.args and spec.args[0].kind == "agent":
+        for agent in sim.present():
+            yield form._replace(values=(quote(sim.names[agent]), *form.values[1:]))
+
+
+def _suggested_by(refusal: str, form: CommandForm) -> list[CommandForm]:
+    """Return `form` with each other first value that its `refusal` names. A refusal of e-1 may list e-2 and e-3."""
+    if not form.args or form.args[0].kind == "agent":
+        return []
     first, *rest = form.values
-    if spec.args[0].kind == "agent":
-        candidates = [quote(sim.names[agent]) for agent in sim.present()]
-    elif stem := first.rstrip(digits):  # a refusal of e-1 may list e-2 and e-3
-        candidates = re.findall(rf"\b{re.escape(stem)}\d+\b", refusal)
-    else:
-        return
-    for candidate in candidates:
-        yield form._replace(values=(candidate, *rest))
+    stem = first.rstrip(digits)
+    named = re.findall(rf"\b{re.escape(stem)}\d+\b", refusal) if stem else []
+    return [form._replace(values=(value, *rest)) for value in named if value != first]

@@ -1,17 +1,30 @@
-"""An entry of the list of actions and of the command palette, and the search among such entries."""
+"""An entry of the list of actions, and the search among such entries."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable
+from functools import lru_cache
 from typing import NamedTuple
 
 from app.ui.bindings.actions import Action
 
 _WORD = re.compile(r"[^\W_]+")
-_FILLERS = frozenset({"a", "an", "the", "it", "to", "of", "one", "try", "with", "my", "this"})
-_SCORE_OF_HELP = 1
-_ENDING = re.compile(r"(?<=\w{3})(ing|ed|s)\Z")
+_FILLERS = frozenset(
+    "a an the it its to of try with my this that i want how do can let make set change use "  # noqa: SIM905
+    "and for in on at by from as is are be get gets so what when some please me they them".split()
+)
+_ENDING = re.compile(r"(?<=\w{3})(?:(?:(?<=([bdgmnpt]))\1)?(?:ing|ed)|ions?|ies|y|es|e|(?<!s)s)\Z")
+_AT_A_TIME = re.compile(r"\b(?:at|after) +\d[\w.]*", re.IGNORECASE)
+_MIN_STEM_CHARS = 5  # for a stem that only starts a word, as "equivocate" starts "equivocator"
+_SPELLINGS = (("our", "or"), ("iz", "is"))  # as in rumour and utilization
+
+# The score of a word is that of the best place where it matches, plus a bonus outside the help.
+_FIRST_WORD, _TITLE, _KEYWORDS, _HEADING, _HELP = 5, 4, 3, 2, 1
+_WHOLE_WORD_BONUS = 4
+_SAME_STEM_BONUS = 3
+_UNLISTED_KEY_PENALTY = 1  # so that Slower ranks above Max speed
+_NO_EFFECT_PENALTY = 3
 
 
 class ActionEntry(NamedTuple):
@@ -23,30 +36,65 @@ class ActionEntry(NamedTuple):
     run: Callable[[], object]
     action: Action | None = None  # whose key does the same
     keywords: str = ""  # other words that a search finds it by
+    has_effect: bool = True  # if not, a search ranks it lower
+    shows_key: bool = True  # False if the key of `action` does less, or acts on another agent
 
 
 def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
-    """Return the entries that match the most words of `query`, the best first.
+    """Return the entries that match `query`, the best first. Each matches as many of its words as the best one.
 
-    A word matches the start of a word. A match in the title counts most, then one in the keywords, then in the help.
-    The help alone is enough only if every word matches, so that "double spend" does not find "Double the speed".
+    A word matches a word with the same stem, or the start of a word. A whole word ranks above both. A match counts most
+    in the title, then in the keywords, the heading and the help. The help alone is enough only if every word matches,
+    so that "double spend" does not find "Double the speed". The first number matches the keyword "number", and a time
+    as in "at 5s" matches the keyword "schedule".
     """
-    words = ["number" if word.isdecimal() else word for word in _words(query)]  # as in "40 agents"
-    wanted = [word for word in words if word not in _FILLERS] or words
-    scored = [([_score(entry, word) for word in wanted], entry) for entry in entries]
-    scored = [(scores, entry) for scores, entry in scored if all(scores) or max(scores) > _SCORE_OF_HELP]
-    most = max([sum(map(bool, scores)) for scores, _ in scored], default=0)
-    found = [(sum(scores), entry) for scores, entry in scored if most and sum(map(bool, scores)) == most]
-    return [entry for _, entry in sorted(found, key=lambda one: (-one[0], not one[1].group))]
+    words = _words(_AT_A_TIME.sub("schedule", query))
+    numbers = [word for word in words if word.isdecimal()]
+    wanted = [*[word for word in words if word not in _FILLERS and not word[0].isdecimal()], *numbers[:1]] or words
+    scored = [([_score(entry, word) for word in wanted], entry) for entry in entries] if wanted else []
+    found = [(scores, entry) for scores, entry in scored if all(scores) or max(scores) > _HELP]
+    found.sort(key=lambda one: (*_rank(*one), _words(one[1].title) != words))
+    misses = found[0][0].count(0) if found else 0
+    return [entry for scores, entry in found if scores.count(0) <= misses]
+
+
+def _rank(scores: list[int], entry: ActionEntry) -> tuple[int, ...]:
+    """Return the sort key of an entry: by the words that match, then by their scores, and then listed entries first."""
+    matches = sum(3 if score > _HEADING else 2 for score in scores if score)
+    penalty = 0 if entry.has_effect else _NO_EFFECT_PENALTY
+    if entry.action is not None and entry.shows_key and not entry.group:
+        penalty += _UNLISTED_KEY_PENALTY
+    return -matches, penalty - sum(scores), not entry.group
 
 
 def _score(entry: ActionEntry, word: str) -> int:
     """Return how well `word` matches `entry`, or 0 if it does not."""
-    stem, title = _ENDING.sub("", word), _words(entry.title)
-    places = (title[:1], title, _words(entry.keywords), _words(entry.help))
-    matches = (len(places) - rank for rank, place in enumerate(places) if any(one.startswith(stem) for one in place))
-    return next(matches, 0)
+    title, keywords, stem = _words(entry.title), _words(entry.keywords), _stem(word)
+    if word.isdecimal() and word not in (*title, *keywords):
+        return _KEYWORDS if "number" in keywords else 0
+    start = stem if len(stem) >= _MIN_STEM_CHARS and word.startswith(stem) else word
+    places = (
+        (_FIRST_WORD, title[:1]),
+        (_TITLE, title),
+        (_KEYWORDS, keywords),
+        (_HEADING, _words(entry.group)),
+        (_HELP, _words(entry.help)),
+    )
+    matches = (score for score, place in places if any(one.startswith(start) or _stem(one) == stem for one in place))
+    score, names = next(matches, 0), (*title, *keywords)
+    if word in names:
+        return score + _WHOLE_WORD_BONUS
+    return score + _SAME_STEM_BONUS if stem in map(_stem, names) else score
 
 
-def _words(text: str) -> list[str]:
-    return _WORD.findall(text.casefold())
+@lru_cache(maxsize=4096)
+def _stem(word: str) -> str:
+    """Return what the forms of `word` share: "dropped" and "drops" give "drop"."""
+    for spelling, other in _SPELLINGS:
+        word = word.replace(spelling, other)
+    return _ENDING.sub("", word)
+
+
+@lru_cache(maxsize=4096)
+def _words(text: str) -> tuple[str, ...]:
+    return tuple(_WORD.findall(text.casefold()))

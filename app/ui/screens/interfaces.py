@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Protocol, cast, runtime_checkable
 
 if TYPE_CHECKING:
@@ -11,7 +10,6 @@ if TYPE_CHECKING:
     from app.base.recovery.internal_errors import ErrorLog
     from app.runs.live.autosave import Autosave
     from app.runs.live.session import Session
-    from app.ui.bindings.entries import ActionEntry
     from app.ui.screens.export_progress import Exports
     from app.ui.screens.live.screen import LiveScreen
 
@@ -90,5 +88,5 @@ class RunViewer(Protocol):
     def save_after_error(self) -> str:
         """Save the run after an internal error. Return the file, or "" if there is none to tell the user about."""
 
-    def palette_entries(self) -> Iterator[ActionEntry]:
-        """Yield the entries of the list of actions, and the others that the command palette offers."""
+    def search_actions(self) -> None:
+        """Open the list of actions, in which the user can search for everything that the screen offers."""

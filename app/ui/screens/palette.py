@@ -1,4 +1,4 @@
-"""The entries of the command palette."""
+"""The entries that every screen offers to a search: its actions, the bindings without a key, and the themes."""
 
 from __future__ import annotations
 
@@ -11,12 +11,8 @@ from textual.screen import Screen
 
 from app.ui.bindings.actions import UNBOUND, Action
 from app.ui.bindings.entries import ActionEntry
-from app.ui.screens.interfaces import RunViewer
 from app.ui.screens.key_hints import displayed_key, has_key
 from app.ui.textual_internals import bindings_for_key
-
-REPLACED_TEXTUAL_COMMANDS = ("Quit", "Keys", "Maximize", "Minimize")
-"""Textual's entries for which Swarmscope has its own actions."""
 
 
 def screen_actions(screen: Screen[Any]) -> tuple[Action, ...]:
@@ -25,20 +21,30 @@ def screen_actions(screen: Screen[Any]) -> tuple[Action, ...]:
 
 
 def palette_commands(app: App[Any], screen: Screen[Any]) -> Iterator[SystemCommand]:
-    """Yield the entries of `screen`, one for each of its other actions, and one for each binding without a key."""
-    actions = screen_actions(screen)
-    entries = list(screen.palette_entries()) if isinstance(screen, RunViewer) else []
-    covered = {entry.action.id for entry in entries if entry.action}
-    entries += [
-        ActionEntry(action.label, action.help, "", partial(screen.run_action, action.action), action)
-        for action in actions
-        if action.id not in covered
-    ]
-    for entry in entries:
-        key = f"  ({displayed_key(app, entry.action)})" if entry.action and has_key(app, entry.action) else ""
-        yield SystemCommand(entry.title + key, entry.help, partial(app.call_later, entry.run))
-    listed = {action.id for action in actions}
+    """Yield the command palette of a screen that shows no run. A run has the list of actions instead."""
+    for action in screen_actions(screen):
+        key = f"  ({displayed_key(app, action)})" if has_key(app, action) else ""
+        yield SystemCommand(action.label + key, action.help, partial(app.call_later, screen.run_action, action.action))
+    for entry in unbound_entries(app, screen):
+        yield SystemCommand(entry.title, entry.help, partial(app.call_later, entry.run))
+    yield SystemCommand("Theme", "Change the colours", app.search_themes)
+
+
+def unbound_entries(app: App[Any], screen: Screen[Any]) -> Iterator[ActionEntry]:
+    """Yield an entry for each binding of the focused pane whose keys the user has bound to other actions."""
+    listed = {action.id for action in screen_actions(screen)}
     for node, binding in bindings_for_key(screen, UNBOUND):
         if binding.id not in listed:
-            run = partial(app.call_later, app.run_action, binding.action, node)
-            yield SystemCommand(binding.description, binding.tooltip, run)
+            yield ActionEntry(binding.description, binding.tooltip, "", partial(app.run_action, binding.action, node))
+
+
+def theme_entries(app: App[Any]) -> Iterator[ActionEntry]:
+    """Yield an entry for each theme, Swarmscope's own first."""
+    for theme in sorted(
+        app.available_themes.values(), key=lambda one: (not one.name.startswith("swarmscope"), one.name)
+    ):
+        shade, background = ("Dark", "black") if theme.dark else ("Light", "white bright")
+        help_text = "The current theme" if theme.name == app.theme else "Change the colours"
+        keywords = f"{background} colours background appearance mode"
+        run = partial(setattr, app, "theme", theme.name)
+        yield ActionEntry(f"{shade} theme: {theme.name}", help_text, "", run, keywords=keywords)

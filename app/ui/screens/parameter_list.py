@@ -14,6 +14,7 @@ from textual.widget import Widget
 from textual.widgets import Input, Static
 
 from app.ui.screens.fields import DIM, ChoiceInput, ParameterField
+from app.ui.screens.form import CURSOR
 from app.ui.screens.parameter_rules import FormParameters
 from engine.base.plural import plural
 from engine.declarations.authoring.overrides import declared_by
@@ -34,6 +35,10 @@ class FoldRow(Static, can_focus=True):
         verb = "has" if count == 1 else "have"
         text = f"{'Hide' if is_open else 'Show'} {plural(count, 'parameter')} that {verb} no effect with these values"
         self.update(Content.styled(text, DIM))
+
+    def render(self) -> Content:
+        assert isinstance(self.content, Content | str)
+        return Content.assemble((CURSOR if self.has_focus else " ", "$accent"), self.content)
 
     def action_toggle_fold(self) -> None:
         self.post_message(self.Toggled())

@@ -49,7 +49,7 @@ class SettingsLoader:
         if settings.theme in app.available_themes:
             app.theme = settings.theme
         elif settings.theme:
-            fix = suggest_fix(settings.theme, app.available_themes, "press ctrl+p and choose Theme to list the themes")
+            fix = suggest_fix(settings.theme, app.available_themes, 'press ctrl+p and type "theme" to list the themes')
             location = settings.theme_location or settings_file()
             self.warnings.append(f"{location}: unknown theme {settings.theme!r}; {fix}")
         if self._fixed_settings is None:

@@ -443,7 +443,7 @@ class _Parser(MessageParser):
         if arg.kind == "factor":
             return c.Factor(self.parse_factor(token, expected))
         if arg.kind == "number":
-            return self.parse_number(token, expected)
+            return self.parse_number_or_percentage(token, expected)
         if arg.kind == "int":
             return self.parse_integer(token, expected, 1 - MAX_INTEGER)
         return token.text

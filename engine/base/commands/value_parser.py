@@ -110,6 +110,19 @@ class ValueParser(Scanner):
             raise self.unexpected_token_error(expected, token)
         return value
 
+    def parse_number_or_percentage(self, token: Token, expected: str) -> float:
+        """Parse a number, or a percentage as a share: 7% is the same float as 0.07."""
+        if not token.text.endswith("%"):
+            return self.parse_number(token, expected)
+        try:
+            percent = read_number(token.text.removesuffix("%"))
+            share = None if percent is None else read_float(f"{percent.coefficient}e{percent.exponent - 2}")
+        except OverflowError:
+            share = None
+        if share is None:
+            raise self.unexpected_token_error(expected, token)
+        return share
+
     def parse_duration(self, token: Token, text: str | None = None) -> int:
         written = token.text if text is None else text
         if len(written) > 40:

@@ -121,7 +121,8 @@ class FaultController:
         dialog.top_notice = f"Default: {default.description}"
         return dialog
 
-    def open_link_dialog(self) -> None:
+    def open_link_dialog(self, field: str = "latency", *, is_for_selected: bool = False) -> None:
+        """Open the link dialog on `field`, for all links or for those of the selected agent."""
         if self._host.refuse_if_read_only():
             return
         selected = self._selection.agent_name
@@ -129,7 +130,9 @@ class FaultController:
         if isinstance(expected, LinkCommand):
             self._open_prefilled(None if expected.links else LinkDialog(self._run.sim, selected, prefill=expected))
         else:
-            self._commands.open_dialog(LinkDialog(self._run.sim, selected))
+            self._commands.open_dialog(
+                LinkDialog(self._run.sim, selected, field=field, is_for_selected=is_for_selected)
+            )
 
     def open_dialog_for_link(self, first: int, second: int) -> None:
         """Open the link dialog for the link between two agents."""
@@ -137,7 +140,12 @@ class FaultController:
             link = self._run.agent_name(first), self._run.agent_name(second)
             self._commands.open_dialog(LinkDialog(self._run.sim, self._selection.agent_name, link))
 
-    def open_byzantine_dialog(self) -> None:
+    def open_byzantine_mode(self, agent: int, mode: str) -> None:
+        """Select `agent`, and open its Byzantine dialog on `mode`."""
+        self._selection.select_agent(agent)
+        self.open_byzantine_dialog(mode)
+
+    def open_byzantine_dialog(self, highlighted: str = "") -> None:
         if self._host.refuse_if_read_only():
             return
         scenario, sims = self._run.scenario, self._run.sims
@@ -172,7 +180,7 @@ class FaultController:
             dialog = ByzantineDialog(name, current, applicable, expected.mode)
             self._open_prefilled(dialog if is_listed(expected.mode, applicable) else None)
         else:
-            self._commands.open_dialog(ByzantineDialog(name, current, applicable))
+            self._commands.open_dialog(ByzantineDialog(name, current, applicable, highlighted))
 
     def open_command_form(self, form: CommandForm) -> None:
         """Ask for the arguments of a command, or run it at once if it has none."""

@@ -235,6 +235,12 @@ class LayoutController:
         self.toggle_zoom()
         return True
 
+    def show_messages_view(self, name: str) -> None:
+        """Show and focus the view `name` of the Messages pane."""
+        self._panes.messages.view_name = name
+        self.go_to_pane(MESSAGES)
+        self._host.draw(everything=True)
+
     def switch_messages_view(self) -> None:
         """Switch the Messages pane to its next view. If the pane is hidden, go to it instead."""
         if self._panes.is_shown(MESSAGES):

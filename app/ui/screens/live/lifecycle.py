@@ -132,8 +132,11 @@ class LifecycleController:
         runs = self._run.driver.runs
         return self.is_simulated and runs.can_advance and not runs.refusal
 
-    def open_parameters_dialog(self) -> None:
-        """Ask for other parameters or another seed, and start a new run with them at the current speed."""
+    def open_parameters_dialog(self, name: str = "", value: str = "") -> None:
+        """Ask for other parameters or another seed, and start a new run with them at the current speed.
+
+        The dialog opens on the parameter `name`, with `value` filled in.
+        """
         from app.ui.screens.live.dialogs.parameters import ParametersDialog  # imported late, so that a run opens sooner
 
         if not self.can_change_parameters:
@@ -141,7 +144,9 @@ class LifecycleController:
             return
         current = self._session_at_speed()
         session = Session(current.scenario, current.params, self._run.sim.seed, speed=current.speed)
-        self._host.open_dialog(ParametersDialog(type(self._run.scenario), session, app_services(self._host.app).play))
+        self._host.open_dialog(
+            ParametersDialog(type(self._run.scenario), session, app_services(self._host.app).play, name, value)
+        )
 
     def _session_at_speed(self) -> Session:
         speed = self._run.driver.speed

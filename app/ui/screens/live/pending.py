@@ -9,7 +9,6 @@ from app.ui.screens.live.commands import CommandController
 from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout import LayoutController
-from app.ui.screens.live.layout_presets import MESSAGES
 from app.ui.screens.live.panes import LivePanes
 from app.ui.screens.live.playback import PlaybackController
 from app.ui.screens.live.screen_state import ScreenState
@@ -171,9 +170,7 @@ class PendingController:
             self._run.driver.paused = True
 
     def _show_view(self) -> None:
-        self._messages.view_name = "pending"
-        self._layout.go_to_pane(MESSAGES)
-        self._host.draw(everything=True)
+        self._layout.show_messages_view("pending")
 
     # Acting on the selection
 

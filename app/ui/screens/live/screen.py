@@ -13,7 +13,7 @@ from app.base.system.loop_activity import has_ready_callbacks
 from app.runs.live.command_forms import CommandForm
 from app.runs.live.driver import Driver
 from app.runs.live.session import Session
-from app.ui.bindings.actions import LIVE, MUTATING, Action, bindings
+from app.ui.bindings.actions import LIVE, MUTATING, bindings
 from app.ui.bindings.entries import ActionEntry
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.help.scenario_sections import Topic
@@ -21,6 +21,7 @@ from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.action_list import ActionListController
+from app.ui.screens.live.action_wording import LAYOUT_KEYWORDS, VIEW_HELP
 from app.ui.screens.live.alerts import RunAlerts
 from app.ui.screens.live.call import CallScreen
 from app.ui.screens.live.causes import CauseController
@@ -47,6 +48,7 @@ from app.ui.screens.live.shown_run import ShownRun
 from app.ui.screens.live.suggestion import SuggestionController
 from app.ui.screens.live.tutorial import TutorialController, open_tutorial
 from app.ui.screens.live.undo import undo_latest_action
+from app.ui.screens.palette import theme_entries, unbound_entries
 from app.ui.screens.replay_report import ReplayReportDialog
 from app.ui.screens.sized import SizedScreen
 from app.ui.textual_internals import is_output_backlogged
@@ -117,7 +119,7 @@ class LiveScreen(SizedScreen):
         self.metric_detail = MetricDetailController(panes.metrics, driver)
         self.findings = FindingsController(self, run, panes.events, self.pane_layout, self.filters)
         self.lifecycle = LifecycleController(self, run)
-        self.actions = ActionListController(self, run, self.selection, self.commands, self.lifecycle)
+        self.actions = ActionListController(self, run, self.selection, self.commands, self.faults, self.lifecycle)
         self.alerts = RunAlerts(self, run, app.errors)
         self.tutorial = open_tutorial(
             driver,
@@ -312,14 +314,23 @@ class LiveScreen(SizedScreen):
     def save_after_error(self) -> str:
         return self.lifecycle.save_after_error()
 
-    def palette_entries(self) -> Iterator[ActionEntry]:
-        yield from [entry for entry in self.actions.entries(self._available_actions()) if entry.group]
+    def search_actions(self) -> None:
+        self.actions.open(self.ACTIONS, self.unavailable_actions, list(self._screen_entries()))
+
+    def _screen_entries(self) -> Iterator[ActionEntry]:
+        """Yield what a search finds beside the actions and the commands."""
         if self.session.differences:
             help_text = "Show how this replay differs from the recorded run"
             yield ActionEntry("Recorded results", help_text, "", self.show_differences)
         for name, preset in PRESETS.items():
             choose = partial(self.run_action, f"layout({name!r})")
-            yield ActionEntry(f"Layout: {preset.title}", f"Show {preset.description}", "", choose)
+            keywords = LAYOUT_KEYWORDS.get(name, "")
+            yield ActionEntry(f"Layout: {preset.title}", f"Show {preset.description}", "", choose, keywords=keywords)
+        for view, help_text in VIEW_HELP.items():
+            show = partial(self.pane_layout.show_messages_view, view)
+            yield ActionEntry(f"Show the {view} view", help_text, "", show)
+        yield from unbound_entries(self.app, self)
+        yield from theme_entries(self.app)
 
     @on(HeaderBar.ReplayMarkClicked)
     def show_differences(self) -> None:
@@ -464,11 +475,7 @@ class LiveScreen(SizedScreen):
 
     def action_list_actions(self) -> None:
         if not self.faults.open_expected_command():
-            self.actions.open(self._available_actions())
-
-    def _available_actions(self) -> list[Action]:
-        unavailable = self.unavailable_actions
-        return [action for action in self.ACTIONS if action.id not in unavailable]
+            self.search_actions()
 
     def action_next_fault(self) -> None:
         with self.driver.undo_log.one_action():

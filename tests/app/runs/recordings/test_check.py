@@ -21,7 +21,7 @@ from engine.base.duration import NEVER, SECOND
 from scenarios.gossip.gossiper import Gossiper
 from scenarios.gossip.scenario import Gossip
 from scenarios.launch import launch
-from tests.support.app import NARROW, Clock, live, open_application, press, screen_text, settle
+from tests.support.app import NARROW, Clock, action_list, live, open_application, press, screen_text, settle
 from tests.support.recordings import assert_reproduces, header_of
 
 NOTICE = "differs from the recorded run"
@@ -184,7 +184,7 @@ async def test_the_screen_shows_the_notice_and_then_plays_all_branches(corrected
         screen = live(app)
         assert not screen.driver.paused
         assert len(screen.driver.history.tree.branches) == 3
-        assert "Recorded results" in [command.title for command in app.get_system_commands(screen)]
+        assert "Recorded results" in [entry.title for entry in (await action_list(pilot)).entries]
     assert NOTICE in app.exit_messages[0]
 
 

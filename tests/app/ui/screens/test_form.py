@@ -1,17 +1,124 @@
-"""The fields, colours and key bar of dialogs."""
+"""The keys, fields, colours and key bar of dialogs."""
 
 from __future__ import annotations
 
-import pytest
-from textual.widgets import Select
+from types import SimpleNamespace
 
+import pytest
+from textual.widgets import Button, OptionList, Select
+
+from app.ui.screens.dialog import NOTHING_CHANGED
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.form import FormRow
+from app.ui.screens.live.dialogs.edit_message import EditMessageDialog
+from app.ui.screens.live.dialogs.export_trace import TraceExportDialog
+from app.ui.screens.live.dialogs.message_fault import MessageFaultDialog
 from app.ui.screens.live.footer import LiveFooter
+from app.ui.screens.menu.open_dialog import OpenDialog
+from app.ui.screens.parameter_list import FoldRow
+from app.ui.screens.real_programs.break_call import BreakCallDialog
 from app.ui.settings.settings import Settings
-from tests.support.app import NARROW, choose_action, open_live_screen, open_menu, press, screen_text
+from tests.support.app import (
+    NARROW,
+    choose_action,
+    forward,
+    open_live_screen,
+    open_menu,
+    press,
+    screen_state,
+    screen_text,
+    settle,
+)
 
 pytestmark = pytest.mark.integration
+
+
+FORMS = {
+    "LinkDialog": "l",
+    "PartitionDialog": "p",
+    "ExportDialog": "e",
+    "VaryDialog": "V",
+    "ParametersDialog": "i p a r a m enter",
+    "CommandFormDialog": "i p a y enter",
+    "EditMessageDialog": lambda: EditMessageDialog("PREPARE", {"view": 0, "seq": 1}, None),
+    "MessageFaultDialog": MessageFaultDialog,
+    "TraceExportDialog": lambda: TraceExportDialog("run", [1], {"mermaid": "Mermaid"}, None),
+    "BreakCallDialog": lambda: BreakCallDialog(SimpleNamespace(name="search", method="tools/call"), is_http=False),
+    "OpenDialog": lambda: OpenDialog(["a.swarm", "b.swarm"], None),
+}
+"""The dialogs with several fields, each with the keys that open it or with a function that creates it."""
+
+
+async def open_form(screen, pilot, name):
+    if isinstance(FORMS[name], str):
+        await press(pilot, *FORMS[name].split())
+    else:
+        screen.open_dialog(FORMS[name]())
+        await settle(pilot)
+    assert type(pilot.app.screen).__name__ == name
+    return pilot.app.screen
+
+
+def cursor_of(dialog):
+    """Return the focused field, with its highlighted row if it is a list."""
+    return dialog.focused, dialog.focused.highlighted if isinstance(dialog.focused, OptionList) else None
+
+
+@pytest.mark.parametrize("name", FORMS)
+async def test_all_forms_obey_the_same_keys(name):
+    async with open_live_screen({"clients": 1}, scenario="pbft", size=NARROW) as (screen, pilot):
+        forward(screen, 20)
+        await press(pilot, "2", "down")
+        before = screen_state(screen)
+        dialog = await open_form(screen, pilot, name)
+        accepted = []
+        dialog.action_accept = lambda: accepted.append(dialog.focused)
+        fields = {widget for widget in dialog.focus_chain if not isinstance(widget, Button)}
+        assert len(fields) > 1
+
+        path = []
+        while {widget for widget, _ in path} != fields:
+            if path:
+                await press(pilot, "down")
+            assert cursor_of(dialog) not in path
+            path.append(cursor_of(dialog))
+            lines = screen_text(pilot.app).splitlines()
+            box = dialog.query_one("#dialog").region
+            [marked] = [y for y in range(box.y, box.bottom) if "▸" in lines[y][box.x : box.right]]
+            assert dialog.focused.region.y <= marked < dialog.focused.region.bottom
+            assert "↑↓/tab Move  esc Cancel" in "".join(lines[-2:])
+            if not isinstance(dialog.focused, FoldRow):
+                assert f"enter {dialog.ACCEPT}" in "".join(lines[-2:])
+                await press(pilot, "enter")
+                assert accepted.pop() is dialog.focused
+        await press(pilot, "up")
+        assert cursor_of(dialog) == path[-2]
+
+        await press(pilot, "escape")
+        assert (pilot.app.screen, screen_state(screen), screen.sim.commands) == (screen, before, [])
+
+
+async def test_enter_applies_a_form_or_says_why_it_does_not():
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "l", "enter")
+        assert NOTHING_CHANGED in screen_text(pilot.app)
+        await press(pilot, *"200", "enter")
+        assert "The latency needs a unit, such as 200ms" in screen_text(pilot.app)
+        await press(pilot, "ctrl+u", "up", "right", "space", "down", "enter", "down", "down", *"20%", "enter")
+        await choose_action(pilot, "switch mode")
+        await press(pilot, "enter")
+        assert NOTHING_CHANGED in screen_text(pilot.app)
+        await press(pilot, "left", "ctrl+s")
+        assert pilot.app.screen is screen
+        assert [text.split(" ", 3)[3] for text in screen.sim.commands] == ["loss 20% a-01 > *", "switch mode pull"]
+
+
+async def test_the_description_of_the_default_partition_disappears_when_the_sides_change():
+    async with open_live_screen(scenario="pbft") as (_, pilot):
+        await press(pilot, "p")
+        assert "Default: " in screen_text(pilot.app)
+        await press(pilot, "2")
+        assert "Default: " not in screen_text(pilot.app)
 
 
 def rows_of(dialog):

@@ -33,7 +33,7 @@ def choose_branch(screen, pilot):
 
 
 DIALOGS = {
-    "CommandPalette": keys("ctrl+p"),
+    "CommandPalette": lambda screen, pilot: pilot.app.search_themes(),
     "HelpScreen": keys("?"),
     "GoToDialog": keys("g"),
     "PartitionDialog": keys("p"),
@@ -117,7 +117,8 @@ async def test_only_the_dialog_closes(name):
 
 async def test_clicks_that_bypass_the_queue_close_only_the_palette():
     async with open_live_screen() as (screen, pilot):
-        await press(pilot, "ctrl+p")
+        pilot.app.search_themes()
+        await settle(pilot)
         palette = pilot.app.screen
         for _ in range(3):
             palette.post_message(Click(palette, 0, 38, 0, 0, 1, shift=False, meta=False, ctrl=False))
@@ -149,8 +150,8 @@ async def test_a_run_is_saved_once():
 async def test_a_command_of_the_palette_runs_once():
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "ctrl+p", *"Step")
-        await until(pilot, lambda: "Step  (" in screen_text(pilot.app))
-        await click(pilot, *position_of(pilot.app, "Step  ("))
+        await until(pilot, lambda: "Run one event" in screen_text(pilot.app))
+        await click(pilot, *position_of(pilot.app, "Run one event"))
         await until(pilot, lambda: screen.sim.events)
         assert (pilot.app.screen, screen.sim.events) == (screen, 1)
 

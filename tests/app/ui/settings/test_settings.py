@@ -19,13 +19,13 @@ from app.ui.screens.menu.screen import MenuScreen
 from app.ui.settings.settings import EXAMPLE, Settings, read_settings, save_theme
 from tests.support.app import (
     Clock,
+    action_list,
     live,
     open_application,
     open_live_screen,
     open_menu,
     press,
     screen_text,
-    settle,
     toasts,
 )
 from tests.support.paths import ROOT
@@ -196,9 +196,7 @@ def test_keeping_a_default_key_displaces_nothing(write: Write) -> None:
 async def test_a_displaced_action_leaves_the_footer_and_stays_in_the_palette(write: Write) -> None:
     async with open_live_screen(settings=read(write, "[keys]\nrestart = 'c'")) as (screen, pilot):
         assert "c Crash" not in screen_text(screen.app)
-        [crash] = [one for one in screen.app.get_system_commands(screen) if one.title == "Crash a-01"]
-        crash.callback()
-        await settle(pilot)
+        await press(pilot, "ctrl+p", *"crash", "enter")
         await press(pilot, "c")
         assert [command.split()[-2] for command in screen.sim.commands] == ["crash", "restart"]
 
@@ -207,21 +205,16 @@ async def test_a_displaced_action_leaves_the_footer_and_stays_in_the_palette(wri
 async def test_the_users_key_works_in_a_pane_that_had_it(write: Write) -> None:
     async with open_live_screen(settings=read(write, "[keys]\ncrash = 'j'\nheal = 'ctrl+end'")) as (screen, pilot):
         await press(pilot, "2")
-        [last] = [one for one in screen.app.get_system_commands(screen) if one.title == "Last"]
-        last.callback()
-        await settle(pilot)
+        await press(pilot, "ctrl+p", *"last", "enter")
         await press(pilot, "j")
         assert screen.sim.commands[-1].endswith(" crash a-06")
 
 
 @pytest.mark.integration
 async def test_the_palette_lists_every_displaced_action_of_a_pane(write: Write) -> None:
-    async with open_live_screen(settings=read(write, "[keys]\ncrash = 'ctrl+home'\nheal = 'ctrl+end'")) as (
-        screen,
-        pilot,
-    ):
+    async with open_live_screen(settings=read(write, "[keys]\ncrash = 'ctrl+home'\nheal = 'ctrl+end'")) as (_, pilot):
         await press(pilot, "2")
-        assert {"First", "Last"} <= {one.title for one in screen.app.get_system_commands(screen)}
+        assert {"First", "Last"} <= {one.title for one in (await action_list(pilot)).entries}
 
 
 @pytest.mark.integration

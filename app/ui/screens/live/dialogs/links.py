@@ -16,6 +16,7 @@ from app.ui.screens.form import Dropdown, Form, FormRow
 from engine.base.commands.grammar import parse
 from engine.base.commands.values import quote
 from engine.base.commands.vocabulary import Command
+from engine.base.errors import CommandError
 from engine.simulation import Simulation
 
 
@@ -48,6 +49,7 @@ class LinkScope(NamedTuple):
 class LinkDialog(CommandDialog):
     """Asks for faults on all links of `sim`, on those of the `selected` agent, or on one `link`.
 
+    It opens on the `field` of that command, and with `is_for_selected` on the links of the agent.
     `prefill` is a link command whose value is filled in.
     """
 
@@ -55,11 +57,18 @@ class LinkDialog(CommandDialog):
     DESCRIPTION = "An empty field shows its current value, and keeps it."
 
     def __init__(
-        self, sim: Simulation, selected: str, link: tuple[str, str] | None = None, *, prefill: Command | None = None
+        self,
+        sim: Simulation,
+        selected: str,
+        link: tuple[str, str] | None = None,
+        *,
+        field: str = "latency",
+        is_for_selected: bool = False,
+        prefill: Command | None = None,
     ) -> None:
         super().__init__()
         self._sim = sim
-        self._initial_field, _, self._initial_value = str(prefill or "latency").partition(" ")
+        self._initial_field, _, self._initial_value = str(prefill or field).partition(" ")
         self.scopes: list[LinkScope] = []
         if link is not None:
             first, second = map(quote, link)
@@ -76,11 +85,12 @@ class LinkDialog(CommandDialog):
             LinkScope(f"the links of {selected}, both ways", f"{quote(selected)} - *", outgoing + incoming),
             LinkScope(f"the outgoing links of {selected}", f"{quote(selected)} > *", outgoing),
         ]
+        self._initial_scope = f"{quote(selected)} - *" if is_for_selected else None
 
     def fields(self) -> ComposeResult:
         options = [(scope.label, scope.text) for scope in self.scopes]
         with Form():
-            yield FormRow("on", Dropdown(options, id="link-scope"))
+            yield FormRow("on", Dropdown(options, self._initial_scope, id="link-scope"))
             for field in FIELDS:
                 value = self._initial_value if field.command == self._initial_field else ""
                 yield FormRow(field.label, Input(value, id=f"link-{field.command}", compact=True), field.examples)
@@ -118,6 +128,8 @@ class LinkDialog(CommandDialog):
                 continue
             if field.is_percentage and not value.endswith("%"):
                 value += "%"
+            elif field.command == "latency" and value.isdecimal() and value.strip("0"):
+                raise CommandError(f"The latency needs a unit, such as {value}ms or {value}s.")
             commands.append(f"{field.command} {value} {scope}".strip())
         for command in commands:
             parse(command)  # so that none runs if one is invalid

@@ -3,20 +3,27 @@
 import pytest
 
 from app.runs.live.command_forms import CommandForm
-from app.ui.bindings.entries import search
+from app.ui.bindings.actions import LIVE
 from app.ui.screens.live.dialogs.action_list import ActionListDialog
 from scenarios.registry import find, names
-from tests.support.app import NARROW, choose_action, forward, open_live_screen, play_to, press, screen_text, write
+from tests.support.app import (
+    NARROW,
+    action_list,
+    choose_action,
+    forward,
+    open_live_screen,
+    play_to,
+    press,
+    screen_text,
+    write,
+)
 
 pytestmark = pytest.mark.integration
 ALWAYS_TESTED = ("pow", "scaling", "crdt", "finality")
 
 
 async def entries_of(pilot):
-    await press(pilot, "i")
-    entries = pilot.app.screen.entries
-    await press(pilot, "escape")
-    return entries
+    return (await action_list(pilot)).entries
 
 
 def titles(entries):
@@ -45,8 +52,8 @@ async def test_the_run_accepts_every_command_that_the_list_offers(name):
             assert [sim.digest for sim in screen.run.sims] == before, entry.title
 
 
-async def test_ordinary_words_find_the_right_entry_first():
-    wishes = {
+WISHES = {
+    "scaling": {
         "slow it down": "Slower",
         "slower": "Slower",
         "slow motion": "Slow motion",
@@ -64,13 +71,65 @@ async def test_ordinary_words_find_the_right_entry_first():
         "40 agents": "Change parameters",
         "add 3 agents": "Add an agent",
         "save": "Save",
-    }
-    async with open_live_screen(find("scaling").presets["demo"], scenario="scaling") as (screen, pilot):
+        "routing": "Switch routing",
+        "predictive": "Policy: predictive",
+        "arrival rate": "Set arrival_rate",
+        "slow network": "Latency on all links",
+        "lose messages": "Loss on all links",
+        "projector": "Layout: main view",
+        "lecture": "Layout: main view",
+        "light": "Light theme: swarmscope-light",
+        "a run that students can repeat": "Save",
+    },
+    "pow": {
+        "speed": "Slower",
+        "double spend": "Double spend",
+        "51% attack": "Hashpower",
+        "selfish": "Make miner-1 Byzantine: selfish",
+        "crash miner 3": "Crash miner-3",
+        "restart miner-3": "Restart miner-3",
+        "partition miner-1 miner-2": "Partition the network",
+        "ring": "Set topology: ring",
+        "sequence diagram": "Show the sequence view",
+    },
+}
+
+
+@pytest.mark.parametrize("name", WISHES)
+async def test_ordinary_words_find_the_right_entry_first(name):
+    async with open_live_screen(find(name).presets["demo"], scenario=name) as (screen, pilot):
         forward(screen, 50)
         await choose_action(pilot, "freeze")
+        dialog = await action_list(pilot)
+        assert {wish: dialog.find(wish)[0].title for wish in WISHES[name]} == WISHES[name]
+
+
+async def test_both_keys_open_one_list_which_has_every_action():
+    async with open_live_screen() as (_, pilot):
         entries = await entries_of(pilot)
-        assert {wish: search(entries, wish)[0].title for wish in wishes} == wishes
-        assert "Faster" not in [entry.title for entry in search(entries, "double spend")]
+        await press(pilot, "i", "ctrl+p")
+        assert [entry[:3] for entry in pilot.app.screen.entries] == [entry[:3] for entry in entries]
+        assert {action.id for action in LIVE} - {entry.action.id for entry in entries if entry.action} == {"own"}
+
+
+async def test_a_search_opens_the_form_on_the_agent_the_field_or_the_value_that_it_names():
+    async with open_live_screen() as (screen, pilot):
+        for wish, value in (("lose messages of a-03", "20"), ("slow a-04", "5"), ("a-02 liar", ""), ("push", "")):
+            await choose_action(pilot, wish)
+            await write(pilot, value)
+            await press(pilot, "enter")
+        await choose_action(pilot, "crash a-05")
+        assert commands(screen) == [
+            "loss 20% a-03 - *",
+            "slow a-04 5x",
+            "byzantine a-02 liar",
+            "switch mode push",
+            "crash a-05",
+        ]
+        await choose_action(pilot, "light")
+        await choose_action(pilot, "ring")
+        await press(pilot, "enter")
+        assert (pilot.app.theme, pilot.app.screen.session.params["topology"]) == ("swarmscope-light", "ring")
 
 
 async def test_an_active_fault_offers_its_repair_first():
@@ -95,8 +154,8 @@ async def test_an_active_fault_offers_its_repair_first():
 
 async def test_a_refused_command_is_found_only_by_a_search_which_gives_the_reason():
     async with open_live_screen(find("pow").presets["demo"], scenario="pow") as (screen, pilot):
-        entries = await entries_of(pilot)
-        assert "Release" not in titles(entries) and "is not eclipsed" in search(entries, "release")[0].help
+        dialog = await action_list(pilot)
+        assert "Release" not in titles(dialog.entries) and "is not eclipsed" in dialog.find("release")[0].help
         screen.run_command("eclipse miner-4 miner-2")
         await choose_action(pilot, "release")
         await press(pilot, "enter")

@@ -16,7 +16,7 @@ from app.base.storage.saved_layouts import LAYOUTS, SavedLayout, SavedLayouts
 from app.ui.screens.live.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS, PRESETS
 from app.ui.screens.live.pane_container import PaneContainer
 from scenarios.registry import SCENARIOS
-from tests.support.app import forward, open_live_screen, press, screen_text, settle
+from tests.support.app import choose_action, forward, open_live_screen, press, screen_text, settle
 from tests.support.live_screen import branch_off, regions
 from widgets.messages.pane import MessagesPane
 
@@ -52,11 +52,9 @@ async def test_key_layout_cycles_through_the_layouts_and_names_each(monkeypatch:
         assert set(regions(screen)) == {AGENTS, MESSAGES, MAIN_VIEW, METRICS, EVENTS}
 
 
-async def test_the_palette_has_each_layout() -> None:
+async def test_a_search_finds_a_layout() -> None:
     async with open_live_screen() as (screen, pilot):
-        commands = {command.title: command for command in pilot.app.get_system_commands(screen)}
-        commands["Layout: metrics"].callback()
-        await settle(pilot)
+        await choose_action(pilot, "metrics layout")
         assert set(regions(screen)) == {METRICS, MAIN_VIEW, EVENTS}
 
 

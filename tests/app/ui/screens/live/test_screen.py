@@ -17,7 +17,6 @@ from app.ui.application import SwarmscopeApp
 from app.ui.bindings.actions import COMPARE, COMPARE_ONLY, HUNT, INSPECT, LIVE, MENU
 from app.ui.screens.dialog import Dialog
 from app.ui.screens.help.screen import HelpScreen
-from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.compare import CompareScreen
 from app.ui.screens.live.dialogs.byzantine import ByzantineDialog
 from app.ui.screens.live.dialogs.command_form import CommandFormDialog
@@ -1404,30 +1403,6 @@ async def test_the_form_of_a_command_fits_any_arguments(relay: str) -> None:
         assert commands(screen) == ["cheer r-1"]
 
 
-# --- the palette ------------------------------------------------------------------------------------
-
-
-@pytest.mark.integration
-async def test_the_palette_lists_every_action() -> None:
-    async with open_live_screen() as (screen, _):
-        app = screen.app
-        titles = {command.title: command.help for command in app.get_system_commands(screen)}
-        for action in LIVE:
-            assert any(title.endswith(f"  ({displayed_key(app, action)})") for title in titles), action.id
-        assert {"Freeze a-01", "Rumour", "Add an agent"} <= set(titles)
-        assert not {"Quit", "Keys", "Maximize"} & set(titles)
-
-
-@pytest.mark.integration
-async def test_the_palette_runs_the_selected_action() -> None:
-    async with open_live_screen() as (screen, pilot):
-        await press(pilot, "ctrl+p", *"crash")
-        await until(pilot, lambda: all(worker.is_finished for worker in pilot.app.workers if worker.node is not screen))
-        await press(pilot, "enter")
-        await until(pilot, lambda: commands(screen))
-        assert commands(screen) == ["crash a-01"]
-
-
 # --- settings and invalid requests ------------------------------------------------------------------
 
 
@@ -1448,7 +1423,7 @@ async def test_the_users_theme_and_keys_are_applied() -> None:
 async def test_an_unknown_theme_is_reported() -> None:
     async with open_live_screen(settings=Settings(theme="sepia")) as (screen, _):
         [told] = toasts(screen.app)
-        assert told.endswith("unknown theme 'sepia'; press ctrl+p and choose Theme to list the themes")
+        assert told.endswith("unknown theme 'sepia'; press ctrl+p and type \"theme\" to list the themes")
 
 
 @pytest.mark.integration

@@ -241,7 +241,9 @@ async def test_fault_keys_are_not_offered_and_say_that_they_need_a_proxy():
             await until(lambda: any("need a proxy" in notice.message for notice in app._notifications))
         await pilot.press("backspace")
         await until(lambda: any("Cannot undo" in notice.message for notice in app._notifications))
-        offered = {entry.title.split()[0] for entry in app.screen.palette_entries()}
+        await pilot.press("ctrl+p")
+        await until(lambda: hasattr(app.screen, "entries"))
+        offered = {entry.title.split()[0] for entry in app.screen.entries if entry.group}
         assert "Inspect" in offered and not offered & {"Crash", "Freeze", "Make", "Add", "Undo", "Change"}
     assert not app.errors and run.error is None and not run.sim.user_commands
 

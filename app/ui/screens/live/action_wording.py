@@ -1,0 +1,137 @@
+"""The titles, descriptions and search words of the entries in the list of actions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any, NamedTuple
+
+from textual.app import App
+
+from app.ui.bindings.actions import Action
+from app.ui.bindings.entries import ActionEntry
+
+
+class Wording(NamedTuple):
+    """How the list describes an entry. A search also finds it by the `keywords`."""
+
+    title: str
+    help: str
+    keywords: str = ""
+
+    def entry(self, group: str, run: Callable[[], object], action: Action | None = None) -> ActionEntry:
+        return ActionEntry(self.title, self.help, group, run, action, self.keywords)
+
+
+def keyed_entry(app: App[Any], action: Action, group: str, wording: Wording) -> ActionEntry:
+    """Return the entry that does what the key of `action` does."""
+    return wording.entry(group, partial(app.run_action, f"screen.{action.action}"), action)
+
+
+CONTROL_WORDING = {
+    "slower": Wording("Slower", "Halve the speed of the run", "slow down reduce decrease speed half playback"),
+    "faster": Wording("Faster", "Double the speed of the run", "speed up increase quicker fast forward playback"),
+    "slow-motion": Wording("Slow motion", "Start or end the speed at which a message takes about a second", "speed"),
+    "back": Wording("Back one event", "Pause and rewind by one event", "go step previous backwards"),
+    "landmark-before": Wording("Back to a key event", "Rewind to the previous key event, such as a fault", "go"),
+    "go": Wording("Go to a time", "Rewind or skip ahead to any moment", "back jump seek forward rewind skip seconds"),
+    "tour.back": Wording("Undo", "Take back your latest action", "take back fault revert cancel mistake"),
+    "manual": Wording(
+        "Manual mode",
+        "Start or end the mode in which you deliver or drop each message",
+        "hold hand edit manually deliver message one single specific fire timer",
+    ),
+    "stderr": Wording("Standard error", "Show what the selected program has printed", "stderr log output"),
+}
+"""The controls that the list shows without a search, by action id."""
+
+KEYWORDS = {
+    "pause": "resume play stop continue run",
+    "step": "forward next event",
+    "start": "beginning rewind go back",
+    "timeline": "scrub history",
+    "compare": "difference without fault side control",
+    "same": "compare side versus vs variant two runs protocols",
+    "odds": "probability chance likely",
+    "flat-out": "fastest maximum",
+    "restart": "recover reboot revive bring back",
+    "heal": "repair reconnect fix network",
+    "next-fault": "suggest suggestion",
+    "metrics": "chart graph plot statistics throughput",
+    "story": "log history",
+    "why": "cause causal explain happened",
+    "zoom": "enlarge bigger larger maximize full screen fullscreen",
+    "broken": "invariant safety",
+    "filter": "search find only",
+    "command": "script",
+    "link": "share url",
+    "save": "record recording repeat replay reproduce reproducible repeatable share students class keep run file",
+    "export": "gif animation video movie film csv data diagram exercise handout homework assignment students",
+    "over": "restart start over again simulation",
+    "new-seed": "random another different",
+    "menu": "scenario demo another other tutorial open",
+    "help": "keys shortcuts legend symbols explain",
+    "quit": "exit close",
+}
+"""The search words of the other actions, by action id."""
+
+VIEW_HELP = {
+    "network": "Show the messages as they travel between the agents",
+    "exchanges": "Show how many messages each pair of agents has exchanged",
+    "sequence": "Show a sequence diagram of the messages",
+    "log": "List every event and message",
+    "pending": "List the messages and timers that are pending",
+}
+"""The descriptions of the views of the Messages pane."""
+LAYOUT_KEYWORDS = {"hero": "lecture projector presentation present classroom beamer big bigger large"}
+"""The search words of the layouts, by their keys."""
+
+LINK_FAULTS = {
+    "latency": Wording("Latency", "Delay each message", "delay lag slow slower jitter add increase high"),
+    "loss": Wording("Loss", "Drop a share of the messages", "lose lost drop lossy unreliable flaky rate percent add"),
+    "duplicate": Wording("Duplication", "Deliver a share of the messages twice", "duplicate twice"),
+    "reorder": Wording("Reordering", "Deliver a share of the messages out of order", "reorder order shuffle"),
+    "bandwidth": Wording("Bandwidth", "Limit the bytes per second", "limit throttle"),
+}
+"""The fields of the link dialog, by command."""
+
+PARAMETERS = Wording(
+    "Change parameters",
+    "Start again with more agents, another seed or another load",
+    "new run settings options configure size start again number more fewer agents nodes "
+    "protocol variant algorithm version another different",
+)
+SWITCH_KEYWORDS = "switch protocol variant algorithm strategy another different"
+
+SYNONYMS = {
+    "pay": "money transaction payment send transfer",
+    "hashpower": "hashrate power 51 attack majority give",
+    "spike": "traffic burst surge overload more increase double triple",
+    "routing": "balancing balancer",
+    "policy": "autoscaler autoscaling",
+    "rule": "auction type pricing",
+    "announce": "new item",
+    "second-price": "vickrey",
+    "rumour": "spread mongering",
+    "startup": "cold boot",
+}
+"""Other usual terms for the names of commands, parameters and choices."""
+
+REPAIR_HELP = {
+    "heal": "Reconnect the sides of the network",
+    "restart": "Recover from the crash with the durable state",
+    "thaw": "Wake from the freeze, with all state",
+    "slow": "Return to the normal speed",
+    "skew": "Remove the clock's error",
+    "byzantine": "Follow the protocol again",
+    "unhold": "Release the messages and timers that are held",
+}
+"""The description of each repair, by the name of its command. The others restore links."""
+LINK_REPAIR_HELP = "Remove the latency, loss and other link faults"
+REPAIR_KEYWORDS = {
+    "heal": "reconnect network end",
+    "restart": "reboot revive bring back",
+    "thaw": "unfreeze resume wake",
+    "byzantine": "honest",
+}
+"""The search words that a repair has beside those of all repairs, by the name of its command."""
